@@ -21,6 +21,12 @@ static inline struct rp_view sim_arena_copy(struct rp_arena *arena, struct rp_vi
     return rp_view_make(copy, view.length_bytes);
 }
 
+/* Returns a copy of a string. NULL stays NULL. */
+static inline const char *sim_arena_text(struct rp_arena *arena, const char *text)
+{
+    return text == NULL ? NULL : (const char *)sim_arena_copy(arena, rp_view_text(text)).bytes;
+}
+
 /* Returns the table's record for the key, and creates a zeroed one if there is none. The first member of each record is
  * a struct rp_view, which holds a copy of the key. */
 static inline void *sim_arena_record(struct rp_arena *arena, struct rp_table *table,

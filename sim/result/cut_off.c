@@ -2,11 +2,12 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "protocol/limits.h"
+#include "sim/base/builder.h"
 
 /* A longer list of nodes is cut after this many names. */
 #define NAMES_SHOWN 4
@@ -23,26 +24,8 @@ void sim_cut_off_list_clear(struct sim_cut_off_list *list)
 
 /* ---- Text ------------------------------------------------------------------------------------ */
 
-struct text {
-    char *bytes; /* SIM_CUT_OFF_TEXT_MAX bytes */
-    size_t used;
-};
-
-static void add(struct text *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
-static void add(struct text *text, const char *format, ...)
-{
-    va_list arguments;
-    va_start(arguments, format);
-    size_t room = SIM_CUT_OFF_TEXT_MAX - text->used;
-    int written = vsnprintf(text->bytes + text->used, room, format, arguments);
-    va_end(arguments);
-    if (written > 0) {
-        text->used += (size_t)written < room ? (size_t)written : room - 1;
-    }
-}
-
 /* Appends a duration such as "90 s", "6 min", "2.5 h" or "12 days". */
-static void add_duration(struct text *text, double seconds)
+static void add_duration(struct sim_builder *text, double seconds)
 {
     static const struct {
         double seconds;
@@ -52,7 +35,7 @@ static void add_duration(struct text *text, double seconds)
     while (row < 3 && seconds < 2 * units[row].seconds) {
         row += 1;
     }
-    add(text, "%.3g %s", seconds / units[row].seconds, units[row].name);
+    sim_builder_format(text, "%.3g %s", seconds / units[row].seconds, units[row].name);
 }
 
 static bool is_clock_accurate(double off_s)
@@ -60,10 +43,10 @@ static bool is_clock_accurate(double off_s)
     return fabs(off_s) < 1;
 }
 
-static void add_clock(struct text *text, double off_s)
+static void add_clock(struct sim_builder *text, double off_s)
 {
     add_duration(text, fabs(off_s));
-    add(text, off_s < 0 ? " behind" : " ahead");
+    sim_builder_text(text, off_s < 0 ? " behind" : " ahead");
 }
 
 /* ---- Groups ---------------------------------------------------------------------------------- */
@@ -150,7 +133,7 @@ static void add_name(struct names *names, const char *name)
 }
 
 /* Appends the nodes that the subject could not talk to. For isolated nodes, appends their own names. */
-static void add_others(struct text *text, const struct group *group)
+static void add_others(struct sim_builder *text, const struct group *group)
 {
     struct names names = {.count = 0};
     for (size_t row = group->first; row < group->count && !names.has_more; row += 1) {
@@ -161,43 +144,47 @@ static void add_others(struct text *text, const struct group *group)
     }
     for (size_t row = 0; row < names.count; row += 1) {
         bool is_last = row + 1 == names.count && !names.has_more;
-        add(text, "%s%s", row == 0 ? "" : is_last ? " and " : ", ", names.names[row]);
+        sim_builder_format(text, "%s%s",
+                           row == 0  ? ""
+                           : is_last ? " and "
+                                     : ", ",
+                           names.names[row]);
     }
-    add(text, names.has_more ? " and others" : "");
+    sim_builder_text(text, names.has_more ? " and others" : "");
 }
 
 /* ---- Sentences ------------------------------------------------------------------------------- */
 
-static void explain_clock(struct text *text, const struct group *group)
+static void explain_clock(struct sim_builder *text, const struct group *group)
 {
     const struct sim_cut_off_side *subject = subject_of(group->worst);
     const struct sim_cut_off_side *other = other_of(group->worst);
-    add(text, "the clock of %s was ", subject->node);
+    sim_builder_format(text, "the clock of %s was ", subject->node);
     add_clock(text, subject->clock_off_s);
     if (!is_clock_accurate(other->clock_off_s)) {
-        add(text, " and that of %s ", other->node);
+        sim_builder_format(text, " and that of %s ", other->node);
         add_clock(text, other->clock_off_s);
     }
-    add(text, ", and %s accepts a difference of ", subject->release);
+    sim_builder_format(text, ", and %s accepts a difference of ", subject->release);
     add_duration(text, RP_MAC_TOLERANCE_S);
 }
 
-static void explain_mismatch(struct text *text, const struct group *group, const char *key)
+static void explain_mismatch(struct sim_builder *text, const struct group *group, const char *key)
 {
-    add(text, "%s had another %s than ", subject_of(group->worst)->node, key);
+    sim_builder_format(text, "%s had another %s than ", subject_of(group->worst)->node, key);
     add_others(text, group);
 }
 
 /* wire.md 8.1: the releases separate signed fields with different bytes. */
-static void explain_release(struct text *text, const struct group *group)
+static void explain_release(struct sim_builder *text, const struct group *group)
 {
-    add(text, "%s ran %s, which signs requests in another way than %s on ",
-        subject_of(group->worst)->node, subject_of(group->worst)->release,
-        other_of(group->worst)->release);
+    sim_builder_format(text, "%s ran %s, which signs requests in another way than %s on ",
+                       subject_of(group->worst)->node, subject_of(group->worst)->release,
+                       other_of(group->worst)->release);
     add_others(text, group);
 }
 
-static void explain_cause(struct text *text, const struct group *group)
+static void explain_cause(struct sim_builder *text, const struct group *group)
 {
     switch (group->rows[group->first].cause) {
     case SIM_CUT_OFF_RELEASE: explain_release(text, group); break;
@@ -205,13 +192,14 @@ static void explain_cause(struct text *text, const struct group *group)
     case SIM_CUT_OFF_NAME: explain_mismatch(text, group, "cluster_name"); break;
     case SIM_CUT_OFF_CLOCK: explain_clock(text, group); break;
     case SIM_CUT_OFF_UNKNOWN:
-        add(text, "%s was missing from the list of nodes of ", subject_of(group->worst)->node);
+        sim_builder_format(text, "%s was missing from the list of nodes of ",
+                           subject_of(group->worst)->node);
         add_others(text, group);
         break;
     case SIM_CUT_OFF_STANDALONE:
     case SIM_CUT_OFF_NOT_STARTED:
         add_others(text, group);
-        add(text, ": %s", group->rows[group->first].note);
+        sim_builder_format(text, ": %s", group->rows[group->first].note);
         break;
     }
 }
@@ -219,7 +207,7 @@ static void explain_cause(struct text *text, const struct group *group)
 bool sim_cut_off_next_text(const struct sim_cut_off *rows, size_t count, size_t *cursor,
                            char text_out[SIM_CUT_OFF_TEXT_MAX])
 {
-    struct text text = {text_out, 0};
+    struct sim_builder text = {0};
     size_t first = *cursor;
     text_out[0] = '\0';
     while (first < count && !is_first_of_group(rows, first)) {
@@ -232,8 +220,10 @@ bool sim_cut_off_next_text(const struct sim_cut_off *rows, size_t count, size_t 
     struct group group = group_of(rows, count, first);
     explain_cause(&text, &group);
     if (!is_alone(&rows[first])) {
-        add(&text, ": %" PRIu64 " request%s refused", group.refused_count,
-            group.refused_count == 1 ? " was" : "s were");
+        sim_builder_format(&text, ": %" PRIu64 " request%s refused", group.refused_count,
+                           group.refused_count == 1 ? " was" : "s were");
     }
+    (void)snprintf(text_out, SIM_CUT_OFF_TEXT_MAX, "%s", text.bytes);
+    sim_builder_clear(&text);
     return true;
 }

@@ -386,53 +386,34 @@ static void see_pull_end(struct node *node, const struct rp_observation *seen)
     set_phase(node, pull, PHASE_IDLE);
 }
 
-static void see_pull(struct node *node, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_ANNOUNCED:
-        node->queued_count +=
-            seen->value == RP_ANNOUNCE_QUEUED || seen->value == RP_ANNOUNCE_REPLACED;
-        break;
-    case RP_SEE_PULL_BEGIN: see_pull_begin(node, seen); break;
-    case RP_SEE_ATTEMPT_BEGIN:
-        set_phase(node, pull_of(node, seen->path), seen->value > 1 ? PHASE_RETRY : PHASE_ATTEMPT);
-        break;
-    case RP_SEE_DIAL: set_phase(node, pull_of(node, seen->path), PHASE_DIAL); break;
-    case RP_SEE_ACK:
-        if (seen->value2 != 0) {
-            set_phase(node, pull_of(node, seen->path), PHASE_FETCH);
-        }
-        break;
-    case RP_SEE_FETCH_END: set_phase(node, pull_of(node, seen->path), PHASE_RETRY); break;
-    case RP_SEE_PUBLISH_BEGIN: set_phase(node, pull_of(node, seen->path), PHASE_PUBLISH); break;
-    case RP_SEE_PULL_END: see_pull_end(node, seen); break;
-    case RP_SEE_PULL_PAUSED:
-        node->queued_count += 1;
-        set_phase(node, pull_of(node, seen->path), PHASE_IDLE);
-        break;
-    default: break;
-    }
-}
-
-static void see_leader(struct node *node, const struct rp_observation *seen)
-{
-    node->role = seen->value2 != 0 ? 2 : seen->value != 0;
-}
-
 /* False: nothing in its state is of that. */
 static bool see_node(struct node *node, const struct rp_observation *seen)
 {
     switch (seen->kind) {
     case RP_SEE_ANNOUNCED:
-    case RP_SEE_PULL_BEGIN:
+        node->queued_count +=
+            seen->value == RP_ANNOUNCE_QUEUED || seen->value == RP_ANNOUNCE_REPLACED;
+        return true;
+    case RP_SEE_PULL_BEGIN: see_pull_begin(node, seen); return true;
     case RP_SEE_ATTEMPT_BEGIN:
-    case RP_SEE_DIAL:
+        set_phase(node, pull_of(node, seen->path), seen->value > 1 ? PHASE_RETRY : PHASE_ATTEMPT);
+        return true;
+    case RP_SEE_DIAL: set_phase(node, pull_of(node, seen->path), PHASE_DIAL); return true;
     case RP_SEE_ACK:
-    case RP_SEE_FETCH_END:
+        if (seen->value2 != 0) {
+            set_phase(node, pull_of(node, seen->path), PHASE_FETCH);
+        }
+        return true;
+    case RP_SEE_FETCH_END: set_phase(node, pull_of(node, seen->path), PHASE_RETRY); return true;
     case RP_SEE_PUBLISH_BEGIN:
+        set_phase(node, pull_of(node, seen->path), PHASE_PUBLISH);
+        return true;
+    case RP_SEE_PULL_END: see_pull_end(node, seen); return true;
     case RP_SEE_PULL_PAUSED:
-    case RP_SEE_PULL_END: see_pull(node, seen); return true;
-    case RP_SEE_LEADER: see_leader(node, seen); return true;
+        node->queued_count += 1;
+        set_phase(node, pull_of(node, seen->path), PHASE_IDLE);
+        return true;
+    case RP_SEE_LEADER: node->role = seen->value2 != 0 ? 2 : seen->value != 0; return true;
     case RP_SEE_STARTED: node->life = 2; return true;
     case RP_SEE_CRASHED: node->life = 3; return true;
     case RP_SEE_STOP_BEGIN: node->is_stopping = true; return true;

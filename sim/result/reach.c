@@ -8,6 +8,7 @@
 #include "protocol/registration/registrar.h"
 #include "protocol/replication/fetch_server.h"
 #include "protocol/replication/puller.h"
+#include "sim/base/json_value.h"
 
 /* ---- Faults ----------------------------------------------------------------------------------- */
 
@@ -58,15 +59,9 @@ _Static_assert(SIM_REACH_REGISTER_ABANDONED - SIM_REACH_REGISTER_DONE == RP_REGI
 
 static uint64_t place_of_kind(struct rp_view code)
 {
-#define KIND(text)                                                                                 \
-    {                                                                                              \
-        (const uint8_t *)(text), sizeof(text) - 1                                                  \
-    }
-    static const struct rp_view KINDS[] = {KIND("join"), KIND("leave"), KIND("heartbeat"),
-                                           KIND("fetch"), KIND("forward")};
-#undef KIND
+    static const char *const KINDS[] = {"join", "leave", "heartbeat", "fetch", "forward"};
     uint64_t place = 0;
-    while (place < 5 && !rp_view_equal(code, KINDS[place])) {
+    while (place < 5 && !rp_view_equal(code, rp_view_text(KINDS[place]))) {
         place += 1;
     }
     return place;
@@ -112,24 +107,58 @@ static void see_ack(struct sim_reach *reach, const struct rp_observation *seen)
     reach->acks_received[code] += 1;
 }
 
-static void see_serve(struct sim_reach *reach, const struct rp_observation *seen)
+/* The state that an observation enters depends on one of its fields. */
+enum field { NO_STATE, ALWAYS, BY_ERROR, BY_VALUE, BY_VALUE2 };
+static const struct {
+    enum field field;
+    enum sim_reach_state if_zero, otherwise;
+} rules[RP_OBSERVATION_KIND_COUNT] = {
+    [RP_SEE_APPLIED] = {BY_ERROR, SIM_REACH_LOG_APPLIED, SIM_REACH_LOG_REFUSED},
+    [RP_SEE_RESTORED] = {BY_ERROR, SIM_REACH_LOG_RESTORED, SIM_REACH_LOG_RESTORE_REFUSED},
+    [RP_SEE_FILE_REGISTERED] = {ALWAYS, .if_zero = SIM_REACH_CALLBACK_REGISTERED},
+    [RP_SEE_FILE_DELETED] = {ALWAYS, .if_zero = SIM_REACH_CALLBACK_DELETED},
+    [RP_SEE_DIAL] = {BY_VALUE2, SIM_REACH_PULL_DIAL, SIM_REACH_PULL_RESUME},
+    [RP_SEE_PUBLISHED] = {BY_ERROR, SIM_REACH_PULL_PUBLISH, SIM_REACH_PULL_PUBLISH_FAILED},
+    [RP_SEE_PRESENT] = {ALWAYS, .if_zero = SIM_REACH_JUDGED_PRESENT},
+    [RP_SEE_ABSENT] = {BY_VALUE, SIM_REACH_JUDGED_ABSENT, SIM_REACH_JUDGED_DAMAGED},
+    [RP_SEE_REMOVED] = {ALWAYS, .if_zero = SIM_REACH_FILE_REMOVED},
+    [RP_SEE_SERVE_BEGIN] = {BY_VALUE, SIM_REACH_SERVE_BEGUN, SIM_REACH_SERVE_RESUMED},
+    [RP_SEE_SERVE_END] = {BY_ERROR, SIM_REACH_SERVE_ENDED, SIM_REACH_SERVE_BROKEN},
+    [RP_SEE_FLUSH_QUEUED] = {BY_ERROR, SIM_REACH_FLUSH_QUEUED, SIM_REACH_FLUSH_REFUSED},
+    [RP_SEE_PROPOSED] = {BY_VALUE2, SIM_REACH_PROPOSE_LOCAL, SIM_REACH_PROPOSE_FORWARDED},
+    [RP_SEE_BARRIER_BEGIN] = {ALWAYS, .if_zero = SIM_REACH_BARRIER_BEGUN},
+    [RP_SEE_BARRIER_END] = {BY_ERROR, SIM_REACH_BARRIER_PASSED, SIM_REACH_BARRIER_FAILED},
+    [RP_SEE_WALK_BEGIN] = {ALWAYS, .if_zero = SIM_REACH_WALK_BEGUN},
+    [RP_SEE_RESCAN] = {ALWAYS, .if_zero = SIM_REACH_RESCAN},
+    [RP_SEE_JOIN_BEGIN] = {ALWAYS, .if_zero = SIM_REACH_JOIN_BEGUN},
+    [RP_SEE_JOIN_END] = {BY_ERROR, SIM_REACH_JOIN_DONE, SIM_REACH_JOIN_FAILED},
+    [RP_SEE_HEARTBEAT] = {BY_ERROR, SIM_REACH_HEARTBEAT_DONE, SIM_REACH_HEARTBEAT_FAILED},
+    [RP_SEE_STARTED] = {ALWAYS, .if_zero = SIM_REACH_LIFE_STARTED},
+    [RP_SEE_STOP_BEGIN] = {ALWAYS, .if_zero = SIM_REACH_LIFE_STOPPING},
+    [RP_SEE_STOPPED] = {ALWAYS, .if_zero = SIM_REACH_LIFE_STOPPED},
+    [RP_SEE_CRASHED] = {ALWAYS, .if_zero = SIM_REACH_LIFE_CRASHED},
+    [RP_SEE_RECONCILE_BEGIN] = {BY_VALUE2, SIM_REACH_RECONCILE_DRY, SIM_REACH_RECONCILE_ACT},
+    [RP_SEE_RECONCILE_LISTED] = {BY_VALUE2, SIM_REACH_RECONCILE_UNLISTED,
+                                 SIM_REACH_RECONCILE_LISTED},
+    [RP_SEE_RECONCILE_SWEPT] = {ALWAYS, .if_zero = SIM_REACH_RECONCILE_SWEPT},
+    [RP_SEE_RECONCILE_END] = {ALWAYS, .if_zero = SIM_REACH_RECONCILE_ENDED},
+    [RP_SEE_COMPACTION] = {ALWAYS, .if_zero = SIM_REACH_COMPACTION},
+};
+
+static void apply_rule(struct sim_reach *reach, const struct rp_observation *seen)
 {
-    if (seen->kind == RP_SEE_SERVE_BEGIN) {
-        reach->acks_sent[RP_ACK_CODE_NONE] += 1;
-        enter(reach, seen->value != 0 ? SIM_REACH_SERVE_RESUMED : SIM_REACH_SERVE_BEGUN);
-    } else {
-        enter(reach, seen->error != 0 ? SIM_REACH_SERVE_BROKEN : SIM_REACH_SERVE_ENDED);
+    const enum field field = rules[seen->kind].field;
+    const bool is_set = (field == BY_ERROR && seen->error != 0) ||
+                        (field == BY_VALUE && seen->value != 0) ||
+                        (field == BY_VALUE2 && seen->value2 != 0);
+    if (field != NO_STATE) {
+        enter(reach, is_set ? rules[seen->kind].otherwise : rules[seen->kind].if_zero);
     }
 }
 
-static void see_fetch_end(struct sim_reach *reach, const struct rp_observation *seen)
+void sim_reach_observe(struct sim_reach *reach, const struct rp_observation *seen)
 {
-    enter_of(reach, SIM_REACH_FETCH_OK, SIM_REACH_FETCH_CANCELLED, seen->value);
-    reach->states[SIM_REACH_FETCH_TIMED_OUT] += seen->error == RP_ERR_TIMEOUT;
-}
-
-static void see_pull(struct sim_reach *reach, const struct rp_observation *seen)
-{
+    apply_rule(reach, seen);
     switch (seen->kind) {
     case RP_SEE_ANNOUNCED:
         enter_of(reach, SIM_REACH_ANNOUNCE_QUEUED, SIM_REACH_ANNOUNCE_STOPPED, seen->value);
@@ -143,201 +172,121 @@ static void see_pull(struct sim_reach *reach, const struct rp_observation *seen)
         enter(reach, seen->value > 1 ? SIM_REACH_PULL_RETRY : SIM_REACH_PULL_ATTEMPT);
         reach->states[SIM_REACH_PULL_WITHOUT_PEERS] += seen->value2 == 0;
         break;
-    case RP_SEE_DIAL:
-        enter(reach, seen->value2 != 0 ? SIM_REACH_PULL_RESUME : SIM_REACH_PULL_DIAL);
-        break;
-    case RP_SEE_PUBLISHED:
-        enter(reach, seen->error != 0 ? SIM_REACH_PULL_PUBLISH_FAILED : SIM_REACH_PULL_PUBLISH);
-        break;
     case RP_SEE_PULL_END:
         enter_of(reach, SIM_REACH_PULL_PULLED, SIM_REACH_PULL_NO_PEERS, seen->value);
         break;
-    default: break;
-    }
-}
-
-static void see_leader(struct sim_reach *reach, const struct rp_observation *seen)
-{
-    if (seen->value2 != 0) {
-        enter(reach, SIM_REACH_ROLE_LEADS);
-    } else {
-        enter(reach, seen->value != 0 ? SIM_REACH_ROLE_FOLLOWS : SIM_REACH_ROLE_LEADERLESS);
-    }
-}
-
-static void see_reconcile(struct sim_reach *reach, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_RECONCILE_BEGIN:
-        enter(reach, seen->value2 != 0 ? SIM_REACH_RECONCILE_ACT : SIM_REACH_RECONCILE_DRY);
-        break;
-    case RP_SEE_RECONCILE_LISTED:
-        enter(reach, seen->value2 != 0 ? SIM_REACH_RECONCILE_LISTED : SIM_REACH_RECONCILE_UNLISTED);
-        break;
-    case RP_SEE_RECONCILE_DELETE:
-        enter(reach, seen->value == RP_RECONCILE_ENTRY ? SIM_REACH_RECONCILE_ENTRY
-                                                       : SIM_REACH_RECONCILE_FILE);
-        break;
-    case RP_SEE_RECONCILE_SWEPT: enter(reach, SIM_REACH_RECONCILE_SWEPT); break;
-    case RP_SEE_RECONCILE_END: enter(reach, SIM_REACH_RECONCILE_ENDED); break;
-    default: break;
-    }
-}
-
-/* Kinds that end well or with an error. */
-static void see_end(struct sim_reach *reach, const struct rp_observation *seen,
-                    enum sim_reach_state well, enum sim_reach_state badly)
-{
-    enter(reach, seen->error == 0 ? well : badly);
-}
-
-void sim_reach_observe(struct sim_reach *reach, const struct rp_observation *seen)
-{
-    switch (seen->kind) {
-    case RP_SEE_APPLIED: see_end(reach, seen, SIM_REACH_LOG_APPLIED, SIM_REACH_LOG_REFUSED); break;
-    case RP_SEE_RESTORED:
-        see_end(reach, seen, SIM_REACH_LOG_RESTORED, SIM_REACH_LOG_RESTORE_REFUSED);
-        break;
-    case RP_SEE_FILE_REGISTERED: enter(reach, SIM_REACH_CALLBACK_REGISTERED); break;
-    case RP_SEE_FILE_DELETED: enter(reach, SIM_REACH_CALLBACK_DELETED); break;
-    case RP_SEE_ANNOUNCED:
-    case RP_SEE_PULL_BEGIN:
-    case RP_SEE_ATTEMPT_BEGIN:
-    case RP_SEE_DIAL:
-    case RP_SEE_PUBLISHED:
-    case RP_SEE_PULL_END: see_pull(reach, seen); break;
     case RP_SEE_ACK: see_ack(reach, seen); break;
-    case RP_SEE_FETCH_END: see_fetch_end(reach, seen); break;
-    case RP_SEE_PRESENT: enter(reach, SIM_REACH_JUDGED_PRESENT); break;
-    case RP_SEE_ABSENT:
-        enter(reach, seen->value != 0 ? SIM_REACH_JUDGED_DAMAGED : SIM_REACH_JUDGED_ABSENT);
+    case RP_SEE_FETCH_END:
+        enter_of(reach, SIM_REACH_FETCH_OK, SIM_REACH_FETCH_CANCELLED, seen->value);
+        reach->states[SIM_REACH_FETCH_TIMED_OUT] += seen->error == RP_ERR_TIMEOUT;
         break;
-    case RP_SEE_REMOVED: enter(reach, SIM_REACH_FILE_REMOVED); break;
     case RP_SEE_REQUEST_ACCEPTED:
         enter_of(reach, SIM_REACH_ACCEPTED_JOIN, SIM_REACH_ACCEPTED_FORWARD,
                  place_of_kind(seen->code));
         break;
     case RP_SEE_REQUEST_REFUSED: see_refused(reach, seen); break;
-    case RP_SEE_SERVE_BEGIN:
-    case RP_SEE_SERVE_END: see_serve(reach, seen); break;
-    case RP_SEE_FLUSH_QUEUED:
-        see_end(reach, seen, SIM_REACH_FLUSH_QUEUED, SIM_REACH_FLUSH_REFUSED);
-        break;
-    case RP_SEE_PROPOSED:
-        enter(reach, seen->value2 != 0 ? SIM_REACH_PROPOSE_FORWARDED : SIM_REACH_PROPOSE_LOCAL);
-        break;
+    case RP_SEE_SERVE_BEGIN: reach->acks_sent[RP_ACK_CODE_NONE] += 1; break;
     case RP_SEE_PROPOSE_END: reach->states[SIM_REACH_PROPOSE_FAILED] += seen->error != 0; break;
     case RP_SEE_REGISTER_DONE:
         enter_of(reach, SIM_REACH_REGISTER_DONE, SIM_REACH_REGISTER_ABANDONED, seen->value);
         break;
-    case RP_SEE_BARRIER_BEGIN: enter(reach, SIM_REACH_BARRIER_BEGUN); break;
-    case RP_SEE_BARRIER_END:
-        see_end(reach, seen, SIM_REACH_BARRIER_PASSED, SIM_REACH_BARRIER_FAILED);
-        break;
-    case RP_SEE_WALK_BEGIN: enter(reach, SIM_REACH_WALK_BEGUN); break;
     case RP_SEE_WALK_END:
         enter(reach, seen->value2 == 1 ? SIM_REACH_WALK_COMPLETED : SIM_REACH_WALK_CANCELLED);
         break;
     case RP_SEE_READY:
         enter(reach, seen->value == 1 ? SIM_REACH_GATE_READY : SIM_REACH_GATE_SHUT);
         break;
-    case RP_SEE_RESCAN: enter(reach, SIM_REACH_RESCAN); break;
     case RP_SEE_PEER:
         enter_of(reach, SIM_REACH_PEER_ADDED, SIM_REACH_PEER_DIED, seen->value);
         break;
-    case RP_SEE_JOIN_BEGIN: enter(reach, SIM_REACH_JOIN_BEGUN); break;
-    case RP_SEE_JOIN_END: see_end(reach, seen, SIM_REACH_JOIN_DONE, SIM_REACH_JOIN_FAILED); break;
-    case RP_SEE_HEARTBEAT:
-        see_end(reach, seen, SIM_REACH_HEARTBEAT_DONE, SIM_REACH_HEARTBEAT_FAILED);
+    case RP_SEE_LEADER:
+        enter(reach, seen->value2 != 0  ? SIM_REACH_ROLE_LEADS
+                     : seen->value != 0 ? SIM_REACH_ROLE_FOLLOWS
+                                        : SIM_REACH_ROLE_LEADERLESS);
         break;
-    case RP_SEE_LEADER: see_leader(reach, seen); break;
-    case RP_SEE_STARTED: enter(reach, SIM_REACH_LIFE_STARTED); break;
-    case RP_SEE_STOP_BEGIN: enter(reach, SIM_REACH_LIFE_STOPPING); break;
-    case RP_SEE_STOPPED: enter(reach, SIM_REACH_LIFE_STOPPED); break;
-    case RP_SEE_CRASHED: enter(reach, SIM_REACH_LIFE_CRASHED); break;
-    case RP_SEE_RECONCILE_BEGIN:
-    case RP_SEE_RECONCILE_LISTED:
     case RP_SEE_RECONCILE_DELETE:
-    case RP_SEE_RECONCILE_SWEPT:
-    case RP_SEE_RECONCILE_END: see_reconcile(reach, seen); break;
-    case RP_SEE_COMPACTION: enter(reach, SIM_REACH_COMPACTION); break;
+        enter(reach, seen->value == RP_RECONCILE_ENTRY ? SIM_REACH_RECONCILE_ENTRY
+                                                       : SIM_REACH_RECONCILE_FILE);
+        break;
     default: break;
     }
 }
 
 /* ---- Rows ------------------------------------------------------------------------------------- */
 
-void sim_reach_add(struct sim_reach *reach, const struct sim_reach *other)
-{
-    for (int group = 0; group < SIM_REACH_GROUP_COUNT; group += 1) {
-        for (size_t row = 0; row < sim_reach_row_count((enum sim_reach_group)group); row += 1) {
-            uint64_t *count = NULL;
-            switch ((enum sim_reach_group)group) {
-            case SIM_REACH_CHECKERS: count = &reach->checked[row]; break;
-            case SIM_REACH_FAULTS: count = &reach->faults[row]; break;
-            case SIM_REACH_STATES: count = &reach->states[row]; break;
-            case SIM_REACH_ACKS_SENT: count = &reach->acks_sent[row]; break;
-            case SIM_REACH_ACKS_RECEIVED: count = &reach->acks_received[row]; break;
-            case SIM_REACH_GROUP_COUNT: break;
-            }
-            *count += sim_reach_row_count_of(other, (enum sim_reach_group)group, row);
-        }
-    }
-}
+static const struct {
+    const char *name;
+    size_t offset;    /* of the group's counts in struct sim_reach */
+    size_t row_count; /* The catalog knows that of the faults. */
+    uint64_t floor;
+} groups[SIM_REACH_GROUP_COUNT] = {
+    [SIM_REACH_CHECKERS] = {"checked", offsetof(struct sim_reach, checked), SIM_PROPERTY_COUNT, 40},
+    [SIM_REACH_FAULTS] = {"faults", offsetof(struct sim_reach, faults), 0, 10},
+    [SIM_REACH_STATES] = {"states", offsetof(struct sim_reach, states), SIM_REACH_STATE_COUNT, 10},
+    [SIM_REACH_ACKS_SENT] = {"acks_sent", offsetof(struct sim_reach, acks_sent), RP_ACK_CODE_COUNT,
+                             10},
+    [SIM_REACH_ACKS_RECEIVED] = {"acks_received", offsetof(struct sim_reach, acks_received),
+                                 RP_ACK_CODE_COUNT, 10},
+};
 
 const char *sim_reach_group_name(enum sim_reach_group group)
 {
-    static const char *const NAMES[SIM_REACH_GROUP_COUNT] = {
-        [SIM_REACH_CHECKERS] = "checked",
-        [SIM_REACH_FAULTS] = "faults",
-        [SIM_REACH_STATES] = "states",
-        [SIM_REACH_ACKS_SENT] = "acks_sent",
-        [SIM_REACH_ACKS_RECEIVED] = "acks_received",
-    };
     RP_ASSERT((unsigned)group < SIM_REACH_GROUP_COUNT);
-    return NAMES[group];
+    return groups[group].name;
 }
 
 size_t sim_reach_row_count(enum sim_reach_group group)
 {
-    switch (group) {
-    case SIM_REACH_CHECKERS: return SIM_PROPERTY_COUNT;
-    case SIM_REACH_FAULTS: return fault_catalog_count();
-    case SIM_REACH_STATES: return SIM_REACH_STATE_COUNT;
-    case SIM_REACH_ACKS_SENT:
-    case SIM_REACH_ACKS_RECEIVED: return RP_ACK_CODE_COUNT;
-    case SIM_REACH_GROUP_COUNT: break;
-    }
-    return 0;
-}
-
-static const char *state_name(size_t row)
-{
-    static const char *const NAMES[SIM_REACH_STATE_COUNT] = {
-#define SIM_REACH_STATE_TEXT(name, text) [name] = text,
-        SIM_REACH_STATE_TABLE(SIM_REACH_STATE_TEXT)
-#undef SIM_REACH_STATE_TEXT
-    };
-    return NAMES[row];
-}
-
-static const char *ack_name(size_t row)
-{
-    return row == RP_ACK_CODE_NONE ? "ok" : rp_ack_code_name((enum rp_ack_code)row);
+    return group == SIM_REACH_FAULTS ? fault_catalog_count() : groups[group].row_count;
 }
 
 const char *sim_reach_row_name(enum sim_reach_group group, size_t row)
 {
+#define SIM_REACH_STATE_TEXT(name, text) [name] = text,
+    static const char *const states[] = {SIM_REACH_STATE_TABLE(SIM_REACH_STATE_TEXT)};
+#undef SIM_REACH_STATE_TEXT
     RP_ASSERT(row < sim_reach_row_count(group));
     switch (group) {
     case SIM_REACH_CHECKERS: return sim_property_name((enum sim_property)row);
     case SIM_REACH_FAULTS: return fault_catalog_at(row)->name;
-    case SIM_REACH_STATES: return state_name(row);
-    case SIM_REACH_ACKS_SENT:
-    case SIM_REACH_ACKS_RECEIVED: return ack_name(row);
-    case SIM_REACH_GROUP_COUNT: break;
+    case SIM_REACH_STATES: return states[row];
+    default: return row == RP_ACK_CODE_NONE ? "ok" : rp_ack_code_name((enum rp_ack_code)row);
     }
-    return "";
+}
+
+uint64_t sim_reach_row_count_of(const struct sim_reach *reach, enum sim_reach_group group,
+                                size_t row)
+{
+    RP_ASSERT(row < sim_reach_row_count(group));
+    const uint64_t *counts = (const void *)((const char *)reach + groups[group].offset);
+    return counts[row];
+}
+
+json_t *sim_reach_json(const struct sim_reach *reach)
+{
+    json_t *object = json_object();
+    for (enum sim_reach_group group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
+        json_t *rows = json_object();
+        for (size_t row = 0; row < sim_reach_row_count(group); row++) {
+            const uint64_t count = sim_reach_row_count_of(reach, group, row);
+            if (count != 0) {
+                json_object_set_new(rows, sim_reach_row_name(group, row), sim_json_count(count));
+            }
+        }
+        json_object_set_new(object, groups[group].name, rows);
+    }
+    return object;
+}
+
+void sim_reach_add(struct sim_reach *reach, const json_t *object)
+{
+    for (enum sim_reach_group group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
+        const json_t *rows = json_object_get(object, groups[group].name);
+        uint64_t *counts = (void *)((char *)reach + groups[group].offset);
+        for (size_t row = 0; row < sim_reach_row_count(group); row++) {
+            counts[row] += sim_json_get_count(rows, sim_reach_row_name(group, row));
+        }
+    }
 }
 
 /* ---- Floors ----------------------------------------------------------------------------------- */
@@ -363,25 +312,6 @@ static bool is_unpromised(enum sim_reach_group group, size_t row)
 
 uint64_t sim_reach_row_floor(enum sim_reach_group group, size_t row)
 {
-    static const uint64_t FLOORS[SIM_REACH_GROUP_COUNT] = {
-        [SIM_REACH_CHECKERS] = 40,  [SIM_REACH_FAULTS] = 10,        [SIM_REACH_STATES] = 10,
-        [SIM_REACH_ACKS_SENT] = 10, [SIM_REACH_ACKS_RECEIVED] = 10,
-    };
     RP_ASSERT(row < sim_reach_row_count(group));
-    return is_unpromised(group, row) ? 0 : FLOORS[group];
-}
-
-uint64_t sim_reach_row_count_of(const struct sim_reach *reach, enum sim_reach_group group,
-                                size_t row)
-{
-    RP_ASSERT(row < sim_reach_row_count(group));
-    switch (group) {
-    case SIM_REACH_CHECKERS: return reach->checked[row];
-    case SIM_REACH_FAULTS: return reach->faults[row];
-    case SIM_REACH_STATES: return reach->states[row];
-    case SIM_REACH_ACKS_SENT: return reach->acks_sent[row];
-    case SIM_REACH_ACKS_RECEIVED: return reach->acks_received[row];
-    case SIM_REACH_GROUP_COUNT: break;
-    }
-    return 0;
+    return is_unpromised(group, row) ? 0 : groups[group].floor;
 }

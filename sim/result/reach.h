@@ -142,8 +142,6 @@ static inline void sim_reach_checked(struct sim_reach *reach, enum sim_property 
 
 /* States and acks, from what a node was seen to do. */
 void sim_reach_observe(struct sim_reach *reach, const struct rp_observation *seen);
-/* `reach` becomes the sum, as a sweep wants it. */
-void sim_reach_add(struct sim_reach *reach, const struct sim_reach *other);
 
 /* ---- All counts as rows, for results and reports ------------------------------------------------- */
 
@@ -164,5 +162,10 @@ const char *sim_reach_row_name(enum sim_reach_group group, size_t row);
 uint64_t sim_reach_row_floor(enum sim_reach_group group, size_t row);
 uint64_t sim_reach_row_count_of(const struct sim_reach *reach, enum sim_reach_group group,
                                 size_t row);
+
+/* Returns the member `reach` of a result: the counts above zero, by group and name. The caller releases it. */
+struct json_t *sim_reach_json(const struct sim_reach *reach);
+/* Adds the counts of such an object. Unknown names are ignored. */
+void sim_reach_add(struct sim_reach *reach, const struct json_t *object);
 
 #endif

@@ -54,12 +54,9 @@ void sim_result_make_printable(struct sim_result *result)
 
 const char *sim_verdict_name(enum sim_verdict verdict)
 {
-    switch (verdict) {
-    case SIM_VERDICT_PASS: return "pass";
-    case SIM_VERDICT_FAIL: return "fail";
-    case SIM_VERDICT_ERROR: break;
-    }
-    return "error";
+    static const char *const names[] = {
+        [SIM_VERDICT_PASS] = "pass", [SIM_VERDICT_FAIL] = "fail", [SIM_VERDICT_ERROR] = "error"};
+    return names[verdict];
 }
 
 static json_t *make_violations(const struct sim_result *result)
@@ -84,24 +81,6 @@ static json_t *make_names(char *const *names, size_t count)
         json_array_append_new(list, sim_json_text(names[i]));
     }
     return list;
-}
-
-/* By group and name; what was not reached is left out. */
-static json_t *make_reach(const struct sim_reach *reach)
-{
-    json_t *groups = json_object();
-    for (int index = 0; index < SIM_REACH_GROUP_COUNT; index++) {
-        enum sim_reach_group group = (enum sim_reach_group)index;
-        json_t *rows = json_object();
-        for (size_t row = 0; row < sim_reach_row_count(group); row++) {
-            uint64_t count = sim_reach_row_count_of(reach, group, row);
-            if (count != 0) {
-                json_object_set_new(rows, sim_reach_row_name(group, row), sim_json_count(count));
-            }
-        }
-        json_object_set_new(groups, sim_reach_group_name(group), rows);
-    }
-    return groups;
 }
 
 static json_t *make_without(const struct sim_result *result)
@@ -187,35 +166,32 @@ static json_t *make_cut_offs(const struct sim_result *result, bool is_of_pairs)
     return list;
 }
 
+/* Returns NULL for an empty text, which omits its member from json_pack's "so*". */
+static json_t *unless_empty(const char *text)
+{
+    return text[0] != '\0' ? sim_json_text(text) : NULL;
+}
+
 static json_t *make_unrecoverable(const struct sim_result *result)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < result->unrecoverable_count; i++) {
         const struct sim_unrecoverable *lost = &result->unrecoverable[i];
-        json_t *row =
-            json_pack("{ss so}", "what", lost->what, "reason", sim_json_text(lost->reason));
-        if (lost->path[0] != '\0') {
-            json_object_set_new(row, "path", sim_json_text(lost->path));
-        }
-        if (lost->cluster[0] != '\0') {
-            json_object_set_new(row, "cluster", sim_json_text(lost->cluster));
-        }
-        json_array_append_new(list, row);
+        json_array_append_new(list, json_pack("{ss so so* so*}", "what", lost->what, "reason",
+                                              sim_json_text(lost->reason), "path",
+                                              unless_empty(lost->path), "cluster",
+                                              unless_empty(lost->cluster)));
     }
     return list;
 }
 
 static json_t *make_lost_file(const struct sim_lost *lost)
 {
-    json_t *row =
-        json_pack("{so so so so so ss so}", "path", sim_json_text(lost->path), "size_bytes",
-                  sim_json_count(lost->size_bytes), "committed_s", sim_json_real(lost->committed_s),
-                  "time_s", sim_json_real(lost->time_s), "node", sim_json_text(lost->node), "cause",
-                  lost->cause, "reason", sim_json_text(lost->reason));
-    if (lost->cluster[0] != '\0') {
-        json_object_set_new(row, "cluster", sim_json_text(lost->cluster));
-    }
-    return row;
+    return json_pack("{so so so so so ss so so*}", "path", sim_json_text(lost->path), "size_bytes",
+                     sim_json_count(lost->size_bytes), "committed_s",
+                     sim_json_real(lost->committed_s), "time_s", sim_json_real(lost->time_s),
+                     "node", sim_json_text(lost->node), "cause", lost->cause, "reason",
+                     sim_json_text(lost->reason), "cluster", unless_empty(lost->cluster));
 }
 
 static json_t *make_lost(const struct sim_result *result)
@@ -349,7 +325,7 @@ json_t *sim_result_members(const struct sim_result *result)
         {"violations", make_violations(result)},
         {"reached", make_names(result->reached, result->reached_count)},
         {"missed", make_names(result->missed, result->missed_count)},
-        {"reach", make_reach(&result->reach)},
+        {"reach", sim_reach_json(&result->reach)},
         {"without", make_without(result)},
         {"params", make_object(result->params_json)},
         {"config", make_object(result->config_json)},

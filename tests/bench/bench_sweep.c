@@ -16,7 +16,6 @@
 #include "sim/base/alloc.h"
 #include "sim/result/novelty.h"
 #include "sim/search/sweep/runner.h"
-#include "sim/search/sweep/worker_report.h"
 #include "tests/bench/bench.h"
 
 #define RUNS             (BENCH_IS_JUDGED ? 60 : 4)

@@ -9,6 +9,7 @@
 struct sweep_seen {
     struct sim_hash_set states;
     uint64_t cells[SIM_NOVELTY_FAULT_COUNT][SIM_REACH_STATE_COUNT];
+    uint64_t cell_count; /* Counts the cells that are not empty. */
 };
 
 struct sweep_seen *sweep_seen_new(void)
@@ -61,7 +62,9 @@ static void add_cell(struct sweep_seen *seen, const json_t *cell)
     if (fault_name != NULL && state_name != NULL &&
         sim_novelty_fault_parse(rp_view_text(fault_name), &fault) &&
         parse_state(state_name, &state)) {
-        seen->cells[fault][state] += (uint64_t)json_integer_value(json_array_get(cell, 2));
+        const uint64_t count = (uint64_t)json_integer_value(json_array_get(cell, 2));
+        seen->cell_count += seen->cells[fault][state] == 0 && count > 0;
+        seen->cells[fault][state] += count;
     }
 }
 
@@ -112,22 +115,9 @@ uint64_t sweep_seen_cell(const struct sweep_seen *seen, enum sim_novelty_fault f
     return seen->cells[fault][state];
 }
 
-static size_t cells_of(const struct sweep_seen *seen, size_t fault)
-{
-    size_t count = 0;
-    for (size_t state = 0; state < SIM_REACH_STATE_COUNT; state += 1) {
-        count += seen->cells[fault][state] > 0;
-    }
-    return count;
-}
-
 uint64_t sweep_seen_cells(const struct sweep_seen *seen)
 {
-    uint64_t count = 0;
-    for (size_t fault = 0; fault < SIM_NOVELTY_FAULT_COUNT; fault += 1) {
-        count += cells_of(seen, fault);
-    }
-    return count;
+    return seen->cell_count;
 }
 
 json_t *sweep_seen_json(const struct sweep_seen *seen)

@@ -38,6 +38,12 @@ int sweep_end_code(enum sweep_end end)
     return ends[end].code;
 }
 
+int sweep_end_gravity(enum sweep_end end)
+{
+    static const int gravity_of_code[] = {0, 2, 1, 3};
+    return gravity_of_code[ends[end].code];
+}
+
 bool sweep_run_violation(const struct sweep_run *run, size_t *at, struct sweep_violation *out)
 {
     const json_t *list = json_object_get(run->result, "violations");
@@ -72,9 +78,8 @@ static const char *reason_of(const struct sweep_run *run)
 
 void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
 {
-    static const int gravity_of_code[] = {0, 2, 1, 3};
     const json_t *lost = json_object_get(json_object_get(run->result, "lost"), "count");
-    int rank = 2 * gravity_of_code[sweep_end_code(run->end)] + (json_number_value(lost) > 0);
+    int rank = 2 * sweep_end_gravity(run->end) + (json_number_value(lost) > 0);
     const char *text = rank > reason->rank ? reason_of(run) : "";
     if (text[0] != '\0') {
         size_t length = strcspn(text, "\n");

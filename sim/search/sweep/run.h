@@ -41,6 +41,8 @@ enum sweep_end { SWEEP_END_TABLE(SWEEP_END_ENUM) SWEEP_END_COUNT };
 const char *sweep_end_name(enum sweep_end end);
 bool sweep_end_parse(const char *name, enum sweep_end *end_out);
 int sweep_end_code(enum sweep_end end);
+/* Ranks the ends by their exit codes, the gravest highest: 3, then 1, then 2, then 0. */
+int sweep_end_gravity(enum sweep_end end);
 
 /* One run that ended. Borrowed by whoever is called with it, for the call. */
 struct sweep_run {

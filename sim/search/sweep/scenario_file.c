@@ -136,23 +136,6 @@ static int order_of_names(const void *left, const void *right)
     return strcmp(*(char *const *)left, *(char *const *)right);
 }
 
-static void sort_names(struct sweep_source *source)
-{
-    size_t kept = 0;
-    if (source->name_count < 2) {
-        return;
-    }
-    qsort(source->names, source->name_count, sizeof *source->names, order_of_names);
-    for (size_t i = 0; i < source->name_count; i++) {
-        if (kept > 0 && strcmp(source->names[kept - 1], source->names[i]) == 0) {
-            free(source->names[i]);
-        } else {
-            source->names[kept++] = source->names[i];
-        }
-    }
-    source->name_count = kept;
-}
-
 static void read_all(struct reader *reader, const char *path)
 {
     size_t length = 0;
@@ -188,7 +171,9 @@ void sweep_source_read(const char *path, struct sweep_source *source_out)
     XXH128_hash_t hash = XXH3_128bits_digest(reader->state);
     (void)snprintf(source_out->digest, sizeof source_out->digest, "%016llx%016llx",
                    (unsigned long long)hash.high64, (unsigned long long)hash.low64);
-    sort_names(source_out);
+    if (source_out->name_count > 1) {
+        qsort(source_out->names, source_out->name_count, sizeof *source_out->names, order_of_names);
+    }
     XXH3_freeState(reader->state);
     free(reader->folder);
     free(reader);

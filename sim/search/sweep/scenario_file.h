@@ -15,7 +15,7 @@ struct sweep_source {
     char *path;      /* owned */
     char *text;      /* owned; NULL: cannot be read as a text */
     char digest[33]; /* hexadecimal */
-    char **names;    /* owned; of c:sometimes, sorted, each once */
+    char **names;    /* owned; of c:sometimes, sorted */
     size_t name_count;
 };
 

@@ -15,27 +15,10 @@ struct build {
 
 static void note_name(struct sweep_scenario_sum *sum, const char *name, bool is_reached)
 {
-    size_t low = 0, high = sum->name_count;
-    while (low < high) {
-        size_t middle = (low + high) / 2;
-        if (strcmp(sum->names[middle].name, name) < 0) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
+    const bool is_known = json_object_get(sum->names, name) != NULL;
+    if (is_known ? is_reached : json_object_size(sum->names) < SWEEP_NAMES_MAX) {
+        json_object_set_new_nocheck(sum->names, name, json_boolean(is_reached));
     }
-    if (low < sum->name_count && strcmp(sum->names[low].name, name) == 0) {
-        sum->names[low].is_reached = sum->names[low].is_reached || is_reached;
-        return;
-    }
-    if (sum->name_count == SWEEP_NAMES_MAX) {
-        return;
-    }
-    struct sweep_name *grown = sim_must(realloc(sum->names, (sum->name_count + 1) * sizeof *grown));
-    sum->names = grown;
-    memmove(grown + low + 1, grown + low, (sum->name_count - low) * sizeof *grown);
-    grown[low] = (struct sweep_name){sim_copy_text(name), is_reached};
-    sum->name_count += 1;
 }
 
 static void note_names(struct sweep_scenario_sum *sum, const json_t *list, bool is_reached)
@@ -50,32 +33,6 @@ static void note_names(struct sweep_scenario_sum *sum, const json_t *list, bool 
 
 /* ---- Runs -------------------------------------------------------------------------------------------- */
 
-static void add_reach(struct sweep_summary *summary, const json_t *result)
-{
-    const json_t *groups = json_object_get(result, "reach");
-    for (int index = 0; index < SIM_REACH_GROUP_COUNT; index++) {
-        enum sim_reach_group group = (enum sim_reach_group)index;
-        const json_t *rows = json_object_get(groups, sim_reach_group_name(group));
-        for (size_t row = 0; row < sim_reach_row_count(group) && json_object_size(rows) > 0;
-             row++) {
-            summary->reach[index][row] += sim_json_get_count(rows, sim_reach_row_name(group, row));
-        }
-    }
-}
-
-static void add_numbers(struct sweep_summary *summary, const struct sweep_run *run)
-{
-    const json_t *result = run->result;
-    summary->runs += 1;
-    summary->ends[run->end] += 1;
-    summary->vacuous += json_is_true(json_object_get(result, "vacuous"));
-    summary->events += sim_json_get_count(result, "events");
-    summary->bytes_replicated += sim_json_get_count(result, "bytes_replicated");
-    summary->virtual_s += json_number_value(json_object_get(result, "virtual_seconds"));
-    summary->run_wall_s += run->wall_s;
-    add_reach(summary, result);
-}
-
 static bool add_run(void *context, const struct sweep_run *run)
 {
     struct build *build = context;
@@ -87,7 +44,13 @@ static bool add_run(void *context, const struct sweep_run *run)
     struct sweep_scenario_sum *sum = &summary->scenarios[scenario];
     sum->runs += 1;
     sum->wrong_runs += run->end == SWEEP_END_ERROR;
-    add_numbers(summary, run);
+    summary->runs += 1;
+    summary->ends[run->end] += 1;
+    summary->vacuous += json_is_true(json_object_get(run->result, "vacuous"));
+    summary->events += sim_json_get_count(run->result, "events");
+    summary->bytes_replicated += sim_json_get_count(run->result, "bytes_replicated");
+    summary->virtual_s += json_number_value(json_object_get(run->result, "virtual_seconds"));
+    sim_reach_add(&summary->reach, json_object_get(run->result, "reach"));
     report_remarks_add(&summary->remarks, run->scenario, run->result);
     sweep_reason_add(&summary->reason, run);
     note_names(sum, json_object_get(run->result, "reached"), true);
@@ -104,23 +67,9 @@ static bool add_run(void *context, const struct sweep_run *run)
 
 /* ---- The whole --------------------------------------------------------------------------------------- */
 
-static void prepare(const struct sweep_plan *plan, struct sweep_summary *summary)
-{
-    memset(summary, 0, sizeof *summary);
-    summary->plan = plan;
-    summary->scenarios = sim_calloc(plan->scenario_count, sizeof *summary->scenarios);
-    summary->groups = sweep_groups_new();
-    summary->seen = sweep_seen_new();
-    for (int group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
-        summary->reach[group] = sim_calloc(sim_reach_row_count((enum sim_reach_group)group),
-                                           sizeof *summary->reach[group]);
-    }
-}
-
 static bool has_run(void *context, const char *path, uint64_t seed)
 {
-    struct sweep_db *db = context;
-    return sweep_db_has(db, path, seed);
+    return sweep_db_has(context, path, seed);
 }
 
 /* States that stand in the file, of scenarios of which a run came back. */
@@ -138,7 +87,14 @@ int sweep_summary_build(const struct sweep_plan *plan, const struct sweep_source
                         struct sweep_summary *summary, char note_out[SWEEP_NOTE_BYTES])
 {
     struct build build = {summary, junit};
-    prepare(plan, summary);
+    *summary = (struct sweep_summary){
+        .plan = plan,
+        .scenarios = sim_calloc(plan->scenario_count, sizeof *summary->scenarios),
+        .groups = sweep_groups_new(),
+        .seen = sweep_seen_new()};
+    for (size_t i = 0; i < plan->scenario_count; i++) {
+        summary->scenarios[i].names = json_object();
+    }
     int status = sweep_db_each(db, add_run, &build, note_out);
     sweep_lags_end(&summary->lags);
     note_written_names(summary, sources);
@@ -156,15 +112,9 @@ int sweep_summary_build(const struct sweep_plan *plan, const struct sweep_source
 void sweep_summary_clear(struct sweep_summary *summary)
 {
     for (size_t i = 0; summary->scenarios != NULL && i < summary->plan->scenario_count; i++) {
-        for (size_t k = 0; k < summary->scenarios[i].name_count; k++) {
-            free(summary->scenarios[i].names[k].name);
-        }
-        free(summary->scenarios[i].names);
+        json_decref(summary->scenarios[i].names);
     }
     free(summary->scenarios);
-    for (int group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
-        free(summary->reach[group]);
-    }
     sweep_groups_free(summary->groups);
     sweep_seen_free(summary->seen);
     sweep_lags_clear(&summary->lags);
@@ -176,46 +126,137 @@ void sweep_summary_clear(struct sweep_summary *summary)
 
 int sweep_summary_code(const struct sweep_summary *summary)
 {
-    static const int gravity[] = {3, 1, 2};
-    for (size_t i = 0; i < sizeof gravity / sizeof gravity[0]; i++) {
-        for (int end = 0; end < SWEEP_END_COUNT; end++) {
-            if (summary->ends[end] > 0 && sweep_end_code((enum sweep_end)end) == gravity[i]) {
-                return gravity[i];
-            }
+    enum sweep_end gravest = SWEEP_END_PASS;
+    for (enum sweep_end end = 0; end < SWEEP_END_COUNT; end++) {
+        if (summary->ends[end] > 0 && sweep_end_gravity(end) > sweep_end_gravity(gravest)) {
+            gravest = end;
         }
     }
-    return summary->runs == 0 && summary->missing.count > 0 ? gravity[0] : 0;
+    const bool is_nothing_run = summary->runs == 0 && summary->missing.count > 0;
+    return sweep_end_code(is_nothing_run ? SWEEP_END_BROKEN : gravest);
 }
 
-/* ---- Floors ------------------------------------------------------------------------------------------ */
+/* ---- JSON -------------------------------------------------------------------------------------------- */
 
-bool sweep_summary_next_short(const struct sweep_summary *summary, size_t *at,
-                              struct sweep_short *short_out)
+static json_t *make_ends(const struct sweep_summary *summary)
 {
-    size_t base = 0;
-    for (int index = 0; index < SIM_REACH_GROUP_COUNT; index++) {
-        enum sim_reach_group group = (enum sim_reach_group)index;
-        size_t rows = sim_reach_row_count(group);
-        for (; *at < base + rows; *at += 1) {
-            size_t row = *at - base;
-            uint64_t floor = sim_reach_row_floor(group, row);
-            if (summary->reach[index][row] < floor) {
-                *short_out = (struct sweep_short){group, row, summary->reach[index][row], floor};
-                *at += 1;
-                return true;
+    json_t *ends = json_object();
+    for (enum sweep_end end = 0; end < SWEEP_END_COUNT; end++) {
+        json_object_set_new(ends, sweep_end_name(end), sim_json_count(summary->ends[end]));
+    }
+    return ends;
+}
+
+static json_t *make_group(const struct sweep_group *group)
+{
+    json_t *scenarios = json_array();
+    for (size_t i = 0; i < group->scenario_count; i++) {
+        json_array_append_new(scenarios, sim_json_text(group->scenarios[i]));
+    }
+    return json_pack("{ss ss so so so so so so so so ss ss ss sf}", "end",
+                     sweep_end_name(group->end), "property", group->property, "place",
+                     sim_json_text(group->place), "message", sim_json_text(group->message), "runs",
+                     sim_json_count(group->run_count), "first", sim_json_count(group->first_count),
+                     "scenarios", scenarios, "path", sim_json_text(group->path), "scenario",
+                     sim_json_text(group->scenario), "seed", sim_json_seed(group->seed), "repeat",
+                     group->repeat, "node", group->node, "detail", group->detail, "time_s",
+                     group->time_s);
+}
+
+static json_t *make_groups(const struct sweep_summary *summary)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < sweep_groups_count(summary->groups); i++) {
+        json_array_append_new(list, make_group(sweep_groups_at(summary->groups, i)));
+    }
+    return list;
+}
+
+static json_t *make_missing(const struct sweep_summary *summary)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < summary->missing.count; i++) {
+        const struct sweep_range *range = &summary->missing.ranges[i];
+        const struct sweep_scenario *scenario = &summary->plan->scenarios[range->scenario];
+        json_array_append_new(
+            list,
+            json_pack("{so so s[oo] so}", "scenario", sim_json_text(scenario->name), "path",
+                      sim_json_text(scenario->path), "seeds", sim_json_seed(range->seed_first),
+                      sim_json_seed(range->seed_last), "runs", sim_json_count(range->count)));
+    }
+    return list;
+}
+
+static int order_of_names(const void *left, const void *right)
+{
+    return strcmp(*(const char *const *)left, *(const char *const *)right);
+}
+
+static json_t *make_unseen(const struct sweep_summary *summary)
+{
+    json_t *list = json_array(), *is_reached;
+    for (size_t i = 0; i < summary->plan->scenario_count; i++) {
+        const char *unseen[SWEEP_NAMES_MAX], *name;
+        size_t count = 0;
+        json_object_foreach(summary->scenarios[i].names, name, is_reached)
+        {
+            if (json_is_false(is_reached)) {
+                unseen[count++] = name;
             }
         }
-        base += rows;
+        qsort((void *)unseen, count, sizeof *unseen, order_of_names);
+        for (size_t k = 0; k < count; k++) {
+            json_array_append_new(list, json_pack("{so so}", "scenario",
+                                                  sim_json_text(summary->plan->scenarios[i].name),
+                                                  "name", sim_json_text(unseen[k])));
+        }
     }
-    return false;
+    return list;
+}
+
+static json_t *make_shorts(const struct sweep_summary *summary)
+{
+    json_t *list = json_array();
+    for (enum sim_reach_group group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
+        for (size_t row = 0; row < sim_reach_row_count(group); row++) {
+            const uint64_t count = sim_reach_row_count_of(&summary->reach, group, row);
+            const uint64_t floor = sim_reach_row_floor(group, row);
+            if (count < floor) {
+                json_array_append_new(
+                    list, json_pack("{ss ss so so}", "group", sim_reach_group_name(group), "name",
+                                    sim_reach_row_name(group, row), "count", sim_json_count(count),
+                                    "floor", sim_json_count(floor)));
+            }
+        }
+    }
+    return list;
 }
 
 size_t sweep_summary_short_count(const struct sweep_summary *summary)
 {
-    struct sweep_short row;
-    size_t at = 0, count = 0;
-    while (sweep_summary_next_short(summary, &at, &row)) {
-        count += 1;
-    }
+    json_t *shorts = make_shorts(summary);
+    const size_t count = json_array_size(shorts);
+    json_decref(shorts);
     return count;
+}
+
+json_t *sweep_summary_json(const struct sweep_summary *summary)
+{
+    const struct sweep_plan *plan = summary->plan;
+    json_t *object = json_pack(
+        "{sb so so s[oo] s[ii] so so so so so so so so so so so so so}", "summary", 1, "runs",
+        sim_json_count(summary->runs), "ends", make_ends(summary), "seeds",
+        sim_json_seed(plan->seed_first), sim_json_seed(plan->seed_last), "shard",
+        (int)plan->shard_index, (int)plan->shard_count, "scenarios",
+        sim_json_count(plan->scenario_count), "vacuous", sim_json_count(summary->vacuous), "events",
+        sim_json_count(summary->events), "bytes_replicated",
+        sim_json_count(summary->bytes_replicated), "virtual_seconds", json_real(summary->virtual_s),
+        "lag", sweep_lags_json(&summary->lags), "lost", sweep_losses_json(&summary->losses),
+        "groups", make_groups(summary), "not_reached", make_missing(summary),
+        "never_reached_states", make_unseen(summary), "reach", sim_reach_json(&summary->reach),
+        "under_floor", make_shorts(summary), "novelty", sweep_seen_json(summary->seen));
+    const char *reason = summary->reason.text;
+    report_remarks_json(&summary->remarks, object);
+    json_object_set_new(object, "reason", sim_json_text(reason[0] != '\0' ? reason : NULL));
+    return object;
 }

@@ -16,17 +16,10 @@
 /* Names of c:sometimes that are kept of one scenario; names made at run time might have no end. */
 #define SWEEP_NAMES_MAX 1000
 
-/* A name of c:sometimes, and whether a seed came there. */
-struct sweep_name {
-    char *name; /* owned */
-    bool is_reached;
-};
-
 struct sweep_scenario_sum {
     uint64_t runs;
-    uint64_t wrong_runs;      /* of those, ended by an error of the scenario */
-    struct sweep_name *names; /* owned; sorted */
-    size_t name_count;
+    uint64_t wrong_runs; /* of those, ended by an error of the scenario */
+    json_t *names;       /* owned; maps each name of c:sometimes to whether a run reached it */
 };
 
 struct sweep_summary {
@@ -34,15 +27,15 @@ struct sweep_summary {
     uint64_t runs, ends[SWEEP_END_COUNT]; /* all, and by how they ended */
     uint64_t vacuous;                     /* random trouble that did nothing */
     uint64_t events, bytes_replicated;
-    double virtual_s, run_wall_s;           /* sums over the runs */
-    struct sweep_scenario_sum *scenarios;   /* owned; as in the plan */
-    uint64_t *reach[SIM_REACH_GROUP_COUNT]; /* owned; sums by row (sim/result/reach.h) */
-    struct sweep_seen *seen;                /* owned; states, and faults by state */
-    struct sweep_groups *groups;            /* owned; failures by cause */
-    struct sweep_lags lags;                 /* how late copies were */
-    struct sweep_losses losses;             /* files that runs lost */
-    struct sweep_ranges missing;            /* runs that were not reached */
-    struct report_remarks remarks;          /* releases and warnings */
+    double virtual_s;                     /* the sum over the runs */
+    struct sweep_scenario_sum *scenarios; /* owned; as in the plan */
+    struct sim_reach reach;               /* the sum over the runs */
+    struct sweep_seen *seen;              /* owned; states, and faults by state */
+    struct sweep_groups *groups;          /* owned; failures by cause */
+    struct sweep_lags lags;               /* how late copies were */
+    struct sweep_losses losses;           /* files that runs lost */
+    struct sweep_ranges missing;          /* runs that were not reached */
+    struct report_remarks remarks;        /* releases and warnings */
     struct sweep_reason reason;
 };
 
@@ -56,15 +49,8 @@ void sweep_summary_clear(struct sweep_summary *summary);
 
 /* The gravest of the runs: 3, then 1, then 2; also 3 when there is none and there should be. */
 int sweep_summary_code(const struct sweep_summary *summary);
-/* Rows of reach below their floor: how many, and one after another (start with zeros). */
-struct sweep_short {
-    enum sim_reach_group group;
-    size_t row;
-    uint64_t count, floor;
-};
+/* Counts the rows of reach that are below their floor. */
 size_t sweep_summary_short_count(const struct sweep_summary *summary);
-bool sweep_summary_next_short(const struct sweep_summary *summary, size_t *at,
-                              struct sweep_short *short_out);
 
 /* The last line of `sweep --json`, without the keys that `driven` and the command line know. */
 json_t *sweep_summary_json(const struct sweep_summary *summary);

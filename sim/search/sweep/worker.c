@@ -2,6 +2,7 @@
 
 #include "sim/search/sweep/worker.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,9 +14,10 @@
 #include "protocol/base/error.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/world.h"
+#include "sim/lag/copies.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/novelty.h"
-#include "sim/search/sweep/worker_report.h"
+#include "sim/run/run.h"
 
 #define HEAP_BYTES      ((size_t)16 << 20)
 #define HUGE_PAGE_BYTES ((uintptr_t)2 << 20)
@@ -62,35 +64,71 @@ static void world_ends(void *context, struct sim_world *world)
     hooks->clockwork->watch(NULL);
 }
 
-/* A script that is wrong has no world, and so no result; what is known is told all the same. */
-static int write_result(const struct sweep_task *task, const struct script_outcome *outcome,
+/* A script that is wrong has no world, and so no result; what is known is written all the same. */
+static int write_result(const struct sweep_task *task, struct script_outcome *outcome,
                         double wall_s, FILE *file)
 {
-    struct sim_result made;
-    struct sim_result *result = outcome->result;
-    char error[SCRIPT_TEXT_MAX];
     char scenario[SCRIPT_TEXT_MAX];
-    if (result == NULL) {
-        memset(&made, 0, sizeof made);
-        (void)snprintf(scenario, sizeof scenario, "%s", task->scenario);
-        made.scenario = scenario;
-        made.params_json = outcome->params_json;
-        made.arguments = outcome->arguments;
-        result = &made;
+    (void)snprintf(scenario, sizeof scenario, "%s", task->scenario);
+    struct sim_result result = {
+        .scenario = scenario, .params_json = outcome->params_json, .arguments = outcome->arguments};
+    if (outcome->result != NULL) {
+        result = *outcome->result;
     }
     if (outcome->end == SCRIPT_END_ERROR || outcome->end == SCRIPT_END_BROKEN) {
-        (void)snprintf(error, sizeof error, "%s", outcome->error);
-        free(result == &made ? NULL : result->error);
-        result->error = error;
-        result->verdict = SIM_VERDICT_ERROR;
+        result.error = outcome->error;
+        result.verdict = SIM_VERDICT_ERROR;
     }
-    result->seed = task->script.seed;
-    result->wall_seconds = (double)(uint64_t)(wall_s * 1e6) / 1e6;
-    int status = sim_result_write_json(result, file);
-    if (result->error == error) {
-        result->error = NULL;
+    result.seed = task->script.seed;
+    result.wall_seconds = (double)(uint64_t)(wall_s * 1e6) / 1e6;
+    return sim_result_write_json(&result, file);
+}
+
+static json_t *make_states(const struct sim_novelty *novelty, const struct sweep_seen *seen)
+{
+    const uint64_t *states = NULL;
+    size_t count = sim_novelty_states(novelty, &states);
+    json_t *list = json_array();
+    for (size_t row = 0; row < count; row++) {
+        if (seen == NULL || !sweep_seen_has(seen, states[row])) {
+            json_array_append_new(list, json_sprintf("%" PRIx64, states[row]));
+        }
     }
-    return status;
+    return list;
+}
+
+static json_t *make_cells(const struct sim_novelty *novelty)
+{
+    json_t *list = json_array();
+    for (enum sim_novelty_fault fault = 0; fault < SIM_NOVELTY_FAULT_COUNT; fault++) {
+        for (enum sim_reach_state state = 0; state < SIM_REACH_STATE_COUNT; state++) {
+            uint64_t count = sim_novelty_cell(novelty, fault, state);
+            if (count > 0) {
+                json_array_append_new(list, json_pack("[ssI]", sim_novelty_fault_name(fault),
+                                                      sim_reach_row_name(SIM_REACH_STATES, state),
+                                                      (json_int_t)count));
+            }
+        }
+    }
+    return list;
+}
+
+int sweep_extra_write(const struct script_outcome *outcome, const struct sim_novelty *novelty,
+                      const struct sweep_seen *seen, FILE *file)
+{
+    json_t *extra = json_object();
+    json_t *lag = outcome->world == NULL ? json_array()
+                                         : sim_lag_by_node_json(sim_world_copies(outcome->world));
+    json_object_set_new(extra, "lag", lag);
+    if (novelty != NULL) {
+        json_object_set_new(extra, "states", make_states(novelty, seen));
+        json_object_set_new(extra, "cells", make_cells(novelty));
+    }
+    const bool is_written =
+        json_dumpf(extra, file, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) == 0 &&
+        fputc('\n', file) != EOF;
+    json_decref(extra);
+    return is_written ? SWEEP_OK : SWEEP_ERR_WRITE;
 }
 
 static enum sweep_end end_of(const struct sweep_task *task, struct script_outcome *outcome,

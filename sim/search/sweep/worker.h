@@ -2,6 +2,7 @@
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_WORKER_H
 #define REPLISIM_SIM_SEARCH_SWEEP_WORKER_H
 
+#include "sim/base/process/pool.h"
 #include "sim/result/decision.h"
 #include "sim/script/script.h"
 #include "sim/search/sweep/coverage.h"
@@ -35,5 +36,22 @@ struct sweep_clockwork {
 /* In the child; gives its exit code. */
 int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork *clockwork,
                      int result_file);
+
+/* Writes the second line. `novelty` may be NULL. States that `seen` has are skipped, since the reader knows them; it may
+ * be NULL too. Errors: WRITE. */
+SWEEP_MUST_USE int sweep_extra_write(const struct script_outcome *outcome,
+                                     const struct sim_novelty *novelty,
+                                     const struct sweep_seen *seen, FILE *file);
+
+struct sweep_gathered {
+    struct sweep_run run;   /* borrows from here and from the task */
+    json_t *result, *extra; /* owned; extra may be NULL */
+    char *line;             /* owned; both objects, each ended by a zero */
+};
+
+/* Returns the run of a worker that ended, in the parent. There is a result whatever became of the worker. */
+void sweep_gather(const struct process_ended *ended, const struct sweep_task *task,
+                  struct sweep_gathered *gathered_out);
+void sweep_gathered_clear(struct sweep_gathered *gathered);
 
 #endif

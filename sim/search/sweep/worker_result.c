@@ -1,11 +1,11 @@
-#include "sim/search/sweep/worker_result.h"
-
+/* Turns a worker that ended into the result of its run. */
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
+#include "sim/search/sweep/worker.h"
 
 #define ERROR_BYTES (2 * PROCESS_NOISE_BYTES)
 
@@ -33,27 +33,6 @@ static bool is_sanitizer_report(const char *noise, char line_out[SWEEP_NOTE_BYTE
            find_line(noise, "Sanitizer:", line_out);
 }
 
-static enum sweep_end explain_signal(const struct process_ended *ended,
-                                     char why_out[SWEEP_NOTE_BYTES])
-{
-    char line[SWEEP_NOTE_BYTES];
-    if (is_sanitizer_report(ended->noise, line)) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "%s", line);
-        return SWEEP_END_SANITIZER;
-    }
-    if (ended->signal == SIGKILL) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES,
-                       "killed, as the system does when memory runs out");
-        return SWEEP_END_MEMORY;
-    }
-    if (find_line(ended->noise, "assertion failed: ", line)) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "crashed: %.400s", line);
-    } else {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "crashed: %s", strsignal(ended->signal));
-    }
-    return SWEEP_END_CRASH;
-}
-
 static enum sweep_end explain(const struct process_ended *ended, const struct sweep_task *task,
                               char why_out[SWEEP_NOTE_BYTES])
 {
@@ -67,15 +46,24 @@ static enum sweep_end explain(const struct process_ended *ended, const struct sw
                        task->timeout_s);
         return SWEEP_END_TIMEOUT;
     }
-    if (ended->is_signalled) {
-        return explain_signal(ended, why_out);
-    }
     if (is_sanitizer_report(ended->noise, why_out)) {
         return SWEEP_END_SANITIZER;
     }
-    (void)snprintf(why_out, SWEEP_NOTE_BYTES, "ended without a result, with exit code %d",
-                   ended->code);
-    return SWEEP_END_LOST;
+    if (!ended->is_signalled) {
+        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "ended without a result, with exit code %d",
+                       ended->code);
+        return SWEEP_END_LOST;
+    }
+    if (ended->signal == SIGKILL) {
+        (void)snprintf(why_out, SWEEP_NOTE_BYTES,
+                       "killed, as the system does when memory runs out");
+        return SWEEP_END_MEMORY;
+    }
+    char line[SWEEP_NOTE_BYTES];
+    const bool is_assertion = find_line(ended->noise, "assertion failed: ", line);
+    (void)snprintf(why_out, SWEEP_NOTE_BYTES, "crashed: %.400s",
+                   is_assertion ? line : strsignal(ended->signal));
+    return SWEEP_END_CRASH;
 }
 
 /* ---- A result, whatever happened -------------------------------------------------------------------- */

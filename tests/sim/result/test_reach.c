@@ -1,5 +1,7 @@
 /* What a run counts of itself. */
 
+#include <jansson.h>
+
 #include "fault/catalog.h"
 #include "protocol/base/error.h"
 #include "protocol/replication/puller.h"
@@ -94,7 +96,9 @@ TEST(sum_has_every_group)
     other.acks_sent[RP_ACK_CODE_AUTH] = 4;
     other.acks_received[RP_ACK_CODE_AUTH] = 5;
     reach = other;
-    sim_reach_add(&reach, &other);
+    json_t *counts = sim_reach_json(&other);
+    sim_reach_add(&reach, counts);
+    json_decref(counts);
     ck_assert_uint_eq(reach.checked[SIM_PROP_CONVERGES], 2);
     ck_assert_uint_eq(reach.faults[sim_reach_fault_place("kill")], 2);
     ck_assert_uint_eq(reach.states[SIM_REACH_RESCAN], 6);
