@@ -73,13 +73,10 @@ static void put_stamp(struct trace_chrome *chrome, size_t lane, unsigned track)
     struct sim_builder *line = &chrome->line;
     char fraction[8];
     (void)snprintf(fraction, sizeof fraction, ".%03u", (unsigned)(chrome->now_ns % RP_NS_PER_US));
-    sim_builder_text(line, ",\"ts\":");
-    trace_put_number(line, chrome->now_ns / RP_NS_PER_US);
+    trace_put_count(line, "ts", chrome->now_ns / RP_NS_PER_US);
     sim_builder_text(line, fraction);
-    sim_builder_text(line, ",\"pid\":");
-    trace_put_number(line, lane + 1);
-    sim_builder_text(line, ",\"tid\":");
-    trace_put_number(line, track);
+    trace_put_count(line, "pid", lane + 1);
+    trace_put_count(line, "tid", track);
 }
 
 /* The line up to its arguments: `put_...` and write_end follow. */
@@ -115,14 +112,6 @@ static void write_end(struct trace_chrome *chrome)
     (void)fwrite(line->bytes, 1, line->length_bytes, chrome->file);
 }
 
-static void put_value(struct trace_chrome *chrome, const char *name, uint64_t value)
-{
-    sim_builder_text(&chrome->line, ",\"");
-    sim_builder_text(&chrome->line, name);
-    sim_builder_text(&chrome->line, "\":");
-    trace_put_number(&chrome->line, value);
-}
-
 static void write_name(struct trace_chrome *chrome, const char *what, struct rp_view name,
                        size_t lane, unsigned track)
 {
@@ -148,7 +137,7 @@ static size_t add_lane(struct trace_chrome *chrome, struct rp_view name)
         (struct lane){.name = sim_copy_view(name), .name_bytes = name.length_bytes};
     write_name(chrome, "process_name", name, index, 0);
     write_begin(chrome, "M", rp_view_text("process_sort_index"), index, 0);
-    put_value(chrome, "sort_index", index);
+    trace_put_count(&chrome->line, "sort_index", index);
     write_end(chrome);
     return index;
 }
@@ -208,15 +197,15 @@ static void instant(struct trace_chrome *chrome, size_t lane, enum track track, 
 static void count_pulls(struct trace_chrome *chrome, size_t lane)
 {
     write_begin(chrome, "C", rp_view_text("pulls"), lane, 0);
-    put_value(chrome, "queued", chrome->lanes[lane].queued_count);
-    put_value(chrome, "running", chrome->lanes[lane].running_count);
+    trace_put_count(&chrome->line, "queued", chrome->lanes[lane].queued_count);
+    trace_put_count(&chrome->line, "running", chrome->lanes[lane].running_count);
     write_end(chrome);
 }
 
 static void count_flushes(struct trace_chrome *chrome, size_t lane, uint64_t depth)
 {
     write_begin(chrome, "C", rp_view_text("flushes"), lane, 0);
-    put_value(chrome, "queued", depth);
+    trace_put_count(&chrome->line, "queued", depth);
     write_end(chrome);
 }
 

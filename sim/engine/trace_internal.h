@@ -12,13 +12,10 @@ void trace_sink_free(struct trace_sink *sink); /* NULL is fine */
 void trace_sink_record(void *sink, const struct sim_trace_record *record);
 RP_MUST_USE int trace_sink_end(struct trace_sink *sink);
 
-/* Appends to a line. */
-void trace_put_number(struct sim_builder *line, uint64_t number);
+/* Appends ,"name":number to a line. */
+void trace_put_count(struct sim_builder *line, const char *name, uint64_t number);
 /* Appends `time_s`: seconds since `zero_ns`, negative before it. Appends nothing if `zero_ns` is 0. */
 void trace_put_story_time(struct sim_builder *line, rp_time_ns time_ns, rp_time_ns zero_ns);
-/* A JSON string. Bytes beyond ASCII are written as the code points of the same number: the text stays
- * valid JSON whatever a path holds. */
-void trace_put_text(struct sim_builder *line, struct rp_view text);
 /* ,"name":"text"; nothing of an empty text. */
 void trace_put_member(struct sim_builder *line, const char *name, struct rp_view text);
 /* The members of an observation behind its name: path, peer, ... value2, each after a comma. */

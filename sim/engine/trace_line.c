@@ -17,7 +17,7 @@
 
 /* ---- Appending --------------------------------------------------------------------------------- */
 
-void trace_put_number(struct sim_builder *line, uint64_t number)
+static void put_number(struct sim_builder *line, uint64_t number)
 {
     char digits[20];
     size_t at = sizeof digits;
@@ -33,7 +33,7 @@ static void put_signed(struct sim_builder *line, int64_t number)
     if (number < 0) {
         sim_builder_text(line, "-");
     }
-    trace_put_number(line, number < 0 ? 0 - (uint64_t)number : (uint64_t)number);
+    put_number(line, number < 0 ? 0 - (uint64_t)number : (uint64_t)number);
 }
 
 void trace_put_story_time(struct sim_builder *line, rp_time_ns time_ns, rp_time_ns zero_ns)
@@ -43,10 +43,10 @@ void trace_put_story_time(struct sim_builder *line, rp_time_ns time_ns, rp_time_
     }
     rp_time_ns distance_ns = time_ns < zero_ns ? zero_ns - time_ns : time_ns - zero_ns;
     sim_builder_text(line, time_ns < zero_ns ? ",\"time_s\":-" : ",\"time_s\":");
-    trace_put_number(line, distance_ns / RP_NS_PER_S);
+    put_number(line, distance_ns / RP_NS_PER_S);
     /* The fraction is written behind a 1, which keeps its leading zeros and then becomes the point. */
     size_t point = line->length_bytes;
-    trace_put_number(line, RP_NS_PER_S + distance_ns % RP_NS_PER_S);
+    put_number(line, RP_NS_PER_S + distance_ns % RP_NS_PER_S);
     line->bytes[point] = '.';
 }
 
@@ -61,7 +61,7 @@ static bool is_plain(struct rp_view text)
     return is_plain;
 }
 
-void trace_put_text(struct sim_builder *line, struct rp_view text)
+static void put_text(struct sim_builder *line, struct rp_view text)
 {
     if (is_plain(text)) {
         sim_builder_text(line, "\"");
@@ -92,16 +92,16 @@ void trace_put_member(struct sim_builder *line, const char *name, struct rp_view
         sim_builder_text(line, ",\"");
         sim_builder_text(line, name);
         sim_builder_text(line, "\":");
-        trace_put_text(line, text);
+        put_text(line, text);
     }
 }
 
-static void put_count(struct sim_builder *line, const char *name, uint64_t number)
+void trace_put_count(struct sim_builder *line, const char *name, uint64_t number)
 {
     sim_builder_text(line, ",\"");
     sim_builder_text(line, name);
     sim_builder_text(line, "\":");
-    trace_put_number(line, number);
+    put_number(line, number);
 }
 
 void trace_put_observation(struct sim_builder *line, const struct rp_observation *observation)
@@ -117,9 +117,9 @@ void trace_put_observation(struct sim_builder *line, const struct rp_observation
     }
     sim_builder_text(line, ",\"size_bytes\":");
     put_signed(line, observation->size_bytes);
-    put_count(line, "lsn", observation->lsn);
-    put_count(line, "value", observation->value);
-    put_count(line, "value2", observation->value2);
+    trace_put_count(line, "lsn", observation->lsn);
+    trace_put_count(line, "value", observation->value);
+    trace_put_count(line, "value2", observation->value2);
     if (observation->stamp_unix_ns != 0) {
         sim_builder_text(line, ",\"stamp_unix_ns\":");
         put_signed(line, observation->stamp_unix_ns);
@@ -146,7 +146,7 @@ static void put_note(struct sim_builder *line, const struct sim_trace_record *re
             if (at > 0) {
                 sim_builder_text(line, ",");
             }
-            trace_put_number(line, word_at(data.bytes + at));
+            put_number(line, word_at(data.bytes + at));
         }
         sim_builder_text(line, "]");
         return;
@@ -154,8 +154,8 @@ static void put_note(struct sim_builder *line, const struct sim_trace_record *re
     size_t shown_bytes = data.length_bytes < NOTE_BYTES_MAX ? data.length_bytes : NOTE_BYTES_MAX;
     trace_put_member(line, "text", rp_view_make(data.bytes, shown_bytes));
     if (shown_bytes < data.length_bytes) {
-        put_count(line, "length", data.length_bytes);
-        put_count(line, "digest", XXH3_64bits(data.bytes, data.length_bytes));
+        trace_put_count(line, "length", data.length_bytes);
+        trace_put_count(line, "digest", XXH3_64bits(data.bytes, data.length_bytes));
     }
 }
 
@@ -163,11 +163,11 @@ static void put_note(struct sim_builder *line, const struct sim_trace_record *re
 static void put_fault(struct sim_builder *line, const struct sim_fault_record *fault)
 {
     if (fault->id != 0) {
-        put_count(line, "fault_id", fault->id);
+        trace_put_count(line, "fault_id", fault->id);
     }
     for (size_t row = 0; row < fault->setting_count; row += 1) {
         sim_builder_text(line, row == 0 ? ",\"settings\":[{\"key\":" : ",{\"key\":");
-        trace_put_text(line, fault->settings[row].key);
+        put_text(line, fault->settings[row].key);
         trace_put_member(line, "value", fault->settings[row].value);
         sim_builder_text(line, row + 1 == fault->setting_count ? "}]" : "}");
     }
@@ -179,7 +179,7 @@ void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record 
                                         ",\"mark\":\""};
     line->length_bytes = 0;
     sim_builder_text(line, "{\"time_ns\":");
-    trace_put_number(line, record->time_ns);
+    put_number(line, record->time_ns);
     sim_builder_text(line, NAMES[record->sort]);
     switch (record->sort) {
     case SIM_TRACE_EVENT: sim_builder_text(line, sim_event_kind_name(record->event_kind)); break;
@@ -190,10 +190,10 @@ void sim_trace_line_set(struct sim_builder *line, const struct sim_trace_record 
     case SIM_TRACE_MARK: sim_builder_text(line, record->name); break;
     }
     sim_builder_text(line, "\",\"number\":");
-    trace_put_number(line, record->number);
+    put_number(line, record->number);
     trace_put_member(line, "node", record->node_id);
     switch (record->sort) {
-    case SIM_TRACE_EVENT: put_count(line, "argument", record->argument); break;
+    case SIM_TRACE_EVENT: trace_put_count(line, "argument", record->argument); break;
     case SIM_TRACE_OBSERVATION: trace_put_observation(line, &record->observation); break;
     case SIM_TRACE_NOTE: put_note(line, record); break;
     case SIM_TRACE_MARK: trace_put_member(line, "text", record->data); break;
