@@ -93,16 +93,56 @@ local function worst_command(report)
   return "\nRepeat the worst run:\n\n" .. block:format(command)
 end
 
+local function block(part, text)
+  return (part.heading and grid.code(part.heading) .. "\n\n" or "") .. text
+end
+
+local function join(parts, room)
+  local blocks = {}
+  fit(parts, room)
+  for index, part in ipairs(parts) do blocks[index] = block(part, part.text) end
+  return table.concat(blocks, "\n")
+end
+
+--- Returns the width of the tables without any of their rows.
+local function least_width(parts)
+  local width = 0
+  for _, part in ipairs(parts) do
+    width = width + grid.width(block(part, grid.markdown(part.grid, 0)))
+  end
+  return width
+end
+
+--- Gives half of the room to the first tables of --by, which stay whole, and omits the others.
+local function join_first(parts, room)
+  local others, blocks, used = {}, {}, 0
+  for _, part in ipairs(parts) do
+    if not part.heading then
+      others[#others + 1] = part
+    elseif used <= room // 2 then
+      local text = block(part, grid.markdown(part.grid, #part.grid.rows))
+      used = used + grid.width(text) + 1
+      if used <= room // 2 then blocks[#blocks + 1] = text end
+    end
+  end
+  local note = ("The first %d of %d tables; `replisim report` shows all.\n"):format(#blocks,
+    #parts - #others)
+  if #others > 0 then table.insert(blocks, 1, join(others, room // 2)) end
+  blocks[#blocks + 1] = note
+  return table.concat(blocks, "\n")
+end
+
 ---@param source table the document of report.c
 ---@return string
 function markdown.render(source)
   local report = document.load(source)
-  local text, parts, blocks = head(report), choose_tables(report), {}
-  fit(parts, CHARACTERS_MAX - COMMAND_MAX - HEADINGS_MAX - grid.width(text))
-  for index, part in ipairs(parts) do
-    blocks[index] = (part.heading and grid.code(part.heading) .. "\n\n" or "") .. part.text
+  local text, parts, command = head(report), choose_tables(report), worst_command(report)
+  local room = CHARACTERS_MAX - COMMAND_MAX - HEADINGS_MAX - grid.width(text)
+  if least_width(parts) <= CHARACTERS_MAX then
+    local comment = text .. join(parts, room) .. command
+    if grid.width(comment) <= CHARACTERS_MAX then return comment end
   end
-  return text .. table.concat(blocks, "\n") .. worst_command(report)
+  return text .. join_first(parts, room) .. command
 end
 
 return markdown

@@ -132,6 +132,18 @@ says '^label  *0\.[0-9.]+ .* the next one$|^label  *the next one  *0\.' "by the 
 run report a.db --by dwon
 expect 2 '--by dwon: no parameter of that name; there are: down' "no such parameter"
 
+# ---- A comment stays within GitHub's limit, however many tables --by makes ----
+cp a.db wide.db
+sqlite3 wide.db "CREATE TEMP TABLE first AS SELECT * FROM run ORDER BY id LIMIT 1;
+    INSERT INTO run (sweep, path, scenario, seed, end, wall_seconds)
+    SELECT sweep, 'copy' || value || '.lua', hex(zeroblob(50)) || value, 1, 'pass', 0
+    FROM first, generate_series(1, 400)"
+run report wide.db --by down --markdown
+expect 0 '' "400 tables"
+says '^The first [1-9][0-9]* of 401 tables' "400 tables"
+says '^| p99 |' "400 tables"
+[ "$("$program" report wide.db --by down --markdown | wc -c)" -le 65536 ] || fail "400 tables: too long"
+
 # ---- What if? Whatever was set otherwise is the question, and is named ----
 run report a.db down.db workers.db --by down
 says '^one --config replication_pull_workers=1$' "by a parameter, with others set"
