@@ -60,15 +60,6 @@ static int order_of_transfers(const void *left_pointer, const void *right_pointe
     return order != 0 ? order : strcmp(left->puller, right->puller);
 }
 
-static int order_of_runs(const void *left_pointer, const void *right_pointer)
-{
-    const struct many_run *left = left_pointer, *right = right_pointer;
-    if (left->group != right->group) {
-        return left->group < right->group ? -1 : 1;
-    }
-    return (left->seed > right->seed) - (left->seed < right->seed);
-}
-
 static void sort(void *list, size_t count, size_t item_bytes,
                  int (*order)(const void *left, const void *right))
 {
@@ -88,7 +79,7 @@ static void assign_runs(struct many_set *set)
         set->runs[i].group = new_indices[set->runs[i].group];
     }
     free(new_indices);
-    sort(set->runs, set->run_count, sizeof *set->runs, order_of_runs);
+    many_sort_runs(set);
     for (size_t i = set->run_count; i-- > 0;) {
         struct many_group *group = &set->groups[set->runs[i].group];
         group->first_run = i;
@@ -97,15 +88,49 @@ static void assign_runs(struct many_set *set)
 }
 
 /* Names stay raw while reading, because they are compared with the rows of the database. */
-static void make_names_printable(struct many_group *group)
+static void make_names_printable(struct many_set *set, struct many_group *group)
 {
     for (size_t i = 0; i < group->node_count; i++) {
-        many_make_printable(&group->nodes[i].name);
+        group->nodes[i].name = many_keep(set, group->nodes[i].name);
     }
     for (size_t i = 0; i < group->transfer_count; i++) {
-        many_make_printable(&group->transfers[i].server);
-        many_make_printable(&group->transfers[i].puller);
+        group->transfers[i].server = many_keep(set, group->transfers[i].server);
+        group->transfers[i].puller = many_keep(set, group->transfers[i].puller);
     }
+}
+
+/* The groups that share the name of a scenario. Each array is indexed by `is_traced`. */
+struct namesakes {
+    struct rp_view name;
+    const char *paths[2]; /* one of their paths, or NULL */
+    bool has_several_paths[2];
+};
+
+static bool has_other_path(const struct namesakes *all, bool is_traced, const char *path)
+{
+    return all->has_several_paths[is_traced] ||
+           (all->paths[is_traced] != NULL && strcmp(all->paths[is_traced], path) != 0);
+}
+
+static void mark_namesakes(struct many_set *set)
+{
+    struct rp_table by_name;
+    rp_table_init(&by_name, sim_libc_alloc());
+    for (size_t i = 0; i < set->group_count; i++) {
+        const struct many_group *group = &set->groups[i];
+        struct namesakes *all =
+            sim_arena_record(&set->arena, &by_name, rp_view_text(group->scenario), sizeof *all);
+        all->has_several_paths[group->is_traced] =
+            has_other_path(all, group->is_traced, group->path);
+        all->paths[group->is_traced] = group->path;
+    }
+    for (size_t i = 0; i < set->group_count; i++) {
+        struct many_group *group = &set->groups[i];
+        const struct namesakes *all = rp_table_get(&by_name, rp_view_text(group->scenario));
+        group->has_namesake = all->has_several_paths[group->is_traced];
+        group->is_also_simulated = group->is_traced && has_other_path(all, false, group->path);
+    }
+    rp_table_clear(&by_name);
 }
 
 static int check_query(const struct many_set *set, const struct many_query *query,
@@ -143,11 +168,12 @@ int many_arrange(struct many_set *set, const struct many_query *query,
     for (size_t i = 0; i < set->group_count; i++) {
         struct many_group *group = &set->groups[i];
         group->unsorted_index = i;
-        make_names_printable(group);
+        make_names_printable(set, group);
         sort(group->nodes, group->node_count, sizeof *group->nodes, order_of_nodes);
         sort(group->transfers, group->transfer_count, sizeof *group->transfers, order_of_transfers);
     }
     sort(set->groups, set->group_count, sizeof *set->groups, order_of_groups);
     assign_runs(set);
+    mark_namesakes(set);
     return check_query(set, query, note_out);
 }

@@ -44,19 +44,6 @@ static double scale(const struct many_gate *gate, double value)
     return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->measure)])) : value;
 }
 
-static size_t collect(const struct many_set *set, const struct many_group *group,
-                      const struct many_gate *gate, double *values)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < group->run_count; i++) {
-        double value = set->runs[group->first_run + i].values[gate->measure];
-        if (!isnan(value)) {
-            values[count++] = value;
-        }
-    }
-    return count;
-}
-
 /* Runs of both groups are sorted by seed. */
 static void collect_pairs(const struct many_set *old_set, const struct many_set *new_set,
                           const struct many_change *change, struct sides *sides)
@@ -204,8 +191,8 @@ static void measure_change(const struct many_set *old_set, const struct many_set
                            struct many_change *change, bool is_unpaired, struct sides *sides)
 {
     if (is_unpaired) {
-        sides->old_count = collect(old_set, change->old, &change->gate, sides->old);
-        sides->new_count = collect(new_set, change->new, &change->gate, sides->new);
+        sides->old_count = many_collect(old_set, change->old, change->gate.measure, sides->old);
+        sides->new_count = many_collect(new_set, change->new, change->gate.measure, sides->new);
         change->pairs = sides->old_count < sides->new_count ? sides->old_count : sides->new_count;
     } else {
         collect_pairs(old_set, new_set, change, sides);
@@ -307,15 +294,14 @@ static void add_differences(struct many_comparison *comparison, const struct man
 
 static size_t count_only_old(const struct many_comparison *comparison, const struct many_set *old)
 {
+    bool *is_compared = sim_calloc(old->group_count + 1, sizeof *is_compared);
     size_t count = old->group_count;
-    for (size_t i = 0; i < old->group_count; i++) {
-        for (size_t k = 0; k < comparison->count; k++) {
-            if (comparison->changes[k].old == &old->groups[i]) {
-                count -= 1;
-                break;
-            }
-        }
+    for (size_t i = 0; i < comparison->count; i++) {
+        const size_t index = (size_t)(comparison->changes[i].old - old->groups);
+        count -= !is_compared[index];
+        is_compared[index] = true;
     }
+    free(is_compared);
     return count;
 }
 

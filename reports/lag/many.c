@@ -1,84 +1,71 @@
 #include "reports/lag/many.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #include "reports/lag/many_internal.h"
 #include "sim/base/printable.h"
 
-void many_make_printable(char **text)
+const char *many_keep(struct many_set *set, const char *text)
 {
-    sim_make_printable(text);
-    for (char *at = *text; at != NULL && *at != '\0'; at++) {
-        *at = (char)(*at == '\n' || *at == '\t' ? ' ' : *at);
+    char *printable = sim_printable_copy(text);
+    for (char *at = strpbrk(printable, "\n\t"); at != NULL; at = strpbrk(at, "\n\t")) {
+        *at = ' ';
     }
-    if (*text != NULL) {
-        char *line = sim_one_line_copy(*text);
-        free(*text);
-        *text = line;
+    char *line = sim_one_line_copy(printable);
+    const char *kept = sim_arena_text(&set->arena, line);
+    free(line);
+    free(printable);
+    return kept;
+}
+
+static int order_of_runs(const void *left_pointer, const void *right_pointer)
+{
+    const struct many_run *left = left_pointer, *right = right_pointer;
+    if (left->group != right->group) {
+        return left->group < right->group ? -1 : 1;
+    }
+    if (left->seed != right->seed) {
+        return left->seed < right->seed ? -1 : 1;
+    }
+    return (left->source > right->source) - (left->source < right->source);
+}
+
+void many_sort_runs(struct many_set *set)
+{
+    if (set->run_count > 1) {
+        qsort(set->runs, set->run_count, sizeof *set->runs, order_of_runs);
     }
 }
 
-void many_slow_copy_clear(struct many_slow_copy *slow)
+size_t many_collect(const struct many_set *set, const struct many_group *group,
+                    enum sim_measure measure, double *values_out)
 {
-    free(slow->node);
-    free(slow->path);
-    free(slow->server);
-    free(slow->last_code);
-    *slow = (struct many_slow_copy){0};
-}
-
-void many_group_clear(struct many_group *group)
-{
-    for (size_t i = 0; i < group->node_count; i++) {
-        free(group->nodes[i].name);
-        free(group->nodes[i].lags);
+    size_t count = 0;
+    for (size_t i = 0; i < group->run_count; i++) {
+        values_out[count] = set->runs[group->first_run + i].values[measure];
+        count += isnan(values_out[count]) ? 0 : 1;
     }
-    for (size_t i = 0; i < group->transfer_count; i++) {
-        free(group->transfers[i].server);
-        free(group->transfers[i].puller);
-    }
-    for (size_t i = 0; i < group->slow_count; i++) {
-        many_slow_copy_clear(&group->slow[i]);
-    }
-    free(group->nodes);
-    free(group->transfers);
-    free(group->bins);
-    free(group->scenario);
-    free(group->path);
-    free(group->params);
-    free(group->value);
-    free(group->program);
-    free(group->commit_time);
-    free(group->unmeasured_repeat);
-    for (size_t i = 0; i < group->note_count; i++) {
-        free(group->notes[i]);
-    }
-    free(group->notes);
-    report_remarks_clear(&group->remarks);
-    for (size_t i = 0; i < group->setting_count; i++) {
-        free(group->settings[i].name);
-        free(group->settings[i].value);
-    }
-    free(group->settings);
-}
-
-void many_run_clear(struct many_run *run)
-{
-    free(run->repeat);
-    free(run->loss);
-    free(run->reason);
+    return count;
 }
 
 void many_clear(struct many_set *set)
 {
-    for (size_t i = 0; i < set->run_count; i++) {
-        many_run_clear(&set->runs[i]);
-    }
     for (size_t i = 0; i < set->group_count; i++) {
-        many_group_clear(&set->groups[i]);
+        struct many_group *group = &set->groups[i];
+        free(group->nodes);
+        free(group->transfers);
+        free(group->bins);
+        free((void *)group->notes);
+        free(group->settings);
+        report_remarks_clear(&group->remarks);
     }
     report_remarks_clear(&set->remarks);
     free(set->runs);
     free(set->groups);
+    if (set->source_count > 0) {
+        rp_table_clear(&set->group_indices);
+        rp_arena_clear(&set->arena);
+    }
     *set = (struct many_set){0};
 }

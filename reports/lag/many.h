@@ -1,11 +1,13 @@
 /* The replication lag of many runs, as read from databases of results (docs/results.md).
  *
  * The runs of one scenario file with equal parameters form a *group*. Seconds are virtual. INFINITY means "never", and
- * NAN means "unknown", since older results do not record everything. All strings are printable single lines. */
+ * NAN means "unknown", since older results do not record everything. All strings are printable single lines,
+ * and live in the arena of their set. */
 #ifndef REPLISIM_REPORTS_LAG_MANY_H
 #define REPLISIM_REPORTS_LAG_MANY_H
 
-#include "protocol/base/types.h"
+#include "protocol/base/buffer.h"
+#include "protocol/base/table.h"
 #include "reports/run/remarks.h"
 #include "reports/run/report.h"
 #include "sim/base/lag_format.h"
@@ -25,9 +27,9 @@ struct many_run {
     double values[SIM_MEASURE_COUNT];
     uint64_t copies; /* Counts the copies behind the quantiles, whether arrived or missing. */
     double wall_s;
-    char *repeat; /* owned; the command that reproduces the run, or NULL */
-    char *loss;   /* owned; the first lost file and how it was lost, or NULL */
-    char *reason; /* owned; why the run failed, or NULL */
+    const char *repeat; /* the command that reproduces the run, or NULL */
+    const char *loss;   /* the first lost file and how it was lost, or NULL */
+    const char *reason; /* why the run failed, or NULL */
     size_t group;
     size_t source;           /* Counts the databases that were read before the run's own. */
     const char *source_path; /* borrowed */
@@ -42,24 +44,24 @@ struct many_run {
 
 /* Sums and maxima for one node over all runs of a group. */
 struct many_node {
-    char *name; /* owned */
+    const char *name;
     uint64_t ends[SIM_LAG_END_COUNT];
     double max_s;
     size_t runs; /* Counts the runs that record the node's states. */
     double down_s, not_ready_s, behind_s;
     double stalest_s, ready_stalest_s;
     double stages_s[SIM_LAG_STAGE_COUNT];
-    uint64_t *lags; /* owned; a count for each merged bucket, or NULL if unknown */
+    uint64_t *lags; /* a count for each merged bucket, or NULL if unknown */
 };
 
 struct many_transfer {
-    char *server, *puller; /* owned; both are empty in the row that sums up all other pairs */
+    const char *server, *puller; /* both are empty in the row that sums up all other pairs */
     uint64_t files, bytes, wasted_bytes, refused, broken, retries;
 };
 
 #define MANY_SLOW_MAX 20
 struct many_slow_copy {
-    char *node, *path, *server, *last_code; /* owned; the last two may be NULL */
+    const char *node, *path, *server, *last_code; /* the last two may be NULL */
     uint64_t seed, attempts;
     double committed_s, lag_s, stages_s[SIM_LAG_STAGE_COUNT];
 };
@@ -72,26 +74,28 @@ enum many_setting_kind {
     MANY_FILE    /* the scenario file, whose value is a digest of its text */
 };
 struct many_setting {
-    char *name, *value; /* owned */
+    const char *name, *value;
     enum many_setting_kind kind;
 };
 
 struct many_group {
-    char *scenario, *path; /* owned */
-    char *params;          /* owned; "files=10 release=arc", without the parameter of --by */
-    char *value;           /* owned; the value of the parameter of --by, or NULL */
-    char *program;         /* owned; the version that made the first run */
-    char *commit_time;     /* owned; orders the groups of `--by label`; may be NULL */
+    const char *scenario, *path;
+    const char *params;            /* "files=10 release=arc", without the parameter of --by */
+    const char *value;             /* the value of the parameter of --by, or NULL */
+    const char *program;           /* the version that made the first run */
+    const char *commit_time;       /* orders the groups of `--by label`; may be NULL */
     struct many_setting *settings; /* owned; the settings of the first run */
     size_t setting_count, setting_capacity;
-    size_t first_run, run_count; /* a range of the set's runs */
-    uint32_t number_end;         /* Every run's `number` is below this. */
-    size_t unmeasured;           /* Counts runs without a result: crashes, timeouts, errors. */
-    uint64_t unmeasured_seed;    /* the lowest seed among those runs */
-    char *unmeasured_repeat;     /* owned; the command for that seed, or NULL */
-    size_t unsorted_index;       /* the group's index before many_arrange sorted the groups */
-    bool is_traced; /* The runs were computed from traces, and have names instead of seeds. */
-    char **notes;   /* owned; caveats about the traces */
+    size_t first_run, run_count;   /* a range of the set's runs */
+    uint32_t number_end;           /* Every run's `number` is below this. */
+    size_t unmeasured;             /* Counts runs without a result: crashes, timeouts, errors. */
+    uint64_t unmeasured_seed;      /* the lowest seed among those runs */
+    const char *unmeasured_repeat; /* the command for that seed, or NULL */
+    size_t unsorted_index;         /* the group's index before many_arrange sorted the groups */
+    bool has_namesake;      /* Another file of the same kind uses the name of this scenario. */
+    bool is_also_simulated; /* These are traces that have the name of a simulated scenario. */
+    bool is_traced;     /* The runs were computed from traces, and have names instead of seeds. */
+    const char **notes; /* owned; caveats about the traces */
     size_t note_count, note_capacity;
     struct report_remarks remarks;
     struct many_bin *bins; /* owned; without refills; empty if the results have no histograms */
@@ -108,6 +112,9 @@ struct many_group {
 
 /* A zeroed set is empty. */
 struct many_set {
+    struct rp_arena arena;
+    struct rp_table
+        group_indices; /* Finds a group by path, parameters and value, until the set is sorted. */
     struct many_run *runs; /* owned; sorted by group and seed */
     size_t run_count, run_capacity;
     struct many_group *groups; /* owned; sorted by path, parameters and value */

@@ -5,14 +5,7 @@
 #include <sqlite3.h>
 
 #include "reports/lag/compare.h"
-#include "sim/base/memory.h"
-
-/* Maps one scenario file of one sweep to the group of its runs. */
-struct many_group_key {
-    int64_t sweep;
-    char *path; /* owned */
-    size_t group;
-};
+#include "sim/base/arena.h"
 
 /* The lags of all nodes in the run whose rows are being read, without refills. */
 struct many_run_lags {
@@ -21,42 +14,50 @@ struct many_run_lags {
     double max_s;
 };
 
+struct many_reader;
+typedef void many_take_part(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row);
+
 /* The state of reading one source. */
 struct many_reader {
     struct many_set *set;
     const struct many_query *query;
     const struct many_source *source;
-    size_t *runs;      /* owned; maps a run's id to its index in the set, or to SIZE_MAX */
-    size_t run_id_end; /* Every id is below this. */
-    SIM_ARRAY(struct many_group_key) keys;
-    size_t last_key, last_node, last_transfer; /* Each search starts near its previous match. */
-    struct many_group *group;                  /* borrowed; receives the settings being read */
+    size_t *runs;           /* owned; maps a run's id to its index in the set, or to SIZE_MAX */
+    size_t run_id_end;      /* Every id is below this. */
+    struct rp_table files;  /* a record for each scenario file of each sweep */
+    size_t first_group_end; /* 1 + the index of the first run's group, or 0 */
+    size_t last_node, last_transfer; /* Each search starts near its previous match. */
+    struct many_group *group;        /* borrowed; receives the settings being read */
+    many_take_part *take_part;       /* receives the rows being read that refer to runs */
     struct many_run_lags current;
     int status; /* the first error; no query runs after it */
     char *note; /* REPORT_NOTE_BYTES */
 };
 
-/* Replaces an allocated string by a printable single line. NULL stays NULL. */
-void many_make_printable(char **text);
-void many_slow_copy_clear(struct many_slow_copy *slow);
-void many_run_clear(struct many_run *run);
-void many_group_clear(struct many_group *group);
+/* Returns the text as a printable single line in the set's arena. */
+const char *many_keep(struct many_set *set, const char *text);
+/* Sorts the runs by group, seed and source. */
+void many_sort_runs(struct many_set *set);
+/* Stores the known values of a measure in a group's runs, and returns their number. */
+size_t many_collect(const struct many_set *set, const struct many_group *group,
+                    enum sim_measure measure, double *values_out);
 
 /* Runs a query with `text` as its parameter, and calls `take` with each row. An error goes to reader->status. */
 void many_for_each_row(struct many_reader *reader, const char *sql, const char *text,
                        void (*take)(struct many_reader *reader, sqlite3_stmt *row));
 /* Returns a column as text that lives as long as the row. Null gives "". */
 const char *many_column_text(sqlite3_stmt *row, int column);
-/* These return a column as a printable line, which the caller frees. Null gives "" and NULL respectively. */
-char *many_column_copy(sqlite3_stmt *row, int column);
-char *many_column_copy_or_null(sqlite3_stmt *row, int column);
+/* These return a column as a printable line in the set's arena. Null gives "" and NULL respectively. */
+const char *many_column_copy(struct many_reader *reader, sqlite3_stmt *row, int column);
+const char *many_column_copy_or_null(struct many_reader *reader, sqlite3_stmt *row, int column);
 /* Returns a column as a number, or `otherwise` for null. */
 double many_column_number(sqlite3_stmt *row, int column, double otherwise);
 /* Older databases lack some tables and columns. */
 bool many_has_column(const struct many_reader *reader, const char *table, const char *column);
 
-/* Gives the group the settings of one run. */
-void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id);
+/* Gives the group the settings of one run. `digest` is that of its scenario file, or NULL. */
+void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id,
+                        const char *digest);
 /* Reads the tables that refer to the runs of the source. */
 void many_read_parts(struct many_reader *reader);
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "reports/lag/many_internal.h"
+#include "sim/base/builder.h"
 
 /* ---- Rows -------------------------------------------------------------------------------------- */
 
@@ -41,16 +42,15 @@ const char *many_column_text(sqlite3_stmt *row, int column)
     return text != NULL ? text : "";
 }
 
-char *many_column_copy(sqlite3_stmt *row, int column)
+const char *many_column_copy(struct many_reader *reader, sqlite3_stmt *row, int column)
 {
-    char *copy = sim_copy_text(many_column_text(row, column));
-    many_make_printable(&copy);
-    return copy;
+    return many_keep(reader->set, many_column_text(row, column));
 }
 
-char *many_column_copy_or_null(sqlite3_stmt *row, int column)
+const char *many_column_copy_or_null(struct many_reader *reader, sqlite3_stmt *row, int column)
 {
-    return sqlite3_column_type(row, column) == SQLITE_NULL ? NULL : many_column_copy(row, column);
+    return sqlite3_column_type(row, column) == SQLITE_NULL ? NULL
+                                                           : many_column_copy(reader, row, column);
 }
 
 double many_column_number(sqlite3_stmt *row, int column, double otherwise)
@@ -85,56 +85,70 @@ bool many_has_column(const struct many_reader *reader, const char *table, const 
     " GROUP BY sweep, path) AS first JOIN run ON run.id = first.id"                                \
     " JOIN sweep ON sweep.id = run.sweep ORDER BY run.id"
 
-static bool is_same(const char *left, const char *right)
+/* The digests of the scenario files of all sweeps that have runs. */
+#define DIGESTS                                                                                    \
+    "SELECT json_extract(value, '$.path'), sweep.id, json_extract(value, '$.digest')"              \
+    " FROM sweep, json_each(sweep.scenarios) WHERE sweep.id IN (SELECT sweep FROM run)"
+
+/* A record of the tables `files` and `group_indices`. */
+struct entry {
+    struct rp_view key;
+    size_t group_end;   /* 1 + the index of the group, or 0 */
+    const char *digest; /* the digest of a file, or NULL */
+};
+
+/* Returns the entry of a key, which it frees. */
+static struct entry *find_entry(struct many_set *set, struct rp_table *table, char *key)
 {
-    return left == right || (left != NULL && right != NULL && strcmp(left, right) == 0);
+    struct entry *entry = sim_arena_record(&set->arena, table, rp_view_text(key), sizeof *entry);
+    free(key);
+    return entry;
 }
 
-/* Returns the index of the group that equals `wanted`, and adds it if there is none. Takes ownership of `wanted`. */
-static size_t find_group(struct many_set *set, struct many_group *wanted)
+/* Returns the entry of the scenario file in a row whose column 1 is the sweep. */
+static struct entry *find_file(struct many_reader *reader, sqlite3_stmt *row, int path_column)
 {
-    for (size_t at = 0; at < set->group_count; at++) {
-        const struct many_group *group = &set->groups[at];
-        if (is_same(group->path, wanted->path) && is_same(group->params, wanted->params) &&
-            is_same(group->value, wanted->value)) {
-            many_group_clear(wanted);
-            return at;
-        }
-    }
-    *SIM_APPEND_IN(sim_libc_alloc(), set->groups, set->group_count, set->group_capacity) = *wanted;
-    return set->group_count - 1;
+    return find_entry(
+        reader->set, &reader->files,
+        sim_format("%lld %s", sqlite3_column_int64(row, 1), many_column_text(row, path_column)));
+}
+
+static void take_digest(struct many_reader *reader, sqlite3_stmt *row)
+{
+    find_file(reader, row, 0)->digest = many_column_copy_or_null(reader, row, 2);
 }
 
 static void take_group(struct many_reader *reader, sqlite3_stmt *row)
 {
-    struct many_group group = {.path = many_column_copy(row, 0),
-                               .scenario = many_column_copy(row, 2),
-                               .params = many_column_copy(row, 3),
-                               .value = many_column_copy_or_null(row, 4),
-                               .program = many_column_copy(row, 5),
-                               .commit_time = many_column_copy_or_null(row, 6)};
-    many_read_settings(reader, &group, many_column_text(row, 7));
-    const char *value = reader->query->by != NULL ? many_setting(&group, reader->query->by) : NULL;
-    if (group.value == NULL && value != NULL) { /* The label of a sweep takes precedence. */
-        group.value = sim_copy_text(value);
+    struct many_set *set = reader->set;
+    struct entry *file = find_file(reader, row, 0);
+    struct many_group group = {.path = many_column_copy(reader, row, 0),
+                               .scenario = many_column_copy(reader, row, 2),
+                               .params = many_column_copy(reader, row, 3),
+                               .value = many_column_copy_or_null(reader, row, 4),
+                               .program = many_column_copy(reader, row, 5),
+                               .commit_time = many_column_copy_or_null(reader, row, 6)};
+    many_read_settings(reader, &group, many_column_text(row, 7), file->digest);
+    /* The label of a sweep takes precedence. */
+    if (group.value == NULL && reader->query->by != NULL) {
+        group.value = many_setting(&group, reader->query->by);
     }
-    *SIM_APPEND(reader->keys) = (struct many_group_key){sqlite3_column_int64(row, 1),
-                                                        sim_copy_text(many_column_text(row, 0)),
-                                                        find_group(reader->set, &group)};
-}
-
-/* Runs of one scenario are mostly adjacent, so the search starts at the previous match. */
-static size_t group_of(struct many_reader *reader, int64_t sweep, const char *path)
-{
-    for (size_t i = 0; i < reader->keys.count; i++) {
-        size_t at = (reader->last_key + i) % reader->keys.count;
-        const struct many_group_key *key = &reader->keys.items[at];
-        if (key->sweep == sweep && strcmp(key->path, path) == 0) {
-            reader->last_key = at;
-            return key->group;
-        }
+    /* The parts are single lines, so a line end separates them. */
+    struct entry *known = find_entry(
+        set, &set->group_indices,
+        group.value != NULL ? sim_format("%s\n%s\n%s", group.path, group.params, group.value)
+                            : sim_format("%s\n%s", group.path, group.params));
+    if (known->group_end == 0) {
+        *SIM_APPEND_IN(sim_libc_alloc(), set->groups, set->group_count, set->group_capacity) =
+            group;
+        known->group_end = set->group_count;
+    } else {
+        free(group.settings);
     }
-    return SIZE_MAX;
+    file->group_end = known->group_end;
+    if (reader->first_group_end == 0) {
+        reader->first_group_end = known->group_end;
+    }
 }
 
 /* ---- Runs -------------------------------------------------------------------------------------- */
@@ -178,57 +192,36 @@ static void read_values(sqlite3_stmt *row, struct many_run *run, bool is_whole_r
     }
 }
 
-/* Takes ownership of `repeat`. */
-static void count_unmeasured(struct many_group *group, uint64_t seed, char *repeat)
-{
-    if (group->unmeasured == 0 || seed < group->unmeasured_seed) {
-        char *before = group->unmeasured_repeat;
-        group->unmeasured_seed = seed;
-        group->unmeasured_repeat = repeat;
-        repeat = before;
-    }
-    free(repeat);
-    group->unmeasured += 1;
-}
-
 static void take_run(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_set *set = reader->set;
-    size_t group = group_of(reader, sqlite3_column_int64(row, 1), many_column_text(row, 2));
-    if (group == SIZE_MAX) {
+    const size_t group_end = find_file(reader, row, 2)->group_end;
+    if (group_end == 0) {
         return; /* The run's sweep is missing from a damaged file. */
     }
+    struct many_group *group = &set->groups[group_end - 1];
     uint64_t seed = strtoull(many_column_text(row, 3), NULL, 10);
     if (sqlite3_column_int(row, 14) == 0) {
-        count_unmeasured(&set->groups[group], seed, many_column_copy_or_null(row, 5));
+        if (group->unmeasured++ == 0 || seed < group->unmeasured_seed) {
+            group->unmeasured_seed = seed;
+            group->unmeasured_repeat = many_column_copy_or_null(reader, row, 5);
+        }
         return;
     }
     struct many_run *run =
         SIM_APPEND_IN(sim_libc_alloc(), set->runs, set->run_count, set->run_capacity);
-    *run = (struct many_run){.group = group,
+    *run = (struct many_run){.group = group_end - 1,
                              .id = sqlite3_column_int64(row, 0),
                              .source = set->source_count,
                              .source_path = reader->source->path,
                              .seed = seed,
                              .is_failed = sqlite3_column_int(row, 15) != 0,
                              .wall_s = sqlite3_column_double(row, 6),
-                             .repeat = many_column_copy_or_null(row, 5),
-                             .loss = many_column_copy_or_null(row, 17)};
+                             .repeat = many_column_copy_or_null(reader, row, 5),
+                             .loss = many_column_copy_or_null(reader, row, 17)};
     snprintf(run->fingerprint, sizeof run->fingerprint, "%s", many_column_text(row, 4));
     read_values(row, run, reader->query->window == NULL);
-    run->number = set->groups[group].number_end++;
-}
-
-static int order_of_runs(const void *left_pointer, const void *right_pointer)
-{
-    const struct many_run *left = left_pointer, *right = right_pointer;
-    if (left->group != right->group) {
-        return left->group < right->group ? -1 : 1;
-    }
-    if (left->seed != right->seed) {
-        return left->seed < right->seed ? -1 : 1;
-    }
-    return (left->source > right->source) - (left->source < right->source);
+    run->number = group->number_end++;
 }
 
 /* Sorts the runs, and drops those that an earlier source had. */
@@ -236,9 +229,7 @@ static void sort_runs(struct many_reader *reader)
 {
     struct many_set *set = reader->set;
     size_t kept = 0;
-    if (set->run_count > 1) {
-        qsort(set->runs, set->run_count, sizeof *set->runs, order_of_runs);
-    }
+    many_sort_runs(set);
     for (size_t i = 0; i < set->run_count; i++) {
         struct many_run *run = &set->runs[i], *last = kept > 0 ? &set->runs[kept - 1] : NULL;
         if (last == NULL || last->group != run->group || last->seed != run->seed) {
@@ -254,7 +245,6 @@ static void sort_runs(struct many_reader *reader)
                 (unsigned long long)run->seed);
             reader->status = REPORT_ERR_READ;
         }
-        many_run_clear(run);
     }
     set->run_count = kept;
 }
@@ -316,25 +306,27 @@ static void take_note(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_group *group = reader->group;
     *SIM_APPEND_IN(sim_libc_alloc(), group->notes, group->note_count, group->note_capacity) =
-        many_column_copy(row, 0);
+        many_column_copy(reader, row, 0);
 }
 
 static void take_clocks(struct many_reader *reader, sqlite3_stmt *row)
 {
     struct many_group *group = reader->group;
     if (sqlite3_column_type(row, 0) != SQLITE_NULL) {
+        char *note = many_words("clocks_agree", json_real(sqlite3_column_double(row, 0)));
         *SIM_APPEND_IN(sim_libc_alloc(), group->notes, group->note_count, group->note_capacity) =
-            many_words("clocks_agree", json_real(sqlite3_column_double(row, 0)));
+            many_keep(reader->set, note);
+        free(note);
     }
 }
 
 /* All runs of a source of traces form one group. A note that several runs share is kept once. */
 static void read_notes(struct many_reader *reader)
 {
-    if (!reader->source->is_traced || reader->keys.count == 0) {
+    if (!reader->source->is_traced || reader->first_group_end == 0) {
         return;
     }
-    reader->group = &reader->set->groups[reader->keys.items[0].group];
+    reader->group = &reader->set->groups[reader->first_group_end - 1];
     reader->set->is_traced = reader->group->is_traced = true;
     many_for_each_row(reader,
                       "SELECT value FROM document, json_each(result, '$.notes') GROUP BY value"
@@ -365,9 +357,16 @@ int many_read(struct many_set *set, const struct many_source *source,
 {
     struct many_reader reader = {.set = set, .query = query, .source = source, .note = note_out};
     note_out[0] = '\0';
+    if (set->source_count == 0) {
+        set->first_source_path = source->path;
+        rp_arena_init(&set->arena, sim_libc_alloc());
+        rp_table_init(&set->group_indices, sim_libc_alloc());
+    }
+    rp_table_init(&reader.files, sim_libc_alloc());
     (void)sqlite3_exec(source->handle, "BEGIN", NULL, NULL, NULL); /* A sweep may still write. */
     const bool has_label = many_has_column(&reader, "sweep", "label");
     const bool has_lost = many_has_column(&reader, "run", "lost_files");
+    many_for_each_row(&reader, DIGESTS, NULL, take_digest);
     many_for_each_row(
         &reader, has_label ? GROUPS("sweep.label", "sweep.commit_time") : GROUPS("NULL", "NULL"),
         query->by, take_group);
@@ -380,13 +379,8 @@ int many_read(struct many_set *set, const struct many_source *source,
     many_for_each_row(&reader, "SELECT complete FROM sweep ORDER BY id DESC LIMIT 1", NULL,
                       take_unfinished);
     (void)sqlite3_exec(source->handle, "COMMIT", NULL, NULL, NULL);
-    for (size_t i = 0; i < reader.keys.count; i++) {
-        free(reader.keys.items[i].path);
-    }
-    free(reader.keys.items);
+    rp_table_clear(&reader.files);
     free(reader.runs);
-    if (set->source_count++ == 0) {
-        set->first_source_path = source->path;
-    }
+    set->source_count += 1;
     return reader.status;
 }

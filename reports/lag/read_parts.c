@@ -6,12 +6,21 @@
 
 #include "reports/lag/many_internal.h"
 
-/* Returns the run in column 0, or NULL if it is not in the set or an earlier source had it. */
-static struct many_run *run_of(struct many_reader *reader, sqlite3_stmt *row)
+/* Skips a row whose run, in column 0, is not in the set or was in an earlier source. */
+static void dispatch(struct many_reader *reader, sqlite3_stmt *row)
 {
     int64_t id = sqlite3_column_int64(row, 0);
-    size_t at = id >= 0 && (uint64_t)id < reader->run_id_end ? reader->runs[id] : SIZE_MAX;
-    return at == SIZE_MAX ? NULL : &reader->set->runs[at];
+    if (id >= 0 && (uint64_t)id < reader->run_id_end && reader->runs[id] != SIZE_MAX) {
+        reader->take_part(reader, &reader->set->runs[reader->runs[id]], row);
+    }
+}
+
+/* Like many_for_each_row, for a query whose first column is a run. */
+static void for_each_part(struct many_reader *reader, const char *sql, const char *text,
+                          many_take_part *take)
+{
+    reader->take_part = take;
+    many_for_each_row(reader, sql, text, dispatch);
 }
 
 static uint64_t column_count(sqlite3_stmt *row, int column)
@@ -37,8 +46,10 @@ static struct many_node *find_node(struct many_reader *reader, const struct many
     reader->last_node = group->node_count;
     struct many_node *node =
         SIM_APPEND_IN(sim_libc_alloc(), group->nodes, group->node_count, group->node_capacity);
-    *node = (struct many_node){
-        .name = sim_copy_text(name), .max_s = NAN, .stalest_s = NAN, .ready_stalest_s = NAN};
+    *node = (struct many_node){.name = sim_arena_text(&reader->set->arena, name),
+                               .max_s = NAN,
+                               .stalest_s = NAN,
+                               .ready_stalest_s = NAN};
     return node;
 }
 
@@ -121,13 +132,9 @@ static void add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
 }
 
 /* The columns are run, node, kind, the six ends, max and buckets. */
-static void take_part(struct many_reader *reader, sqlite3_stmt *row)
+static void take_part(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_run *run = run_of(reader, row);
     struct many_run_lags *current = &reader->current;
-    if (run == NULL) {
-        return;
-    }
     if (run != current->run) {
         end_run(reader);
     }
@@ -140,7 +147,8 @@ static void take_part(struct many_reader *reader, sqlite3_stmt *row)
     }
     struct many_node *node = find_node(reader, run, row);
     if (node->lags == NULL) {
-        node->lags = sim_calloc(SIM_LAG_MERGED_BUCKET_COUNT, sizeof *node->lags);
+        node->lags = sim_arena_allocate(&reader->set->arena,
+                                        SIM_LAG_MERGED_BUCKET_COUNT * sizeof *node->lags);
     }
     for (int i = 0; i < SIM_LAG_END_COUNT; i++) {
         node->ends[i] += column_count(row, 3 + i);
@@ -155,12 +163,8 @@ static void take_part(struct many_reader *reader, sqlite3_stmt *row)
 }
 
 /* Older programs recorded only run, node, count, unbounded and max. */
-static void take_older_lag(struct many_reader *reader, sqlite3_stmt *row)
+static void take_older_lag(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_run *run = run_of(reader, row);
-    if (run == NULL) {
-        return;
-    }
     struct many_node *node = find_node(reader, run, row);
     uint64_t missing = column_count(row, 3), count = column_count(row, 2);
     node->ends[SIM_LAG_MISSING] += missing;
@@ -171,12 +175,8 @@ static void take_older_lag(struct many_reader *reader, sqlite3_stmt *row)
 /* ---- Presence, stages, transfers --------------------------------------------------------------- */
 
 /* The columns are run, node, down, not ready, behind, stalest, and stalest while ready. */
-static void take_presence(struct many_reader *reader, sqlite3_stmt *row)
+static void take_presence(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_run *run = run_of(reader, row);
-    if (run == NULL) {
-        return;
-    }
     struct many_node *node = find_node(reader, run, row);
     double behind_s = many_column_number(row, 4, 0), stalest_s = many_column_number(row, 5, NAN);
     double ready_s = many_column_number(row, 6, NAN);
@@ -198,11 +198,10 @@ static void take_presence(struct many_reader *reader, sqlite3_stmt *row)
 }
 
 /* The columns are run, node, stage and seconds. */
-static void take_stage(struct many_reader *reader, sqlite3_stmt *row)
+static void take_stage(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_run *run = run_of(reader, row);
     const char *key = many_column_text(row, 2);
-    for (int stage = 0; run != NULL && stage < SIM_LAG_STAGE_COUNT; stage++) {
+    for (int stage = 0; stage < SIM_LAG_STAGE_COUNT; stage++) {
         if (strcmp(sim_lag_stages[stage].key, key) == 0) {
             find_node(reader, run, row)->stages_s[stage] += many_column_number(row, 3, 0);
             return;
@@ -224,18 +223,14 @@ static struct many_transfer *find_transfer(struct many_reader *reader, struct ma
     reader->last_transfer = group->transfer_count;
     struct many_transfer *pair = SIM_APPEND_IN(sim_libc_alloc(), group->transfers,
                                                group->transfer_count, group->transfer_capacity);
-    *pair =
-        (struct many_transfer){.server = sim_copy_text(server), .puller = sim_copy_text(puller)};
+    *pair = (struct many_transfer){.server = sim_arena_text(&reader->set->arena, server),
+                                   .puller = sim_arena_text(&reader->set->arena, puller)};
     return pair;
 }
 
 /* The columns are run, server, puller, files, bytes, wasted bytes, refused, broken and retries. */
-static void take_transfer(struct many_reader *reader, sqlite3_stmt *row)
+static void take_transfer(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_run *run = run_of(reader, row);
-    if (run == NULL) {
-        return;
-    }
     struct many_transfer *pair = find_transfer(reader, &reader->set->groups[run->group],
                                                many_column_text(row, 1), many_column_text(row, 2));
     pair->files += column_count(row, 3);
@@ -249,12 +244,8 @@ static void take_transfer(struct many_reader *reader, sqlite3_stmt *row)
 /* ---- Slow copies ------------------------------------------------------------------------------- */
 
 /* The columns are run, lag, committed, node, path, server, last code, attempts and the six stages. */
-static void take_slow(struct many_reader *reader, sqlite3_stmt *row)
+static void take_slow(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_run *run = run_of(reader, row);
-    if (run == NULL) {
-        return;
-    }
     struct many_group *group = &reader->set->groups[run->group];
     struct many_slow_copy slow = {.lag_s = many_column_number(row, 1, INFINITY),
                                   .committed_s = many_column_number(row, 2, NAN),
@@ -268,15 +259,12 @@ static void take_slow(struct many_reader *reader, sqlite3_stmt *row)
     if (at == MANY_SLOW_MAX) {
         return;
     }
-    if (group->slow_count == MANY_SLOW_MAX) {
-        many_slow_copy_clear(&group->slow[--group->slow_count]);
-    }
-    memmove(&group->slow[at + 1], &group->slow[at], (group->slow_count - at) * sizeof slow);
-    group->slow_count += 1;
-    slow.node = many_column_copy(row, 3);
-    slow.path = many_column_copy(row, 4);
-    slow.server = many_column_copy_or_null(row, 5);
-    slow.last_code = many_column_copy_or_null(row, 6);
+    group->slow_count += group->slow_count < MANY_SLOW_MAX;
+    memmove(&group->slow[at + 1], &group->slow[at], (group->slow_count - at - 1) * sizeof slow);
+    slow.node = many_column_copy(reader, row, 3);
+    slow.path = many_column_copy(reader, row, 4);
+    slow.server = many_column_copy_or_null(reader, row, 5);
+    slow.last_code = many_column_copy_or_null(reader, row, 6);
     slow.attempts = column_count(row, 7);
     for (int i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
         slow.stages_s[i] = many_column_number(row, 8 + i, 0);
@@ -288,12 +276,8 @@ static void take_slow(struct many_reader *reader, sqlite3_stmt *row)
 
 /* The columns are run, reason, releases, warnings and warnings_first. Runs of older programs have nulls, and get the
  * release of their group. */
-static void take_remark(struct many_reader *reader, sqlite3_stmt *row)
+static void take_remark(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_run *run = run_of(reader, row);
-    if (run == NULL) {
-        return;
-    }
     struct many_group *group = &reader->set->groups[run->group];
     json_t *result = json_pack(
         "{so* ss* so* si}", "releases", json_loads(many_column_text(row, 2), 0, NULL), "release",
@@ -303,7 +287,7 @@ static void take_remark(struct many_reader *reader, sqlite3_stmt *row)
     report_remarks_add(&reader->set->remarks, group->scenario, result);
     json_decref(result);
     if (run->is_failed && run->reason == NULL) {
-        run->reason = many_column_copy_or_null(row, 1);
+        run->reason = many_column_copy_or_null(reader, row, 1);
     }
 }
 
@@ -314,7 +298,7 @@ static void take_remark(struct many_reader *reader, sqlite3_stmt *row)
 
 static void read_remarks(struct many_reader *reader)
 {
-    many_for_each_row(
+    for_each_part(
         reader,
         many_has_column(reader, "remark", "run")
             ? "SELECT id, coalesce(reason, " FIRST_VIOLATION "), releases, warnings,"
@@ -328,7 +312,7 @@ static void read_remarks(struct many_reader *reader)
 /* Each query has the name of the window as its parameter. */
 static const struct {
     const char *table, *sql;
-    void (*take)(struct many_reader *reader, sqlite3_stmt *row);
+    many_take_part *take;
 } parts[] = {
     {"lag_part",
      "SELECT run, node, kind, arrived, after_story, superseded, deleted, missing, retired, max,"
@@ -357,17 +341,17 @@ void many_read_parts(struct many_reader *reader)
     reader->current = (struct many_run_lags){.max_s = NAN};
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         if (many_has_column(reader, parts[i].table, "run")) {
-            many_for_each_row(reader, parts[i].sql, window != NULL ? window : "", parts[i].take);
+            for_each_part(reader, parts[i].sql, window != NULL ? window : "", parts[i].take);
             end_run(reader);
         }
     }
     if (window == NULL) {
-        many_for_each_row(reader,
-                          many_has_column(reader, "lag_part", "run")
-                              ? "SELECT run, node, count, unbounded, max FROM lag WHERE NOT"
-                                " EXISTS (SELECT 1 FROM lag_part WHERE lag_part.run = lag.run)"
-                              : "SELECT run, node, count, unbounded, max FROM lag",
-                          NULL, take_older_lag);
+        for_each_part(reader,
+                      many_has_column(reader, "lag_part", "run")
+                          ? "SELECT run, node, count, unbounded, max FROM lag WHERE NOT"
+                            " EXISTS (SELECT 1 FROM lag_part WHERE lag_part.run = lag.run)"
+                          : "SELECT run, node, count, unbounded, max FROM lag",
+                      NULL, take_older_lag);
     }
     read_remarks(reader);
 }

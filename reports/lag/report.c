@@ -50,13 +50,6 @@ static json_t *make_estimate(struct many_interval interval)
     return json_pack("[ooo]", number(interval.value), number(interval.low), number(interval.high));
 }
 
-/* A seed may exceed the range of Jansson's integers. */
-static json_t *make_seed(uint64_t seed)
-{
-    return seed <= INT64_MAX ? json_integer((json_int_t)seed)
-                             : json_sprintf("%llu", (unsigned long long)seed);
-}
-
 static json_t *make_stages(const double stages_s[SIM_LAG_STAGE_COUNT])
 {
     json_t *stages = json_object();
@@ -79,39 +72,31 @@ static json_t *make_gate(const struct many_gate *gate)
 
 /* Returns the scenario's own name. Its path is added if another file uses the same name, and traces are marked if the
  * scenario was also simulated. The caller frees the result. */
-static char *base_name_of(const struct many_set *set, const struct many_group *group)
+static char *base_name_of(const struct many_group *group)
 {
-    bool has_namesake = false, is_also_simulated = false;
-    for (const struct many_group *other = set->groups; other < set->groups + set->group_count;
-         other++) {
-        if (strcmp(other->scenario, group->scenario) == 0 &&
-            strcmp(other->path, group->path) != 0) {
-            has_namesake = has_namesake || other->is_traced == group->is_traced;
-            is_also_simulated = is_also_simulated || (group->is_traced && !other->is_traced);
-        }
-    }
     /* Long paths tend to differ at their ends. */
     const size_t length = strlen(group->path);
     const char *slash = length > 60 ? strchr(group->path + length - 60, '/') : NULL;
     const char *path = slash != NULL ? slash + 1 : group->path;
-    return sim_format("%.120s%s%s%.60s", group->scenario, is_also_simulated ? " (traces)" : "",
-                      has_namesake ? " " : "", has_namesake ? path : "");
+    return sim_format("%.120s%s%s%.60s", group->scenario,
+                      group->is_also_simulated ? " (traces)" : "", group->has_namesake ? " " : "",
+                      group->has_namesake ? path : "");
 }
 
 /* Returns the base name, with the parameters if several groups come from one file. */
 static json_t *make_name(const struct many_report *report, const struct many_group *group)
 {
-    size_t same_file_count = 0;
-    for (size_t i = 0; i < report->set->group_count; i++) {
-        same_file_count += strcmp(report->set->groups[i].path, group->path) == 0;
-    }
+    const struct many_group *groups = report->set->groups; /* They are sorted by path. */
+    const bool shares_file =
+        (group > groups && strcmp(group[-1].path, group->path) == 0) ||
+        (group + 1 < groups + report->set->group_count && strcmp(group[1].path, group->path) == 0);
     struct sim_builder name = {0};
-    char *base_name = base_name_of(report->set, group);
+    char *base_name = base_name_of(group);
     sim_builder_text(&name, base_name);
-    if (same_file_count > 1 && group->value != NULL) {
+    if (shares_file && group->value != NULL) {
         sim_builder_format(&name, " %.60s=%.60s", report->query->by, group->value);
     }
-    if (same_file_count > 1 && group->params[0] != '\0') {
+    if (shares_file && group->params[0] != '\0') {
         sim_builder_format(&name, " %s", group->params);
     }
     json_t *text = json_stringn_nocheck(name.bytes, strnlen(name.bytes, NAME_BYTES_MAX));
@@ -161,7 +146,7 @@ static json_t *make_node(const struct many_node *node, enum bulk bulk)
 static json_t *make_slow_copy(const struct many_slow_copy *slow)
 {
     return json_pack("{ss ss so so so ss? so ss? so}", "node", slow->node, "path", slow->path,
-                     "seed", make_seed(slow->seed), "committed_s", number(slow->committed_s),
+                     "seed", sim_json_seed(slow->seed), "committed_s", number(slow->committed_s),
                      "lag_s", number(slow->lag_s), "server", slow->server, "attempts",
                      sim_json_count(slow->attempts), "last_code", slow->last_code, "stages",
                      make_stages(slow->stages_s));
@@ -184,8 +169,9 @@ static void add_failure(json_t *failures, const char *key, size_t runs, uint64_t
         json_object_set_new(failures, key,
                             json_pack("{so so so ss? s{ss?}}", "runs", sim_json_count(runs),
                                       "files", sim_json_count(files), "seed",
-                                      make_seed(example->seed), "repeat", example->repeat, "extra",
-                                      "reason", is_loss ? example->loss : example->reason));
+                                      sim_json_seed(example->seed), "repeat", example->repeat,
+                                      "extra", "reason",
+                                      is_loss ? example->loss : example->reason));
     }
 }
 
@@ -206,7 +192,7 @@ static json_t *make_scenario_extra(const struct many_report *report,
                                    const struct many_summary *summary)
 {
     const struct many_group *group = summary->group;
-    char *base_name = base_name_of(report->set, group);
+    char *base_name = base_name_of(group);
     json_t *extra = json_pack(
         "{so so ss ss? sb sb so so so so so so so so so}", "name", make_name(report, group),
         "base_name", bytes(base_name), "program", group->program, "node_kind",
@@ -259,7 +245,7 @@ static json_t *make_scenario(const struct many_report *report, const struct many
         "seeds", (int)group->run_count, "without_result", (int)group->unmeasured, "copies",
         sim_json_count(summary->copies), "missing", sim_json_count(summary->missing), "lag", lag,
         "median_run", median, "stages", make_stages(summary->stages_s), "worst", "seed",
-        worst != NULL ? make_seed(worst->seed) : json_null(), "repeat", repeat, "extra",
+        worst != NULL ? sim_json_seed(worst->seed) : json_null(), "repeat", repeat, "extra",
         worst_extra, "nodes", nodes, "slow_copies", slow, "transfers", transfers, "run_range",
         ranges, "notes", notes, "troubles", make_failures(summary), "extra",
         make_scenario_extra(report, summary));
@@ -315,7 +301,7 @@ static json_t *make_limit(const struct many_report *report, const struct many_li
     return json_pack("{so ss so so so ss? sb s{so}}", "scenario", make_name(report, limit->group),
                      "figure", sim_measure_name(measure), "at_most", number(limit->limit.amount),
                      "worst", number(worst != NULL ? worst->values[measure] : NAN), "seed",
-                     worst != NULL ? make_seed(worst->seed) : json_null(), "repeat",
+                     worst != NULL ? sim_json_seed(worst->seed) : json_null(), "repeat",
                      worst != NULL ? worst->repeat : NULL, "exceeded", limit->is_exceeded, "extra",
                      "gate", make_gate(&limit->limit));
 }

@@ -26,27 +26,30 @@ static const char settings_sql[] =
     " FROM document WHERE run = ?1"
     " UNION ALL SELECT 2, 'replisim', nullif(program, '') FROM sweep JOIN run ON run.sweep = "
     "sweep.id"
-    " WHERE run.id = ?1"
-    " UNION ALL SELECT 3, run.path, json_extract(value, '$.digest') FROM sweep"
-    " JOIN run ON run.sweep = sweep.id, json_each(sweep.scenarios)"
-    " WHERE run.id = ?1 AND json_extract(value, '$.path') = run.path";
+    " WHERE run.id = ?1";
 
-static void take_setting(struct many_reader *reader, sqlite3_stmt *row)
+static void add_setting(struct many_group *group, struct many_setting setting)
 {
-    struct many_group *group = reader->group;
-    if (sqlite3_column_type(row, 2) != SQLITE_NULL) {
+    if (setting.value != NULL) {
         *SIM_APPEND_IN(sim_libc_alloc(), group->settings, group->setting_count,
-                       group->setting_capacity) =
-            (struct many_setting){.kind = (enum many_setting_kind)sqlite3_column_int(row, 0),
-                                  .name = many_column_copy(row, 1),
-                                  .value = many_column_copy(row, 2)};
+                       group->setting_capacity) = setting;
     }
 }
 
-void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id)
+static void take_setting(struct many_reader *reader, sqlite3_stmt *row)
+{
+    add_setting(reader->group,
+                (struct many_setting){many_column_copy(reader, row, 1),
+                                      many_column_copy_or_null(reader, row, 2),
+                                      (enum many_setting_kind)sqlite3_column_int(row, 0)});
+}
+
+void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id,
+                        const char *digest)
 {
     reader->group = group;
     many_for_each_row(reader, settings_sql, run_id, take_setting);
+    add_setting(group, (struct many_setting){group->path, digest, MANY_FILE});
 }
 
 /* ---- Lookup ------------------------------------------------------------------------------------ */

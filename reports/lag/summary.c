@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/base/memory.h"
+#include "reports/lag/many_internal.h"
 
 static const double shares[MANY_QUANTILES] = {0.5, 0.9, 0.99, 1};
 
@@ -138,13 +138,7 @@ static void pool_all(const struct many_set *set, struct many_summary *summary)
 static struct many_interval median_of(const struct many_set *set, const struct many_group *group,
                                       enum sim_measure measure, double *values)
 {
-    size_t count = 0;
-    for (size_t i = 0; i < group->run_count; i++) {
-        double value = set->runs[group->first_run + i].values[measure];
-        if (!isnan(value)) {
-            values[count++] = value;
-        }
-    }
+    const size_t count = many_collect(set, group, measure, values);
     many_sort(values, count);
     return count == 0 ? (struct many_interval){NAN, NAN, NAN} : many_median(values, count);
 }

@@ -82,10 +82,6 @@ int report_csv_open(struct report_csv *csv, const char *folder, const char *name
     if (csv->text == NULL) {
         return REPORT_ERR_READ;
     }
-    for (size_t index = 0; index < csv->length; index += 1) {
-        csv->line_count += csv->text[index] == '\n';
-    }
-    csv->line_count += 1;
     csv->at = csv->text;
     csv->row = 1;
     return read_header(csv, wanted, needed_count) ? 0 : report_csv_refuse(csv, note_out);

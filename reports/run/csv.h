@@ -17,7 +17,6 @@ struct report_csv {
     char *at;
     size_t row; /* The header is row 1. */
     size_t column_count;
-    size_t line_count; /* an upper bound for the number of rows */
     /* Maps a column of the file to its index in `fields`, or to SIZE_MAX. */
     size_t indices[REPORT_CSV_COLUMNS_MAX];
     /* The current row, in the order of `wanted`. A column that the file lacks is NULL. */

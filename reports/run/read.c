@@ -56,8 +56,7 @@ const char *report_text(const json_t *object, const char *key, const char *other
 
 double report_number(const json_t *object, const char *key)
 {
-    const json_t *value = json_object_get(object, key);
-    return json_is_number(value) ? json_number_value(value) : 0.0;
+    return json_number_value(json_object_get(object, key));
 }
 
 /* A quote inside a JSON string is escaped, so the first `"seed":` is a key. */
@@ -106,42 +105,44 @@ static int read_result(const char *folder, struct report_run *run, char note[REP
 
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
-/* Reads a whole file into `*rows_out`; `take` fills a row from its fields. */
+/* A CSV file of a result. `take` adds a row to the run, and returns false if it is malformed. */
 struct table {
     const char *name;
     const char *const *columns;
     size_t needed_count; /* those behind may be lacking: NULL in `fields` */
-    size_t row_bytes;
-    bool (*take)(const char *const *fields, void *row);
+    bool is_optional;    /* Older programs did not write the file. */
+    bool (*take)(const char *const *fields, struct report_run *run);
 };
 
-static int read_table(const char *folder, const struct table *table, char **text_out,
-                      void **rows_out, size_t *count_out, char note[REPORT_NOTE_BYTES])
+static bool has_file(const char *folder, const char *name)
 {
+    char path[4400];
+    snprintf(path, sizeof path, "%.4096s/%s", folder, name);
+    return access(path, F_OK) == 0;
+}
+
+static int read_table(const char *folder, const struct table *table, struct report_run *run,
+                      char **text_out, char note[REPORT_NOTE_BYTES])
+{
+    if (table->is_optional && !has_file(folder, table->name)) {
+        return 0;
+    }
     struct report_csv csv;
     int status =
         report_csv_open(&csv, folder, table->name, table->columns, table->needed_count, note);
-    char *rows = status == 0 ? sim_calloc(csv.line_count, table->row_bytes) : NULL;
-    int more = status == 0 ? report_csv_next(&csv, note) : status;
-    while (rows != NULL && more > 0) {
-        more = table->take(csv.fields, rows + *count_out * table->row_bytes)
-                   ? 1
-                   : report_csv_refuse(&csv, note);
-        if (more > 0) {
-            *count_out += 1;
-            more = report_csv_next(&csv, note);
-        }
-    }
     *text_out = csv.text;
-    *rows_out = rows;
-    return more;
+    while (status == 0 && (status = report_csv_next(&csv, note)) > 0) {
+        status = table->take(csv.fields, run) ? 0 : report_csv_refuse(&csv, note);
+    }
+    return status;
 }
 
 enum { LAG_END = 4, LAG_STAGES };
 
-static bool take_sample(const char *const *fields, void *row)
+static bool take_sample(const char *const *fields, struct report_run *run)
 {
-    struct report_sample *sample = row;
+    struct report_sample *sample =
+        SIM_APPEND_IN(sim_libc_alloc(), run->samples, run->sample_count, run->sample_capacity);
     sample->node = fields[0];
     sample->path = fields[1];
     sample->lag_s = -1;
@@ -153,47 +154,29 @@ static bool take_sample(const char *const *fields, void *row)
     }
     const char *end = fields[LAG_END];
     bool is_owed = end == NULL || sample->lag_s >= 0 || strcmp(end, "missing") == 0;
-    sample->node = is_owed ? sample->node : NULL;
+    run->sample_count -= !is_owed;
+    run->unbounded_count += is_owed && sample->lag_s < 0;
     return is_good;
 }
 
-static int read_lag(const char *folder, struct report_run *run, char note[REPORT_NOTE_BYTES])
+static bool take_corner(const char *const *fields, struct report_run *run)
 {
-#define STAGE_COLUMN(name, key, label, description) key,
-    static const char *const columns[] = {"node",  "path", "committed_s",
-                                          "lag_s", "end",  SIM_LAG_STAGE_TABLE(STAGE_COLUMN) NULL};
-#undef STAGE_COLUMN
-    static const struct table table = {"lag.csv", columns, 4, sizeof(struct report_sample),
-                                       take_sample};
-    void *rows = NULL;
-    size_t count = 0;
-    int status = read_table(folder, &table, &run->texts[0], &rows, &count, note);
-    run->samples = rows;
-    for (size_t row = 0; rows != NULL && row < count; row += 1) {
-        if (run->samples[row].node != NULL) {
-            run->samples[run->sample_count++] = run->samples[row];
-            run->unbounded_count += run->samples[row].lag_s < 0;
-        }
-    }
-    return status;
-}
-
-static bool take_corner(const char *const *fields, void *row)
-{
-    struct report_corner *corner = row;
+    struct report_corner *corner =
+        SIM_APPEND_IN(sim_libc_alloc(), run->corners, run->corner_count, run->corner_capacity);
     corner->node = fields[0];
     return report_csv_number(fields[1], &corner->time_s) &&
            report_csv_number(fields[2], &corner->staleness_s);
 }
 
-static bool take_lane(const char *const *fields, void *row)
+static bool take_lane(const char *const *fields, struct report_run *run)
 {
     static const char *const states[] = {
 #define STATE(name, text) text,
         REPORT_STATE_TABLE(STATE)
 #undef STATE
     };
-    struct report_lane *lane = row;
+    struct report_lane *lane =
+        SIM_APPEND_IN(sim_libc_alloc(), run->lanes, run->lane_count, run->lane_capacity);
     lane->node = fields[0];
     lane->state = REPORT_READY;
     while (lane->state < REPORT_STATE_COUNT && strcmp(states[lane->state], fields[3]) != 0) {
@@ -203,9 +186,10 @@ static bool take_lane(const char *const *fields, void *row)
            report_csv_number(fields[2], &lane->to_s) && lane->from_s <= lane->to_s;
 }
 
-static bool take_fault(const char *const *fields, void *row)
+static bool take_fault(const char *const *fields, struct report_run *run)
 {
-    struct report_fault *fault = row;
+    struct report_fault *fault =
+        SIM_APPEND_IN(sim_libc_alloc(), run->faults, run->fault_count, run->fault_capacity);
     fault->kind = fields[0];
     fault->node = fields[1];
     fault->detail = fields[2];
@@ -213,51 +197,28 @@ static bool take_fault(const char *const *fields, void *row)
            report_csv_number(fields[4], &fault->to_s) && fault->from_s <= fault->to_s;
 }
 
-static bool has_file(const char *folder, const char *name)
-{
-    char path[4400];
-    snprintf(path, sizeof path, "%.4096s/%s", folder, name);
-    return access(path, F_OK) == 0;
-}
-
-/* Older programs wrote none of them. */
-static int read_staleness(const char *folder, struct report_run *run, char note[REPORT_NOTE_BYTES])
-{
-    static const char *const corner_columns[] = {"node", "time_s", "staleness_s", NULL};
-    static const char *const lane_columns[] = {"node", "from_s", "to_s", "state", NULL};
-    static const char *const fault_columns[] = {"fault", "node", "detail", "from_s", "to_s", NULL};
-    static const struct table corners = {"staleness.csv", corner_columns, 3,
-                                         sizeof(struct report_corner), take_corner};
-    static const struct table lanes = {"lanes.csv", lane_columns, 4, sizeof(struct report_lane),
-                                       take_lane};
-    static const struct table faults = {"faults.csv", fault_columns, 5, sizeof(struct report_fault),
-                                        take_fault};
-    void *rows = NULL;
-    int status = 0;
-    if (has_file(folder, corners.name)) {
-        status = read_table(folder, &corners, &run->texts[1], &rows, &run->corner_count, note);
-        run->corners = rows;
-    }
-    if (status == 0 && has_file(folder, lanes.name)) {
-        rows = NULL;
-        status = read_table(folder, &lanes, &run->texts[2], &rows, &run->lane_count, note);
-        run->lanes = rows;
-    }
-    if (status == 0 && has_file(folder, faults.name)) {
-        rows = NULL;
-        status = read_table(folder, &faults, &run->texts[3], &rows, &run->fault_count, note);
-        run->faults = rows;
-    }
-    return status;
-}
+#define STAGE_COLUMN(name, key, label, description) key,
+static const char *const sample_columns[] = {
+    "node", "path", "committed_s", "lag_s", "end", SIM_LAG_STAGE_TABLE(STAGE_COLUMN) NULL};
+static const char *const corner_columns[] = {"node", "time_s", "staleness_s", NULL};
+static const char *const lane_columns[] = {"node", "from_s", "to_s", "state", NULL};
+static const char *const fault_columns[] = {"fault", "node", "detail", "from_s", "to_s", NULL};
+static const struct table tables[REPORT_TABLE_COUNT] = {
+    {"lag.csv", sample_columns, 4, false, take_sample},
+    {"staleness.csv", corner_columns, 3, true, take_corner},
+    {"lanes.csv", lane_columns, 4, true, take_lane},
+    {"faults.csv", fault_columns, 5, true, take_fault},
+};
 
 int report_read(const char *folder, struct report_run *run_out, char note_out[REPORT_NOTE_BYTES])
 {
     memset(run_out, 0, sizeof *run_out);
     note_out[0] = '\0';
     int status = read_result(folder, run_out, note_out);
-    status = status != 0 ? status : read_lag(folder, run_out, note_out);
-    return status != 0 ? status : read_staleness(folder, run_out, note_out);
+    for (size_t i = 0; i < REPORT_TABLE_COUNT && status == 0; i++) {
+        status = read_table(folder, &tables[i], run_out, &run_out->texts[i], note_out);
+    }
+    return status;
 }
 
 void report_read_clear(struct report_run *run)

@@ -53,18 +53,20 @@ struct report_fault {
     double from_s, to_s;
 };
 
+#define REPORT_TABLE_COUNT 4 /* the CSV files of a result */
+
 struct report_run {
-    json_t *root;                  /* owned; an object */
-    char *texts[4];                /* owned; what the rows point into */
-    struct report_sample *samples; /* owned; in the order of the file, as all rows */
-    size_t sample_count, unbounded_count;
+    json_t *root;                    /* owned; an object */
+    char *texts[REPORT_TABLE_COUNT]; /* owned; what the rows point into */
+    struct report_sample *samples;   /* owned; in the order of the file, as all rows */
+    size_t sample_count, sample_capacity, unbounded_count;
     struct report_corner
         *corners; /* owned; those of one node follow each other. None: of an older program */
-    size_t corner_count;
+    size_t corner_count, corner_capacity;
     struct report_lane *lanes; /* owned; likewise */
-    size_t lane_count;
+    size_t lane_count, lane_capacity;
     struct report_fault *faults; /* owned; likewise */
-    size_t fault_count;
+    size_t fault_count, fault_capacity;
     char seed[24]; /* decimal; a seed may exceed what the JSON reader holds */
 };
 

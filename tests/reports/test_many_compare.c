@@ -271,7 +271,7 @@ static const struct {
 static void set(struct side *side, struct many_setting settings[2], const char *name,
                 const char *value, enum many_setting_kind kind)
 {
-    settings[1] = (struct many_setting){strdup(name), strdup(value), kind};
+    settings[1] = (struct many_setting){name, value, kind};
     side->group.settings = settings;
     side->group.setting_count = name[0] != '\0' ? 2 : 1;
 }
@@ -298,10 +298,6 @@ TEST(other_settings_are_compared_and_named, .end = ROWS(differences))
         ck_assert_str_eq(text, differences[_i].text);
     }
     many_comparison_clear(&comparison);
-    for (int i = 0; i < 2; i++) {
-        free(i == 0 ? before[1].name : now[1].name);
-        free(i == 0 ? before[1].value : now[1].value);
-    }
 }
 
 static const struct {
