@@ -188,13 +188,18 @@ void many_holm_correct(double *probabilities, size_t count)
     double *sorted = sim_calloc(count + 1, sizeof *sorted);
     memcpy(sorted, probabilities, count * sizeof *sorted);
     many_sort(sorted, count);
-    for (size_t i = 0; i < count; i++) {
-        double highest = 0;
-        for (size_t k = 0; k < count && sorted[k] <= probabilities[i]; k++) {
-            highest = fmax(highest, sorted[k] * (double)(count - k));
-        }
-        probabilities[i] = fmin(1, highest);
+    /* Equal values get the same correction, because the first of them has the greatest product. */
+    double *corrected = sim_calloc(count + 1, sizeof *corrected), highest = 0;
+    for (size_t k = 0; k < count; k++) {
+        highest = fmax(highest, sorted[k] * (double)(count - k));
+        corrected[k] = fmin(1, highest);
     }
+    for (size_t i = 0; i < count; i++) {
+        const double *found = bsearch(&probabilities[i], sorted, count, sizeof *sorted, order);
+        RP_ASSERT(found != NULL);
+        probabilities[i] = corrected[found - sorted];
+    }
+    free(corrected);
     free(sorted);
 }
 
