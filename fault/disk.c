@@ -1,4 +1,5 @@
 #include "fault/disk.h"
+
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
 

@@ -7,7 +7,7 @@
 
 #define ADDRESSES_MAX 4096 /* per attacker */
 
-/* ---- Its place -------------------------------------------------------------------------------- */
+/* ---- Site and endpoints ---------------------------------------------------------------------- */
 
 struct sim_attacker *sim_attacker_new(struct sim_world *world, struct sim_pod *member)
 {

@@ -40,7 +40,7 @@ struct sim_flood {
     struct connection connections[]; /* in order of dialling */
 };
 
-/* ---- Its connections, and its end ------------------------------------------------------------- */
+/* ---- Connections and stopping ---------------------------------------------------------------- */
 
 static struct connection *find(struct sim_flood *flood, rp_conn conn)
 {
@@ -103,7 +103,7 @@ void sim_flood_stop_all(struct sim_attacker *attacker)
     }
 }
 
-/* ---- What is sent ----------------------------------------------------------------------------- */
+/* ---- Sending --------------------------------------------------------------------------------- */
 
 /* The bytes always fit into the window of a new connection. */
 static void send_bytes(struct sim_flood *flood, rp_conn conn, struct rp_view bytes)
@@ -141,7 +141,7 @@ static void send_request(struct sim_flood *flood, struct connection *connection,
     }
 }
 
-/* ---- The network's answers -------------------------------------------------------------------- */
+/* ---- Network events -------------------------------------------------------------------------- */
 
 static void on_accepted(void *context, rp_conn conn)
 {

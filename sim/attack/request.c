@@ -1,4 +1,5 @@
 #include "sim/attack/request.h"
+
 #include "protocol/manifest/command.h"
 #include "protocol/membership/alias.h"
 #include "sim/base/memory.h"
@@ -53,7 +54,7 @@ void sim_request_clear(struct sim_request *request)
     rp_buffer_clear(&request->text);
 }
 
-/* ---- Frames that are no request (wire.md 1.2) ------------------------------------------------- */
+/* ---- Invalid frames (wire.md 1.2) ------------------------------------------------------------ */
 
 static void make_bad_frame(struct sim_request *request)
 {
@@ -85,7 +86,7 @@ static void make_bad_frame(struct sim_request *request)
     request->is_closed_by_node = row + 1 < ROWS(frames);
 }
 
-/* ---- The proof -------------------------------------------------------------------------------- */
+/* ---- Authentication -------------------------------------------------------------------------- */
 
 enum flaw {
     FLAW_NO_MAC,

@@ -37,7 +37,7 @@ struct sim_check_port {
     /* Reports a new pod. The returned handle identifies it in the other calls. */
     struct check_pod *(*pod_added)(struct sim_checks *checks, struct sim_pod *pod);
 
-    /* ---- Its lives ---- */
+    /* ---- Processes ---- */
     void (*life_begins)(struct check_pod *pod);
     void (*stop_begins)(struct check_pod *pod); /* a graceful stop was requested */
     /* The process has ended. It was killed if `is_crash`; otherwise a graceful stop completed or its grace period
@@ -52,7 +52,7 @@ struct sim_check_port {
                       const struct rp_observation *seen);
     void (*query)(struct check_pod *pod); /* the node admits a query now */
 
-    /* ---- Its disk ---- */
+    /* ---- Disks ---- */
     /* A file has become visible with this content. `sha256` is the hash for which it was staged. */
     void (*visible)(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                     const struct sim_content *content, bool is_by_node);
@@ -71,7 +71,7 @@ struct sim_check_port {
     /* The pod's files and log were restored from a snapshot. */
     void (*disk_restored)(struct check_pod *pod);
 
-    /* ---- Its network and memory (port_watch.h) ---- */
+    /* ---- Network and memory (port_watch.h) ---- */
     void (*conn_opened)(struct check_pod *pod, uint64_t conn, bool is_inbound);
     /* The node receives bytes, and processes them until call_ends. */
     void (*call_begins)(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes);
@@ -87,9 +87,9 @@ struct sim_check_port {
     /* ---- Consensus ---- */
     /* The cluster continues from this manifest, whatever was committed before (history.h). */
     void (*history_changed)(struct check_pod *pod, const struct rp_manifest *manifest);
-    /* The pod's raft identity has stored a vote on its disk. A vote of 0 means that it has not voted yet. */
     /* The pod starts under its former raft id on another volume, which does not record that id's votes. */
     void (*votes_forgotten)(struct check_pod *pod);
+    /* The pod's raft identity has stored a vote on its disk. A vote of 0 means that it has not voted yet. */
     void (*voted)(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote);
     /* The node is about to apply this command. */
     void (*command)(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command);

@@ -48,7 +48,7 @@ uint32_t sim_history_take_order(struct sim_pod *pod)
     return generation == SIM_GENERATION_NEXT ? next_generation(pod->world) : generation;
 }
 
-/* ---- Following ------------------------------------------------------------------------------- */
+/* ---- Following the new history --------------------------------------------------------------- */
 
 static void follow_manifest(struct sim_pod *pod, const struct rp_manifest *manifest,
                             const char *mark)

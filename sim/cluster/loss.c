@@ -78,7 +78,7 @@ void sim_loss_mark(const struct sim_pod *pod, struct rp_view path, enum sim_loss
     sim_pod_mark(pod, marks[cause_on(pod, cause)], path);
 }
 
-/* ---- Words ----------------------------------------------------------------------------------- */
+/* ---- Explanations ---------------------------------------------------------------------------- */
 
 /* Formats a duration for readers: "right", "12 us", "3.5 s" or "14 min". */
 static void format_duration(rp_time_ns duration_ns, char text_out[32])

@@ -6,7 +6,7 @@
 
 #include "sim/cluster/world_state.h"
 
-#define PODS_TOLD 2
+#define EXPLAINED_PODS_MAX 2
 
 static uint64_t missing_bytes(const struct sim_pod *pod)
 {
@@ -72,10 +72,11 @@ void sim_room_explain(struct sim_pod *pod, char *text, size_t text_bytes)
 
 void sim_room_explain_all(struct sim_world *world, char *text, size_t text_bytes)
 {
-    size_t told_count = 0;
-    for (size_t index = 0; index < world->pod_count && told_count < PODS_TOLD; index += 1) {
+    size_t explained_count = 0;
+    for (size_t index = 0; index < world->pod_count && explained_count < EXPLAINED_PODS_MAX;
+         index += 1) {
         if (sim_pod_is_up(world->pods[index]) && explain(world->pods[index], text, text_bytes)) {
-            told_count += 1;
+            explained_count += 1;
         }
     }
 }

@@ -78,7 +78,8 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
 /* What is committed is from now on what this manifest has, which is from the log of that pod. */
 void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
                       const struct rp_manifest *manifest);
-/* `content` is NULL if the path shows nothing any more. `cause`: why what the path showed before is gone, unless the pod knows better. */
+/* `content` is NULL if the path shows nothing any more.
+ * `cause`: why what the path showed before is gone, unless the pod knows better. */
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                        const struct sim_content *content, enum sim_loss_cause cause);
 void sim_truth_pod_added(struct sim_truth *truth, struct sim_pod *pod);

@@ -226,7 +226,7 @@ struct sim_add_spec {
 RP_MUST_USE int sim_world_add(struct sim_world *world, const struct sim_add_spec *spec,
                               struct sim_pod **pod_out);
 
-/* ---- Judgements over the cluster (truth, not the nodes' own view) ----------------------------- */
+/* ---- Stale names, metrics and warnings ------------------------------------------------------- */
 
 /* Names of replaced pods are resolved to their old addresses for so long (0: no longer than they
  * are true). `is_address_reused`: from now on such an address belongs to a pod of another cluster at

@@ -28,9 +28,8 @@ struct sim_consensus_raft {
     const struct rp_alloc *alloc;
     struct rp_clock_port clock;
     struct sim_raft_folder *folder;
-    struct sim_consensus_raft_params
-        params;                   /* its `config` and views are not used after the creation */
-    char *address, *cluster_name; /* owned */
+    struct sim_consensus_raft_params params; /* its `config` and views are stale */
+    char *address, *cluster_name;            /* owned */
     struct sim_rng election_random, tick_random;
 
     struct raft_io io;

@@ -49,7 +49,7 @@ static void op_free(struct raft_disk *disk, struct raft_disk_op *op)
     rp_release(disk->alloc, op);
 }
 
-/* ---- What the volume takes ------------------------------------------------------------------- */
+/* ---- Starting writes and reads --------------------------------------------------------------- */
 
 /* An earlier write no longer makes entries durable that have been replaced since. */
 static void forget_replaced(struct raft_disk *disk, uint64_t first_index)

@@ -37,7 +37,7 @@ bool sim_raft_field_is_flag(const struct sim_raft_message *message, size_t field
 uint64_t sim_raft_field_get(const struct sim_raft_message *message, size_t field);
 void sim_raft_field_set(struct sim_raft_message *message, size_t field, uint64_t value);
 
-/* What a message says about its way. The texts are borrowed from the message. */
+/* The sender, the addressee and the numbering of a message. The texts are borrowed from the message. */
 struct sim_raft_envelope {
     uint64_t source, target; /* raft ids */
     uint64_t number, source_session;

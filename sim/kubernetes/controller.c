@@ -238,7 +238,7 @@ int sim_controller_undo(struct sim_controller *controller)
     return 0;
 }
 
-/* ---- Birth and death -------------------------------------------------------------------------- */
+/* ---- Creating and freeing -------------------------------------------------------------------- */
 
 static bool has_room(const struct sim_controller_spec *spec, size_t node_count)
 {

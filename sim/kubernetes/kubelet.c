@@ -33,7 +33,7 @@ void kube_set_ready(struct kube_pod *pod, bool is_ready)
     }
 }
 
-/* ---- The container's lives -------------------------------------------------------------------- */
+/* ---- Container starts and exits -------------------------------------------------------------- */
 
 void kube_kubelet_init(struct kube_pod *pod)
 {

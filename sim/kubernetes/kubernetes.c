@@ -121,7 +121,7 @@ void kube_sync(struct sim_kubernetes *kube)
     arm(kube);
 }
 
-/* ---- Birth and end ---------------------------------------------------------------------------- */
+/* ---- Creating and ending --------------------------------------------------------------------- */
 
 struct sim_kubernetes *sim_kubernetes_of(struct sim_world *world)
 {

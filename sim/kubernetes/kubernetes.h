@@ -29,7 +29,7 @@ struct sim_kubernetes *sim_kubernetes_of(struct sim_world *world);
 void sim_kubernetes_end(struct sim_world *world);
 void sim_kubernetes_free(struct sim_world *world);
 
-/* ---- What a manifest says --------------------------------------------------------------------- */
+/* ---- The fields of a Kubernetes manifest ----------------------------------------------------- */
 
 /* A number of pods, or a percentage of the replicas. */
 struct sim_kube_amount {

@@ -211,7 +211,7 @@ static void register_batch(void *context, uint64_t argument)
     }
 }
 
-/* ---- The whole ---------------------------------------------------------------------------------- */
+/* ---- Starting and finishing ------------------------------------------------------------------ */
 
 int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char note_out[160])
 {

@@ -28,8 +28,8 @@ struct sim_flush {
     struct sim_world *world;
     struct sim_flush_wait wait;
     struct rp_arena arena; /* holds texts and real files */
-    struct sim_flush_spec
-        spec; /* with copies of its texts; `from_paths` and `from_names` are not used */
+    /* The texts of the spec are copies. Its `from_paths` and `from_names` are not used. */
+    struct sim_flush_spec spec;
     struct real_file *real_files; /* or NULL */
     uint64_t next_file;
     bool is_told;
