@@ -49,38 +49,24 @@ int main(int argc, char **argv)
         return CLI_EXIT_WRONG;
     }
     bool is_help = strcmp(argv[1], "help") == 0;
-    if (is_help && argc > 2 && cli_command_find(argv[2]) != NULL) {
-        cli_print_help(cli_command_find(argv[2]));
-        return finish(CLI_EXIT_PASS);
-    }
-    if (is_help || strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0) {
+    const struct cli_command *command = cli_command_find(argv[is_help && argc > 2 ? 2 : 1]);
+    if (command != NULL && (is_help || asks_for_help(argc - 1, argv + 1))) {
+        cli_print_help(command);
+    } else if (command != NULL) {
+        if (command->is_simulation) {
+            sim_process_prepare();
+        }
+        return finish(cli_execute(command, argc - 1, argv + 1));
+    } else if (is_help || strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0) {
         cli_print_overview(stdout);
-        return finish(CLI_EXIT_PASS);
-    }
-    if (strcmp(argv[1], "--version") == 0) {
-        char version[128];
-        cli_version(version);
-        printf("replisim %s\n", version);
-        return finish(CLI_EXIT_PASS);
-    }
-    if (strcmp(argv[1], "--complete") == 0) {
+    } else if (strcmp(argv[1], "--version") == 0) {
+        printf("replisim %s\n", cli_version());
+    } else if (strcmp(argv[1], "--complete") == 0) {
         cli_complete(argc - 2, argv + 2);
-        return finish(CLI_EXIT_PASS);
-    }
-    if (strcmp(argv[1], "--manual") == 0) {
+    } else if (strcmp(argv[1], "--manual") == 0) {
         cli_print_manual();
-        return finish(CLI_EXIT_PASS);
-    }
-    const struct cli_command *command = cli_command_find(argv[1]);
-    if (command == NULL) {
+    } else {
         return unknown_command(argv[1]);
     }
-    if (asks_for_help(argc - 1, argv + 1)) {
-        cli_print_help(command);
-        return finish(CLI_EXIT_PASS);
-    }
-    if (command->is_simulation) {
-        sim_process_prepare();
-    }
-    return finish(cli_execute(command, argc - 1, argv + 1));
+    return finish(CLI_EXIT_PASS);
 }

@@ -125,16 +125,10 @@ static bool take_values(struct reading *reading, const json_t *object)
 /* ---- Nodes ------------------------------------------------------------------------------------ */
 
 /* How many nodes a decision names, at least and at most. */
-static void node_bounds(const struct sim_decision *decision, uint32_t *low_out, uint32_t *high_out)
-{
-    static const uint32_t bounds[][2] = {
-        [SIM_TARGET_NODE] = {1, 1}, [SIM_TARGET_PAIR] = {2, 2}, [SIM_TARGET_SIDES] = {2, NODES_MAX},
-        [SIM_TARGET_ENDS] = {0, 2}, [SIM_TARGET_ALL] = {0, 0},
-    };
-    enum sim_targets targets = sim_variant_at(decision->kind, decision->variant)->targets;
-    *low_out = bounds[targets][0];
-    *high_out = bounds[targets][1];
-}
+static const uint32_t node_bounds[][2] = {
+    [SIM_TARGET_NODE] = {1, 1}, [SIM_TARGET_PAIR] = {2, 2}, [SIM_TARGET_SIDES] = {2, NODES_MAX},
+    [SIM_TARGET_ENDS] = {0, 2}, [SIM_TARGET_ALL] = {0, 0},
+};
 
 static bool take_left(struct reading *reading, const json_t *object)
 {
@@ -155,8 +149,9 @@ static bool take_nodes(struct reading *reading, const json_t *object)
 {
     struct sim_decision *decision = reading->decision;
     const json_t *nodes = json_object_get(object, "nodes");
-    uint32_t low = 0, high = 0;
-    node_bounds(decision, &low, &high);
+    const uint32_t *bounds =
+        node_bounds[sim_variant_at(decision->kind, decision->variant)->targets];
+    const uint32_t low = bounds[0], high = bounds[1];
     size_t count = json_array_size(nodes);
     if ((nodes != NULL && !json_is_array(nodes)) || count < low || count > high) {
         return refuse(reading, "nodes", "is no list of %" PRIu32 " to %" PRIu32 " names", low,

@@ -1,14 +1,22 @@
 #include "sim/search/first_difference.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "sim/base/builder.h"
 #include "sim/base/failure.h"
 #include "sim/base/memory.h"
+#include "sim/base/process/spawn.h"
+#include "sim/base/process/temporary.h"
 #include "sim/engine/trace.h"
 #include "sim/run/run.h"
+#include "sim/script/script.h"
 
 #define CONTEXT_LINES 5
 
@@ -26,10 +34,11 @@ struct search_parting {
     char *sides[2]; /* owned */
 };
 
-struct search_parting *search_parting_of(FILE *trace)
+struct search_parting *search_parting_of(FILE *trace, bool is_events_only)
 {
     struct search_parting *parting = sim_calloc(1, sizeof *parting);
     parting->file = trace;
+    parting->is_events_only = is_events_only;
     return parting;
 }
 
@@ -43,7 +52,7 @@ struct search_parting *search_parting_new(struct sim_builder *error_out)
             "temporary files full?");
         return NULL;
     }
-    struct search_parting *parting = search_parting_of(file);
+    struct search_parting *parting = search_parting_of(file, false);
     parting->is_recording = true;
     return parting;
 }
@@ -64,9 +73,101 @@ void search_parting_free(struct search_parting *parting)
     free(parting);
 }
 
-void search_parting_events_only(struct search_parting *parting)
+/* ---- Traces of other runs -------------------------------------------------------------------- */
+
+FILE *search_trace_open(const char *path, struct sim_builder *error_out)
 {
-    parting->is_events_only = true;
+    FILE *file = fopen(path, "r");
+    int first = file == NULL ? EOF : fgetc(file);
+    if (file == NULL || ferror(file)) {
+        sim_fail(error_out, "%s: cannot be read: %s", path, strerror(errno));
+    } else if (first != '{') {
+        sim_fail(error_out, "%s: is no trace; replisim run FILE.lua --trace %s writes one", path,
+                 path);
+    } else {
+        rewind(file);
+        return file;
+    }
+    if (file != NULL) {
+        fclose(file);
+    }
+    return NULL;
+}
+
+/* Returns the arguments of `PROGRAM run`, as an array that the caller frees. */
+static const char **arguments_of(const char *program, const struct script_options *options,
+                                 const char *seed, const char *timeout, const char *trace)
+{
+    const char *const first[] = {program, "run", options->path, "--seed", seed};
+    const char *const last[] = {"--timeout", timeout, "--quiet", "--trace", trace, NULL};
+    const char **words =
+        sim_calloc(1, sizeof first + 2 * options->set_count * sizeof *words + sizeof last);
+    size_t count = sizeof first / sizeof first[0];
+    memcpy((void *)words, (const void *)first, sizeof first);
+    for (size_t i = 0; i < options->set_count; i++) {
+        const size_t length = strlen(SCRIPT_SET_CONFIG);
+        const bool is_config = strncmp(options->sets[i], SCRIPT_SET_CONFIG, length) == 0;
+        words[count++] = is_config ? "--config" : "--set";
+        words[count++] = options->sets[i] + (is_config ? length : 0);
+    }
+    for (size_t i = timeout != NULL ? 0 : 2; last[i] != NULL; i++) {
+        words[count++] = last[i];
+    }
+    return words;
+}
+
+/* Explains why a program that ended with this wait status wrote no trace. `errors` is its standard error. */
+static void explain_no_trace(const char *program, const char *scenario, int status, int errors,
+                             struct sim_builder *error_out)
+{
+    char line[512] = "";
+    const int length = pread(errors, line, sizeof line - 1, 0) > 0 ? (int)strcspn(line, "\n") : 0;
+    if (WIFSIGNALED(status)) {
+        sim_fail(error_out, "%s: was ended by signal %d before it wrote a trace", program,
+                 WTERMSIG(status));
+    } else if (WEXITSTATUS(status) == PROCESS_EXIT_EXEC_FAILED) {
+        sim_fail(error_out, "%s: cannot be run: %.*s", program, length, line);
+    } else {
+        sim_fail(error_out, "%s run %s: ended with exit code %d and wrote no trace: %.*s", program,
+                 scenario, WEXITSTATUS(status), length, line);
+    }
+}
+
+FILE *search_trace_of_program(const char *program, const struct script_options *options,
+                              const char *seed, const char *timeout, bool *is_broken_out,
+                              struct sim_builder *error_out)
+{
+    char folder[PATH_MAX], path[PATH_MAX + 16];
+    (void)snprintf(folder, sizeof folder, "%s/replisim-diff.XXXXXX", process_temporary_root());
+    *is_broken_out = !process_temporary_folder(folder);
+    if (*is_broken_out) {
+        sim_fail(error_out, "%s: the folder for the trace of the other program cannot be made: %s",
+                 process_temporary_root(), strerror(errno));
+        return NULL;
+    }
+    (void)snprintf(path, sizeof path, "%s/errors", folder);
+    const int errors = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
+    (void)snprintf(path, sizeof path, "%s/run.jsonl", folder);
+    const char **arguments = arguments_of(program, options, seed, timeout, path);
+    const struct process_spec spec = {.arguments = arguments,
+                                      .output = PROCESS_DISCARD,
+                                      .errors = errors,
+                                      .prints_exec_error = true};
+    const int status = errors < 0 ? -1 : process_run(&spec);
+    FILE *trace = NULL;
+    if (status < 0) {
+        sim_fail(error_out, "%s: cannot be run: %s", program, strerror(errno));
+    } else if (access(path, R_OK) != 0) {
+        explain_no_trace(program, options->path, status, errors, error_out);
+    } else {
+        trace = search_trace_open(path, error_out);
+    }
+    if (errors >= 0) {
+        close(errors);
+    }
+    free((void *)arguments);
+    process_temporary_remove(folder); /* An open trace stays readable. */
+    return trace;
 }
 
 /* ---- Recording ------------------------------------------------------------------------------- */
@@ -136,13 +237,6 @@ static void remember(struct search_parting *parting, const char *line)
     *slot = sim_copy_text(line);
 }
 
-static void part(struct search_parting *parting, const char *first, const char *second)
-{
-    parting->is_found = true;
-    parting->sides[0] = first == NULL ? NULL : sim_copy_text(first);
-    parting->sides[1] = second == NULL ? NULL : sim_copy_text(second);
-}
-
 /* One line of the second side; NULL: it ended. */
 static void compare(struct search_parting *parting, const char *second)
 {
@@ -152,14 +246,12 @@ static void compare(struct search_parting *parting, const char *second)
     bool has_first = read_line(parting->file, parting->is_events_only, &parting->first,
                                &parting->first_capacity);
     const char *first = has_first ? parting->first : NULL;
-    if (first == NULL || second == NULL) {
-        if (first != second) {
-            part(parting, first, second);
-        }
-    } else if (!is_same_line(first, second)) {
-        part(parting, first, second);
-    } else {
+    if (first != NULL && second != NULL && is_same_line(first, second)) {
         remember(parting, second);
+    } else if (first != NULL || second != NULL) {
+        parting->is_found = true;
+        parting->sides[0] = first == NULL ? NULL : sim_copy_text(first);
+        parting->sides[1] = second == NULL ? NULL : sim_copy_text(second);
     }
 }
 

@@ -11,17 +11,24 @@
 
 #include "sim/base/builder.h"
 
+struct script_options;
 struct sim_world;
 struct search_parting;
 
 /* The first side will be recorded, in a temporary file. Returns NULL on an error. */
 struct search_parting *search_parting_new(struct sim_builder *error_out);
-/* The first side is there: a trace in lines, whose file is taken over. */
-struct search_parting *search_parting_of(FILE *trace);
+/* The first side is there: a trace in lines, whose file is taken over. `is_events_only` ignores notes and marks, which
+ * only some builds write. */
+struct search_parting *search_parting_of(FILE *trace, bool is_events_only);
 void search_parting_free(struct search_parting *parting); /* NULL is fine */
 
-/* Leaves out what only some builds write, notes and marks, and compares events and observations. */
-void search_parting_events_only(struct search_parting *parting);
+/* Opens a trace in lines. Returns NULL on an error. */
+FILE *search_trace_open(const char *path, struct sim_builder *error_out);
+/* Runs the scenario with another build of this program, and returns its trace. The seed and the timeout are passed as
+ * the user wrote them; the timeout may be NULL. Returns NULL on an error, and sets `is_broken_out` if the system caused it. */
+FILE *search_trace_of_program(const char *program, const struct script_options *options,
+                              const char *seed, const char *timeout, bool *is_broken_out,
+                              struct sim_builder *error_out);
 
 /* Call these at the beginning and at the end of a run. The run is recorded if the first side is still missing.
  * Otherwise it is compared, and interrupted at the first difference. `is_complete` is false for a run that was cut

@@ -6,11 +6,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "sim/base/failure.h"
 #include "sim/base/process/spawn.h"
+#include "sim/search/scenarios.h"
 
 #define LINE_BYTES_MAX 4096
 #define POLL_MS        200
@@ -177,7 +179,7 @@ static bool is_on_path(const char *program)
     return false;
 }
 
-bool fuzz_has_file(const char *folder, const char *name)
+static bool has_file(const char *folder, const char *name)
 {
     char path[FUZZ_PATH_BYTES];
     int length = snprintf(path, sizeof path, "%s/%s", folder, name);
@@ -188,7 +190,7 @@ static bool has_tools(struct fuzz_run *run, const char *source)
 {
     char file[128];
     (void)snprintf(file, sizeof file, "tests/fuzz/fuzz_%s.c", run->target);
-    if (!fuzz_has_file(source, "CMakePresets.json") || !fuzz_has_file(source, file)) {
+    if (!has_file(source, "CMakePresets.json") || !has_file(source, file)) {
         return sim_fail(
             &run->error,
             "%s does not hold the sources (%s is missing); name their folder with --source DIR",
@@ -215,7 +217,8 @@ static enum fuzz_result build_step(struct fuzz_run *run, const char *source,
     return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;
 }
 
-enum fuzz_result fuzz_build(struct fuzz_run *run, const char *source)
+/* Builds the target in a checkout. This is quick if the build is up to date. */
+static enum fuzz_result build(struct fuzz_run *run, const char *source)
 {
     char name[64];
     (void)snprintf(name, sizeof name, "fuzz_%s", run->target);
@@ -225,6 +228,99 @@ enum fuzz_result fuzz_build(struct fuzz_run *run, const char *source)
                                   ? build_step(run, source, configure, "cmake --preset fuzz")
                                   : FUZZ_NOT_BUILT;
     return result == FUZZ_DONE ? build_step(run, source, compile, "the build") : result;
+}
+
+static bool make_corpus(struct fuzz_run *run)
+{
+    char part[FUZZ_PATH_BYTES];
+    for (size_t length = 1; length <= strlen(run->corpus); length++) {
+        (void)snprintf(part, sizeof part, "%.*s", (int)length, run->corpus);
+        bool is_folder = run->corpus[length] == '/' || run->corpus[length] == '\0';
+        if (is_folder && mkdir(part, 0777) != 0 && errno != EEXIST) {
+            run->line_count = 0;
+            return sim_fail(&run->error, "cannot make %s: %s", part, strerror(errno));
+        }
+    }
+    return true;
+}
+
+/* Writes the concatenation of three texts. */
+static bool join(struct fuzz_run *run, char path_out[FUZZ_PATH_BYTES], const char *folder,
+                 const char *middle, const char *name)
+{
+    return snprintf(path_out, FUZZ_PATH_BYTES, "%s%s%s", folder, middle, name) < FUZZ_PATH_BYTES ||
+           sim_fail(&run->error, "the name of a folder is too long");
+}
+
+/* `folder` is a checkout or the installed data, which have the same layout. */
+static bool find_seeds(struct fuzz_run *run, const char *folder)
+{
+    char dictionary[64];
+    (void)snprintf(dictionary, sizeof dictionary, "%s.dict", run->target);
+    if (!join(run, run->seeds, folder, "/tests/fuzz/corpus/", run->target) ||
+        !join(run, run->dictionary, folder, "/tests/fuzz/", dictionary)) {
+        return false;
+    }
+    if (!search_is_folder(run->seeds)) {
+        run->seeds[0] = '\0';
+    }
+    if (access(run->dictionary, R_OK) != 0) {
+        run->dictionary[0] = '\0';
+    }
+    return true;
+}
+
+/* An installation may be read-only, so the corpus is in the user's cache. */
+static bool choose_corpus(struct fuzz_run *run)
+{
+    const char *cache = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
+    if (cache != NULL && cache[0] == '/') {
+        return join(run, run->corpus, cache, "/replisim/corpus/", run->target);
+    }
+    return home != NULL && home[0] != '\0'
+               ? join(run, run->corpus, home, "/.cache/replisim/corpus/", run->target)
+               : sim_fail(&run->error, "HOME is not set; name a folder with --corpus DIR");
+}
+
+static enum fuzz_result prepare_from_sources(struct fuzz_run *run, const char *source)
+{
+    char here[FUZZ_PATH_BYTES] = "", folder[FUZZ_PATH_BYTES];
+    bool is_ready = (source[0] == '/' || getcwd(here, sizeof here) != NULL ||
+                     sim_fail(&run->error, "the name of a folder is too long")) &&
+                    join(run, folder, here, source[0] == '/' ? "" : "/", source) &&
+                    find_seeds(run, folder) &&
+                    join(run, run->binary, folder, "/build/fuzz/tests/fuzz/fuzz_", run->target) &&
+                    (run->corpus[0] != '\0' ||
+                     join(run, run->corpus, folder, "/build/fuzz/corpus/", run->target));
+    enum fuzz_result result = is_ready ? build(run, source) : FUZZ_NOT_BUILT;
+    return result == FUZZ_DONE && !make_corpus(run) ? FUZZ_NOT_BUILT : result;
+}
+
+enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
+                              const char *source, const char *corpus)
+{
+    if (corpus != NULL &&
+        !(corpus[0] != '\0' ? join(run, run->corpus, corpus, "", "")
+                            : sim_fail(&run->error, "--corpus takes the name of a folder"))) {
+        return FUZZ_NOT_BUILT;
+    }
+    if (source == NULL && access(installed, F_OK) == 0) {
+        bool is_ready = join(run, run->binary, installed, "", "") && find_seeds(run, data) &&
+                        (corpus != NULL || choose_corpus(run)) && make_corpus(run);
+        return is_ready ? FUZZ_DONE : FUZZ_NOT_BUILT;
+    }
+    if (source != NULL || has_file(data, "CMakePresets.json")) {
+        return prepare_from_sources(run, source != NULL ? source : data);
+    }
+    sim_fail(&run->error,
+             "replisim was installed without the fuzz targets (%s is missing).\n"
+             "They are built from a checkout, with clang. To install them, run there:\n"
+             "  cmake --preset package && cmake --build build/package\n"
+             "  cmake --install build/package --prefix PREFIX\n"
+             "The packages of sim/package/make.sh contain them. To fuzz without installing:\n"
+             "  replisim fuzz %s --source CHECKOUT",
+             installed, run->target);
+    return FUZZ_NOT_BUILT;
 }
 
 enum fuzz_result fuzz_run(struct fuzz_run *run)

@@ -14,12 +14,14 @@ struct fuzz_target {
 extern const struct fuzz_target fuzz_targets[];
 
 struct fuzz_run {
-    /* The caller sets these members. `seeds` and `dictionary` may be empty. */
+    /* The caller sets these members. */
     const char *target;
-    char binary[FUZZ_PATH_BYTES], dictionary[FUZZ_PATH_BYTES];
-    char corpus[FUZZ_PATH_BYTES], seeds[FUZZ_PATH_BYTES]; /* New inputs go to the corpus. */
     double seconds;
     void (*on_progress)(const struct fuzz_run *run);
+
+    /* fuzz_prepare sets these. `seeds` and `dictionary` may be empty. */
+    char binary[FUZZ_PATH_BYTES], dictionary[FUZZ_PATH_BYTES];
+    char corpus[FUZZ_PATH_BYTES], seeds[FUZZ_PATH_BYTES]; /* New inputs go to the corpus. */
 
     /* libFuzzer reports these. */
     unsigned long long executions, per_second, edges, features, inputs;
@@ -39,11 +41,10 @@ enum fuzz_result {
     FUZZ_NOT_RUN
 };
 
-/* Builds the target in a checkout. This is quick if the build is up to date. */
-enum fuzz_result fuzz_build(struct fuzz_run *run, const char *source);
+/* Finds the target and its seeds, and creates the corpus. The target is built from `source`, if that is not NULL.
+ * Otherwise it is `installed`, or is built from `data` if that is a checkout. `corpus` may be NULL. */
+enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
+                              const char *source, const char *corpus);
 enum fuzz_result fuzz_run(struct fuzz_run *run);
-
-/* Returns true if the folder has a readable file of that name. */
-bool fuzz_has_file(const char *folder, const char *name);
 
 #endif

@@ -23,8 +23,8 @@ struct matrix_row {
     const char *path; /* borrowed */
     char *scenario;   /* owned */
     enum rp_release release;
-    enum sim_property
-        property; /* that the run must violate, or SIM_PROPERTY_COUNT if it must pass */
+    const char *set;            /* owned; selects the release */
+    enum sim_property property; /* that it must violate, or SIM_PROPERTY_COUNT if it must pass */
     struct report report;
     bool is_timed_out;
 };
@@ -32,10 +32,12 @@ struct matrix_row {
 static void add_row(struct matrix *matrix, const char *path, const char *scenario,
                     enum rp_release release, enum sim_property property)
 {
-    *SIM_APPEND(matrix->rows) = (struct matrix_row){.path = path,
-                                                    .scenario = sim_copy_text(scenario),
-                                                    .release = release,
-                                                    .property = property};
+    *SIM_APPEND(matrix->rows) =
+        (struct matrix_row){.path = path,
+                            .scenario = sim_copy_text(scenario),
+                            .release = release,
+                            .set = sim_format("release=%s", rp_release_name(release)),
+                            .property = property};
 }
 
 void matrix_add(struct matrix *matrix, const char *path, const struct script_about *about)
@@ -55,21 +57,10 @@ void matrix_add(struct matrix *matrix, const char *path, const struct script_abo
 
 /* ---- Running ------------------------------------------------------------------------------------ */
 
-/* The options point into this struct. */
-struct run {
-    char set[64];
-    const char *sets[1];
-    struct script_options options;
-};
-
-static const struct script_options *options_of(const struct matrix *matrix,
-                                               const struct matrix_row *row, struct run *run_out)
+static struct script_options options_of(const struct matrix *matrix, const struct matrix_row *row)
 {
-    (void)snprintf(run_out->set, sizeof run_out->set, "release=%s", rp_release_name(row->release));
-    run_out->sets[0] = run_out->set;
-    run_out->options = (struct script_options){
-        .path = row->path, .sets = run_out->sets, .set_count = 1, .seed = matrix->seed};
-    return &run_out->options;
+    return (struct script_options){
+        .path = row->path, .sets = &row->set, .set_count = 1, .seed = matrix->seed};
 }
 
 /* With `has_release`, a violation by that release counts even if the scenario tolerates it. An expected defect that
@@ -90,9 +81,9 @@ static bool is_counted(const struct matrix *matrix, const struct sim_violation *
 /* Runs in the worker, and returns its exit code. */
 static int run_row(void *context, void *row, int result_file)
 {
-    struct run run;
+    const struct script_options options = options_of(context, row);
     struct script_outcome outcome;
-    sim_must_succeed(script_run_file(options_of(context, row, &run), &outcome));
+    sim_must_succeed(script_run_file(&options, &outcome));
     const struct sim_result *result = outcome.result;
     struct report report = {.is_complete = true,
                             .end = outcome.end,
@@ -195,12 +186,6 @@ bool matrix_is_as_expected(const struct matrix *matrix)
     return is_all;
 }
 
-static json_t *arguments_of(const struct matrix *matrix, const struct matrix_row *row)
-{
-    struct run run;
-    return script_arguments(options_of(matrix, row, &run));
-}
-
 static json_t *row_json(const struct matrix *matrix, const struct matrix_row *row, bool for_view)
 {
     const struct report *report = &row->report;
@@ -226,11 +211,12 @@ static json_t *row_json(const struct matrix *matrix, const struct matrix_row *ro
         json_pack("{so sI so}", "seen", seen, "lost", (json_int_t)report->lost_file_count, "error",
                   report->error[0] == '\0' ? json_null() : json_string_nocheck(report->error)));
     if (for_view) {
+        const struct script_options options = options_of(matrix, row);
         json_object_update_new(object,
                                json_pack("{sb sb so?}", "is_first",
                                          row == matrix->rows.items || row->path != row[-1].path,
                                          "has_failed", report->end == SCRIPT_END_FAIL, "arguments",
-                                         is_expected ? NULL : arguments_of(matrix, row)));
+                                         is_expected ? NULL : script_arguments(&options)));
     }
     return object;
 }

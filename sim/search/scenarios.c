@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -56,7 +57,7 @@ static bool walk(struct search_scenarios *scenarios, const char *folder, int dep
     bool is_good = true;
     struct dirent *entry;
     while (is_good && (entry = readdir(listing)) != NULL) {
-        char path[SEARCH_PATH_MAX];
+        char path[PATH_MAX];
         struct stat about;
         int length = snprintf(path, sizeof path, "%s/%s", folder, entry->d_name);
         if (entry->d_name[0] == '.' || length >= (int)sizeof path || stat(path, &about) != 0) {
@@ -165,7 +166,7 @@ static void match_names(const char *root, const char *word, struct search_scenar
 
 static void match_path(const char *root, const char *word, struct search_scenarios *matches)
 {
-    char path[SEARCH_PATH_MAX];
+    char path[PATH_MAX];
     const char *rest = within_library(word);
     int length = snprintf(path, sizeof path, "%s%s%s", root, rest[0] == '\0' ? "" : "/", rest);
     if (length < (int)sizeof path && !search_is_missing(path)) {
@@ -193,8 +194,7 @@ void search_scenarios_match(const char *word, const char *bundled, struct search
     }
 }
 
-bool search_scenarios_nearest(const char *word, const char *bundled,
-                              char meant_out[SEARCH_PATH_MAX])
+char *search_scenarios_nearest(const char *word, const char *bundled)
 {
     struct library libraries[LIBRARY_COUNT];
     struct rp_nearest nearest;
@@ -214,13 +214,11 @@ bool search_scenarios_nearest(const char *word, const char *bundled,
             }
         }
     }
-    if (meant != NULL) {
-        (void)snprintf(meant_out, SEARCH_PATH_MAX, "%s%s", is_file ? LIBRARY "/" : "", meant);
-    }
+    char *copy = meant == NULL ? NULL : sim_format("%s%s", is_file ? LIBRARY "/" : "", meant);
     for (int kind = 0; kind < LIBRARY_COUNT; kind++) {
         library_clear(&libraries[kind]);
     }
-    return meant != NULL;
+    return copy;
 }
 
 void search_scenarios_clear(struct search_scenarios *scenarios)

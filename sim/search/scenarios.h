@@ -4,8 +4,6 @@
 
 #include "sim/base/builder.h"
 
-#define SEARCH_PATH_MAX 4096
-
 struct search_scenarios {
     char **paths; /* owned */
     size_t count, capacity;
@@ -20,9 +18,8 @@ bool search_scenarios_add_folder(struct search_scenarios *scenarios, const char 
 /* Adds the files or the folder that a name, or a path within a library, stands for. */
 void search_scenarios_match(const char *word, const char *bundled,
                             struct search_scenarios *matches);
-/* Finds the name or path that a misspelled word resembles. Returns false if there is none. */
-bool search_scenarios_nearest(const char *word, const char *bundled,
-                              char meant_out[SEARCH_PATH_MAX]);
+/* Returns the name or path that a misspelled word resembles, which the caller frees, or NULL. */
+char *search_scenarios_nearest(const char *word, const char *bundled);
 
 bool search_is_folder(const char *path);
 bool search_is_missing(const char *path);

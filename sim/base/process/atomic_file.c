@@ -55,18 +55,18 @@ bool atomic_file_open(struct atomic_file *output, const char *path, struct sim_b
         return sim_fail(error_out, "%s: is no regular file", path);
     }
     snprintf(output->temporary, sizeof output->temporary, "%s.XXXXXX", output->path);
-    int handle = mkstemp(output->temporary);
+    int handle = process_temporary_file(output->temporary);
     if (handle < 0) {
         return fail(path, "cannot be written", error_out);
     }
     fchmod(handle, 0666 & ~current_umask());
     output->file = fdopen(handle, "w");
     if (output->file == NULL) {
+        fail(path, "cannot be written", error_out);
         close(handle);
-        unlink(output->temporary);
-        return fail(path, "cannot be written", error_out);
+        process_temporary_remove(output->temporary);
+        return false;
     }
-    process_temporary_add(output->temporary);
     return true;
 }
 
@@ -86,10 +86,9 @@ bool atomic_file_commit(struct atomic_file *output, struct sim_builder *error_ou
 void atomic_file_drop(struct atomic_file *output)
 {
     if (output->file != NULL) {
-        process_temporary_forget(output->temporary);
         fclose(output->file);
         output->file = NULL;
-        unlink(output->temporary);
+        process_temporary_remove(output->temporary);
     }
 }
 
@@ -120,7 +119,7 @@ static size_t find_existing(const char *path, char existing_out[ATOMIC_PATH_MAX]
 static bool make_within(const char *folder, char temporary_out[ATOMIC_PATH_MAX + 32])
 {
     (void)snprintf(temporary_out, ATOMIC_PATH_MAX + 32, "%s/.replisim-XXXXXX", folder);
-    return mkdtemp(temporary_out) != NULL;
+    return process_temporary_folder(temporary_out);
 }
 
 /* Rights are one reason of many why nothing can be made in a folder: so it is tried. */
@@ -136,7 +135,7 @@ bool atomic_folder_check(const char *path, struct sim_builder *error_out)
     if (!make_within(existing, attempt)) {
         return fail(path, "cannot be written", error_out);
     }
-    (void)rmdir(attempt);
+    process_temporary_remove(attempt);
     return true;
 }
 
@@ -192,18 +191,16 @@ bool atomic_folder_open(struct atomic_folder *folder, const char *path,
     }
     folder->is_new = !is_folder(folder->path);
     (void)snprintf(temporary, sizeof temporary, "%s.XXXXXX", folder->path);
-    if (folder->is_new ? mkdtemp(temporary) == NULL : !make_within(folder->path, temporary)) {
+    if (folder->is_new ? !process_temporary_folder(temporary)
+                       : !make_within(folder->path, temporary)) {
         return fail(path, "cannot be written", error_out);
     }
     (void)chmod(temporary, 0777 & ~current_umask());
     memcpy(folder->temporary, temporary, sizeof temporary);
-    process_temporary_add(temporary);
     return true;
 }
 
-/* Calls `act` with both names of each file in the temporary folder, until one fails. */
-static bool for_each_file(struct atomic_folder *folder,
-                          bool (*act)(const char *temporary, const char *final))
+static bool move_files(const struct atomic_folder *folder)
 {
     DIR *listing = opendir(folder->temporary);
     bool is_good = listing != NULL;
@@ -213,7 +210,7 @@ static bool for_each_file(struct atomic_folder *folder,
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
             snprintf(temporary, sizeof temporary, "%s/%s", folder->temporary, entry->d_name);
             snprintf(final, sizeof final, "%s/%s", folder->path, entry->d_name);
-            is_good = act(temporary, final);
+            is_good = rename(temporary, final) == 0;
         }
     }
     if (listing != NULL) {
@@ -222,42 +219,20 @@ static bool for_each_file(struct atomic_folder *folder,
     return is_good;
 }
 
-static bool move_file(const char *temporary, const char *final)
-{
-    return rename(temporary, final) == 0;
-}
-
-static bool remove_file(const char *temporary, const char *final)
-{
-    (void) final;
-    return unlink(temporary) == 0;
-}
-
 /* A new folder appears in one step; into one that exists, or came to exist meanwhile, each file is moved in
  * one step. */
 bool atomic_folder_commit(struct atomic_folder *folder, struct sim_builder *error_out)
 {
-    process_temporary_forget(folder->temporary);
-    if (folder->is_new && rename(folder->temporary, folder->path) == 0) {
-        folder->temporary[0] = '\0';
-        return true;
-    }
-    if (!for_each_file(folder, move_file)) {
-        fail(folder->path, "cannot be written", error_out);
-        atomic_folder_drop(folder);
-        return false;
-    }
-    rmdir(folder->temporary);
-    folder->temporary[0] = '\0';
-    return true;
+    bool is_moved = (folder->is_new && rename(folder->temporary, folder->path) == 0) ||
+                    move_files(folder) || fail(folder->path, "cannot be written", error_out);
+    atomic_folder_drop(folder);
+    return is_moved;
 }
 
 void atomic_folder_drop(struct atomic_folder *folder)
 {
     if (folder->temporary[0] != '\0') {
-        process_temporary_forget(folder->temporary);
-        for_each_file(folder, remove_file);
-        rmdir(folder->temporary);
+        process_temporary_remove(folder->temporary);
         folder->temporary[0] = '\0';
     }
 }

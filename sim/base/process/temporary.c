@@ -1,9 +1,10 @@
+#define _GNU_SOURCE /* getdents64 */
 #include "sim/base/process/temporary.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -12,42 +13,47 @@
 
 #define SLOT_COUNT 8
 
-/* The table is global and fixed in size, because its readers can neither take arguments nor allocate. */
+/* The table is global and fixed in size, because its readers can neither take arguments nor allocate. A slot is free
+ * unless its owner is the current process. */
 static struct slot {
-    volatile sig_atomic_t
-        owner;    /* The slot is free unless this is the id of the current process. */
-    DIR *listing; /* NULL for a file. It is opened early, because opendir allocates. */
+    volatile sig_atomic_t owner;
     char path[PATH_MAX];
 } slots[SLOT_COUNT];
 
-void process_temporary_remove_files(void)
+/* Follows no links. It lists folders without opendir, which allocates. */
+static void remove_tree(int parent, const char *name)
 {
-    for (const struct slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
-        if (slot->owner == getpid() && slot->listing == NULL) {
-            (void)unlink(slot->path);
-        }
+    if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || unlinkat(parent, name, 0) == 0) {
+        return;
     }
-}
-
-static void remove_all(void)
-{
-    process_temporary_remove_files();
-    for (const struct slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
-        if (slot->owner == getpid() && slot->listing != NULL) {
-            rewinddir(slot->listing);
-            for (const struct dirent *entry; (entry = readdir(slot->listing)) != NULL;) {
-                (void)unlinkat(dirfd(slot->listing), entry->d_name,
-                               0); /* This skips "." and "..". */
+    _Alignas(struct dirent64) char entries[2048];
+    const int folder = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+    if (folder >= 0) {
+        for (ssize_t length; (length = getdents64(folder, entries, sizeof entries)) > 0;) {
+            for (ssize_t at = 0; at < length;) {
+                const struct dirent64 *entry = (const void *)(entries + at);
+                remove_tree(folder, entry->d_name);
+                at += entry->d_reclen;
             }
-            (void)rmdir(slot->path);
+        }
+        (void)close(folder);
+    }
+    (void)unlinkat(parent, name, AT_REMOVEDIR);
+}
+
+void process_temporary_remove_all(void)
+{
+    for (const struct slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
+        if (slot->owner == getpid()) {
+            remove_tree(AT_FDCWD, slot->path);
         }
     }
 }
 
-void process_temporary_add(const char *path)
+static void add(const char *path)
 {
     static bool has_handler;
-    has_handler = has_handler || at_quick_exit(remove_all) == 0;
+    has_handler = has_handler || at_quick_exit(process_temporary_remove_all) == 0;
     struct slot *slot = slots;
     while (slot->owner == getpid()) {
         slot += 1;
@@ -55,8 +61,31 @@ void process_temporary_add(const char *path)
     }
     RP_ASSERT(strlen(path) < sizeof slot->path);
     memcpy(slot->path, path, strlen(path) + 1);
-    slot->listing = opendir(path);
     slot->owner = getpid();
+}
+
+const char *process_temporary_root(void)
+{
+    const char *root = getenv("TMPDIR");
+    return root != NULL && root[0] != '\0' ? root : "/tmp";
+}
+
+int process_temporary_file(char *pattern)
+{
+    const int file = mkstemp(pattern);
+    if (file >= 0) {
+        add(pattern);
+    }
+    return file;
+}
+
+bool process_temporary_folder(char *pattern)
+{
+    const bool is_made = mkdtemp(pattern) != NULL;
+    if (is_made) {
+        add(pattern);
+    }
+    return is_made;
 }
 
 void process_temporary_forget(const char *path)
@@ -64,9 +93,12 @@ void process_temporary_forget(const char *path)
     for (struct slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
         if (slot->owner == getpid() && strcmp(slot->path, path) == 0) {
             slot->owner = 0;
-            if (slot->listing != NULL) {
-                (void)closedir(slot->listing);
-            }
         }
     }
+}
+
+void process_temporary_remove(const char *path)
+{
+    remove_tree(AT_FDCWD, path);
+    process_temporary_forget(path);
 }

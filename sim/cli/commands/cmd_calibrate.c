@@ -1,23 +1,25 @@
 /* replisim calibrate: measures this host and prints the results as parameters of scenarios. */
-#include <errno.h>
-#include <signal.h>
+#include <jansson.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "sim/cli/commands/commands.h"
-#include "sim/cli/views/view.h"
 #include "sim/live/calibrate/measure.h"
 
 /* Results are not trusted if other processes used a larger share of the CPU time, or if rounds differ by more. */
 #define OTHERS_BUSY_MAX 0.1
 #define DRIFT_MAX       0.25
 
+#define VALUE_BYTES 64
+
 static struct {
     const char *data, *out;
     bool is_json;
 } given = {.data = "."};
+static struct calibration measured;
 
 /* The parameter that each quantity becomes. */
 static const struct {
@@ -41,143 +43,158 @@ static bool refuse_word(const char *word)
     return cli_refuse("%s: takes options only; did you mean --data %s?", word, word);
 }
 
-/* Appends a value with three digits. Each of the four units is a thousand times the previous one. */
-static void append_scaled(struct sim_builder *text, double value, const char *const units[4])
+/* Writes a value with three digits. Each of the four units is a thousand times the previous one. */
+static int write_scaled(char *text_out, double value, const char *const units[4])
 {
     size_t unit = 0;
     for (; unit < 3 && value >= 999.5; unit += 1) {
         value /= 1000;
     }
-    sim_builder_format(text, "%.3g%s", value, units[unit]);
+    return snprintf(text_out, VALUE_BYTES / 4, "%.3g%s", value, units[unit]);
 }
 
 /* The simulator draws uniformly from a range. The range gets the measured median and interquartile range, but does not
  * extend below the 5th percentile. */
-static json_t *parameter_value(size_t quantity, const struct calibrate_spread *spread)
+static const char *parameter_value(size_t quantity, char text_out[VALUE_BYTES])
 {
     static const char *const rates[] = {"B/s", "kB/s", "MB/s", "GB/s"};
     static const char *const times[] = {"ns", "us", "ms", "s"};
-    struct sim_builder text = {0};
+    const struct calibrate_spread *spread = &measured.spreads[quantity];
     if (quantities[quantity].kind == RANGE) {
-        double radius_s = spread->high - spread->low, radius_max_s = spread->median - spread->least;
-        radius_s = radius_s < radius_max_s ? radius_s : radius_max_s;
-        append_scaled(&text, (spread->median - radius_s) * 1e9, times);
-        sim_builder_text(&text, "..");
-        append_scaled(&text, (spread->median + radius_s) * 1e9, times);
+        double radius_s = fmin(spread->high - spread->low, spread->median - spread->least);
+        char *rest = stpcpy(
+            text_out + write_scaled(text_out, (spread->median - radius_s) * 1e9, times), "..");
+        write_scaled(rest, (spread->median + radius_s) * 1e9, times);
     } else if (quantities[quantity].kind == DURATION) {
-        append_scaled(&text, spread->median * 1e9, times);
+        write_scaled(text_out, spread->median * 1e9, times);
     } else {
-        append_scaled(&text, spread->median, rates);
+        write_scaled(text_out, spread->median, rates);
     }
-    json_t *value = json_string(text.bytes);
-    sim_builder_clear(&text);
-    return value;
+    return text_out;
 }
 
-/* Returns the document that --json prints. */
-static json_t *result_json(const struct calibration *calibration)
+static bool is_trusted(void)
 {
-    json_t *metrics = json_object(), *sets = json_object();
-    bool is_trusted = calibration->others_busy <= OTHERS_BUSY_MAX;
+    bool is_steady = true;
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-        const struct calibrate_spread *spread = &calibration->spreads[i];
-        is_trusted = is_trusted && spread->drift <= DRIFT_MAX;
-        json_object_set_new(sets, quantities[i].name, parameter_value(i, spread));
+        is_steady = is_steady && measured.spreads[i].drift <= DRIFT_MAX;
+    }
+    return is_steady && measured.others_busy <= OTHERS_BUSY_MAX;
+}
+
+static void print_warning(FILE *file, const char *prefix)
+{
+    char reason[64] = "they changed while they were measured";
+    if (measured.others_busy > OTHERS_BUSY_MAX) {
+        (void)snprintf(reason, sizeof reason, "other processes used %.0f %% of the processors",
+                       100 * measured.others_busy);
+    }
+    if (!is_trusted()) {
+        (void)fprintf(file, "%sDo not trust these figures: %s. Measure again at rest.\n", prefix,
+                      reason);
+    }
+}
+
+static void write_parameters(FILE *file)
+{
+    char date[32] = "", value[VALUE_BYTES];
+    time_t now = time(NULL);
+    struct tm parts;
+    if (gmtime_r(&now, &parts) != NULL) {
+        (void)strftime(date, sizeof date, "%Y-%m-%d %H:%M UTC", &parts);
+    }
+    (void)fprintf(
+        file, "# A machine as `replisim calibrate` measured it, %s. For `replisim run --set`.\n",
+        date);
+    print_warning(file, "# ");
+    for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
+        const char *name = quantities[i].name;
+        const size_t dot = strcspn(name, ".");
+        if (i == 0 || strncmp(name, quantities[i - 1].name, dot + 1) != 0) {
+            (void)fprintf(file, "\n[%.*s]\n", (int)dot, name);
+        }
+        (void)fprintf(file, "%s = \"%s\"  # %s\n", name + dot + 1, parameter_value(i, value),
+                      quantities[i].about);
+    }
+}
+
+static void print_summary(void)
+{
+    char value[VALUE_BYTES];
+    for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
+        printf("  %-18s %-18s %s", quantities[i].name, parameter_value(i, value),
+               quantities[i].about);
+        if (measured.spreads[i].round_count > 1) {
+            printf("; rounds differ by %.0f %%", 100 * measured.spreads[i].drift);
+        }
+        putchar('\n');
+    }
+    print_warning(stdout, "\n");
+    if (given.out == NULL) {
+        puts("\nnext: replisim calibrate --out machine.toml   writes them for "
+             "`replisim run --set machine.toml`");
+        return;
+    }
+    char *scenario = sim_format("%s/rotation/pod_rotation.lua", cli_find_folder("scenarios"));
+    printf("\nwritten: %s\nnext: replisim run %s --set %s\n", given.out,
+           access(scenario, R_OK) == 0 ? scenario : "FILE.lua", given.out);
+    free(scenario);
+}
+
+static json_t *result_json(void)
+{
+    char value[VALUE_BYTES];
+    json_t *metrics = json_object(), *sets = json_object();
+    for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
+        const struct calibrate_spread *spread = &measured.spreads[i];
+        json_object_set_new(sets, quantities[i].name, json_string(parameter_value(i, value)));
         json_object_set_new(metrics, quantities[i].name,
                             json_pack("{ss sf sf sf sf}", "unit",
                                       quantities[i].kind == RATE ? "bytes/s" : "s", "median",
                                       spread->median, "lower_quartile", spread->low,
                                       "upper_quartile", spread->high, "drift", spread->drift));
     }
-    return json_pack("{sb sf so so}", "trusted", is_trusted, "others_busy",
-                     calibration->others_busy, "set", sets, "figures", metrics);
+    return json_pack("{sb sf so so}", "trusted", is_trusted(), "others_busy", measured.others_busy,
+                     "set", sets, "figures", metrics);
 }
 
-/* Returns the document that calibrate.lua prints. */
-static json_t *view_json(const struct calibration *calibration)
+static void show_progress(bool is_measuring)
 {
-    char date[32] = "", folder[CLI_PATH_MAX], scenario[CLI_PATH_MAX + 32];
-    time_t now = time(NULL);
-    struct tm parts;
-    if (gmtime_r(&now, &parts) != NULL) {
-        (void)strftime(date, sizeof date, "%Y-%m-%d %H:%M UTC", &parts);
+    if (cli_has_terminal()) {
+        (void)fputs(is_measuring ? "measuring for a few seconds..." : "\r\x1b[K", stderr);
     }
-    cli_find_folder("scenarios", folder);
-    (void)snprintf(scenario, sizeof scenario, "%s/rotation/pod_rotation.lua", folder);
-    json_t *document = result_json(calibration);
-    for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-        json_object_update_new(
-            json_object_get(json_object_get(document, "figures"), quantities[i].name),
-            json_pack("{ss sb}", "about", quantities[i].about, "has_rounds",
-                      calibration->spreads[i].round_count > 1));
-    }
-    json_object_update_new(
-        document,
-        json_pack("{ss sb so? so?}", "date", date, "is_busy",
-                  calibration->others_busy > OTHERS_BUSY_MAX, "out", json_string_nocheck(given.out),
-                  "scenario", json_string_nocheck(access(scenario, R_OK) == 0 ? scenario : NULL)));
-    return document;
-}
-
-/* Returns the exit code. */
-static int measure(struct calibration *calibration)
-{
-    char folder[CLI_PATH_MAX];
-    struct sim_builder error = {0};
-    (void)snprintf(folder, sizeof folder, "%.4000s/.replisim-XXXXXX", given.data);
-    if (mkdtemp(folder) == NULL) {
-        return cli_error("replisim calibrate: --data %s: nothing can be written there: %s",
-                         given.data, strerror(errno));
-    }
-    (void)fputs(cli_has_terminal() ? "measuring for a few seconds..." : "", stderr);
-    enum calibrate_result result = calibrate_all(folder, calibration, &error);
-    (void)fputs(cli_has_terminal() ? "\r\x1b[K" : "", stderr);
-    if (result == CALIBRATE_UNUSABLE || result == CALIBRATE_FAILED) {
-        cli_refuse_with(&error);
-        return result == CALIBRATE_FAILED ? CLI_EXIT_BROKEN : CLI_EXIT_WRONG;
-    }
-    sim_builder_clear(&error);
-    return result == CALIBRATE_DONE ? CLI_EXIT_PASS : CLI_EXIT_INTERRUPTED;
-}
-
-/* The measurements poll for these signals, so that their files are removed before the program ends. */
-static void block_signals(void)
-{
-    sigset_t blocked;
-    sigemptyset(&blocked);
-    sigaddset(&blocked, SIGINT);
-    sigaddset(&blocked, SIGTERM);
-    sigaddset(&blocked, SIGHUP);
-    sigprocmask(SIG_BLOCK, &blocked, NULL);
-    signal(SIGPIPE, SIG_IGN);
 }
 
 static int calibrate_command(void)
 {
-    struct calibration calibration = {0};
     struct atomic_file file = {.file = NULL};
-    block_signals();
-    int code = given.out == NULL || cli_file_open(&file, given.out) ? measure(&calibration)
-                                                                    : CLI_EXIT_WRONG;
-    if (code != CLI_EXIT_PASS) {
+    struct sim_builder error = {0};
+    calibrate_block_signals();
+    if (given.out != NULL && !cli_file_open(&file, given.out)) {
+        return CLI_EXIT_WRONG;
+    }
+    enum calibrate_result result = calibrate_all(given.data, show_progress, &measured, &error);
+    if (result == CALIBRATE_INTERRUPTED) {
         atomic_file_drop(&file);
-        return code;
+        sim_builder_clear(&error);
+        return CLI_EXIT_INTERRUPTED;
+    }
+    if (result != CALIBRATE_DONE) {
+        atomic_file_drop(&file);
+        cli_refuse_with(&error);
+        return result == CALIBRATE_FAILED ? CLI_EXIT_BROKEN : CLI_EXIT_WRONG;
     }
     if (given.out != NULL) {
-        cli_view(file.file, "calibrate.parameters", view_json(&calibration));
+        write_parameters(file.file);
         if (!cli_file_commit(&file)) {
             return CLI_EXIT_WRONG;
         }
     }
-    if (!given.is_json) {
-        cli_view(stdout, "calibrate.summary", view_json(&calibration));
-        return CLI_EXIT_PASS;
+    if (given.is_json) {
+        return cli_print_json(result_json(), JSON_COMPACT | JSON_REAL_PRECISION(6));
     }
-    json_t *result = result_json(&calibration);
-    int error = json_dumpf(result, stdout, JSON_COMPACT | JSON_REAL_PRECISION(6));
-    putchar('\n');
-    json_decref(result);
-    return error == 0 ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
+    print_summary();
+    return CLI_EXIT_PASS;
 }
 
 static const struct cli_option option_rows[] = {
@@ -194,20 +211,25 @@ const struct cli_command cli_calibrate_command = {
     .summary = "measures this machine, so that simulations run with its figures",
     .usage = "[--data DIR] [--out FILE]",
     .prose =
-        "Measures this machine for the simulator: how fast it hashes, how fast its disk writes, reads and\n"
-        "makes files durable, and how fast its nodes reach each other over loopback. Any scenario then runs\n"
+        "Measures this machine for the simulator: "
+        "how fast it hashes, how fast its disk writes, reads and\n"
+        "makes files durable, and how fast its nodes reach each other over loopback. "
+        "Any scenario then runs\n"
         "with these figures in the place of its own:\n\n"
         "  replisim calibrate --data /var/lib/arc --out machine.toml\n"
         "  replisim run scenarios/rotation/pod_rotation.lua --set machine.toml\n\n"
-        "Files are written, read and sent with the code of real nodes (`replisim node`). It takes a few\n"
+        "Files are written, read and sent with the code of real nodes (`replisim node`). "
+        "It takes a few\n"
         "seconds, up to 60 MiB of the disk, and removes its files, also when it is interrupted.\n",
     .options = option_rows,
     .epilogue =
-        "A duration such as 40us..60us is a range: each use draws a value from it. The network is that of one\n"
-        "machine; for nodes on several ones edit `latency` and `bandwidth` in FILE, or set them behind it:\n"
-        "\n"
+        "A duration such as 40us..60us is a range: "
+        "each use draws a value from it. The network is that of one\n"
+        "machine; for nodes on several ones edit `latency` "
+        "and `bandwidth` in FILE, or set them behind it:\n\n"
         "  replisim run FILE.lua --set machine.toml --set network.latency=300us..500us\n\n"
-        "exit codes: 0 measured, even if the machine was too busy for figures to trust, which is told;\n"
+        "exit codes: "
+        "0 measured, even if the machine was too busy for figures to trust, which is told;\n"
         "2 an option is wrong, or DIR cannot be used; 3 the program itself failed\n",
     .take_word = refuse_word,
     .complete = cli_complete_files,

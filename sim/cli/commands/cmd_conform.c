@@ -83,13 +83,15 @@ static int print_totals(const struct results *results)
                             json_integer((json_int_t)results->counts[verdict]));
     }
     if (given.is_json) {
-        code = json_dumpf(document, stdout, JSON_INDENT(2)) == 0 ? code : CLI_EXIT_BROKEN;
-        (void)putchar('\n');
+        code = cli_print_json(json_incref(document), JSON_INDENT(2)) == CLI_EXIT_PASS
+                   ? code
+                   : CLI_EXIT_BROKEN;
     } else {
-        const char *hint =
-            given.listen != NULL
-                ? "The node must lead its cluster: are secret, cluster name, release and clock right, too?"
-                : "The node does not answer even a heartbeat: are secret, cluster name, release and clock right?";
+        const char *hint = given.listen != NULL
+                               ? "The node must lead its cluster: "
+                                 "are secret, cluster name, release and clock right, too?"
+                               : "The node does not answer even a heartbeat: "
+                                 "are secret, cluster name, release and clock right?";
         json_object_set_new(document, "first_failed", json_string(hint));
         cli_view(stdout, "conform.totals", json_incref(document));
     }
@@ -331,22 +333,30 @@ const struct cli_command cli_conform_command = {
     .usage = "HOST:PORT --secret-file FILE --cluster NAME [OPTION...]\n"
              "HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]",
     .prose =
-        "Checks whether a running node keeps to the protocol of the peer channel (docs/wire.md). It\n"
-        "sends right and wrong requests, each over a connection of its own, and changes nothing in the\n"
+        "Checks whether a running node keeps to the "
+        "protocol of the peer channel (docs/wire.md). It\n"
+        "sends right and wrong requests, "
+        "each over a connection of its own, and changes nothing in the\n"
         "cluster. What the release of the node is known not to hold is told, and is no failure.\n\n"
-        "With --listen it checks how the node fetches. It joins the cluster of the node, registers\n"
-        "files there, and gives right and wrong answers when the node asks for them. So let the node\n"
+        "With --listen it checks how the node fetches. "
+        "It joins the cluster of the node, registers\n"
+        "files there, and gives right and wrong answers when the node asks for them. "
+        "So let the node\n"
         "lead a cluster of its own, without files that matter.\n\n"
-        "Arc before 26.09.2 gives every member a vote, and the suite never casts it. There the suite\n"
-        "joins only if --voters shows that the cluster keeps its majority: all of 2 or 3 voters must be\n"
+        "Arc before 26.09.2 gives every member a vote, "
+        "and the suite never casts it. There the suite\n"
+        "joins only if --voters shows that the cluster keeps its majority: "
+        "all of 2 or 3 voters must be\n"
         "up, or 4 of 5. The suite does not speak TLS.\n\n"
         "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
         "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
         "  replisim conform --list\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 no item failed; 1 an item failed; 2 no item was checked: an option or a file is\n"
-        "wrong, the node wants TLS, or a join could cost its cluster the majority; 3 the node cannot be\n"
+        "exit codes: 0 no item failed; 1 an item failed; "
+        "2 no item was checked: an option or a file is\n"
+        "wrong, the node wants TLS, or a join could cost its cluster the majority; "
+        "3 the node cannot be\n"
         "reached, has no leader (--listen), or the program failed; 130 interrupted (--listen)\n",
     .take_word = take_peer,
     .complete = cli_complete_files,

@@ -45,17 +45,21 @@ const struct cli_command cli_delete_command = {
     .name = "delete",
     .summary = "deletes files from a running cluster",
     .usage = "[OPTION...] PATH...",
-    .prose =
-        "Deletes files from a running cluster, through a writer that has a leader. Prints each path when\n"
-        "its deletion is committed. Every node then removes its copy; a node that is down does so when\n"
-        "it is back. A deletion cannot be undone.\n\n"
-        "A path is the first column of what `replisim flush` prints. It is also the name of the file\n"
-        "below DATA/files on any node that is ready, so `find` lists all paths.\n\n"
-        "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
-        "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete\n\n" CLI_SIGNED_PROSE,
+    .prose = "Deletes files from a running cluster, "
+             "through a writer that has a leader. Prints each path when\n"
+             "its deletion is committed. Every node then removes its copy; "
+             "a node that is down does so when\n"
+             "it is back. A deletion cannot be undone.\n\n"
+             "A path is the first column of what `replisim flush` prints. "
+             "It is also the name of the file\n"
+             "below DATA/files on any node that is ready, so `find` lists all paths.\n\n"
+             "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
+             "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete\n"
+             "\n" CLI_SIGNED_PROSE,
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 all were deleted; 1 a path is not in the manifest, and the others were deleted;\n"
+        "exit codes: 0 all were deleted; "
+        "1 a path is not in the manifest, and the others were deleted;\n"
         "2 an argument is wrong, and nothing was sent; 3 the node refused, or did not answer\n",
     .words = &cli_signed.words,
     .complete = cli_complete_files,

@@ -1,12 +1,10 @@
-#include "sim/cli/commands/commands.h"
-
 #include <inttypes.h>
 #include <string.h>
 
 #include "fault/catalog.h"
-#include "protocol/config.h"
+#include "protocol/base/nearest.h"
 #include "protocol/release.h"
-#include "sim/base/limit.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/result/property.h"
 #include "sim/result/reach.h"
@@ -191,8 +189,7 @@ static bool describe_scenario_file(const char *path, const char *name, int *code
  * name of a scenario counts. */
 static bool describe_scenario(const char *word, bool is_last_resort, int *code_out)
 {
-    char located[CLI_PATH_MAX];
-    const char *path = cli_scenario_locate(word, located);
+    const char *path = cli_scenario_locate(word);
     if (search_has_ending(word, ".lua") || (is_last_resort && cli_scenario_is_ambiguous(word))) {
         *code_out = cli_scenario_check(path) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
         return *code_out != CLI_EXIT_PASS || describe_scenario_file(path, NULL, code_out);
@@ -212,68 +209,30 @@ static bool describe_command(const char *name)
 
 /* ---- What was meant -------------------------------------------------------------------------- */
 
-#define NAMES_MAX 1024
-
-struct names {
-    const char *list[NAMES_MAX];
-    size_t count;
-};
-
-static void add_name(struct names *names, const char *name)
-{
-    if (names->count < NAMES_MAX) {
-        names->list[names->count++] = name;
-    }
-}
-
-static void add_all(struct names *names)
-{
-    for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
-        add_name(names, sim_property_name((enum sim_property)i));
-    }
-    for (size_t i = 0; i < sim_sweep_property_count(); i++) {
-        add_name(names, sim_sweep_property_at(i)->name);
-    }
-    for (int i = 0; i < RP_RELEASE_COUNT; i++) {
-        add_name(names, rp_release_name((enum rp_release)i));
-    }
-    for (size_t i = 0; i < fault_catalog_count(); i++) {
-        add_name(names, fault_catalog_at(i)->name);
-    }
-    for (size_t i = 0; i < rp_config_key_count(); i++) {
-        add_name(names, rp_config_key_at(i)->name);
-    }
-    for (size_t i = 0; i < cli_code_count(); i++) {
-        add_name(names, cli_code_name(i));
-    }
-    for (size_t i = 0; i < cli_group_count(); i++) {
-        add_name(names, cli_group_name(i));
-    }
-    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
-        add_name(names, sim_measure_name((enum sim_measure)i));
-    }
-    add_name(names, "limits");
-}
-
 static int describe_nothing(const char *name)
 {
-    struct names names;
-    names.count = 0;
-    add_all(&names);
-    char scenario[CLI_PATH_MAX];
-    if (cli_scenario_nearest(name, scenario)) {
-        add_name(&names, scenario);
+    struct rp_nearest nearest;
+    const char *scenario = cli_scenario_nearest(name);
+    rp_nearest_init(&nearest, name);
+    for (enum cli_topic topic = 0; topic < CLI_TOPIC_COUNT; topic++) {
+        for (size_t i = 0; i < cli_term_count(topic); i++) {
+            rp_nearest_try(&nearest, cli_term_at(topic, i).name);
+        }
     }
-    const char *meant = cli_nearest(name, names.list, names.count);
-    return cli_error("replisim describe: there is no \"%s\"; %s%s%s", name,
-                     meant != NULL ? "did you mean " : "replisim list names everything",
-                     meant != NULL ? meant : "", meant != NULL ? "?" : "");
+    rp_nearest_try(&nearest, "limits");
+    if (scenario != NULL) {
+        rp_nearest_try(&nearest, scenario);
+    }
+    return nearest.best != NULL
+               ? cli_error("replisim describe: there is no \"%s\"; did you mean %s?", name,
+                           nearest.best)
+               : cli_error("replisim describe: there is no \"%s\"; replisim list names everything",
+                           name);
 }
 
 static struct {
     const char *name; /* NULL for `converges` with a scenario */
     const char *path;
-    char located[CLI_PATH_MAX];
     struct cli_sets sets;
 } given;
 
@@ -283,7 +242,7 @@ static bool take_scenario(const char *word)
         cli_error("replisim describe converges: takes one scenario file");
         return false;
     }
-    given.path = cli_scenario_locate(word, given.located);
+    given.path = cli_scenario_locate(word);
     return cli_scenario_check(given.path);
 }
 
@@ -332,15 +291,19 @@ const struct cli_command cli_describe_command = {
     .usage = "NAME\n"
              "converges FILE.lua [--set KEY=VALUE]...",
     .prose =
-        "Explains one thing that `replisim list` lists: a property, a fault, a configuration key, a\n"
-        "release, a code of a refused fetch, or a scenario (its name or its file). There are also\n\n"
+        "Explains one thing that `replisim list` lists: "
+        "a property, a fault, a configuration key, a\n"
+        "release, a code of a refused fetch, "
+        "or a scenario (its name or its file). There are also\n\n"
         "  disk, hostile, attacker   the faults of one kind, and how a scenario causes them\n"
         "  nemesis                   the random faults of `c:nemesis`\n"
         "  limits                    how much a scenario may compute, store and start\n"
         "  lag.p99, stale.max, ...   the figures that `replisim report` compares and limits\n\n"
-        "Of any other name it shows what the manual says: of calls (c:settle), options (grace), keys of\n"
+        "Of any other name it shows what the manual says: "
+        "of calls (c:settle), options (grace), keys of\n"
         "a result (lost), and commands.\n\n"
-        "With a scenario file after `converges` it computes how long the nodes of that cluster may take\n"
+        "With a scenario file after `converges` it computes "
+        "how long the nodes of that cluster may take\n"
         "until all have all files.\n",
     .options = option_rows,
     .epilogue =

@@ -1,21 +1,10 @@
 #include "sim/cli/commands/commands.h"
-
-#include <errno.h>
-#include <fcntl.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include "sim/base/process/spawn.h"
-#include "sim/search/first_difference.h"
-#include "sim/cluster/world.h"
 #include "sim/script/script.h"
+#include "sim/search/first_difference.h"
 
-struct diff_options {
+static struct {
     const char *words[2]; /* a scenario, or two traces */
     size_t word_count;
-    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     uint64_t seed;
     const char *seed_text; /* NULL: not given */
     struct cli_sets sets;
@@ -23,7 +12,7 @@ struct diff_options {
     double timeout_s;
     const char *timeout_text; /* NULL: none */
     bool is_events_only;
-};
+} given = {.seed = 1};
 
 /* ---- Options --------------------------------------------------------------------------------- */
 
@@ -32,30 +21,28 @@ static bool is_trace(const char *path)
     return search_has_ending(path, ".jsonl");
 }
 
-static bool check_words(const struct diff_options *options)
+static bool check_words(void)
 {
-    bool is_run_asked = options->against != NULL || options->seed_text != NULL ||
-                        options->sets.count > 0 || options->timeout_text != NULL;
-    if (options->word_count == 0) {
+    bool is_run_asked = given.against != NULL || given.seed_text != NULL || given.sets.count > 0 ||
+                        given.timeout_text != NULL;
+    if (given.word_count == 0) {
         return cli_refuse("name a scenario file or two traces; replisim diff --help has examples");
     }
-    if (options->word_count == 1 && is_trace(options->words[0])) {
+    if (given.word_count == 1 && is_trace(given.words[0])) {
         return cli_refuse("%s: name what to compare it with: another trace, or FILE.lua "
                           "--against %s",
-                          options->words[0], options->words[0]);
+                          given.words[0], given.words[0]);
     }
-    if (options->word_count == 2 && !(is_trace(options->words[0]) && is_trace(options->words[1]))) {
-        return cli_refuse("takes one scenario or two .jsonl traces, not %s and %s",
-                          options->words[0], options->words[1]);
+    if (given.word_count == 2 && !(is_trace(given.words[0]) && is_trace(given.words[1]))) {
+        return cli_refuse("takes one scenario or two .jsonl traces, not %s and %s", given.words[0],
+                          given.words[1]);
     }
-    if (options->word_count == 2 && is_run_asked) {
+    if (given.word_count == 2 && is_run_asked) {
         return cli_refuse("two traces are compared without a run: leave out --seed, --set, "
                           "--against and --timeout");
     }
     return true;
 }
-
-static struct diff_options given = {.seed = 1};
 
 static bool take_word(const char *word)
 {
@@ -64,130 +51,6 @@ static bool take_word(const char *word)
     }
     given.words[given.word_count++] = word;
     return true;
-}
-
-static FILE *open_trace(const char *path)
-{
-    FILE *file = fopen(path, "r");
-    int first = file == NULL ? EOF : fgetc(file);
-    if (file == NULL || ferror(file)) {
-        cli_error("%s: cannot be read: %s", path, strerror(errno));
-    } else if (first != '{') {
-        cli_error("%s: is no trace; replisim run FILE.lua --trace %s writes one", path, path);
-    } else {
-        rewind(file);
-        return file;
-    }
-    if (file != NULL) {
-        fclose(file);
-    }
-    return NULL;
-}
-
-/* ---- Another program ------------------------------------------------------------------------- */
-
-/* A folder for what it writes. */
-struct other {
-    char folder[CLI_PATH_MAX], trace[CLI_PATH_MAX + 16], errors[CLI_PATH_MAX + 16];
-};
-
-static bool other_open(struct other *other)
-{
-    const char *root = getenv("TMPDIR");
-    if (root == NULL || root[0] == '\0' || strlen(root) > CLI_PATH_MAX - 32) {
-        root = "/tmp";
-    }
-    snprintf(other->folder, sizeof other->folder, "%s/replisim-diff.XXXXXX", root);
-    if (mkdtemp(other->folder) == NULL) {
-        cli_error("%s: the folder for the trace of the other program cannot be made: %s", root,
-                  strerror(errno));
-        return false;
-    }
-    snprintf(other->trace, sizeof other->trace, "%s/run.jsonl", other->folder);
-    snprintf(other->errors, sizeof other->errors, "%s/errors", other->folder);
-    return true;
-}
-
-static void other_close(const struct other *other)
-{
-    unlink(other->trace);
-    unlink(other->errors);
-    rmdir(other->folder);
-}
-
-/* Runs the other program with its errors in a file. Returns its status as waitpid does, or -1 with errno set. */
-static int spawn_other(const struct diff_options *options, const struct other *other)
-{
-    const char **words = sim_calloc(2 * options->sets.count + 12, sizeof *words);
-    size_t count = 0;
-    words[count++] = options->against;
-    words[count++] = "run";
-    words[count++] = options->words[0];
-    words[count++] = "--seed";
-    words[count++] = options->seed_text == NULL ? "1" : options->seed_text;
-    for (size_t k = 0; k < options->sets.count; k++) {
-        const char *set = options->sets.list[k];
-        size_t length = strlen(SCRIPT_SET_CONFIG);
-        bool is_config = strncmp(set, SCRIPT_SET_CONFIG, length) == 0;
-        words[count++] = is_config ? "--config" : "--set";
-        words[count++] = set + (is_config ? length : 0);
-    }
-    if (options->timeout_text != NULL) {
-        words[count++] = "--timeout";
-        words[count++] = options->timeout_text;
-    }
-    words[count++] = "--quiet";
-    words[count++] = "--trace";
-    words[count++] = other->trace;
-    const struct process_spec spec = {
-        .arguments = words,
-        .output = PROCESS_DISCARD,
-        .errors = open(other->errors, O_WRONLY | O_CREAT | O_CLOEXEC, 0600),
-        .prints_exec_error = true,
-    };
-    int status = spec.errors < 0 ? -1 : process_run(&spec);
-    if (spec.errors >= 0) {
-        close(spec.errors);
-    }
-    free((void *)words);
-    return status;
-}
-
-static void tell_failure(const struct diff_options *options, const struct other *other, int status)
-{
-    char line[512] = "";
-    FILE *file = fopen(other->errors, "r");
-    if (file != NULL) {
-        if (fgets(line, sizeof line, file) == NULL) {
-            line[0] = '\0';
-        }
-        fclose(file);
-        line[strcspn(line, "\n")] = '\0';
-    }
-    if (WIFSIGNALED(status)) {
-        cli_error("%s: was ended by signal %d before it wrote a trace", options->against,
-                  WTERMSIG(status));
-    } else if (WEXITSTATUS(status) == PROCESS_EXIT_EXEC_FAILED) {
-        cli_error("%s: cannot be run: %s", options->against, line);
-    } else {
-        cli_error("%s run %s: ended with exit code %d and wrote no trace: %s", options->against,
-                  options->words[0], WEXITSTATUS(status), line);
-    }
-}
-
-/* Its trace, or NULL: told. */
-static FILE *run_other(const struct diff_options *options, const struct other *other)
-{
-    int status = spawn_other(options, other);
-    if (status < 0) {
-        cli_error("%s: cannot be run: %s", options->against, strerror(errno));
-        return NULL;
-    }
-    if (access(other->trace, R_OK) != 0) {
-        tell_failure(options, other, status);
-        return NULL;
-    }
-    return open_trace(other->trace);
 }
 
 /* ---- This program ---------------------------------------------------------------------------- */
@@ -218,18 +81,13 @@ static void world_ends(void *context, struct sim_world *world)
 }
 
 /* CLI_EXIT_PASS: it ran to an end; whether all held in it does not matter here. */
-static int run_side(const struct diff_options *options, struct side *side)
+static int run_side(struct side *side)
 {
     struct script_outcome outcome;
-    struct script_options script = {
-        .path = options->words[0],
-        .sets = options->sets.list,
-        .set_count = options->sets.count,
-        .seed = options->seed,
-        .watch_context = side,
-        .world_begins = world_begins,
-        .world_ends = world_ends,
-    };
+    struct script_options script = cli_script_options(&given.sets, given.words[0], given.seed);
+    script.watch_context = side;
+    script.world_begins = world_begins;
+    script.world_ends = world_ends;
     cli_watch_script(script.path);
     sim_must_succeed(script_run_file(&script, &outcome));
     int code = (int)outcome.end;
@@ -240,8 +98,8 @@ static int run_side(const struct diff_options *options, struct side *side)
     if (cli_watch_is_interrupted()) {
         code = CLI_EXIT_INTERRUPTED;
     } else if (cli_watch_is_timed_out()) {
-        cli_error("%s: stopped after %g s of real time, as --timeout says", options->words[0],
-                  options->timeout_s);
+        cli_error("%s: stopped after %g s of real time, as --timeout says", given.words[0],
+                  given.timeout_s);
         code = CLI_EXIT_BROKEN;
     } else if (search_parting_is_found(side->parting)) {
         code = CLI_EXIT_PASS; /* it was stopped there */
@@ -256,33 +114,21 @@ static int run_side(const struct diff_options *options, struct side *side)
 
 /* ---- Sides ----------------------------------------------------------------------------------- */
 
-static void print_difference(const struct diff_options *options,
-                             const struct search_parting *parting, const char *first_name,
+static void print_difference(const struct search_parting *parting, const char *first_name,
                              const char *second_name)
 {
-    char what[CLI_PATH_MAX + 64];
-    snprintf(what, sizeof what, "%s: the runs differ", options->words[0]);
+    const char *what = cli_keep(sim_format("%s: the runs differ", given.words[0]));
     search_parting_print(parting, stdout, what, first_name, second_name);
 }
 
-/* Takes over the file. */
-static struct search_parting *begin_comparison(const struct diff_options *options, FILE *trace)
-{
-    struct search_parting *parting = search_parting_of(trace);
-    if (options->is_events_only) {
-        search_parting_events_only(parting);
-    }
-    return parting;
-}
-
 /* Runs the scenario against the first side. A difference between two runs of this program means that it is broken. */
-static int compare_run(const struct diff_options *options, struct search_parting *parting)
+static int compare_run(struct search_parting *parting)
 {
     struct side side = {.parting = parting};
-    bool is_own = options->against == NULL;
-    int code = run_side(options, &side);
+    bool is_own = given.against == NULL;
+    int code = run_side(&side);
     if (code == CLI_EXIT_PASS && search_parting_is_found(parting)) {
-        print_difference(options, parting, is_own ? "first run" : options->against,
+        print_difference(parting, is_own ? "first run" : given.against,
                          is_own ? "second run" : "this program");
         return is_own ? CLI_EXIT_BROKEN : CLI_EXIT_FAIL;
     }
@@ -293,41 +139,42 @@ static int compare_run(const struct diff_options *options, struct search_parting
     return code;
 }
 
-static int diff_runs(const struct diff_options *options)
+static int diff_runs(void)
 {
     struct sim_builder error = {0};
     struct side first = {.parting = search_parting_new(&error)};
-    int code = first.parting != NULL || cli_fail_with(&error) ? run_side(options, &first)
-                                                              : CLI_EXIT_BROKEN;
-    code = code == CLI_EXIT_PASS ? compare_run(options, first.parting) : code;
+    int code = first.parting != NULL || cli_fail_with(&error) ? run_side(&first) : CLI_EXIT_BROKEN;
+    code = code == CLI_EXIT_PASS ? compare_run(first.parting) : code;
     search_parting_free(first.parting);
     return code;
 }
 
-static int diff_with(const struct diff_options *options, FILE *trace)
+static FILE *open_trace(const char *path)
 {
-    struct search_parting *parting = begin_comparison(options, trace);
-    int code = compare_run(options, parting);
-    search_parting_free(parting);
-    return code;
+    struct sim_builder error = {0};
+    FILE *trace = search_trace_open(path, &error);
+    if (trace == NULL) {
+        cli_fail_with(&error);
+    }
+    return trace;
 }
 
-static int diff_traces(const struct diff_options *options)
+static int diff_traces(void)
 {
-    FILE *first = open_trace(options->words[0]);
-    FILE *second = first == NULL ? NULL : open_trace(options->words[1]);
+    FILE *first = open_trace(given.words[0]);
+    FILE *second = first == NULL ? NULL : open_trace(given.words[1]);
     if (second == NULL) {
         if (first != NULL) {
             fclose(first);
         }
         return CLI_EXIT_WRONG;
     }
-    struct search_parting *parting = begin_comparison(options, first);
+    struct search_parting *parting = search_parting_of(first, given.is_events_only);
     int code = CLI_EXIT_PASS;
     if (!search_parting_compare_file(parting, second)) {
         code = cli_error("replisim: a trace could not be read");
     } else if (search_parting_is_found(parting)) {
-        print_difference(options, parting, options->words[0], options->words[1]);
+        print_difference(parting, given.words[0], given.words[1]);
         code = CLI_EXIT_FAIL;
     } else {
         printf("both traces are the same\n");
@@ -337,55 +184,45 @@ static int diff_traces(const struct diff_options *options)
     return code;
 }
 
-static int diff_with_program(const struct diff_options *options)
+/* Runs the scenario against a trace or another program. */
+static int diff_against(void)
 {
-    struct other other;
-    if (!other_open(&other)) {
-        return CLI_EXIT_BROKEN;
+    const struct script_options script =
+        cli_script_options(&given.sets, given.words[0], given.seed);
+    const char *seed = given.seed_text == NULL ? "1" : given.seed_text;
+    const bool is_program = !is_trace(given.against);
+    struct sim_builder error = {0};
+    bool is_broken = false;
+    FILE *trace = is_program ? search_trace_of_program(given.against, &script, seed,
+                                                       given.timeout_text, &is_broken, &error)
+                             : search_trace_open(given.against, &error);
+    const bool is_interrupted = is_program && cli_watch_is_interrupted();
+    if (trace == NULL) {
+        cli_fail_with(&error);
+        return is_broken ? CLI_EXIT_BROKEN : is_interrupted ? CLI_EXIT_INTERRUPTED : CLI_EXIT_WRONG;
     }
-    FILE *trace = run_other(options, &other);
-    int code = CLI_EXIT_WRONG;
-    if (cli_watch_is_interrupted()) {
-        code = CLI_EXIT_INTERRUPTED;
-        if (trace != NULL) {
-            fclose(trace);
-        }
-    } else if (trace != NULL) {
-        code = diff_with(options, trace);
-    }
-    other_close(&other);
+    struct search_parting *parting = search_parting_of(trace, given.is_events_only);
+    int code = is_interrupted ? CLI_EXIT_INTERRUPTED : compare_run(parting);
+    search_parting_free(parting);
     return code;
-}
-
-static int diff(const struct diff_options *options)
-{
-    if (options->word_count == 2) {
-        return diff_traces(options);
-    }
-    if (options->against == NULL) {
-        return diff_runs(options);
-    }
-    if (is_trace(options->against)) {
-        FILE *trace = open_trace(options->against);
-        return trace == NULL ? CLI_EXIT_WRONG : diff_with(options, trace);
-    }
-    return diff_with_program(options);
 }
 
 static int diff_command(void)
 {
-    if (!check_words(&given)) {
+    if (!check_words()) {
         return CLI_EXIT_WRONG;
     }
     if (given.word_count == 1) {
-        given.words[0] = cli_scenario_locate(given.words[0], given.located);
+        given.words[0] = cli_scenario_locate(given.words[0]);
     }
     if ((given.word_count == 1 && !cli_scenario_check(given.words[0])) ||
         !cli_sets_resolve(&given.sets, given.words, 1)) {
         return CLI_EXIT_WRONG;
     }
     cli_watch_begin(given.timeout_s);
-    int code = diff(&given);
+    int code = given.word_count == 2   ? diff_traces()
+               : given.against == NULL ? diff_runs()
+                                       : diff_against();
     cli_watch_end();
     return code;
 }
@@ -408,19 +245,20 @@ const struct cli_command cli_diff_command = {
     .summary = "finds the first event in which two runs differ",
     .usage = "FILE.lua [--against PROGRAM | --against TRACE.jsonl] [OPTION...]\n"
              "A.jsonl B.jsonl",
-    .prose =
-        "Finds the first event in which two runs differ, and prints it with the events before it. Use it\n"
-        "to see what another build of replisim, or another machine, does differently:\n\n"
-        "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n\n"
-        "Without --against it runs the scenario twice, which must give the same events. Traces come from\n"
-        "`replisim run FILE.lua --trace TRACE.jsonl`.\n",
+    .prose = "Finds the first event in which two runs differ, "
+             "and prints it with the events before it. Use it\n"
+             "to see what another build of replisim, or another machine, does differently:\n\n"
+             "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n\n"
+             "Without --against it runs the scenario twice, "
+             "which must give the same events. Traces come from\n"
+             "`replisim run FILE.lua --trace TRACE.jsonl`.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 both runs are the same; 1 they differ; 2 the command, the scenario, a trace or the\n"
-        "other program is wrong; 3 two runs of this program differ, or it failed\n\n"
-        "examples:\n"
-        "  replisim diff scenarios/rotation/pod_rotation.lua --seed 42\n"
-        "  replisim diff here.jsonl there.jsonl\n",
+    .epilogue = "exit codes: 0 both runs are the same; 1 they differ; "
+                "2 the command, the scenario, a trace or the\n"
+                "other program is wrong; 3 two runs of this program differ, or it failed\n\n"
+                "examples:\n"
+                "  replisim diff scenarios/rotation/pod_rotation.lua --seed 42\n"
+                "  replisim diff here.jsonl there.jsonl\n",
     .take_word = take_word,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

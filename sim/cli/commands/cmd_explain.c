@@ -8,10 +8,9 @@
 
 static bool write_page(json_t *explanation, FILE *page)
 {
-    char note[REPORT_NOTE_BYTES] = "", path[CLI_PATH_MAX];
+    char note[REPORT_NOTE_BYTES] = "";
     size_t length_bytes = 0;
-    cli_data_path("reports/page.html.in", path);
-    char *template = report_read_text(path, &length_bytes, note);
+    char *template = report_read_text(cli_data_path("reports/page.html.in"), &length_bytes, note);
     if (template == NULL) {
         cli_error("%s", note);
         return false;
@@ -24,36 +23,31 @@ static bool write_page(json_t *explanation, FILE *page)
 static int write_folder(const char *out, json_t *explanation)
 {
     struct atomic_folder folder;
-    char path[CLI_PATH_MAX + 64];
     if (!cli_folder_open(&folder, out)) {
         return CLI_EXIT_WRONG;
     }
-    (void)snprintf(path, sizeof path, "%s/index.html", folder.temporary);
-    FILE *page = fopen(path, "w");
+    FILE *page = fopen(cli_keep(sim_format("%s/index.html", folder.temporary)), "w");
     bool is_written = page != NULL && write_page(explanation, page) && !ferror(page);
     is_written = page != NULL && fclose(page) == 0 && is_written;
     if (!is_written) {
         atomic_folder_drop(&folder);
-        cli_error("%s: the page cannot be written", out);
-        return CLI_EXIT_WRONG;
+        return cli_error("%s: the page cannot be written", out);
     }
     return cli_folder_commit(&folder) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int explain(struct cli_small *small, const struct shrink_small *found)
+static int explain(const struct shrink_small *found)
 {
-    if (found->text == NULL) {
-        return cli_small_refuse(small, found);
-    }
-    json_t *explanation = explain_failure(&small->request, found);
-    cli_small_end_line(small);
+    json_t *explanation = explain_failure(&cli_small.request, found);
+    cli_small_end_line();
     int code = CLI_EXIT_PASS;
-    if (small->out != NULL) {
-        (void)json_object_set_new(explanation, "out", json_string_nocheck(small->out));
-        code = write_folder(small->out, explanation);
+    if (cli_small.out != NULL) {
+        (void)json_object_set_new(explanation, "out", json_string_nocheck(cli_small.out));
+        code = write_folder(cli_small.out, explanation);
     }
-    if (code == CLI_EXIT_PASS && small->is_json) {
-        code = cli_small_print_json(json_object_get(explanation, "json"), 0);
+    if (code == CLI_EXIT_PASS && cli_small.is_json) {
+        code = cli_print_json(json_incref(json_object_get(explanation, "json")),
+                              JSON_COMPACT | JSON_ENSURE_ASCII);
     } else if (code == CLI_EXIT_PASS) {
         cli_view(stdout, "explain.summary", json_incref(explanation));
     }
@@ -66,18 +60,10 @@ static int explain_command(void)
     static const char plan[] =
         "Looks for the faults that the failure needs: repeats the run without some of "
         "them, again and again.";
-    struct shrink_small found;
-    int code = CLI_EXIT_WRONG;
-    if (cli_small_begin(&cli_small, plan) &&
-        (cli_small.out == NULL || cli_folder_check(cli_small.out))) {
-        cli_small.request.is_faults_only = true;
-        cli_watch_begin(0);
-        shrink_make_small(&cli_small.request, &found);
-        code = explain(&cli_small, &found);
-        cli_watch_end();
-        shrink_small_clear(&found);
-    }
-    return code;
+    cli_small.request.is_faults_only = true;
+    bool is_ready =
+        cli_small_begin(plan) && (cli_small.out == NULL || cli_folder_check(cli_small.out));
+    return is_ready ? cli_small_search(explain) : CLI_EXIT_WRONG;
 }
 
 static const struct cli_option option_rows[] = {
@@ -112,7 +98,8 @@ const struct cli_command cli_explain_command = {
     .summary = "finds out which faults a failing run needs, and shows its last events",
     .usage = "FILE.lua --seed N [OPTION...]",
     .prose =
-        "Finds out why a run fails. The run is repeated without some of its faults until only those\n"
+        "Finds out why a run fails. "
+        "The run is repeated without some of its faults until only those\n"
         "are left that the failure needs. You read\n"
         "  - which faults these are, and what happens without each of them,\n"
         "  - what the nodes did before the failure, the file and the property concerned first,\n"
@@ -120,7 +107,8 @@ const struct cli_command cli_explain_command = {
         "This takes some 20 runs. Ctrl-C ends the search and prints what it found.\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 explained; 2 the run does not fail, or the command or the scenario is wrong;\n"
+        "exit codes: 0 explained; 2 the run does not fail, "
+        "or the command or the scenario is wrong;\n"
         "3 the program itself failed; 130 interrupted\n\n"
         "example:\n"
         "  replisim explain scenarios/nemesis/storm.lua --seed 7 --set release=arc --out cause\n",

@@ -1,11 +1,10 @@
 /* replisim import-k8s: events or manifests of Kubernetes become a scenario. */
-#include "sim/cli/commands/commands.h"
-
 #include <errno.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
 #include "protocol/release_version.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/import/directory.h"
 #include "sim/import/import.h"
 
@@ -290,26 +289,32 @@ const struct cli_command cli_import_k8s_command = {
     .usage = "--events FILE [--pods FILE] [OPTION...]\n"
              "MANIFEST.yaml|DIRECTORY... [OPTION...]",
     .prose =
-        "Writes a scenario that you can read, edit and run. To replay an incident with its times, save\n"
+        "Writes a scenario that you can read, edit and run. "
+        "To replay an incident with its times, save\n"
         "it within the hour for which Kubernetes keeps events:\n\n"
         "  kubectl get events --all-namespaces -o json >events.json\n"
         "  kubectl get pods -o json >pods.json\n"
         "  replisim import-k8s --events events.json --pods pods.json --out incident.lua\n"
         "  replisim run incident.lua\n\n"
-        "Pods are stopped, killed, started and cut off when they were. Whether they are ready is compared\n"
+        "Pods are stopped, killed, started and cut off when they were. "
+        "Whether they are ready is compared\n"
         "with what Kubernetes saw. Times that Kubernetes has folded into a count are estimated.\n\n"
-        "From manifests it makes the same StatefulSets and Deployments, with their sizes, probes and\n"
+        "From manifests it makes the same StatefulSets and Deployments, "
+        "with their sizes, probes and\n"
         "disruption budgets, and rolls all of them out together under load:\n\n"
         "  helm template db ./chart | replisim import-k8s - --out rollout.lua\n\n"
-        "The image tag selects the release. The configuration is read as Arc reads it: its defaults, a\n"
+        "The image tag selects the release. "
+        "The configuration is read as Arc reads it: its defaults, a\n"
         "mounted arc.toml, then the variables. Include the ConfigMaps that the pods refer to.\n\n"
-        "Files are JSON or YAML; - is standard input, and a directory stands for its manifests. A summary\n"
-        "on standard error lists warnings, assumptions and what was ignored. Warnings also appear in every\n"
+        "Files are JSON or YAML; - is standard input, "
+        "and a directory stands for its manifests. A summary\n"
+        "on standard error lists warnings, assumptions and what was ignored. "
+        "Warnings also appear in every\n"
         "verdict of the scenario. No secret is copied.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 the scenario is written; 2 an option or a file is wrong, or the deployment cannot be\n"
-        "simulated: shared object storage, Arc before 26.05.1, or no pod to replace\n",
+    .epilogue = "exit codes: 0 the scenario is written; "
+                "2 an option or a file is wrong, or the deployment cannot be\n"
+                "simulated: shared object storage, Arc before 26.05.1, or no pod to replace\n",
     .words = &given.manifests,
     .complete = cli_complete_files,
     .refuses_repeats = true,

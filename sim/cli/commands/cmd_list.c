@@ -1,12 +1,11 @@
-#include "sim/cli/commands/commands.h"
-
 #include <stdlib.h>
 #include <string.h>
 
-#include "fault/catalog.h"
+#include "protocol/base/nearest.h"
 #include "protocol/config.h"
 #include "protocol/release.h"
 #include "sim/base/builder.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/cli/views/view.h"
 #include "sim/result/property.h"
@@ -55,19 +54,15 @@ static bool list_scenario(const char *path, json_t *rows)
 /* A scenario that cannot be read does not keep the others from being listed. */
 static int list_scenarios(void)
 {
-    const size_t path_count =
-        arguments.count > 0 ? arguments.count - 1 : 0; /* The topic comes first. */
+    /* The topic comes first. */
+    const size_t path_count = arguments.count > 0 ? arguments.count - 1 : 0;
     struct search_scenarios scenarios = {0};
-    char folder[CLI_PATH_MAX];
-    const char *root = folder;
     if (is_markdown && path_count > 1) { /* The names on the page are relative to one folder. */
         return cli_error("replisim list scenarios --markdown: takes one folder, not several");
     }
-    if (path_count == 0) {
-        cli_find_folder("scenarios", folder);
-    } else {
-        root = is_markdown ? cli_scenarios_locate(arguments.items[1], folder) : arguments.items[1];
-    }
+    const char *root = path_count == 0 ? cli_find_folder("scenarios")
+                       : is_markdown   ? cli_scenarios_locate(arguments.items[1])
+                                       : arguments.items[1];
     bool is_found = cli_scenarios_find(&scenarios, root), are_read = true;
     for (size_t index = 2; index <= path_count && is_found; index++) {
         is_found = cli_scenarios_find(&scenarios, arguments.items[index]);
@@ -84,11 +79,10 @@ static int list_scenarios(void)
     return is_found && are_read ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int list_faults(void)
+static int list_terms(enum cli_topic topic, const char *remark)
 {
-    for (size_t i = 0; i < fault_catalog_count(); i++) {
-        const struct fault_kind *kind = fault_catalog_at(i);
-        printf("%-24s %s\n", kind->name, kind->about);
+    for (size_t i = 0; i < cli_term_count(topic); i++) {
+        printf("%-24s %s%s\n", cli_term_at(topic, i).name, cli_term_at(topic, i).about, remark);
     }
     return CLI_EXIT_PASS;
 }
@@ -124,15 +118,8 @@ static int list_properties(void)
     if (is_markdown) {
         return list_properties_table();
     }
-    for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
-        printf("%-24s %s\n", sim_property_name((enum sim_property)i),
-               sim_property_about((enum sim_property)i));
-    }
-    for (size_t i = 0; i < sim_sweep_property_count(); i++) {
-        const struct sim_sweep_property *property = sim_sweep_property_at(i);
-        printf("%-24s %s (checked over a sweep)\n", property->name, property->about);
-    }
-    return CLI_EXIT_PASS;
+    (void)list_terms(CLI_PROPERTIES, "");
+    return list_terms(CLI_SWEEP_PROPERTIES, " (checked over a sweep)");
 }
 
 static int list_config(void)
@@ -144,23 +131,6 @@ static int list_config(void)
                        key->default_text[0] == '\0' ? "\"\"" : key->default_text,
                        key->unit[0] == '\0' ? "" : " ", key->unit);
         printf("%-40s %-12s %s\n", key->name, value, key->about);
-    }
-    return CLI_EXIT_PASS;
-}
-
-static int list_codes(void)
-{
-    for (size_t i = 0; i < cli_code_count(); i++) {
-        printf("%-24s %s\n", cli_code_name(i), cli_code_about(i));
-    }
-    return CLI_EXIT_PASS;
-}
-
-static int list_releases(void)
-{
-    for (int i = 0; i < RP_RELEASE_COUNT; i++) {
-        printf("%-24s %s\n", rp_release_name((enum rp_release)i),
-               rp_release_about((enum rp_release)i));
     }
     return CLI_EXIT_PASS;
 }
@@ -177,13 +147,20 @@ static int list_calls(void)
 
 static const struct {
     const char *name;
-    int (*list)(void);
+    int (*list)(void); /* If it is NULL, `terms` are listed. */
+    enum cli_topic terms;
 } topics[] = {
-    {"scenarios", list_scenarios}, {"faults", list_faults},     {"properties", list_properties},
-    {"config", list_config},       {"releases", list_releases}, {"codes", list_codes},
+    {"scenarios", .list = list_scenarios},   {"faults", .terms = CLI_FAULTS},
+    {"properties", .list = list_properties}, {"config", .list = list_config},
+    {"releases", .terms = CLI_RELEASES},     {"codes", .terms = CLI_CODES},
 };
 
 #define TOPIC_COUNT (sizeof topics / sizeof topics[0])
+
+static int list_row(size_t row)
+{
+    return topics[row].list != NULL ? topics[row].list() : list_terms(topics[row].terms, "");
+}
 
 static int list_everything(void)
 {
@@ -191,7 +168,7 @@ static int list_everything(void)
     for (size_t i = 0; i < TOPIC_COUNT; i++) {
         printf("%s%s%s%s\n", i == 0 ? "" : "\n", cli_colour(stdout, CLI_BOLD), topics[i].name,
                cli_colour(stdout, CLI_PLAIN));
-        int status = topics[i].list();
+        int status = list_row(i);
         code = status > code ? status : code;
     }
     return code;
@@ -199,21 +176,21 @@ static int list_everything(void)
 
 static int list_topic(const char *name)
 {
-    const char *names[TOPIC_COUNT];
+    struct rp_nearest nearest;
+    rp_nearest_init(&nearest, name);
     for (size_t i = 0; i < TOPIC_COUNT; i++) {
         bool takes_words = topics[i].list == list_scenarios;
-        names[i] = topics[i].name;
+        rp_nearest_try(&nearest, topics[i].name);
         if (strcmp(name, topics[i].name) == 0) {
             return takes_words || (arguments.count == 1 &&
                                    (!is_markdown || topics[i].list == list_properties))
-                       ? topics[i].list()
+                       ? list_row(i)
                        : cli_error("replisim list %s: takes no further arguments", name);
         }
     }
-    const char *meant = cli_nearest(name, names, TOPIC_COUNT);
-    return cli_error("replisim list: no topic \"%s\"; %s%s%s", name,
-                     meant != NULL ? "did you mean " : "replisim list --help names them",
-                     meant != NULL ? meant : "", meant != NULL ? "?" : "");
+    return nearest.best != NULL
+               ? cli_error("replisim list: no topic \"%s\"; did you mean %s?", name, nearest.best)
+               : cli_error("replisim list: no topic \"%s\"; replisim list --help names them", name);
 }
 
 static int list_command(void)
@@ -258,8 +235,8 @@ const struct cli_command cli_list_command = {
     .usage = "[TOPIC]\n"
              "scenarios [PATH...] [--markdown]\n"
              "calls [--markdown|--lua]",
-    .prose =
-        "Lists what there is, with one line for each item; `replisim describe NAME` explains one of them.\n",
+    .prose = "Lists what there is, with one line for each item; "
+             "`replisim describe NAME` explains one of them.\n",
     .options = option_rows,
     .epilogue = "exit codes: 0 listed; 2 the command or a scenario file is wrong\n\n"
                 "examples:\n"

@@ -1,9 +1,8 @@
 /* replisim matrix: runs scenarios as Arc's releases (sim/search/matrix.h), and prints a table. */
-#include "sim/cli/commands/commands.h"
-
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/cli/commands/commands.h"
 #include "sim/cli/views/view.h"
 #include "sim/search/matrix.h"
 
@@ -23,8 +22,7 @@ static bool take_path(const char *word)
 /* Returns false after printing an error. */
 static bool add_rows(struct matrix *matrix)
 {
-    char folder[CLI_PATH_MAX];
-    cli_find_folder(matrix->has_release ? "scenarios" : "scenarios/reference", folder);
+    const char *folder = cli_find_folder(matrix->has_release ? "scenarios" : "scenarios/reference");
     bool is_read = scenarios.count > 0 || take_path(folder);
     for (size_t i = 0; is_read && i < scenarios.count; i++) {
         struct script_about about;
@@ -96,18 +94,23 @@ const struct cli_command cli_matrix_command = {
     .summary = "checks which properties the models of Arc's releases violate",
     .usage = "[PATH...] [OPTION...]",
     .prose =
-        "Checks that scenarios show the known defects of older releases. A scenario declares them with\n"
-        "breaks = { arc = \"query-complete\" }: run as release arc it must violate that property, and as\n"
+        "Checks that scenarios show the known defects of older releases. "
+        "A scenario declares them with\n"
+        "breaks = { arc = \"query-complete\" }: "
+        "run as release arc it must violate that property, and as\n"
         "release `current` it must pass. Each such run is one row of the table:\n\n"
         "  replisim matrix scenarios/reference/empty_file.lua\n\n"
-        "With --release, every scenario is run as that release, whatever it declares. The table tells\n"
+        "With --release, every scenario is run as that release, "
+        "whatever it declares. The table tells\n"
         "which properties each violates, or why its story cannot be played in that release:\n\n"
         "  replisim matrix scenarios --release arc-26.09\n\n"
-        "PATH is a scenario file, or a folder that is searched for *.lua; default: the scenarios in\n"
+        "PATH is a scenario file, or a folder that is searched for *.lua; "
+        "default: the scenarios in\n"
         "reference/ that come with the program, with --release all that do.\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 every run ended as its scenario declares; 1 some did not; 2 the command or a\n"
+        "exit codes: 0 every run ended as its scenario declares; "
+        "1 some did not; 2 the command or a\n"
         "scenario is wrong; 3 the program itself failed. With --release: 0 whatever is violated,\n"
         "3 when a run crashed or took too long\n\n"
         "examples:\n"

@@ -1,8 +1,7 @@
 /* replisim merge: result databases of many shards become one. */
-#include "sim/cli/commands/commands.h"
-
 #include <inttypes.h>
 
+#include "sim/cli/commands/commands.h"
 #include "sim/search/sweep/db.h"
 
 static struct cli_words paths; /* The first one is the new database. */
@@ -43,18 +42,22 @@ const struct cli_command cli_merge_command = {
     .summary = "joins the result databases of a sweep that ran on several machines",
     .usage = "OUT.db IN.db... [--force]",
     .prose =
-        "Joins databases of `replisim sweep --db` into a new one, as if one sweep had made all the runs.\n"
+        "Joins databases of `replisim sweep --db` into a new one, "
+        "as if one sweep had made all the runs.\n"
         "Use it for the parts of a sweep that ran with --shard, on one machine or on many. Then\n\n"
         "  replisim sweep PATH... --seeds A..B --resume --budget 0 --db OUT.db\n\n"
-        "prints the summary of them all, and its exit code is their verdict. A run that several databases\n"
-        "have counts once; if its results differ, nothing is joined. OUT.db must not exist yet, and is made\n"
-        "only when everything could be joined. Copy the IN.db-wal of an interrupted sweep along with IN.db.\n",
+        "prints the summary of them all, and its exit code is their verdict. "
+        "A run that several databases\n"
+        "have counts once; if its results differ, nothing is joined. "
+        "OUT.db must not exist yet, and is made\n"
+        "only when everything could be joined. "
+        "Copy the IN.db-wal of an interrupted sweep along with IN.db.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 joined; 2 a database cannot be read, or does not belong to the others; 3 OUT.db could\n"
-        "not be written\n\n"
-        "example:\n"
-        "  replisim merge all.db shard-*.db\n",
+    .epilogue = "exit codes: 0 joined; 2 a database cannot be read, "
+                "or does not belong to the others; 3 OUT.db could\n"
+                "not be written\n\n"
+                "example:\n"
+                "  replisim merge all.db shard-*.db\n",
     .words = &paths,
     .complete = cli_complete_files,
     .run = merge,

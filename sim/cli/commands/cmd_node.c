@@ -7,33 +7,31 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/live/node/node.h"
 
-#define TEXT_BYTES 4200
+#define DATA_BYTES_MAX 4193
 
-struct node_options {
+static struct {
     struct live_settings settings;
     enum rp_release release;
     enum rp_log_level log_least;
-    char files[TEXT_BYTES], raft[TEXT_BYTES]; /* folders */
-    char raft_address[300], control_address[32];
     const char *trace_path, *faults_path; /* NULL if not given */
     uint64_t faults_seed;
-    bool has_faults_seed;
-    bool is_forced;
-    uint64_t generation; /* zero if not given */
-};
+    bool has_faults_seed, has_generation, is_forced;
+    uint32_t generation;
+} given = {.release = RP_RELEASE_CURRENT,
+           .log_least = RP_LOG_INFO,
+           .generation = RP_GENERATION_FIRST_FORCED};
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
-static struct node_options given = {.release = RP_RELEASE_CURRENT, .log_least = RP_LOG_INFO};
-
 static bool take_data(const char *folder)
 {
-    if (snprintf(given.files, TEXT_BYTES, "%s/files", folder) >= TEXT_BYTES) {
+    if (strlen(folder) > DATA_BYTES_MAX) {
         return cli_refuse("--data: the name is too long");
     }
-    (void)snprintf(given.raft, TEXT_BYTES, "%s/raft", folder);
-    return cli_take_setting(&given.settings, "storage.local_path", given.files) &&
-           cli_take_setting(&given.settings, "raft_data_dir", given.raft);
+    return cli_take_setting(&given.settings, "storage.local_path",
+                            cli_keep(sim_format("%s/files", folder))) &&
+           cli_take_setting(&given.settings, "raft_data_dir",
+                            cli_keep(sim_format("%s/raft", folder)));
 }
 
 /* Derives the consensus and control ports from the peer port. Port 0 selects any free port for all three. */
@@ -43,17 +41,16 @@ static bool take_listen(const char *address)
     uint64_t port = 0;
     if (colon == NULL || colon - address > 255 || !cli_parse_u64(colon + 1, &port) ||
         port > UINT16_MAX - 200) {
-        return cli_refuse("--listen %s: is no address as in 10.0.0.7:9100, with a port below "
-                          "65336",
+        return cli_refuse("--listen %s: is no address as in 10.0.0.7:9100, with a port below 65336",
                           address);
     }
-    (void)snprintf(given.raft_address, sizeof given.raft_address, "%.*s:%u", (int)(colon - address),
-                   address, port == 0 ? 0 : (unsigned)port + 100);
-    (void)snprintf(given.control_address, sizeof given.control_address, "127.0.0.1:%u",
-                   port == 0 ? 0 : (unsigned)port + 200);
+    const char *raft = cli_keep(sim_format("%.*s:%u", (int)(colon - address), address,
+                                           port == 0 ? 0 : (unsigned)port + 100));
+    const char *control =
+        cli_keep(sim_format("127.0.0.1:%u", port == 0 ? 0 : (unsigned)port + 200));
     return cli_take_setting(&given.settings, "coordinator_addr", address) &&
-           cli_take_setting(&given.settings, "raft_bind_addr", given.raft_address) &&
-           cli_take_setting(&given.settings, "control_addr", given.control_address);
+           cli_take_setting(&given.settings, "raft_bind_addr", raft) &&
+           cli_take_setting(&given.settings, "control_addr", control);
 }
 
 static bool take_log(const char *name)
@@ -87,32 +84,24 @@ static uint32_t random_seed(void)
     return seed;
 }
 
-static uint32_t forced_generation(const struct node_options *options)
-{
-    if (!options->is_forced) {
-        return 0;
-    }
-    return options->generation != 0 ? (uint32_t)options->generation : RP_GENERATION_FIRST_FORCED;
-}
-
-static int run(const struct node_options *options, struct rp_config *config)
+static int run(struct rp_config *config)
 {
     struct script_drill drill = {0};
     struct live_node_spec spec = {
         .host = {.alloc = sim_libc_alloc(),
                  .config = config,
-                 .release = options->release,
-                 .forced_generation = forced_generation(options),
+                 .release = given.release,
+                 .forced_generation = given.is_forced ? given.generation : 0,
                  .log_fd = 2,
-                 .log_least = options->log_least},
-        .trace_path = options->trace_path,
-        .drill = options->faults_path != NULL ? &drill : NULL,
-        .drill_seed = options->has_faults_seed ? options->faults_seed : random_seed(),
+                 .log_least = given.log_least},
+        .trace_path = given.trace_path,
+        .drill = given.faults_path != NULL ? &drill : NULL,
+        .drill_seed = given.has_faults_seed ? given.faults_seed : random_seed(),
     };
     /* The drill is read first, so that an error in it does not start a node. */
     char text[SCRIPT_TEXT_MAX] = "out of memory";
     if (spec.drill != NULL &&
-        script_drill_read(options->faults_path, spec.drill_seed, stderr, &drill, text) != 0) {
+        script_drill_read(given.faults_path, spec.drill_seed, stderr, &drill, text) != 0) {
         return cli_error("%s", text);
     }
     struct sim_builder message = {0};
@@ -129,12 +118,12 @@ static int node_command(void)
     struct rp_config config;
     /* The node handles SIGHUP once it has read its certificates. */
     (void)signal(SIGHUP, SIG_IGN);
-    if (given.generation != 0 && !given.is_forced) {
+    if (given.has_generation && !given.is_forced) {
         return cli_error("replisim node: --generation goes with --force-new-cluster");
     }
     sim_must_succeed(rp_config_init(&config, sim_libc_alloc()));
     bool is_ready = set_defaults(&config) && cli_settings_apply(&given.settings, &config);
-    int code = is_ready ? run(&given, &config) : CLI_EXIT_WRONG;
+    int code = is_ready ? run(&config) : CLI_EXIT_WRONG;
     rp_config_clear(&config);
     return code;
 }
@@ -157,8 +146,8 @@ static const struct cli_option option_rows[] = {
      .help = "after the majority is lost for good: goes on from this node's log, as\n"
              "the only voter. What only others knew may be lost. Ignored once the\n"
              "cluster was forced"},
-    {"--generation", "N", .number = &given.generation, .min = RP_GENERATION_FIRST_FORCED,
-     .max = RP_GENERATION_MAX,
+    {"--generation", "N", .count = &given.generation, .flag = &given.has_generation,
+     .min = RP_GENERATION_FIRST_FORCED, .max = RP_GENERATION_MAX,
      .help = "with it, forces a cluster again: 3 the second time; default: 2"},
     {"--role", "ROLE", .settings = &given.settings, .key = "role",
      .suggestions = "writer reader compactor standalone",
@@ -182,23 +171,30 @@ const struct cli_command cli_node_command = {
     .summary = "runs a node as a real process, over TCP and TLS",
     .usage = "[OPTION...]",
     .prose =
-        "Runs one node as a real process, with the protocol code that simulations run. Three on one\n"
+        "Runs one node as a real process, "
+        "with the protocol code that simulations run. Three on one\n"
         "machine, of which the first forms the cluster and the others join it:\n\n"
         "  export ARC_CLUSTER_SHARED_SECRET=\"$(openssl rand -hex 32)\"\n"
         "  replisim node --data a --listen 127.0.0.1:9101 --role writer --bootstrap\n"
         "  replisim node --data b --listen 127.0.0.1:9102 --role reader --seeds 127.0.0.1:9101\n"
         "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n\n"
-        "It joins only other replisim nodes. Arc uses another consensus library, so the node probes\n"
+        "It joins only other replisim nodes. "
+        "Arc uses another consensus library, so the node probes\n"
         "each peer before it joins, and ends with exit code 2 if its seeds lead to Arc.\n\n"
-        "It logs to standard error, one JSON object a line. SIGTERM and SIGINT stop it gracefully: it\n"
-        "hands over what only it has. A second one, at least a second later, stops it at once. SIGHUP\n"
+        "It logs to standard error, one JSON object a line. "
+        "SIGTERM and SIGINT stop it gracefully: it\n"
+        "hands over what only it has. A second one, "
+        "at least a second later, stops it at once. SIGHUP\n"
         "reloads the TLS certificates.\n",
     .options = option_rows,
     .epilogue =
-        "Each key of the configuration is also a variable: ARC_CLUSTER_SEEDS, ARC_CLUSTER_TLS_ENABLED.\n"
-        "The secret comes from ARC_CLUSTER_SHARED_SECRET or a file (shared_secret, shared_secret_file).\n"
+        "Each key of the configuration is also a variable: "
+        "ARC_CLUSTER_SEEDS, ARC_CLUSTER_TLS_ENABLED.\n"
+        "The secret comes from ARC_CLUSTER_SHARED_SECRET "
+        "or a file (shared_secret, shared_secret_file).\n"
         "While it is changed, ARC_CLUSTER_SECOND_SHARED_SECRET names one that is accepted too.\n\n"
-        "exit codes: 0 stopped gracefully; 2 the configuration is wrong, or the seeds are not replisim\n"
+        "exit codes: 0 stopped gracefully; "
+        "2 the configuration is wrong, or the seeds are not replisim\n"
         "nodes; 3 the node failed, or was stopped at once\n",
     .complete = cli_complete_files,
     .run = node_command,

@@ -1,32 +1,27 @@
 /* replisim report: what many runs say of replication lag, and whether it changed. */
-#include "sim/cli/commands/commands.h"
-
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "reports/lag/report.h"
-#include "sim/cli/commands/report_again.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/search/rerun.h"
 #include "sim/search/sweep/load/load.h"
 
 #define GATES_MAX 32
 
-struct report_options {
+static struct {
     struct cli_words paths, against;
     struct many_gate gates[GATES_MAX];
     size_t gate_count;
     struct many_gate limits[GATES_MAX]; /* the values of --at-most */
     size_t limit_count;
     struct many_query query;
-    const struct sim_traces_progress *progress; /* NULL without a terminal */
-    const char *out;                            /* may be NULL */
+    const char *out; /* may be NULL */
     enum many_form form;
     bool is_unpaired;
-};
+} given = {.query = {.fresh_s = 1}};
 
 /* ---- Options ----------------------------------------------------------------------------------- */
-
-static struct report_options given = {.query = {.fresh_s = 1}};
 
 static bool add_gate(const char *value, struct many_gate *gates, size_t *count,
                      bool (*read)(const char *text, struct many_gate *gate_out,
@@ -81,17 +76,17 @@ static bool take_form(const char *option)
            cli_refuse("standard output takes one of --markdown, --csv, --openmetrics and --json");
 }
 
-static bool check_options(const struct report_options *options)
+static bool check_options(void)
 {
-    if (options->paths.count == 0) {
+    if (given.paths.count == 0) {
         return cli_refuse("no results named, as in `replisim report results.db`; replisim "
                           "sweep --db makes them");
     }
-    if (options->against.count == 0 && (options->gate_count > 0 || options->is_unpaired)) {
+    if (given.against.count == 0 && (given.gate_count > 0 || given.is_unpaired)) {
         return cli_refuse("--gate and --unpaired need results to compare with: --against "
                           "FILE; a limit by itself is --at-most");
     }
-    return options->out == NULL || cli_folder_check(options->out);
+    return given.out == NULL || cli_folder_check(given.out);
 }
 
 /* ---- Progress ---------------------------------------------------------------------------------- */
@@ -99,26 +94,16 @@ static bool check_options(const struct report_options *options)
 #define PROGRESS_FIRST_S 1.0
 #define PROGRESS_EVERY_S 0.2
 
-struct progress {
-    double began_s, shown_s;
-};
+static double began_s, shown_s;
 
 /* Traces of real clusters may be large. */
 static void show_progress(void *context, double share)
 {
-    struct progress *progress = context;
+    (void)context;
     double now_s = cli_watch_now();
-    if (now_s > progress->began_s + PROGRESS_FIRST_S &&
-        now_s > progress->shown_s + PROGRESS_EVERY_S) {
-        progress->shown_s = now_s;
+    if (now_s > began_s + PROGRESS_FIRST_S && now_s > shown_s + PROGRESS_EVERY_S) {
+        shown_s = now_s;
         (void)fprintf(stderr, "\r\x1b[Kreading traces: %.0f %%", 100 * share);
-    }
-}
-
-static void hide_progress(const struct progress *progress)
-{
-    if (progress->shown_s > 0) {
-        (void)fputs("\r\x1b[K", stderr);
     }
 }
 
@@ -131,133 +116,138 @@ static int print_error(int status, const char *note)
 }
 
 /* Reads all named results into `set`, which the caller clears even after an error. */
-static int read_results(const struct report_options *options, const struct cli_words *paths,
-                        struct many_set *set, char note_out[REPORT_NOTE_BYTES])
+static int read_results(const struct cli_words *paths, struct many_set *set,
+                        char note_out[REPORT_NOTE_BYTES])
 {
+    static const struct sim_traces_progress progress = {NULL, show_progress};
     int status = REPORT_OK;
     for (size_t i = 0; i < paths->count && status == REPORT_OK; i++) {
         char ignored[SWEEP_NOTE_BYTES];
         struct sweep_db *db = NULL;
         const char *path = paths->items[i];
-        const int error = sweep_load(path, options->progress, &db, note_out);
+        const int error = sweep_load(path, cli_has_terminal() ? &progress : NULL, &db, note_out);
         if (error == SWEEP_OK) {
             const struct many_source source = {sweep_db_handle(db), path,
                                                sweep_load_is_traces(path)};
-            status = many_read(set, &source, &options->query, note_out);
+            status = many_read(set, &source, &given.query, note_out);
         } else {
             status = error == SWEEP_ERR_READ ? REPORT_ERR_READ : REPORT_ERR_WRITE;
         }
         (void)sweep_db_close(db, ignored);
     }
-    return status == REPORT_OK ? many_arrange(set, &options->query, note_out) : status;
+    return status == REPORT_OK ? many_arrange(set, &given.query, note_out) : status;
+}
+
+/* Returns false after printing an error. */
+static bool write_pages(const struct many_report *report, const struct search_reruns *reruns)
+{
+    struct atomic_folder folder;
+    char note[REPORT_NOTE_BYTES] = "";
+    if (!cli_folder_open(&folder, given.out)) {
+        return false;
+    }
+    int status =
+        many_report_write_pages(report, reruns->runs, folder.temporary, reruns->plots, note);
+    if (status != REPORT_OK) {
+        atomic_folder_drop(&folder);
+        return cli_refuse("%s: %s%s", given.out, note,
+                          status == REPORT_ERR_READ
+                              ? "; the program needs the share folder that it was installed with"
+                              : "");
+    }
+    if (note[0] != '\0') {
+        cli_error("warning: %s", note);
+    }
+    return cli_folder_commit(&folder);
 }
 
 /* Returns an exit code. */
-static int write_pages(const struct report_options *options, const struct many_report *report)
+static int write_folder(const struct many_report *report)
 {
-    struct cli_again again = {.runs = NULL};
-    struct atomic_folder folder;
-    char note[REPORT_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
-    int status = REPORT_ERR_WRITE;
-    if (cli_again_run(&again, report) && cli_folder_open(&folder, options->out)) {
-        cli_data_path("reports/plots", plots);
-        status = many_report_write_pages(report, again.runs, folder.temporary, plots, note);
-        if (status != REPORT_OK) {
-            cli_error("replisim report: %s: %s%s", options->out, note,
-                      status == REPORT_ERR_READ
-                          ? "; the program needs the share folder that it was installed with"
-                          : "");
-            atomic_folder_drop(&folder);
-        } else if (note[0] != '\0') {
-            cli_error("warning: %s", note);
-        }
-        status = status == REPORT_OK && !cli_folder_commit(&folder) ? REPORT_ERR_WRITE : status;
-        if (status == REPORT_OK && options->form == MANY_TERMINAL) {
-            printf("\nreport: %s/index.html\n", options->out);
-        }
+    struct search_reruns reruns = {cli_data_path("reports/plots"), cli_default_jobs(64),
+                                   .now = cli_watch_now, .run = cli_run_for_staleness};
+    struct sim_builder error = {0};
+    if (!search_reruns_run(&reruns, report, &error)) {
+        cli_refuse_with(&error);
+        return CLI_EXIT_BROKEN;
     }
-    cli_again_clear(&again);
-    return status == REPORT_OK ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
+    const bool is_written = write_pages(report, &reruns);
+    if (is_written && given.form == MANY_TERMINAL) {
+        printf("\nreport: %s/index.html\n", given.out);
+    }
+    search_reruns_clear(&reruns);
+    return is_written ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
 }
 
 /* Prints the report, writes its pages if asked, and returns the exit code. */
-static int write_report(const struct report_options *options, const struct many_set *set,
-                        const struct many_comparison *comparison)
+static int write_report(const struct many_set *set, const struct many_comparison *comparison)
 {
     struct many_report report;
     struct many_limits limits = {.list = NULL};
     char note[REPORT_NOTE_BYTES] = "";
     int status = REPORT_OK;
-    many_report_init(&report, set, &options->query);
+    many_report_init(&report, set, &given.query);
     report.comparison = comparison;
-    if (options->limit_count > 0) {
-        status = many_limits_check(set, options->limits, options->limit_count, &limits, note);
+    if (given.limit_count > 0) {
+        status = many_limits_check(set, given.limits, given.limit_count, &limits, note);
         report.limits = &limits;
     }
     if (status == REPORT_OK) {
         const struct many_colours colours = {
             cli_colour(stdout, CLI_PLAIN), cli_colour(stdout, CLI_GREEN),
             cli_colour(stdout, CLI_RED), cli_colour(stdout, CLI_YELLOW)};
-        many_report_print(&report, options->form, &colours, stdout);
+        many_report_print(&report, given.form, &colours, stdout);
     }
-    int code = status != REPORT_OK    ? print_error(status, note)
-               : options->out != NULL ? write_pages(options, &report)
-                                      : CLI_EXIT_PASS;
+    int code = status != REPORT_OK ? print_error(status, note)
+               : given.out != NULL ? write_folder(&report)
+                                   : CLI_EXIT_PASS;
     bool has_failed = limits.exceeded > 0 || (comparison != NULL && comparison->failed_gates > 0);
     many_report_clear(&report);
     many_limits_clear(&limits);
     return code == CLI_EXIT_PASS && has_failed ? CLI_EXIT_FAIL : code;
 }
 
-static int compare_and_report(const struct report_options *options, const struct many_set *set)
+static int compare_and_report(const struct many_set *set)
 {
     struct many_set old = {0};
     struct many_comparison comparison = {.changes = NULL};
     char note[REPORT_NOTE_BYTES] = "";
-    int status = read_results(options, &options->against, &old, note);
+    int status = read_results(&given.against, &old, note);
     if (status == REPORT_OK) {
-        status = many_compare(&old, set, options->gates, options->gate_count, options->is_unpaired,
+        status = many_compare(&old, set, given.gates, given.gate_count, given.is_unpaired,
                               &comparison, note);
     }
-    size_t needed = status == REPORT_OK && options->gate_count > 0
-                        ? many_comparison_lacks_seeds(&comparison)
-                        : 0;
+    size_t needed =
+        status == REPORT_OK && given.gate_count > 0 ? many_comparison_lacks_seeds(&comparison) : 0;
     if (needed > 0) {
-        cli_error(
-            "replisim report: warning: with so few seeds only missing copies can close a gate; "
-            "run at least %zu",
+        cli_refuse(
+            "warning: with so few seeds only missing copies can close a gate; run at least %zu",
             needed);
     }
-    int code =
-        status == REPORT_OK ? write_report(options, set, &comparison) : print_error(status, note);
+    int code = status == REPORT_OK ? write_report(set, &comparison) : print_error(status, note);
     many_comparison_clear(&comparison);
     many_clear(&old);
     return code;
 }
 
-static int report(const struct report_options *options, struct progress *progress)
+static int report_command(void)
 {
     struct many_set set = {0};
     char note[REPORT_NOTE_BYTES] = "";
-    int status = read_results(options, &options->paths, &set, note);
-    hide_progress(progress);
-    int code = status != REPORT_OK           ? print_error(status, note)
-               : options->against.count == 0 ? write_report(options, &set, NULL)
-                                             : compare_and_report(options, &set);
-    many_clear(&set);
-    return code;
-}
-
-static int report_command(void)
-{
-    static struct progress progress;
-    static const struct sim_traces_progress watch = {&progress, show_progress};
-    progress.began_s = cli_watch_now();
-    given.progress = cli_has_terminal() ? &watch : NULL;
+    began_s = cli_watch_now();
     if (given.query.window != NULL && given.query.window[0] == '\0') {
         given.query.window = NULL;
     }
-    return check_options(&given) ? report(&given, &progress) : CLI_EXIT_WRONG;
+    if (!check_options()) {
+        return CLI_EXIT_WRONG;
+    }
+    int status = read_results(&given.paths, &set, note);
+    (void)fputs(shown_s > 0 ? "\r\x1b[K" : "", stderr);
+    int code = status != REPORT_OK        ? print_error(status, note)
+               : given.against.count == 0 ? write_report(&set, NULL)
+                                          : compare_and_report(&set);
+    many_clear(&set);
+    return code;
 }
 
 static const struct cli_option option_rows[] = {
@@ -280,12 +270,16 @@ static const struct cli_option option_rows[] = {
              "other results; may be given again"},
     {"--unpaired", .flag = &given.is_unpaired, .help = "the two sides have other seeds on purpose"},
     {.prose =
-         "\nWHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing or lost;\n"
+         "\nWHAT is lag.p50, lag.p90, lag.p99, lag.max, "
+         "stale.max, behind, bytes, missing or lost;\n"
          "`replisim describe stale.max` explains one.\n\n"
-         "Runs are compared by scenario and seed. Whatever else differs between the two sides (program,\n"
+         "Runs are compared by scenario and seed. "
+         "Whatever else differs between the two sides (program,\n"
          "release, configuration, parameters) is the question, and is named first. The verdict is\n"
-         "\"slower\", \"faster\" or \"same\" when the seeds prove it, else \"cannot tell\", with the number of\n"
-         "seeds that would probably do. Only \"slower\" closes a gate, and more missing copies than before\n"
+         "\"slower\", \"faster\" or \"same\" when the seeds prove it, "
+         "else \"cannot tell\", with the number of\n"
+         "seeds that would probably do. "
+         "Only \"slower\" closes a gate, and more missing copies than before\n"
          "close any.\n\n"
          "results:\n"},
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
@@ -304,28 +298,30 @@ const struct cli_command cli_report_command = {
     .name = "report",
     .summary = "sums up the replication lag of many runs, and says whether it changed",
     .usage = "FILE... [OPTION...]",
-    .prose =
-        "Sums up replication lag of many runs, simulated or real. FILE is\n\n"
-        "  a database           of `replisim sweep --db`\n"
-        "  a folder             of `replisim run --out`\n"
-        "  a folder of traces   of a real cluster: a file a node, by `replisim node --trace`. A folder with\n"
-        "                       such folders has a run in each\n"
-        "  a trace              of `replisim run --trace FILE.jsonl`\n\n"
-        "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
-        "  replisim report new.db\n\n"
-        "It says first whether a node was behind while it said that it was ready, then how late data was, and\n"
-        "why. \"p99 9.1 s (8.8..9.5)\": 99 % of all copies arrived within 9.1 s, and with other seeds that\n"
-        "would be between 8.8 and 9.5 s (95 %). What never arrived is infinitely late.\n",
+    .prose = "Sums up replication lag of many runs, simulated or real. FILE is\n\n"
+             "  a database           of `replisim sweep --db`\n"
+             "  a folder             of `replisim run --out`\n"
+             "  a folder of traces   of a real cluster: "
+             "a file a node, by `replisim node --trace`. A folder with\n"
+             "                       such folders has a run in each\n"
+             "  a trace              of `replisim run --trace FILE.jsonl`\n\n"
+             "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
+             "  replisim report new.db\n\n"
+             "It says first whether a node was behind while it said that it was ready, "
+             "then how late data was, and\n"
+             "why. \"p99 9.1 s (8.8..9.5)\": "
+             "99 % of all copies arrived within 9.1 s, and with other seeds that\n"
+             "would be between 8.8 and 9.5 s (95 %). What never arrived is infinitely late.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 reported; 1 a gate closed, or a limit was exceeded; 2 the command or a file is\n"
-        "wrong; 3 the report could not be written\n\n"
-        "examples:\n"
-        "  replisim report results.db\n"
-        "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
-        "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
-        "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
-        "  replisim report traces/ new.db --out out/both\n",
+    .epilogue = "exit codes: 0 reported; 1 a gate closed, "
+                "or a limit was exceeded; 2 the command or a file is\n"
+                "wrong; 3 the report could not be written\n\n"
+                "examples:\n"
+                "  replisim report results.db\n"
+                "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
+                "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
+                "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"
+                "  replisim report traces/ new.db --out out/both\n",
     .words = &given.paths,
     .complete = cli_complete_files,
     .run = report_command,

@@ -1,5 +1,3 @@
-#include "sim/cli/commands/commands.h"
-
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -7,20 +5,20 @@
 
 #include "protocol/base/error.h"
 #include "reports/run/report.h"
+#include "sim/cli/commands/commands.h"
 #include "sim/cli/views/run_progress.h"
 #include "sim/cli/views/summary.h"
-#include "sim/run/run.h"
-#include "sim/search/decision_file.h"
-#include "sim/search/first_difference.h"
 #include "sim/engine/trace.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/result.h"
+#include "sim/run/run.h"
 #include "sim/script/script.h"
+#include "sim/search/decision_file.h"
+#include "sim/search/first_difference.h"
 #include "sim/store/body.h"
 
-struct run_options {
+static struct {
     const char *path;
-    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     uint64_t seed;
     struct cli_sets sets;
     struct cli_properties withouts; /* checkers that are off */
@@ -33,13 +31,12 @@ struct run_options {
     double timeout_s; /* 0: none */
     bool is_json, is_quiet, is_determinism_checked, are_hashes_checked, is_no_loss;
     int (*write_report)(const char *folder, const char *plots_folder, char *note_out);
-};
+} given = {.seed = 1, .write_report = report_run_write};
 
 /* One run of the script, and the sink of its trace. */
 struct run {
     struct script_outcome outcome;
-    FILE *sink;                        /* borrowed; NULL: no trace */
-    const struct run_options *options; /* borrowed */
+    FILE *sink; /* borrowed; NULL: no trace */
     bool is_sink_failed, is_record_failed;
     bool is_repeated;               /* a second run was the same */
     int sink_errno;                 /* why */
@@ -49,8 +46,6 @@ struct run {
 };
 
 /* ---- Options --------------------------------------------------------------------------------- */
-
-static struct run_options given = {.seed = 1, .write_report = report_run_write};
 
 static bool take_trace(const char *value)
 {
@@ -71,7 +66,7 @@ static bool take_scenario(const char *word)
         return cli_refuse("one scenario at a time, not %s and %s; replisim sweep runs several",
                           given.path, word);
     }
-    given.path = cli_scenario_locate(word, given.located);
+    given.path = cli_scenario_locate(word);
     return true;
 }
 
@@ -80,13 +75,12 @@ static bool take_scenario(const char *word)
 static void world_begins(void *context, struct sim_world *world)
 {
     struct run *run = context;
-    sim_world_hash_check(world)->is_on = run->options->are_hashes_checked;
+    sim_world_hash_check(world)->is_on = given.are_hashes_checked;
     if (run->sink != NULL) {
-        sim_trace_sink(sim_world_trace(world), run->sink, run->options->trace_format);
+        sim_trace_sink(sim_world_trace(world), run->sink, given.trace_format);
     }
-    if (run->options->decisions_path != NULL) {
-        const struct search_decisions *decisions = &run->options->decisions;
-        sim_nemesis_replay(world, decisions->rows, decisions->count);
+    if (given.decisions_path != NULL) {
+        sim_nemesis_replay(world, given.decisions.rows, given.decisions.count);
     }
     if (run->parting != NULL) {
         search_parting_attach(run->parting, world);
@@ -114,32 +108,31 @@ static void world_ends(void *context, struct sim_world *world)
 }
 
 /* The sinks of `run` are set, everything else in it is zero. The caller clears the outcome. */
-static void run_once(const struct run_options *options, struct run *run, FILE *log)
+static void run_once(struct run *run, FILE *log)
 {
-    run->options = options;
-    cli_run_progress_begin(&run->progress, options->is_quiet);
+    cli_run_progress_begin(&run->progress, given.is_quiet);
     struct script_options script = {
-        .path = options->path,
-        .sets = options->sets.list,
-        .set_count = options->sets.count,
-        .seed = options->seed,
-        .withouts = options->withouts.items,
-        .without_count = options->withouts.count,
-        .is_no_loss = options->is_no_loss,
-        .decisions_path = options->decisions_path,
+        .path = given.path,
+        .sets = given.sets.list,
+        .set_count = given.sets.count,
+        .seed = given.seed,
+        .withouts = given.withouts.items,
+        .without_count = given.withouts.count,
+        .is_no_loss = given.is_no_loss,
+        .decisions_path = given.decisions_path,
         .log = log != NULL && run->progress.is_shown ? run->progress.log : log,
         .watch_context = run,
         .world_begins = world_begins,
         .world_ends = world_ends,
     };
     double began_s = cli_watch_now();
-    cli_watch_script(options->path);
+    cli_watch_script(given.path);
     sim_must_succeed(script_run_file(&script, &run->outcome));
     double wall_s = cli_watch_now() - began_s;
     cli_watch_world(NULL);
     cli_run_progress_hide(&run->progress);
     if (run->outcome.result != NULL) {
-        run->outcome.result->seed = options->seed;
+        run->outcome.result->seed = given.seed;
         run->outcome.result->wall_seconds = (double)(uint64_t)(wall_s * 1e6) / 1e6;
     }
 }
@@ -157,13 +150,13 @@ static bool is_same(const struct run *left, const struct run *right)
 }
 
 /* Once more, compared with the record of the first run as it goes. True: it was the same. */
-static bool check_determinism(const struct run_options *options, const struct run *first)
+static bool check_determinism(const struct run *first)
 {
     struct run second = {.parting = first->parting};
     if (first->is_record_failed) {
         return false;
     }
-    run_once(options, &second, NULL);
+    run_once(&second, NULL);
     bool is_parted = search_parting_is_found(first->parting);
     bool is_cut = cli_watch_is_timed_out() || cli_watch_is_interrupted();
     bool is_equal = !is_parted && (is_cut || is_same(first, &second));
@@ -171,11 +164,11 @@ static bool check_determinism(const struct run_options *options, const struct ru
     cli_run_progress_end(&second.progress);
     if (is_parted) {
         char what[SCRIPT_TEXT_MAX];
-        snprintf(what, sizeof what, "%s: not deterministic: two equal runs differ", options->path);
+        snprintf(what, sizeof what, "%s: not deterministic: two equal runs differ", given.path);
         search_parting_print(first->parting, stderr, what, "first run", "second run");
     } else if (!is_equal) {
         cli_error("%s: not deterministic: two runs with the same events had different results",
-                  options->path);
+                  given.path);
     }
     return is_equal;
 }
@@ -200,9 +193,7 @@ static bool write_result_files(const struct atomic_folder *folder, const struct 
         {"faults.csv", sim_world_write_faults_csv},
     };
     for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
-        char path[CLI_PATH_MAX + 64];
-        snprintf(path, sizeof path, "%s/%s", folder->temporary, files[i].name);
-        FILE *file = fopen(path, "w");
+        FILE *file = fopen(cli_keep(sim_format("%s/%s", folder->temporary, files[i].name)), "w");
         int status = file == NULL ? RP_ERR_IO : files[i].write(run->outcome.world, file);
         if (file != NULL && fclose(file) != 0 && status == 0) {
             status = RP_ERR_IO;
@@ -215,27 +206,25 @@ static bool write_result_files(const struct atomic_folder *folder, const struct 
     return true;
 }
 
-static bool write_folder(const struct run_options *options, const struct run *run,
-                         bool *has_page_out)
+static bool write_folder(const struct run *run, bool *has_page_out)
 {
     struct atomic_folder folder;
-    char note[REPORT_NOTE_BYTES] = "", plots[CLI_PATH_MAX];
-    if (!cli_folder_open(&folder, options->out)) {
+    char note[REPORT_NOTE_BYTES] = "";
+    if (!cli_folder_open(&folder, given.out)) {
         return false;
     }
     if (!write_result_files(&folder, run)) {
         atomic_folder_drop(&folder);
         return false;
     }
-    cli_data_path("reports/plots", plots);
-    int error = options->write_report(folder.temporary, plots, note);
+    int error = given.write_report(folder.temporary, cli_data_path("reports/plots"), note);
     *has_page_out = error == 0;
     if (error == REPORT_ERR_READ) {
         cli_error("warning: %s: no index.html: %s; the program needs the share folder that it was "
                   "installed with",
-                  options->out, note);
+                  given.out, note);
     } else if (error != 0) {
-        cli_error("%s: the report could not be written: %s", options->out, note);
+        cli_error("%s: the report could not be written: %s", given.out, note);
         atomic_folder_drop(&folder);
         return false;
     } else if (note[0] != '\0') {
@@ -245,7 +234,7 @@ static bool write_folder(const struct run_options *options, const struct run *ru
 }
 
 /* With --json even a scenario that never ran gives an object. */
-static int print_json(const struct run_options *options, const struct script_outcome *outcome)
+static int print_json(const struct script_outcome *outcome)
 {
     if (outcome->result != NULL) {
         return sim_result_write_json(outcome->result, stdout);
@@ -254,7 +243,7 @@ static int print_json(const struct run_options *options, const struct script_out
     snprintf(error, sizeof error, "%s", outcome->error);
     struct sim_result result = {
         .scenario = outcome->scenario,
-        .seed = options->seed,
+        .seed = given.seed,
         .verdict = SIM_VERDICT_ERROR,
         .error = error,
         .params_json = outcome->params_json,
@@ -264,21 +253,19 @@ static int print_json(const struct run_options *options, const struct script_out
 }
 
 /* `out`: where the report lies; NULL: there is none. */
-static void print_outcome(const struct run_options *options, const struct run *run, const char *out)
+static void print_outcome(const struct run *run, const char *out)
 {
     const struct script_outcome *outcome = &run->outcome;
     bool is_wrong = outcome->end == SCRIPT_END_ERROR;
     if (is_wrong || outcome->end == SCRIPT_END_BROKEN) {
-        cli_scenario_error(options->path, outcome->error);
+        cli_scenario_error(given.path, outcome->error);
     }
-    if (options->is_json) {
-        if (print_json(options, outcome) != 0) {
-            cli_error("%s: the result could not be printed", options->path);
+    if (given.is_json) {
+        if (print_json(outcome) != 0) {
+            cli_error("%s: the result could not be printed", given.path);
         }
-    } else if (is_wrong) {
-        return; /* nothing was judged, so there is nothing to sum up */
-    } else if (outcome->result != NULL) {
-        const struct cli_summary summary = {options->path, out, options->is_quiet, run->is_repeated,
+    } else if (!is_wrong && outcome->result != NULL) { /* A wrong scenario was not judged. */
+        const struct cli_summary summary = {given.path, out, given.is_quiet, run->is_repeated,
                                             &run->hashes};
         cli_summary_print(outcome->result, &summary);
     }
@@ -295,86 +282,77 @@ static void note_broken(struct script_outcome *outcome)
     }
 }
 
-static void note_timeout(const struct run_options *options, struct script_outcome *outcome)
-{
-    snprintf(outcome->error, sizeof outcome->error,
-             "%s: stopped after %g s of real time, as --timeout says", options->path,
-             options->timeout_s);
-    note_broken(outcome);
-}
-
-static void note_wrong_hashes(const struct run_options *options, struct run *run)
+static void note_wrong_hashes(struct run *run)
 {
     const struct sim_hash_check *check = &run->hashes;
     snprintf(run->outcome.error, sizeof run->outcome.error,
              "%s: --check-hashes: %" PRIu64 " of %" PRIu64 " remembered hashes are wrong, which is "
              "a bug in replisim. The first, of %" PRIu64
              " bytes, is %.64s, but the bytes give %.64s",
-             options->path, check->differing_count, check->compared_count,
-             check->first.length_bytes, check->first.given, check->first.computed);
+             given.path, check->differing_count, check->compared_count, check->first.length_bytes,
+             check->first.given, check->first.computed);
     note_broken(&run->outcome);
 }
 
 /* False: told. */
-static bool write_trace(const struct run_options *options, const struct run *run,
-                        struct atomic_file *trace)
+static bool write_trace(const struct run *run, struct atomic_file *trace)
 {
     if (trace->file != NULL && run->is_sink_failed) {
-        cli_error("%s: cannot be written: %s", options->trace, strerror(run->sink_errno));
+        cli_error("%s: cannot be written: %s", given.trace, strerror(run->sink_errno));
         return false;
     }
     return trace->file == NULL || cli_file_commit(trace);
 }
 
 /* What it did until then is what one wants to see. */
-static int leave_interrupted(const struct run_options *options, const struct run *run,
-                             struct atomic_file *trace)
+static int leave_interrupted(const struct run *run, struct atomic_file *trace)
 {
     if (run->outcome.is_run) {
-        (void)write_trace(options, run, trace);
+        (void)write_trace(run, trace);
     }
     return CLI_EXIT_INTERRUPTED;
 }
 
-static int write_and_print(const struct run_options *options, const struct run *run,
-                           struct atomic_file *trace, int code)
+static int write_and_print(const struct run *run, struct atomic_file *trace, int code)
 {
     bool is_written = true, has_page = false;
     /* A script that is wrong leaves nothing behind that could be taken for a result. */
     if (run->outcome.is_run && run->outcome.end != SCRIPT_END_ERROR) {
-        is_written = write_trace(options, run, trace);
-        is_written = (options->out == NULL || write_folder(options, run, &has_page)) && is_written;
+        is_written = write_trace(run, trace);
+        is_written = (given.out == NULL || write_folder(run, &has_page)) && is_written;
     }
-    print_outcome(options, run, has_page ? options->out : NULL);
+    print_outcome(run, has_page ? given.out : NULL);
     /* A property that failed is graver than a file that could not be written. */
     return code == CLI_EXIT_PASS && !is_written ? CLI_EXIT_WRONG : code;
 }
 
-static int run_and_tell(const struct run_options *options, struct run *run,
-                        struct atomic_file *trace)
+static int run_and_tell(struct run *run, struct atomic_file *trace)
 {
-    FILE *log = options->is_quiet ? NULL : stderr;
+    FILE *log = given.is_quiet ? NULL : stderr;
     run->sink = trace->file;
-    run_once(options, run, log);
+    run_once(run, log);
     if (cli_watch_is_interrupted()) {
-        return leave_interrupted(options, run, trace);
+        return leave_interrupted(run, trace);
     }
     if (cli_watch_is_timed_out()) {
-        note_timeout(options, &run->outcome);
+        snprintf(run->outcome.error, sizeof run->outcome.error,
+                 "%s: stopped after %g s of real time, as --timeout says", given.path,
+                 given.timeout_s);
+        note_broken(&run->outcome);
     }
     if (run->hashes.differing_count > 0) {
-        note_wrong_hashes(options, run);
+        note_wrong_hashes(run);
     }
     int code = (int)run->outcome.end;
-    if (code != CLI_EXIT_BROKEN && run->outcome.is_run && options->is_determinism_checked) {
-        bool is_equal = check_determinism(options, run);
+    if (code != CLI_EXIT_BROKEN && run->outcome.is_run && given.is_determinism_checked) {
+        bool is_equal = check_determinism(run);
         if (cli_watch_is_interrupted()) {
-            return leave_interrupted(options, run, trace);
+            return leave_interrupted(run, trace);
         }
         run->is_repeated = is_equal && !cli_watch_is_timed_out();
         code = is_equal ? code : CLI_EXIT_BROKEN;
     }
-    return write_and_print(options, run, trace, code);
+    return write_and_print(run, trace, code);
 }
 
 /* ---- Where it goes --------------------------------------------------------------------------- */
@@ -385,12 +363,12 @@ static const char *skip_here(const char *path)
 }
 
 /* "out/t.json" with --out out: the trace is there before the folder is. */
-static bool is_trace_in_out(const struct run_options *options)
+static bool is_trace_in_out(void)
 {
-    if (options->trace == NULL || options->out == NULL) {
+    if (given.trace == NULL || given.out == NULL) {
         return false;
     }
-    const char *trace = skip_here(options->trace), *out = skip_here(options->out);
+    const char *trace = skip_here(given.trace), *out = skip_here(given.out);
     const char *slash = strrchr(trace, '/');
     size_t length = strlen(out);
     while (length > 1 && out[length - 1] == '/') {
@@ -400,26 +378,26 @@ static bool is_trace_in_out(const struct run_options *options)
 }
 
 /* All that may be found wrong with it is found before the run. */
-static bool open_outputs(struct run_options *options, struct atomic_file *trace)
+static bool open_outputs(struct atomic_file *trace)
 {
-    if (options->out != NULL && !cli_folder_check(options->out)) {
+    if (given.out != NULL && !cli_folder_check(given.out)) {
         return false;
     }
-    if (is_trace_in_out(options)) {
+    if (is_trace_in_out()) {
         struct sim_builder error = {0};
-        options->is_out_made = atomic_folder_make(options->out, &options->out_there, &error);
-        if (!options->is_out_made) {
+        given.is_out_made = atomic_folder_make(given.out, &given.out_there, &error);
+        if (!given.is_out_made) {
             return cli_fail_with(&error);
         }
     }
-    return options->trace == NULL || cli_file_open(trace, options->trace);
+    return given.trace == NULL || cli_file_open(trace, given.trace);
 }
 
-static void close_outputs(const struct run_options *options, struct atomic_file *trace)
+static void close_outputs(struct atomic_file *trace)
 {
     atomic_file_drop(trace);
-    if (options->is_out_made) {
-        atomic_folder_unmake(options->out, options->out_there);
+    if (given.is_out_made) {
+        atomic_folder_unmake(given.out, given.out_there);
     }
 }
 
@@ -437,7 +415,7 @@ static int run_command(void)
                     (given.decisions_path == NULL ||
                      search_decisions_read(&given.decisions, given.decisions_path, &error) ||
                      cli_fail_with(&error)) &&
-                    open_outputs(&given, &trace);
+                    open_outputs(&trace);
     if (is_ready && given.is_determinism_checked) {
         run.parting = search_parting_new(&error);
         is_ready = run.parting != NULL || cli_fail_with(&error);
@@ -445,13 +423,13 @@ static int run_command(void)
     }
     if (is_ready) {
         cli_watch_begin(given.timeout_s);
-        code = run_and_tell(&given, &run, &trace);
+        code = run_and_tell(&run, &trace);
         cli_watch_end();
         script_outcome_clear(&run.outcome);
         cli_run_progress_end(&run.progress);
     }
     search_parting_free(run.parting);
-    close_outputs(&given, &trace);
+    close_outputs(&trace);
     search_decisions_clear(&given.decisions);
     return code;
 }
@@ -506,17 +484,21 @@ const struct cli_command cli_run_command = {
     .prose =
         "Runs one scenario and checks every property (rule) that a cluster has to keep:\n\n"
         "  replisim run pod-rotation\n\n"
-        "It ends with PASS or FAIL. Below FAIL are the reason, the violations, the command that repeats\n"
-        "the run, and those that explain it and make it smaller. The same program, scenario, parameters\n"
+        "It ends with PASS or FAIL. Below FAIL are the reason, "
+        "the violations, the command that repeats\n"
+        "the run, and those that explain it and make it smaller. "
+        "The same program, scenario, parameters\n"
         "and seed give the same run on every machine.\n\n"
         "`replisim list scenarios` lists the bundled scenarios. Every command finds them from any\n"
-        "folder, by name or by a path such as scenarios/rotation/pod_rotation.lua. Your own file with\n"
+        "folder, by name or by a path such as scenarios/rotation/pod_rotation.lua. "
+        "Your own file with\n"
         "that path takes precedence.\n",
     .options = option_rows,
     .epilogue =
         "exit codes: 0 all properties held; 1 a property was violated or a limit exceeded;\n"
         "2 the command, an option or the\n"
-        "scenario is wrong; 3 the program itself failed (a crash, a time-out, two equal runs that differ,\n"
+        "scenario is wrong; 3 the program itself failed (a crash, "
+        "a time-out, two equal runs that differ,\n"
         "a wrong hash)\n\n"
         "examples:\n"
         "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"

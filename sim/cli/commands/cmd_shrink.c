@@ -1,65 +1,47 @@
 /* replisim shrink: the small scenario, with a heading, checked by a process of its own. */
-#define _XOPEN_SOURCE 700 /* P_tmpdir */
 
 #include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
 
 #include "sim/base/arguments.h"
-#include "sim/base/builder.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/commands/shrink_common.h"
 #include "sim/cli/views/view.h"
 #include "sim/search/shrink/passes.h"
 
-static int refuse_file(const struct cli_small *small)
+static int refuse_file(void)
 {
     cli_error("%s: the small scenario was found, but does not fail as a file of its own%s",
-              small->request.path,
-              small->out == NULL ? "" : "; if it flushes files of a folder, write it beside them");
+              cli_small.request.path,
+              cli_small.out == NULL ? ""
+                                    : "; if it flushes files of a folder, write it beside them");
     return CLI_EXIT_BROKEN;
 }
 
-static int write_file(const struct cli_small *small, const struct shrink_small *found,
-                      const char *text)
+static int write_file(const struct shrink_small *found, const char *text)
 {
     struct atomic_file file = {.file = NULL};
-    if (!cli_file_open(&file, small->out)) {
+    if (!cli_file_open(&file, cli_small.out)) {
         return CLI_EXIT_WRONG;
     }
     (void)fputs(text, file.file);
     (void)fflush(file.file);
-    if (!shrink_fails_alone(file.temporary, small->request.seed, &found->failure)) {
+    if (!shrink_fails_alone(file.temporary, cli_small.request.seed, &found->failure)) {
         atomic_file_drop(&file);
-        return refuse_file(small);
+        return refuse_file();
     }
     return cli_file_commit(&file) ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int write_output(const struct cli_small *small, const struct shrink_small *found,
-                        const char *text)
+static int write_output(const struct shrink_small *found, const char *text)
 {
-    const char *folder = getenv("TMPDIR");
-    char *path = sim_format("%s/replisim-small-XXXXXX",
-                            folder == NULL || folder[0] == '\0' ? P_tmpdir : folder);
-    int handle = mkstemp(path);
-    size_t length = strlen(text);
-    bool is_written = handle >= 0 && write(handle, text, length) == (ssize_t)length;
-    if (handle >= 0) {
-        (void)close(handle);
-    }
-    bool is_alike = is_written && shrink_fails_alone(path, small->request.seed, &found->failure);
-    (void)unlink(path);
-    free(path);
-    if (!is_alike) {
-        return refuse_file(small);
+    if (!shrink_text_fails_alone(text, cli_small.request.seed, &found->failure)) {
+        return refuse_file();
     }
     (void)fputs(text, stdout);
     return CLI_EXIT_PASS;
 }
 
-static int print_json(const struct cli_small *small, const struct shrink_small *found,
-                      const json_t *document)
+static int print_json(const struct shrink_small *found, const json_t *document)
 {
     const json_t *remarks = json_object_get(json_object_get(document, "first"), "remarks");
     char *repeat = sim_arguments_line(json_object_get(document, "own_arguments"));
@@ -68,36 +50,32 @@ static int print_json(const struct cli_small *small, const struct shrink_small *
         found->failure.place, "crash", (int)found->failure.is_crash, "decisions",
         (json_int_t)found->fault_count, "kept", (json_int_t)found->kept_count, "trials",
         (json_int_t)found->try_count, "runs", (json_int_t)found->run_count, "wall_seconds",
-        found->wall_s, "cut_short", (int)(found->end == SHRINK_CUT_SHORT), "out", small->out,
+        found->wall_s, "cut_short", (int)(found->end == SHRINK_CUT_SHORT), "out", cli_small.out,
         "repeat", repeat, "releases", json_object_get(remarks, "releases"), "warnings",
         json_object_get(remarks, "warnings"));
-    int code = cli_small_print_json(object, JSON_REAL_PRECISION(6));
-    json_decref(object);
+    int code = cli_print_json(object, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(6));
     free(repeat);
     return code;
 }
 
-static int write_result(struct cli_small *small, const struct shrink_small *found)
+static int write_result(const struct shrink_small *found)
 {
     bool is_cut = cli_watch_is_interrupted();
-    if (found->text == NULL) {
-        return cli_small_refuse(small, found);
-    }
-    json_t *document = shrink_small_json(&small->request, found);
+    json_t *document = shrink_small_json(&cli_small.request, found);
     (void)json_object_update_new(
-        document,
-        json_pack("{so so? sf so}", "own_arguments",
-                  shrink_arguments(&small->request, small->out == NULL ? "FILE" : small->out),
-                  "out", json_string_nocheck(small->out), "wall_s", found->wall_s, "run_count",
-                  sim_json_count(found->run_count)));
+        document, json_pack("{so so? sf so}", "own_arguments",
+                            shrink_arguments(&cli_small.request,
+                                             cli_small.out == NULL ? "FILE" : cli_small.out),
+                            "out", json_string_nocheck(cli_small.out), "wall_s", found->wall_s,
+                            "run_count", sim_json_count(found->run_count)));
     json_t *text = shrink_lua_call("sim.search.shrink.file", "text", json_incref(document), NULL);
-    int code = small->out == NULL ? write_output(small, found, json_string_value(text))
-                                  : write_file(small, found, json_string_value(text));
-    cli_small_end_line(small);
-    if (code == CLI_EXIT_PASS && small->is_json) {
-        code = print_json(small, found, document);
-    } else if (code == CLI_EXIT_PASS && (!small->is_quiet || small->out != NULL)) {
-        cli_view(small->out == NULL ? stderr : stdout, "explain.shrunk", json_incref(document));
+    int code = cli_small.out == NULL ? write_output(found, json_string_value(text))
+                                     : write_file(found, json_string_value(text));
+    cli_small_end_line();
+    if (code == CLI_EXIT_PASS && cli_small.is_json) {
+        code = print_json(found, document);
+    } else if (code == CLI_EXIT_PASS && (!cli_small.is_quiet || cli_small.out != NULL)) {
+        cli_view(cli_small.out == NULL ? stderr : stdout, "explain.shrunk", json_incref(document));
     }
     json_decref(text);
     json_decref(document);
@@ -108,20 +86,9 @@ static int shrink_command(void)
 {
     static const char plan[] = "Makes the failing run smaller: repeats it with less in it, as long "
                                "as it fails in the same way.";
-    struct shrink_small found;
-    int code = CLI_EXIT_WRONG;
-    if (cli_small_begin(&cli_small, plan)) {
-        if (cli_small.is_json && cli_small.out == NULL) {
-            code = cli_error("replisim shrink: --json goes with --out FILE");
-        } else {
-            cli_watch_begin(0);
-            shrink_make_small(&cli_small.request, &found);
-            code = write_result(&cli_small, &found);
-            cli_watch_end();
-            shrink_small_clear(&found);
-        }
-    }
-    return code;
+    bool is_ready = cli_small_begin(plan) && (!cli_small.is_json || cli_small.out != NULL ||
+                                              cli_refuse("--json goes with --out FILE"));
+    return is_ready ? cli_small_search(write_result) : CLI_EXIT_WRONG;
 }
 
 static const struct cli_option option_rows[] = {
@@ -157,8 +124,10 @@ const struct cli_command cli_shrink_command = {
     .usage = "FILE.lua --seed N [OPTION...]",
     .prose =
         "Makes a failing scenario small. The run is repeated with fewer faults, nodes, files and\n"
-        "parameters, and with shorter times, as long as the same property fails at the same place.\n"
-        "What is left is written as a scenario that needs no other file: keep it as a test, or read\n"
+        "parameters, and with shorter times, "
+        "as long as the same property fails at the same place.\n"
+        "What is left is written as a scenario that needs no other file: "
+        "keep it as a test, or read\n"
         "it to see the cause. This takes some 150 runs. Ctrl-C ends the search and writes the\n"
         "smallest so far.\n",
     .options = option_rows,
@@ -166,7 +135,8 @@ const struct cli_command cli_shrink_command = {
         "exit codes: 0 written; 2 the run does not fail, or the command or the scenario is wrong;\n"
         "3 the program itself failed; 130 interrupted\n\n"
         "example:\n"
-        "  replisim shrink scenarios/nemesis/storm.lua --seed 7 --set release=arc --out small.lua\n",
+        "  replisim shrink scenarios/nemesis/storm.lua "
+        "--seed 7 --set release=arc --out small.lua\n",
     .take_word = cli_small_take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

@@ -1,7 +1,5 @@
 /* replisim sweep: scenarios x seeds. Reads the command line and the files, opens what is to be written,
  * and leaves the runs to sim/search/sweep. */
-#include "sim/cli/commands/commands.h"
-
 #include <errno.h>
 #include <inttypes.h>
 #include <math.h>
@@ -11,25 +9,23 @@
 #include <unistd.h>
 
 #include "protocol/base/quantity.h"
-#include "sim/search/decision_file.h"
-#include "sim/cli/views/sweep_view.h"
-#include "sim/cli/views/view.h"
-#include "sim/cli/common/version.h"
-#include "sim/cluster/world.h"
 #include "sim/base/csv.h"
 #include "sim/base/process/pool.h"
+#include "sim/cli/commands/commands.h"
+#include "sim/cli/common/version.h"
+#include "sim/cli/views/sweep_view.h"
+#include "sim/cli/views/view.h"
+#include "sim/search/decision_file.h"
+#include "sim/search/sweep_inputs.h"
 
 #define SEED_LAST_DEFAULT  100
 #define SEED_LAST_EXPLORED 1000000
 #define TIMEOUT_DEFAULT_S  600
 #define MEMORY_MIB_MIN     64
 
-struct sweep {
+static struct {
     struct search_scenarios files;
-    /* By file; all owned. */
-    struct sweep_source *sources;
-    struct sweep_scenario *scenarios;
-    size_t source_count;
+    struct sweep_inputs inputs;
     struct sweep_plan plan;
     struct cli_sets sets;
     struct cli_words weights;
@@ -50,15 +46,13 @@ struct sweep {
     bool is_fail_fast, is_resumed, is_forced, is_json, is_quiet, is_reach_demanded, is_sharded;
     struct atomic_file junit_file;
     struct cli_progress progress;
-};
-
-/* ---- Options ------------------------------------------------------------------------------------------- */
-
-static struct sweep given = {
+} given = {
     .plan = {.seed_first = 1, .seed_last = SEED_LAST_DEFAULT, .shard_count = 1},
     .timeout_s = TIMEOUT_DEFAULT_S,
     .budget_s = INFINITY,
 };
+
+/* ---- Options ------------------------------------------------------------------------------------------- */
 
 static bool take_seeds(const char *value)
 {
@@ -109,32 +103,32 @@ static bool take_budget(const char *value)
 }
 
 /* A job of Kubernetes with an index, as part of so many. */
-static bool take_environment(struct sweep *sweep)
+static bool take_environment(void)
 {
     char text[128], note[SWEEP_NOTE_BYTES];
     const char *index = getenv("JOB_COMPLETION_INDEX"), *count = getenv("REPLISIM_SHARDS");
-    if (sweep->is_sharded || index == NULL || count == NULL) {
+    if (given.is_sharded || index == NULL || count == NULL) {
         return true;
     }
     (void)snprintf(text, sizeof text, "%.50s/%.50s", index, count);
-    if (!sweep_parse_shard(text, &sweep->plan.shard_index, &sweep->plan.shard_count, note)) {
+    if (!sweep_parse_shard(text, &given.plan.shard_index, &given.plan.shard_count, note)) {
         return cli_refuse("JOB_COMPLETION_INDEX and REPLISIM_SHARDS: %s", note);
     }
     return true;
 }
 
-static bool check_options(const struct sweep *sweep)
+static bool check_options(void)
 {
-    if (sweep->files.count == 0) {
+    if (given.files.count == 0) {
         return cli_refuse("no scenario named; see replisim sweep --help");
     }
-    if (sweep->is_resumed && sweep->db_path == NULL) {
+    if (given.is_resumed && given.db_path == NULL) {
         return cli_refuse("--resume needs --db FILE: the database of the sweep to go on with");
     }
-    if (sweep->is_unjudged && sweep->db_path == NULL) {
+    if (given.is_unjudged && given.db_path == NULL) {
         return cli_refuse("--no-verdict needs --db FILE: without it nobody would see what failed");
     }
-    if (sweep->is_explored && sweep->budget_s == INFINITY && !sweep->has_seeds) {
+    if (given.is_explored && given.budget_s == INFINITY && !given.has_seeds) {
         return cli_refuse("--explore goes on until --budget S is over; or say how many --seeds");
     }
     return true;
@@ -147,211 +141,115 @@ static bool take_path(const char *word)
 
 /* ---- Scenarios ------------------------------------------------------------------------------------------ */
 
-/* The same file under two names is one scenario. */
-static bool is_known_file(const struct sweep *sweep, const char *path)
+/* A scenario that is wrong is reported now. Its runs are errors, and the others run. */
+static bool read_scenarios(void)
 {
-    struct stat about, other;
-    if (stat(path, &about) != 0) {
-        return false;
-    }
-    for (size_t i = 0; i < sweep->source_count; i++) {
-        if (stat(sweep->sources[i].path, &other) == 0 && about.st_dev == other.st_dev &&
-            about.st_ino == other.st_ino) {
-            return true;
+    struct sim_builder error = {0};
+    for (size_t i = 0; i < given.files.count; i++) {
+        const char *path = given.files.paths[i];
+        cli_watch_alarm(given.timeout_s);
+        cli_watch_script(path);
+        if (!sweep_inputs_add(&given.inputs,
+                              cli_script_options(&given.sets, path, given.plan.seed_first),
+                              &error)) {
+            cli_fail_with(&error);
         }
-    }
-    return false;
-}
-
-/* Does the scenario take these parameters? Tells when it does not. */
-static bool check_spec(const struct sweep *sweep, const struct sweep_source *source)
-{
-    char error[SCRIPT_TEXT_MAX];
-    struct sim_world_spec spec;
-    struct script_options options = {
-        .path = source->path,
-        .text = source->text,
-        .sets = sweep->sets.list,
-        .set_count = sweep->sets.count,
-        .seed = sweep->plan.seed_first,
-    };
-    if (script_read_spec(&options, &spec, error) != 0) {
-        cli_error("%s", error);
-        return false;
-    }
-    sim_world_spec_clear(&spec);
-    return true;
-}
-
-/* A scenario that is wrong is told now; its runs are errors, and the others run. Returns true for a new, valid scenario. */
-static bool add_source(struct sweep *sweep, const char *path)
-{
-    struct script_about about;
-    struct sweep_source *source = &sweep->sources[sweep->source_count];
-    struct sweep_scenario *scenario = &sweep->scenarios[sweep->source_count];
-    if (is_known_file(sweep, path)) {
-        return false;
-    }
-    sweep_source_read(path, source);
-    bool is_read = script_read_about(path, &about) == 0;
-    if (!is_read) {
-        cli_error("%s", about.error);
-    }
-    char *name = sim_copy_text(is_read && about.name != NULL ? about.name : path);
-    script_about_clear(&about);
-    *scenario = (struct sweep_scenario){source->path, name, source->digest, 1};
-    sweep->source_count += 1;
-    return is_read && check_spec(sweep, source);
-}
-
-static bool check_names(const struct sweep *sweep)
-{
-    for (size_t i = 0; i < sweep->source_count; i++) {
-        for (size_t k = 0; k < i; k++) {
-            if (strcmp(sweep->scenarios[i].name, sweep->scenarios[k].name) == 0) {
-                return cli_refuse("two scenarios are named %s: %s and %s", sweep->scenarios[i].name,
-                                  sweep->sources[k].path, sweep->sources[i].path);
-            }
-        }
-    }
-    return true;
-}
-
-static bool read_scenarios(struct sweep *sweep)
-{
-    size_t count = sweep->files.count + 1, sound_count = 0;
-    sweep->sources = sim_calloc(count, sizeof *sweep->sources);
-    sweep->scenarios = sim_calloc(count, sizeof *sweep->scenarios);
-    for (size_t i = 0; i < sweep->files.count; i++) {
-        cli_watch_alarm(sweep->timeout_s);
-        cli_watch_script(sweep->files.paths[i]);
-        sound_count += add_source(sweep, sweep->files.paths[i]);
         cli_watch_end();
     }
-    sweep->plan.scenarios = sweep->scenarios;
-    sweep->plan.scenario_count = sweep->source_count;
-    return sound_count > 0 && check_names(sweep);
+    given.plan.scenarios = given.inputs.scenarios.items;
+    given.plan.scenario_count = given.inputs.scenarios.count;
+    return given.inputs.valid_count > 0 &&
+           (sweep_inputs_check_names(&given.inputs, &error) || cli_refuse_with(&error));
 }
 
-static bool apply_weight(struct sweep *sweep, const char *pair)
+static bool apply_weight(const char *pair)
 {
     size_t length = strcspn(pair, "=");
     uint64_t weight = 0;
     if (!cli_parse_u64(pair + length + 1, &weight) || weight > SWEEP_WEIGHT_MAX) {
         return cli_refuse("--weight %s: not a whole number from 0 to %u", pair, SWEEP_WEIGHT_MAX);
     }
-    for (size_t i = 0; i < sweep->source_count; i++) {
-        if (strlen(sweep->scenarios[i].name) == length &&
-            memcmp(sweep->scenarios[i].name, pair, length) == 0) {
-            sweep->scenarios[i].weight = (uint32_t)weight;
+    for (size_t i = 0; i < given.inputs.scenarios.count; i++) {
+        struct sweep_scenario *scenario = &given.inputs.scenarios.items[i];
+        if (rp_view_equal(rp_view_text(scenario->name), rp_view_make(pair, length))) {
+            scenario->weight = (uint32_t)weight;
             return true;
         }
     }
     return cli_refuse("--weight %s: no scenario of that name is in this sweep", pair);
 }
 
-static bool make_plan(struct sweep *sweep)
+static bool make_plan(void)
 {
     char note[SWEEP_NOTE_BYTES];
-    for (size_t i = 0; i < sweep->weights.count; i++) {
-        if (!apply_weight(sweep, sweep->weights.items[i])) {
+    for (size_t i = 0; i < given.weights.count; i++) {
+        if (!apply_weight(given.weights.items[i])) {
             return false;
         }
     }
-    return sweep_plan_check(&sweep->plan, note) == SWEEP_OK || cli_refuse("%s", note);
+    return sweep_plan_check(&given.plan, note) == SWEEP_OK || cli_refuse("%s", note);
 }
 
 /* ---- The database ---------------------------------------------------------------------------------------- */
 
-/* The caller frees the text. */
-static char *make_scenarios_json(const struct sweep *sweep)
+/* Returns the options that all runs share. */
+static struct script_options script_options(void)
 {
-    json_t *list = json_array();
-    for (size_t i = 0; i < sweep->source_count; i++) {
-        const struct sweep_scenario *scenario = &sweep->scenarios[i];
-        json_array_append_new(list, json_pack("{ss ss ss si}", "path", scenario->path, "name",
-                                              scenario->name, "digest", scenario->digest, "weight",
-                                              (int)scenario->weight));
-    }
-    char *text = json_dumps(list, JSON_COMPACT);
-    json_decref(list);
-    return text;
+    return (struct script_options){.sets = given.sets.list,
+                                   .set_count = given.sets.count,
+                                   .withouts = given.withouts.items,
+                                   .without_count = given.withouts.count,
+                                   .is_no_loss = given.is_no_loss};
 }
 
-static char *make_params_json(const struct sweep *sweep)
+static struct sweep_db *open_db(void)
 {
-    json_t *list = json_array();
-    char text[128];
-    for (size_t i = 0; i < sweep->sets.count; i++) {
-        json_array_append_new(list, json_string(sweep->sets.list[i]));
-    }
-    for (size_t i = 0; i < sweep->withouts.count; i++) {
-        (void)snprintf(text, sizeof text, "--without %s",
-                       sim_property_name(sweep->withouts.items[i]));
-        json_array_append_new(list, json_string(text));
-    }
-    if (sweep->is_no_loss) {
-        json_array_append_new(list, json_string("--no-loss"));
-    }
-    if (sweep->memory_mib > 0) {
-        (void)snprintf(text, sizeof text, "--memory %" PRIu64, sweep->memory_mib);
-        json_array_append_new(list, json_string(text));
-    }
-    char *all = json_dumps(list, JSON_COMPACT);
-    json_decref(list);
-    return all;
-}
-
-static struct sweep_db *open_db(const struct sweep *sweep)
-{
-    char version[128], note[SWEEP_NOTE_BYTES] = "out of memory";
+    const struct script_options script = script_options();
+    char note[SWEEP_NOTE_BYTES] = "out of memory";
     struct sweep_db *db = NULL;
-    cli_version(version);
     struct sweep_identity identity = {
-        .program = version,
-        .scenarios_json = make_scenarios_json(sweep),
-        .params_json = make_params_json(sweep),
-        .seed_first = sweep->plan.seed_first,
-        .seed_last = sweep->plan.seed_last,
-        .shard_index = sweep->plan.shard_index,
-        .shard_count = sweep->plan.shard_count,
-        .label = sweep->label,
+        .program = cli_version(),
+        .scenarios_json = cli_keep(sweep_scenarios_json(&given.plan)),
+        .params_json = cli_keep(sweep_params_json(&script, given.memory_mib)),
+        .seed_first = given.plan.seed_first,
+        .seed_last = given.plan.seed_last,
+        .shard_index = given.plan.shard_index,
+        .shard_count = given.plan.shard_count,
+        .label = given.label,
         .commit_time = CLI_COMMITTED[0] != '\0' ? CLI_COMMITTED : NULL,
     };
-    enum sweep_db_mode mode = sweep->is_forced    ? SWEEP_DB_FORCE
-                              : sweep->is_resumed ? SWEEP_DB_RESUME
-                                                  : SWEEP_DB_NEW;
-    if (sweep_db_open(sweep->db_path, &identity, mode, &db, note) != SWEEP_OK) {
-        cli_error("replisim sweep: %s", note);
+    enum sweep_db_mode mode = given.is_forced    ? SWEEP_DB_FORCE
+                              : given.is_resumed ? SWEEP_DB_RESUME
+                                                 : SWEEP_DB_NEW;
+    if (sweep_db_open(given.db_path, &identity, mode, &db, note) != SWEEP_OK) {
+        cli_refuse("%s", note);
         db = NULL;
     }
-    free((void *)(uintptr_t)identity.scenarios_json);
-    free((void *)(uintptr_t)identity.params_json);
     return db;
 }
 
 /* ---- The sitting ------------------------------------------------------------------------------------------- */
 
 /* elapsed_s,runs,states,cells,scenario,seed */
-static void draw_curve(struct sweep *sweep, const struct sweep_run *run)
+static void draw_curve(const struct sweep_run *run)
 {
-    sweep_seen_add(sweep->seen, run, NULL);
-    sweep->curve_runs += 1;
-    FILE *file = sweep->curve_file.file;
-    fprintf(file, "%.3f,%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",", cli_watch_now() - sweep->began_s,
-            sweep->curve_runs, sweep_seen_states(sweep->seen), sweep_seen_cells(sweep->seen));
+    sweep_seen_add(given.seen, run, NULL);
+    given.curve_runs += 1;
+    FILE *file = given.curve_file.file;
+    fprintf(file, "%.3f,%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",", cli_watch_now() - given.began_s,
+            given.curve_runs, sweep_seen_states(given.seen), sweep_seen_cells(given.seen));
     sim_csv_text(run->scenario, file);
     fprintf(file, ",%" PRIu64 "\n", run->seed);
 }
 
 static void ran(void *context, const struct sweep_run *run)
 {
-    struct sweep *sweep = context;
-    if (sweep->curve_file.file != NULL) {
-        draw_curve(sweep, run);
+    (void)context;
+    if (given.curve_file.file != NULL) {
+        draw_curve(run);
     }
-    if (sweep->is_json) {
-        cli_progress_clear(&sweep->progress);
+    if (given.is_json) {
+        cli_progress_clear(&given.progress);
         printf("%s\n", run->line);
         /* Whoever reads along gets it now, and a kill loses none that is in the database. */
         (void)fflush(stdout);
@@ -360,8 +258,8 @@ static void ran(void *context, const struct sweep_run *run)
 
 static void tick(void *context, const struct sweep_state *state)
 {
-    struct sweep *sweep = context;
-    cli_progress_show(&sweep->progress, state);
+    (void)context;
+    cli_progress_show(&given.progress, state);
 }
 
 static bool read_list(const char *path, struct sim_decision **rows_out, size_t *count_out)
@@ -374,7 +272,7 @@ static bool read_list(const char *path, struct sim_decision **rows_out, size_t *
     return is_read;
 }
 
-static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven *driven)
+static bool drive(struct sweep_db *db, struct sweep_driven *driven)
 {
     char note[SWEEP_NOTE_BYTES];
     static const struct sweep_clockwork clockwork = {
@@ -384,45 +282,39 @@ static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven 
         .is_timed_out = cli_watch_is_timed_out,
     };
     struct sweep_drive_spec spec = {
-        .plan = &sweep->plan,
-        .sources = sweep->sources,
-        .script = {.sets = sweep->sets.list,
-                   .set_count = sweep->sets.count,
-                   .withouts = sweep->withouts.items,
-                   .without_count = sweep->withouts.count,
-                   .is_no_loss = sweep->is_no_loss},
-        .jobs = sweep->jobs,
-        .timeout_s = sweep->timeout_s,
-        .budget_s = sweep->budget_s,
-        .memory_bytes = sweep->memory_mib << 20,
-        .is_fail_fast = sweep->is_fail_fast,
-        .is_resumed = sweep->is_resumed,
+        .plan = &given.plan,
+        .sources = given.inputs.sources.items,
+        .script = script_options(),
+        .jobs = given.jobs,
+        .timeout_s = given.timeout_s,
+        .budget_s = given.budget_s,
+        .memory_bytes = given.memory_mib << 20,
+        .is_fail_fast = given.is_fail_fast,
+        .is_resumed = given.is_resumed,
         .db = db,
         .clockwork = &clockwork,
         .is_interrupted = cli_watch_is_interrupted,
-        .context = sweep,
         .ran = ran,
         .tick = tick,
     };
-    char folder[CLI_PATH_MAX];
-    const struct sweep_lists lists = {folder, read_list};
     /* Changed decisions are kept beside the database. */
-    (void)snprintf(folder, sizeof folder, "%s.decisions",
-                   sweep->db_path == NULL ? "replisim-explore" : sweep->db_path);
-    if (sweep->is_explored) {
+    const char *folder = cli_keep(
+        sim_format("%s.decisions", given.db_path == NULL ? "replisim-explore" : given.db_path));
+    const struct sweep_lists lists = {folder, read_list};
+    if (given.is_explored) {
         if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
             *driven = (struct sweep_driven){.stop = SWEEP_STOP_BROKEN};
             return cli_refuse("%s: %s", folder, strerror(errno));
         }
-        spec.explore = sweep->explore = sweep_explore_new(&sweep->plan);
+        spec.explore = given.explore = sweep_explore_new(&given.plan);
         spec.lists = &lists;
     }
-    cli_progress_begin(&sweep->progress, sweep->is_quiet, sweep->budget_s);
+    given.progress = (struct cli_progress){.is_quiet = given.is_quiet, .budget_s = given.budget_s};
     cli_watch_begin(0);
-    sweep->began_s = cli_watch_now();
+    given.began_s = cli_watch_now();
     int status = sweep_drive(&spec, driven, note);
-    cli_progress_clear(&sweep->progress);
-    if (sweep->is_explored) {
+    cli_progress_clear(&given.progress);
+    if (given.is_explored) {
         (void)rmdir(folder); /* empty: every list passed */
     }
     return status == SWEEP_OK || cli_refuse("%s", note[0] == '\0' ? "out of memory" : note);
@@ -431,8 +323,7 @@ static bool drive(struct sweep *sweep, struct sweep_db *db, struct sweep_driven 
 /* ---- Afterwards -------------------------------------------------------------------------------------------- */
 
 /* A sweep that did not come to its end is judged by that, else by its runs. */
-static int judge(const struct sweep *sweep, const struct sweep_summary *summary,
-                 const struct sweep_driven *driven)
+static int judge(const struct sweep_summary *summary, const struct sweep_driven *driven)
 {
     int verdict = sweep_summary_code(summary);
     if (driven->stop == SWEEP_STOP_INTERRUPTED) {
@@ -441,76 +332,75 @@ static int judge(const struct sweep *sweep, const struct sweep_summary *summary,
     if (driven->stop == SWEEP_STOP_BROKEN) {
         return CLI_EXIT_BROKEN;
     }
-    if (sweep->is_reach_demanded && sweep_summary_short_count(summary) > 0 &&
+    if (given.is_reach_demanded && sweep_summary_short_count(summary) > 0 &&
         (verdict == CLI_EXIT_PASS || verdict == CLI_EXIT_WRONG)) {
         return CLI_EXIT_FAIL;
     }
     return verdict;
 }
 
-static void tell(const struct sweep *sweep, const struct sweep_summary *summary,
-                 const struct sweep_driven *driven, int verdict, int code)
+static void tell(const struct sweep_summary *summary, const struct sweep_driven *driven,
+                 int verdict, int code)
 {
     struct cli_sweep_words words = {
-        .jobs = sweep->jobs,
-        .is_quiet = sweep->is_quiet,
-        .is_reach_listed = sweep->is_reach_demanded,
-        .is_seed_alone = sweep->is_seed_alone,
-        .explore = sweep->explore,
+        .jobs = given.jobs,
+        .is_quiet = given.is_quiet,
+        .is_reach_listed = given.is_reach_demanded,
+        .is_seed_alone = given.is_seed_alone,
+        .explore = given.explore,
         .verdict = verdict,
     };
     json_t *document = cli_sweep_document(summary, driven, &words);
-    json_t *line = sweep->is_json ? cli_sweep_json(summary, driven, sweep->jobs, code) : NULL;
+    json_t *line = given.is_json ? cli_sweep_json(summary, driven, given.jobs, code) : NULL;
     if (line == NULL) {
         cli_view(stdout, "sweep.summary", json_incref(document));
-    } else if (json_dumpf(line, stdout,
-                          JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) != 0 ||
-               putchar('\n') == EOF) {
-        cli_error("replisim sweep: the summary could not be printed");
+    } else if (cli_print_json(line, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_REAL_PRECISION(15)) !=
+               CLI_EXIT_PASS) {
+        cli_refuse("the summary could not be printed");
     }
-    if (!sweep->is_unjudged) {
+    if (!given.is_unjudged) {
         cli_sweep_print_github(document);
     }
-    json_decref(line);
     json_decref(document);
 }
 
-static bool write_junit(struct sweep *sweep, const struct sweep_junit *junit)
+static bool write_junit(const struct sweep_junit *junit)
 {
     if (junit == NULL) {
         return true;
     }
-    cli_view(sweep->junit_file.file, "junit.sweep", sweep_junit_json(junit));
-    if (ferror(sweep->junit_file.file)) {
-        cli_error("%s: cannot be written", sweep->junit_path);
+    cli_view(given.junit_file.file, "junit.sweep", sweep_junit_json(junit));
+    if (ferror(given.junit_file.file)) {
+        cli_error("%s: cannot be written", given.junit_path);
         return false;
     }
-    return cli_file_commit(&sweep->junit_file);
+    return cli_file_commit(&given.junit_file);
 }
 
-static int sum_up(struct sweep *sweep, struct sweep_db *db, const struct sweep_driven *driven)
+static int sum_up(struct sweep_db *db, const struct sweep_driven *driven)
 {
     char note[SWEEP_NOTE_BYTES] = "out of memory";
     struct sweep_summary summary;
     const struct sweep_state *state = &driven->state;
-    struct sweep_junit *junit = sweep->junit_path == NULL ? NULL : sweep_junit_new("replisim");
+    struct sweep_junit *junit = given.junit_path == NULL ? NULL : sweep_junit_new("replisim");
     int code = CLI_EXIT_BROKEN;
-    if (sweep_summary_build(&sweep->plan, sweep->sources, db, junit, &summary, note) != SWEEP_OK) {
-        cli_error("replisim sweep: %s", note);
+    if (sweep_summary_build(&given.plan, given.inputs.sources.items, db, junit, &summary, note) !=
+        SWEEP_OK) {
+        cli_refuse("%s", note);
     } else {
-        int verdict = judge(sweep, &summary, driven);
+        int verdict = judge(&summary, driven);
         bool is_complete =
             driven->stop != SWEEP_STOP_INTERRUPTED && driven->stop != SWEEP_STOP_BROKEN;
-        code = sweep->is_unjudged && is_complete ? CLI_EXIT_PASS : verdict;
-        if (!write_junit(sweep, junit) && code == CLI_EXIT_PASS) {
+        code = given.is_unjudged && is_complete ? CLI_EXIT_PASS : verdict;
+        if (!write_junit(junit) && code == CLI_EXIT_PASS) {
             code = CLI_EXIT_WRONG;
         }
-        tell(sweep, &summary, driven, verdict, code);
+        tell(&summary, driven, verdict, code);
         double rate = state->elapsed_s > 0 ? (double)state->ran / state->elapsed_s : 0;
         if (driven->stop != SWEEP_STOP_BROKEN &&
             sweep_db_finish(db, state->elapsed_s, rate, summary.missing.count == 0, note) !=
                 SWEEP_OK) {
-            cli_error("replisim sweep: %s", note);
+            cli_refuse("%s", note);
             code = CLI_EXIT_BROKEN;
         }
     }
@@ -519,33 +409,32 @@ static int sum_up(struct sweep *sweep, struct sweep_db *db, const struct sweep_d
     return code;
 }
 
-static int sweep_all(struct sweep *sweep)
+static int sweep_all(void)
 {
     char note[SWEEP_NOTE_BYTES];
     struct sweep_driven driven;
-    if (sweep->junit_path != NULL && !cli_file_open(&sweep->junit_file, sweep->junit_path)) {
+    if (given.junit_path != NULL && !cli_file_open(&given.junit_file, given.junit_path)) {
         return CLI_EXIT_WRONG;
     }
-    if (sweep->curve_path != NULL) {
-        sweep->seen = sweep_seen_new();
-        if (!cli_file_open(&sweep->curve_file, sweep->curve_path)) {
+    if (given.curve_path != NULL) {
+        given.seen = sweep_seen_new();
+        if (!cli_file_open(&given.curve_file, given.curve_path)) {
             return CLI_EXIT_WRONG;
         }
-        fputs("elapsed_s,runs,states,cells,scenario,seed\n", sweep->curve_file.file);
+        fputs("elapsed_s,runs,states,cells,scenario,seed\n", given.curve_file.file);
     }
-    struct sweep_db *db = open_db(sweep);
+    struct sweep_db *db = open_db();
     if (db == NULL) {
         return CLI_EXIT_WRONG;
     }
-    (void)drive(sweep, db, &driven);
-    int code = sum_up(sweep, db, &driven);
-    if (sweep->curve_path != NULL && !cli_file_commit(&sweep->curve_file) &&
-        code == CLI_EXIT_PASS) {
+    (void)drive(db, &driven);
+    int code = sum_up(db, &driven);
+    if (given.curve_path != NULL && !cli_file_commit(&given.curve_file) && code == CLI_EXIT_PASS) {
         code = CLI_EXIT_WRONG;
     }
     cli_watch_end();
     if (sweep_db_close(db, note) != SWEEP_OK) {
-        cli_error("replisim sweep: %s", note);
+        cli_refuse("%s", note);
         code = CLI_EXIT_BROKEN;
     }
     return code;
@@ -553,19 +442,18 @@ static int sweep_all(struct sweep *sweep)
 
 static int sweep_command(void)
 {
-    struct sweep *sweep = &given;
-    sweep->jobs = sweep->jobs != 0 ? sweep->jobs : cli_default_jobs(PROCESS_JOBS_MAX);
-    sweep->is_resumed |= sweep->is_forced;
-    if (sweep->is_explored && !sweep->has_seeds) {
-        sweep->plan.seed_last = SEED_LAST_EXPLORED;
+    given.jobs = given.jobs != 0 ? given.jobs : cli_default_jobs(PROCESS_JOBS_MAX);
+    given.is_resumed |= given.is_forced;
+    if (given.is_explored && !given.has_seeds) {
+        given.plan.seed_last = SEED_LAST_EXPLORED;
     }
-    bool is_ready = take_environment(sweep) && check_options(sweep) &&
-                    cli_sets_resolve(&sweep->sets, (const char *const *)sweep->files.paths,
-                                     sweep->files.count) &&
-                    read_scenarios(sweep) && make_plan(sweep);
-    int code = is_ready ? sweep_all(sweep) : CLI_EXIT_WRONG;
-    atomic_file_drop(&sweep->junit_file);
-    atomic_file_drop(&sweep->curve_file);
+    bool is_ready =
+        take_environment() && check_options() &&
+        cli_sets_resolve(&given.sets, (const char *const *)given.files.paths, given.files.count) &&
+        read_scenarios() && make_plan();
+    int code = is_ready ? sweep_all() : CLI_EXIT_WRONG;
+    atomic_file_drop(&given.junit_file);
+    atomic_file_drop(&given.curve_file);
     return code;
 }
 
@@ -639,16 +527,21 @@ const struct cli_command cli_sweep_command = {
     .name = "sweep",
     .summary = "runs scenarios with many seeds and groups the failures by cause",
     .usage = "PATH... [OPTION...]",
-    .prose =
-        "Runs scenarios with many seeds, several runs at a time, and groups what fails by cause. For each\n"
-        "cause it names the commands that repeat the shortest such run, explain it and make it smaller.\n"
-        "Each run has a process of its own: one that crashes, hangs or uses up its memory fails alone.\n"
-        "PATH is a scenario file, or a folder that is searched for *.lua files (names that begin with \"_\"\n"
-        "are left out: those are helpers of other files).\n",
+    .prose = "Runs scenarios with many seeds, several runs at a time, "
+             "and groups what fails by cause. For each\n"
+             "cause it names the commands that repeat the shortest such run, "
+             "explain it and make it smaller.\n"
+             "Each run has a process of its own: "
+             "one that crashes, hangs or uses up its memory fails alone.\n"
+             "PATH is a scenario file, "
+             "or a folder that is searched for *.lua files (names that begin with \"_\"\n"
+             "are left out: those are helpers of other files).\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 every run passed; 1 a property failed; 2 the command or a scenario file is wrong;\n"
-        "3 a run crashed, took too long or ran out of memory, or no run has ended; 130 interrupted.\n"
+        "exit codes: 0 every run passed; 1 a property failed; "
+        "2 the command or a scenario file is wrong;\n"
+        "3 a run crashed, took too long or ran out of memory, "
+        "or no run has ended; 130 interrupted.\n"
         "Where several apply: 3 before 1 before 2.\n\n"
         "examples:\n"
         "  replisim sweep scenarios --seeds 1..20\n"

@@ -11,25 +11,27 @@ extern const struct cli_command cli_run_command, cli_sweep_command, cli_report_c
     cli_node_command, cli_flush_command, cli_delete_command, cli_status_command,
     cli_conform_command, cli_calibrate_command;
 
-const struct cli_command *const cli_commands[] = {&cli_run_command,
-                                                  &cli_sweep_command,
-                                                  &cli_report_command,
-                                                  &cli_explain_command,
-                                                  &cli_shrink_command,
-                                                  &cli_import_k8s_command,
-                                                  &cli_list_command,
-                                                  &cli_describe_command,
-                                                  &cli_matrix_command,
-                                                  &cli_diff_command,
-                                                  &cli_merge_command,
-                                                  &cli_fuzz_command,
-                                                  &cli_node_command,
-                                                  &cli_flush_command,
-                                                  &cli_delete_command,
-                                                  &cli_status_command,
-                                                  &cli_conform_command,
-                                                  &cli_calibrate_command,
-                                                  NULL};
+const struct cli_command *const cli_commands[] = {
+    &cli_run_command,
+    &cli_sweep_command,
+    &cli_report_command,
+    &cli_explain_command,
+    &cli_shrink_command,
+    &cli_import_k8s_command,
+    &cli_list_command,
+    &cli_describe_command,
+    &cli_matrix_command,
+    &cli_diff_command,
+    &cli_merge_command,
+    &cli_fuzz_command,
+    &cli_node_command,
+    &cli_flush_command,
+    &cli_delete_command,
+    &cli_status_command,
+    &cli_conform_command,
+    &cli_calibrate_command,
+    NULL,
+};
 
 const struct cli_command *cli_command_find(const char *name)
 {
@@ -56,13 +58,11 @@ static json_t *command_json(const struct cli_command *command)
 
 static json_t *program_json(void)
 {
-    char version[128];
     json_t *commands = json_array();
     for (size_t i = 0; cli_commands[i] != NULL; i++) {
         json_array_append_new(commands, command_json(cli_commands[i]));
     }
-    cli_version(version);
-    return json_pack("{ss so}", "version", version, "commands", commands);
+    return json_pack("{ss so}", "version", cli_version(), "commands", commands);
 }
 
 void cli_print_overview(FILE *file)

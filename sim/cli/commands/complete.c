@@ -6,13 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "fault/catalog.h"
-#include "protocol/config.h"
-#include "protocol/release.h"
-#include "sim/base/limit.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
-#include "sim/result/property.h"
 #include "sim/script/script.h"
 
 /* Prints a candidate with the first line of its description, which may be NULL. */
@@ -46,52 +41,34 @@ void cli_complete_lua_files(void)
     puts(":lua");
 }
 
-static void put_releases(const char *prefix)
+static void put_terms(const char *prefix, enum cli_topic topic, const char *suffix)
 {
-    for (int i = 0; i < RP_RELEASE_COUNT; i++) {
-        enum rp_release release = (enum rp_release)i;
-        printf("%s%s\t%s\n", prefix, rp_release_name(release), rp_release_about(release));
+    for (size_t i = 0; i < cli_term_count(topic); i++) {
+        const struct cli_term term = cli_term_at(topic, i);
+        printf("%s%s%s\t%.*s\n", prefix, term.name, suffix, (int)strcspn(term.about, "\n"),
+               term.about);
     }
 }
 
 void cli_complete_releases(void)
 {
-    put_releases("");
+    put_terms("", CLI_RELEASES, "");
 }
 
 void cli_complete_properties(void)
 {
-    for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
-        put(sim_property_name((enum sim_property)i), sim_property_about((enum sim_property)i));
-    }
-}
-
-static void put_config(const char *suffix)
-{
-    for (size_t i = 0; i < rp_config_key_count(); i++) {
-        printf("%s%s\t%s\n", rp_config_key_at(i)->name, suffix, rp_config_key_at(i)->about);
-    }
-}
-
-static void put_metrics(const char *suffix)
-{
-    for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
-        printf("%s%s\t%s\n", sim_measure_name((enum sim_measure)i), suffix,
-               sim_measure_about((enum sim_measure)i));
-    }
+    put_terms("", CLI_PROPERTIES, "");
 }
 
 void cli_complete_limits(void)
 {
-    put_metrics("=");
+    put_terms("", CLI_METRICS, "=");
 }
 
 static void put_scenarios(void)
 {
     struct search_scenarios scenarios = {0};
-    char folder[CLI_PATH_MAX];
-    cli_find_folder("scenarios", folder);
-    bool is_found = cli_scenarios_find(&scenarios, folder);
+    bool is_found = cli_scenarios_find(&scenarios, cli_find_folder("scenarios"));
     for (size_t i = 0; is_found && i < scenarios.count; i++) {
         struct script_about about;
         if (script_read_about(scenarios.paths[i], &about) == 0) {
@@ -110,18 +87,8 @@ void cli_complete_scenarios(void)
 
 void cli_complete_described(void)
 {
-    cli_complete_properties();
-    put_releases("");
-    put_config("");
-    put_metrics("");
-    for (size_t i = 0; i < fault_catalog_count(); i++) {
-        put(fault_catalog_at(i)->name, fault_catalog_at(i)->about);
-    }
-    for (size_t i = 0; i < cli_code_count(); i++) {
-        put(cli_code_name(i), cli_code_about(i));
-    }
-    for (size_t i = 0; i < cli_group_count(); i++) {
-        put(cli_group_name(i), NULL);
+    for (enum cli_topic topic = 0; topic < CLI_SWEEP_PROPERTIES; topic++) {
+        put_terms("", topic, "");
     }
     put_scenarios();
 }
@@ -131,11 +98,9 @@ static void put_parameters(int word_count, char **words)
 {
     for (int i = 1; i < word_count; i++) {
         struct script_about about;
-        char located[CLI_PATH_MAX];
         /* Names are slow to look up, so the value of an option is not tried as one. */
-        const char *path = words[i - 1][0] == '-' || words[i][0] == '-'
-                               ? words[i]
-                               : cli_scenario_locate(words[i], located);
+        const char *path =
+            words[i - 1][0] == '-' || words[i][0] == '-' ? words[i] : cli_scenario_locate(words[i]);
         if (!search_has_ending(path, ".lua")) {
             continue;
         }
@@ -162,10 +127,10 @@ static void put_values(const struct cli_option *row, int word_count, char **word
 {
     bool is_config = row->config != NULL || (row->settings != NULL && row->key == NULL);
     if (row->parameters != NULL) {
-        put_releases("release=");
+        put_terms("release=", CLI_RELEASES, "");
         put_parameters(word_count, words);
     } else if (is_config) {
-        put_config("=");
+        put_terms("", CLI_CONFIG_KEYS, "=");
     } else if (row->release != NULL) {
         cli_complete_releases();
     } else if (row->properties != NULL) {

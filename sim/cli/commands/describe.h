@@ -5,20 +5,33 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/* The names that `list` prints, `describe` suggests and the shell completes. Completion offers them in this order. */
+enum cli_topic {
+    CLI_PROPERTIES,
+    CLI_RELEASES,
+    CLI_CONFIG_KEYS,
+    CLI_METRICS,
+    CLI_FAULTS,
+    CLI_CODES,
+    CLI_FAULT_GROUPS,
+    CLI_SWEEP_PROPERTIES,
+    CLI_TOPIC_COUNT
+};
+struct cli_term {
+    const char *name, *about;
+};
+size_t cli_term_count(enum cli_topic topic);
+struct cli_term cli_term_at(enum cli_topic topic, size_t index);
+
 /* A name in bold, with its kind behind it. */
 void cli_describe_heading(const char *name, const char *kind);
 
 /* Ack codes of the fetch protocol. */
 bool cli_describe_code(const char *name);
-size_t cli_code_count(void);
-const char *cli_code_name(size_t index);
-const char *cli_code_about(size_t index);
 
 /* Groups of faults: `disk`, `hostile`, `nemesis`, `attacker`. */
 bool cli_describe_group(const char *name);
 bool cli_describe_trouble(const char *name); /* a kind of random fault */
-size_t cli_group_count(void);
-const char *cli_group_name(size_t index);
 
 /* A configuration key, with its place in files and environment, its range, and what each release
  * does with it. */

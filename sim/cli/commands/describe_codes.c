@@ -1,10 +1,12 @@
-#include "sim/cli/commands/describe.h"
-
 #include <stdio.h>
 #include <string.h>
 
 #include "fault/catalog.h"
+#include "protocol/base/panic.h"
+#include "protocol/config.h"
 #include "protocol/replication/fetch_client.h"
+#include "sim/base/limit.h"
+#include "sim/cli/commands/describe.h"
 #include "sim/cli/common/cli.h"
 #include "sim/result/decision.h"
 
@@ -34,25 +36,10 @@ static const struct {
 };
 #define CODE_COUNT (sizeof codes / sizeof codes[0])
 
-size_t cli_code_count(void)
-{
-    return CODE_COUNT;
-}
-
-const char *cli_code_name(size_t index)
-{
-    return rp_ack_code_name(codes[index].code);
-}
-
-const char *cli_code_about(size_t index)
-{
-    return codes[index].about;
-}
-
 bool cli_describe_code(const char *name)
 {
     for (size_t i = 0; i < CODE_COUNT; i++) {
-        if (strcmp(name, cli_code_name(i)) == 0) {
+        if (strcmp(name, rp_ack_code_name(codes[i].code)) == 0) {
             cli_describe_heading(name, "code of a refused fetch");
             printf("  %s\n  %s\n", codes[i].about, codes[i].then);
             printf("  Nodes send codes since release phase3; phase2 sends a text only.\n");
@@ -86,16 +73,6 @@ static const struct {
      (const char *const[]){"tamper", "drop", "replay", "flood", "send", NULL}, NULL},
 };
 #define GROUP_COUNT (sizeof groups / sizeof groups[0])
-
-size_t cli_group_count(void)
-{
-    return GROUP_COUNT;
-}
-
-const char *cli_group_name(size_t index)
-{
-    return groups[index].name;
-}
 
 static bool begins_with(const char *text, const char *prefix)
 {
@@ -166,4 +143,38 @@ bool cli_describe_group(const char *name)
         }
     }
     return false;
+}
+
+/* ---- All names ------------------------------------------------------------------------------- */
+
+size_t cli_term_count(enum cli_topic topic)
+{
+    const size_t counts[CLI_TOPIC_COUNT] = {[CLI_PROPERTIES] = SIM_PROPERTY_COUNT,
+                                            [CLI_RELEASES] = RP_RELEASE_COUNT,
+                                            [CLI_CONFIG_KEYS] = rp_config_key_count(),
+                                            [CLI_METRICS] = SIM_MEASURE_COUNT,
+                                            [CLI_FAULTS] = fault_catalog_count(),
+                                            [CLI_CODES] = CODE_COUNT,
+                                            [CLI_FAULT_GROUPS] = GROUP_COUNT,
+                                            [CLI_SWEEP_PROPERTIES] = sim_sweep_property_count()};
+    return counts[topic];
+}
+
+struct cli_term cli_term_at(enum cli_topic topic, size_t index)
+{
+    RP_ASSERT(index < cli_term_count(topic));
+    const unsigned at = (unsigned)index;
+    switch (topic) {
+    case CLI_PROPERTIES: return (struct cli_term){sim_property_name(at), sim_property_about(at)};
+    case CLI_RELEASES: return (struct cli_term){rp_release_name(at), rp_release_about(at)};
+    case CLI_CONFIG_KEYS:
+        return (struct cli_term){rp_config_key_at(at)->name, rp_config_key_at(at)->about};
+    case CLI_METRICS: return (struct cli_term){sim_measure_name(at), sim_measure_about(at)};
+    case CLI_FAULTS:
+        return (struct cli_term){fault_catalog_at(at)->name, fault_catalog_at(at)->about};
+    case CLI_CODES: return (struct cli_term){rp_ack_code_name(codes[at].code), codes[at].about};
+    case CLI_FAULT_GROUPS: return (struct cli_term){groups[at].name, ""};
+    default:
+        return (struct cli_term){sim_sweep_property_at(at)->name, sim_sweep_property_at(at)->about};
+    }
 }

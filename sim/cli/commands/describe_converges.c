@@ -1,10 +1,9 @@
-#include "sim/cli/commands/describe.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "protocol/limits.h"
+#include "sim/cli/commands/describe.h"
 #include "sim/cli/common/cli.h"
 #include "sim/cluster/converge.h"
 #include "sim/cluster/world.h"
@@ -69,8 +68,7 @@ int cli_describe_converges(const char *path, const struct cli_sets *sets)
 {
     char error[SCRIPT_TEXT_MAX];
     struct sim_world_spec spec;
-    const struct script_options script = {
-        .path = path, .sets = sets->list, .set_count = sets->count, .seed = 1};
+    const struct script_options script = cli_script_options(sets, path, 1);
     if (path == NULL) {
         return cli_error("replisim describe converges: --set and --config need a scenario file");
     }

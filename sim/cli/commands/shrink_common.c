@@ -27,22 +27,24 @@ bool cli_small_take_scenario(const char *word)
     if (request->path != NULL) {
         return cli_refuse("one scenario at a time: %s or %s?", request->path, word);
     }
-    request->path = cli_scenario_locate(word, cli_small.located);
+    request->path = cli_scenario_locate(word);
     return cli_scenario_check(request->path);
 }
 
 /* ---- Progress --------------------------------------------------------------------------------- */
 
-static bool is_told(const struct cli_small *small)
+static bool is_line_open, is_length_told;
+
+static bool is_told(void)
 {
-    return !small->is_quiet && cli_has_terminal();
+    return !cli_small.is_quiet && cli_has_terminal();
 }
 
-void cli_small_end_line(struct cli_small *small)
+void cli_small_end_line(void)
 {
-    if (small->is_line_open) {
+    if (is_line_open) {
         (void)fputc('\n', stderr);
-        small->is_line_open = false;
+        is_line_open = false;
     }
 }
 
@@ -50,72 +52,70 @@ void cli_small_end_line(struct cli_small *small)
 #define RUNS_OF_EXPLAIN 20
 #define RUNS_OF_SHRINK  150
 
-static void tell_length(struct cli_small *small, const struct shrink_trials *trials)
+static void tell_length(const struct shrink_trials *trials)
 {
     char run[32], all[32];
-    unsigned runs = small->request.is_faults_only ? RUNS_OF_EXPLAIN : RUNS_OF_SHRINK;
-    small->is_length_told = true;
+    unsigned runs = cli_small.request.is_faults_only ? RUNS_OF_EXPLAIN : RUNS_OF_SHRINK;
+    is_length_told = true;
     cli_format_seconds(trials->run_s, run);
-    cli_format_seconds(trials->run_s * runs / trials->jobs, all);
+    cli_format_seconds(trials->run_s * runs / cli_small.request.jobs, all);
     (void)fprintf(
         stderr,
         "One run takes %s. Some %u runs are usual, %u at a time: about %s in all. Ctrl-C ends "
         "the search and keeps what it found.\n",
-        run, runs, trials->jobs, all);
+        run, runs, cli_small.request.jobs, all);
 }
 
 /* One line that is written over. */
-static void on_progress(void *context, const char *what, const struct shrink_trials *trials,
-                        size_t fault_count)
+static void on_progress(const struct shrink_trials *trials)
 {
-    struct cli_small *small = context;
-    if (!is_told(small)) {
+    if (!is_told()) {
         return;
     }
-    if (!small->is_length_told && trials->run_s > 0) {
-        tell_length(small, trials);
+    if (!is_length_told && trials->run_s > 0) {
+        tell_length(trials);
     }
-    (void)fprintf(stderr, "\r\x1b[K%s (faults left: %zu, runs: %llu)", what, fault_count,
-                  (unsigned long long)trials->run_count);
-    small->is_line_open = true;
+    (void)fprintf(stderr, "\r\x1b[K%s (faults left: %zu, runs: %llu)", trials->phase,
+                  trials->fault_count, (unsigned long long)trials->run_count);
+    is_line_open = true;
 }
 
 /* ---- All -------------------------------------------------------------------------------------- */
 
-bool cli_small_begin(struct cli_small *small, const char *plan)
+bool cli_small_begin(const char *plan)
 {
-    small->command = cli_command_name();
-    small->request.jobs =
-        small->request.jobs != 0 ? small->request.jobs : cli_default_jobs(SHRINK_JOBS_MAX);
-    small->request.now = cli_watch_now;
-    small->request.is_interrupted = cli_watch_is_interrupted;
-    small->request.context = small;
-    small->request.tell = on_progress;
-    if (small->request.path == NULL) {
-        return cli_refuse("no scenario named; see replisim %s --help", small->command);
+    cli_small.request.jobs =
+        cli_small.request.jobs != 0 ? cli_small.request.jobs : cli_default_jobs(SHRINK_JOBS_MAX);
+    cli_small.request.now = cli_watch_now;
+    cli_small.request.is_interrupted = cli_watch_is_interrupted;
+    cli_small.request.on_progress = on_progress;
+    if (cli_small.request.path == NULL) {
+        return cli_refuse("no scenario named; see replisim %s --help", cli_command_name());
     }
-    if (!cli_sets_resolve(&small->sets, &small->request.path, 1)) {
+    if (!cli_sets_resolve(&cli_small.sets, &cli_small.request.path, 1)) {
         return false;
     }
-    small->request.sets = small->sets.list;
-    small->request.set_count = small->sets.count;
-    if (is_told(small)) {
+    cli_small.request.sets = cli_small.sets.list;
+    cli_small.request.set_count = cli_small.sets.count;
+    if (is_told()) {
         (void)fprintf(stderr, "%s\n", plan);
     }
     return true;
 }
 
-int cli_small_refuse(struct cli_small *small, const struct shrink_small *found)
+/* Prints why there is no small scenario, and returns the exit code. */
+static int refuse(const struct shrink_small *found)
 {
-    const char *path = small->request.path;
-    unsigned long long seed = (unsigned long long)small->request.seed;
-    cli_small_end_line(small);
+    const char *path = cli_small.request.path;
+    unsigned long long seed = (unsigned long long)cli_small.request.seed;
+    cli_small_end_line();
     if (cli_watch_is_interrupted()) {
         return CLI_EXIT_INTERRUPTED;
     }
     if (found->end == SHRINK_PASSES) {
         return cli_error(
-            "%s: passes with seed %llu: there is no failure to %s%s", path, seed, small->command,
+            "%s: passes with seed %llu: there is no failure to %s%s", path, seed,
+            cli_command_name(),
             found->first.lost_count > 0 ? ", but files are lost: --no-loss makes that one" : "");
     }
     if (found->end == SHRINK_ERROR) {
@@ -126,13 +126,13 @@ int cli_small_refuse(struct cli_small *small, const struct shrink_small *found)
     return CLI_EXIT_BROKEN;
 }
 
-int cli_small_print_json(const json_t *object, size_t flags)
+int cli_small_search(int (*finish)(const struct shrink_small *found))
 {
-    char *text = json_dumps(object, JSON_COMPACT | JSON_ENSURE_ASCII | flags);
-    if (text == NULL) {
-        return CLI_EXIT_BROKEN;
-    }
-    (void)puts(text);
-    free(text);
-    return CLI_EXIT_PASS;
+    struct shrink_small found;
+    cli_watch_begin(0);
+    shrink_make_small(&cli_small.request, &found);
+    int code = found.text != NULL ? finish(&found) : refuse(&found);
+    cli_watch_end();
+    shrink_small_clear(&found);
+    return code;
 }

@@ -6,14 +6,10 @@
 #include "sim/search/shrink/shrink.h"
 
 struct cli_small {
-    const char *command;
     struct shrink_request request;
-    char located[CLI_PATH_MAX]; /* holds the path of a scenario that was found by name */
     struct cli_sets sets;
     const char *out; /* NULL: standard output */
     bool is_json, is_quiet;
-    bool is_line_open;   /* of the progress */
-    bool is_length_told; /* how long it may take */
 };
 
 /* The options of either command are stored here. */
@@ -32,12 +28,10 @@ bool cli_small_take_property(const char *value);
 /* clang-format on */
 
 /* Completes the request after parsing, and announces `plan` on a terminal. Returns false after printing an error. */
-bool cli_small_begin(struct cli_small *small, const char *plan);
-/* Tells why there is nothing small. Gives the exit code. */
-int cli_small_refuse(struct cli_small *small, const struct shrink_small *found);
+bool cli_small_begin(const char *plan);
+/* Searches, and passes the small scenario to `finish`, or prints why there is none. Returns the exit code. */
+int cli_small_search(int (*finish)(const struct shrink_small *found));
 /* Ends the line of the progress, if one is open. */
-void cli_small_end_line(struct cli_small *small);
-/* Prints an object on one line. Returns the exit code, which reports a text that JSON cannot hold. */
-int cli_small_print_json(const json_t *object, size_t flags);
+void cli_small_end_line(void);
 
 #endif

@@ -19,7 +19,8 @@ extern struct cli_signed_options cli_signed;
     {"--config", "FILE", .settings = &cli_signed.settings, \
      .help = "the configuration file of the cluster, for its secret and name"}
 #define CLI_SIGNED_PROSE \
-    "Requests are signed with the secret of the cluster: from ARC_CLUSTER_SHARED_SECRET, or from\n" \
+    "Requests are signed with the secret of the cluster: " \
+    "from ARC_CLUSTER_SHARED_SECRET, or from\n" \
     "the node's own configuration file.\n"
 /* clang-format on */
 

@@ -5,6 +5,7 @@
 #ifndef REPLISIM_SIM_CLI_COMMON_CLI_H
 #define REPLISIM_SIM_CLI_COMMON_CLI_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -37,10 +38,10 @@ bool cli_refuse(const char *format, ...) __attribute__((format(printf, 1, 2)));
 bool cli_refuse_with(struct sim_builder *error);
 /* Prints the message in `error` without a prefix, and clears it. Returns false. */
 bool cli_fail_with(struct sim_builder *error);
-/* The name nearest to `word` by edits, or NULL when none is near enough to be meant. */
-const char *cli_nearest(const char *word, const char *const *names, size_t count);
 /* "0.1.0", with the revision of the checkout when there is one: "0.1.0 (gabc1234)". */
-void cli_version(char text_out[128]);
+const char *cli_version(void);
+/* Keeps an allocated string until the process ends, and returns it. */
+const char *cli_keep(char *text);
 /* Bold, red, ... only on a terminal and without NO_COLOR; "" otherwise. */
 enum cli_colour { CLI_PLAIN, CLI_BOLD, CLI_DIM, CLI_RED, CLI_GREEN, CLI_YELLOW };
 const char *cli_colour(FILE *file, enum cli_colour colour);
@@ -49,6 +50,7 @@ const char *cli_colour(FILE *file, enum cli_colour colour);
 
 struct live_settings;
 struct rp_config;
+struct script_options;
 
 /* What --set and --config gave, in their order, as a run takes them (sim/script/script.h). Zeroed: none. */
 struct cli_sets {
@@ -68,14 +70,15 @@ bool cli_take_limit(const char *value, struct cli_sets *sets);
  * `--config FILE` get the values that Arc reads, with a warning where those differ. Returns false after printing an
  * error. */
 bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t path_count);
+/* Returns the options of a run with these sets, which they borrow. */
+struct script_options cli_script_options(const struct cli_sets *sets, const char *path,
+                                         uint64_t seed);
 /* Applies the settings of a real process to `config`, and reads its secrets. Returns false after printing an error. */
 bool cli_settings_apply(const struct live_settings *settings, struct rp_config *config);
 /* Returns true for KEY=VALUE. No key has a slash, so "./a=b.toml" is a file. */
 bool cli_is_pair(const char *value);
 
 /* ---- Output that appears whole or not at all ------------------------------------------------- */
-
-#define CLI_PATH_MAX 4096
 
 /* These functions wrap sim/base/process/atomic_file.h, and return false after printing an error. */
 bool cli_file_open(struct atomic_file *output, const char *path);
@@ -105,6 +108,9 @@ bool cli_watch_is_interrupted(void);
 /* Prints one line, with its line end. Use it for any text of a scenario or the command line, which thus stays on that
  * line (sim_one_line_write). Colours are escaped too, so they must be printed separately. */
 void cli_line(FILE *file, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Prints a document and a line end, and releases the document. Returns the exit code, which reports a text that JSON
+ * cannot hold. */
+int cli_print_json(json_t *document, size_t flags);
 /* Writes "12 ms" or "5 min 02 s". */
 void cli_format_seconds(double seconds, char text_out[32]);
 /* Returns whether standard error is a terminal that can overwrite a line. Progress is shown only there. */
@@ -113,33 +119,31 @@ bool cli_has_terminal(void);
 /* ---- Scenario files -------------------------------------------------------------------------- */
 
 /* Returns the path that `word` stands for: `word` if it exists, or else a file or folder of ./scenarios
- * or of the bundled scenarios, found by name or by its path in the manual and written to `path_out`.
+ * or of the bundled scenarios, found by name or by its path in the manual.
  * Returns `word` if there is no such path, or more than one. */
-const char *cli_scenarios_locate(const char *word, char path_out[CLI_PATH_MAX]);
+const char *cli_scenarios_locate(const char *word);
 /* The same for a command that takes one scenario: a folder named `word` does not hide it. */
-const char *cli_scenario_locate(const char *word, char path_out[CLI_PATH_MAX]);
+const char *cli_scenario_locate(const char *word);
 /* Checks that a located path exists. Returns false after printing an error that lists the candidates. */
 bool cli_scenario_check(const char *path);
 /* Prints the `error` of a scenario, or a more helpful one if the located path is missing or a folder. */
 void cli_scenario_error(const char *path, const char *error);
 /* Returns true if several scenarios have the name `word`. */
 bool cli_scenario_is_ambiguous(const char *word);
-/* Finds the name or path that a misspelled `word` resembles. Returns false if there is none. */
-bool cli_scenario_nearest(const char *word, char meant_out[CLI_PATH_MAX]);
+/* Returns the name or path that a misspelled `word` resembles, or NULL. */
+const char *cli_scenario_nearest(const char *word);
 /* Locates `word` and adds that file, or all *.lua below that folder except those named "_...".
  * Returns false after printing an error. */
 bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word);
-/* The command that was probably meant for a folder in which no scenario is to be found. */
-const char *cli_folder_use(const char *path);
 
 /* ---- Files that come with the program -------------------------------------------------------- */
 
 /* "scenarios" or "reports/plots": where it is in the checkout of a build, or under the prefix of an installed
  * program, wherever that was moved. A file that is missing there still has a path, for the error message. */
-void cli_data_path(const char *name, char path_out[CLI_PATH_MAX]);
+const char *cli_data_path(const char *name);
 /* Where a program lies that is installed for this one to run, if it is there. */
-void cli_helper_path(const char *name, char path_out[CLI_PATH_MAX]);
+const char *cli_helper_path(const char *name);
 /* A folder of that name here, else the one that comes with the program: for commands without a path. */
-void cli_find_folder(const char *name, char path_out[CLI_PATH_MAX]);
+const char *cli_find_folder(const char *name);
 
 #endif

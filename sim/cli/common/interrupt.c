@@ -1,13 +1,13 @@
 /* Time-outs and interrupts. Their state is global, because a signal handler can reach nothing else. */
-#include "sim/base/process/temporary.h"
-#include "sim/cli/common/cli.h"
-#include "sim/run/run.h"
-
 #include <signal.h>
 #include <string.h>
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
+
+#include "sim/base/process/temporary.h"
+#include "sim/cli/common/cli.h"
+#include "sim/run/run.h"
 
 /* After a time-out or an interrupt, a run that does not end within RUN_GRACE_S ends the process.
  * Writing the results of a run that timed out may take until OUTPUT_GRACE_S. */
@@ -43,7 +43,7 @@ static void say(const char *text)
 
 static void end_process(enum cli_exit code)
 {
-    process_temporary_remove_files();
+    process_temporary_remove_all();
     _exit((int)code);
 }
 

@@ -1,9 +1,10 @@
 /* Resolves the arguments that name scenarios, and explains those that name none. */
-#include "sim/cli/common/cli.h"
-
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#include "sim/base/memory.h"
+#include "sim/cli/common/cli.h"
 
 #define RESULT_USE "; replisim report reads the result of a run that is in it"
 
@@ -11,57 +12,51 @@
 static struct search_scenarios match(const char *word)
 {
     struct search_scenarios matches = {0};
-    char bundled[CLI_PATH_MAX];
-    cli_data_path("scenarios", bundled);
-    search_scenarios_match(word, bundled, &matches);
+    search_scenarios_match(word, cli_data_path("scenarios"), &matches);
     return matches;
 }
 
-bool cli_scenario_nearest(const char *word, char meant_out[CLI_PATH_MAX])
+const char *cli_scenario_nearest(const char *word)
 {
-    char bundled[CLI_PATH_MAX];
-    cli_data_path("scenarios", bundled);
-    return search_scenarios_nearest(word, bundled, meant_out);
+    return cli_keep(search_scenarios_nearest(word, cli_data_path("scenarios")));
 }
 
 /* Returns true for a folder that `run --out` wrote. */
 static bool has_result(const char *folder)
 {
-    char path[CLI_PATH_MAX + 16];
-    (void)snprintf(path, sizeof path, "%.4095s/result.json", folder);
-    return !search_is_missing(path);
+    return !search_is_missing(cli_keep(sim_format("%s/result.json", folder)));
 }
 
-const char *cli_folder_use(const char *path)
+/* Suggests the command that was probably meant for a folder. */
+static const char *folder_use(const char *path)
 {
     return has_result(path) ? RESULT_USE : "; replisim sweep runs the scenarios of a folder";
 }
 
 /* Returns the one match of `word`, or else `word`. */
-static const char *only_match(const char *word, char path_out[CLI_PATH_MAX])
+static const char *only_match(const char *word)
 {
     struct search_scenarios matches = match(word);
     if (matches.count == 1) {
-        (void)snprintf(path_out, CLI_PATH_MAX, "%s", matches.paths[0]);
-        word = path_out;
+        word = cli_keep(sim_copy_text(matches.paths[0]));
     }
     search_scenarios_clear(&matches);
     return word;
 }
 
-const char *cli_scenario_locate(const char *word, char path_out[CLI_PATH_MAX])
+const char *cli_scenario_locate(const char *word)
 {
     if (!search_is_folder(word)) {
-        return cli_scenarios_locate(word, path_out);
+        return cli_scenarios_locate(word);
     }
     /* `run NAME --out NAME` leaves a folder, which is not the scenario of the next run. */
-    const char *path = only_match(word, path_out);
+    const char *path = only_match(word);
     return search_is_folder(path) ? word : path;
 }
 
-const char *cli_scenarios_locate(const char *word, char path_out[CLI_PATH_MAX])
+const char *cli_scenarios_locate(const char *word)
 {
-    return search_is_missing(word) ? only_match(word, path_out) : word;
+    return search_is_missing(word) ? only_match(word) : word;
 }
 
 bool cli_scenario_is_ambiguous(const char *word)
@@ -74,17 +69,17 @@ bool cli_scenario_is_ambiguous(const char *word)
 
 bool cli_scenario_check(const char *path)
 {
-    char meant[CLI_PATH_MAX];
     if (!search_is_missing(path)) {
         return true;
     }
     struct search_scenarios matches = match(path);
+    const char *meant = cli_scenario_nearest(path);
     if (matches.count > 1) {
         cli_error("%s: %zu scenarios have this name; give the path of one:", path, matches.count);
         for (size_t i = 0; i < matches.count; i++) {
             cli_error("  %s", matches.paths[i]);
         }
-    } else if (cli_scenario_nearest(path, meant)) {
+    } else if (meant != NULL) {
         cli_error("%s: No such file or scenario; did you mean %s?", path, meant);
     } else {
         cli_error("%s: No such file or scenario; replisim list scenarios lists the names", path);
@@ -96,16 +91,15 @@ bool cli_scenario_check(const char *path)
 void cli_scenario_error(const char *path, const char *error)
 {
     if (cli_scenario_check(path)) {
-        cli_error("%s%s", error, search_is_folder(path) ? cli_folder_use(path) : "");
+        cli_error("%s%s", error, search_is_folder(path) ? folder_use(path) : "");
     }
 }
 
 bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
 {
-    char located[CLI_PATH_MAX];
     struct stat about;
     size_t before = scenarios->count;
-    const char *path = cli_scenarios_locate(word, located);
+    const char *path = cli_scenarios_locate(word);
     if (!cli_scenario_check(path)) {
         return false;
     }
@@ -126,7 +120,7 @@ bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
         return cli_fail_with(&error);
     }
     if (scenarios->count == before) {
-        path = cli_scenario_locate(word, located);
+        path = cli_scenario_locate(word);
         if (!search_is_folder(path)) {
             search_scenarios_add(scenarios, path);
             return true;

@@ -8,11 +8,11 @@
 #include "protocol/base/error.h"
 #include "protocol/config_arc.h"
 #include "sim/base/memory.h"
+#include "sim/base/text.h"
 #include "sim/cli/common/cli.h"
 #include "sim/cluster/world.h"
 #include "sim/live/node/settings.h"
 #include "sim/script/script.h"
-#include "sim/base/text.h"
 
 #define FILE_BYTES_MAX (UINT32_C(1) << 20)
 #define PAIR_BYTES_MAX 4096
@@ -46,6 +46,13 @@ static void add_set(struct cli_sets *sets, struct cli_set set)
     if (set.text != NULL) {
         *SIM_APPEND_IN(sim_libc_alloc(), sets->list, sets->count, sets->capacity) = set.text;
     }
+}
+
+struct script_options cli_script_options(const struct cli_sets *sets, const char *path,
+                                         uint64_t seed)
+{
+    return (struct script_options){
+        .path = path, .sets = sets->list, .set_count = sets->count, .seed = seed};
 }
 
 /* ---- Files for both options ---------------------------------------------------------------------- */

@@ -1,14 +1,12 @@
 /* Error messages, colours and the version. */
-#include "sim/cli/common/cli.h"
-
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "protocol/base/nearest.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
+#include "sim/cli/common/cli.h"
 #include "sim/cli/common/version.h"
 
 static const char *command_name = "";
@@ -61,13 +59,15 @@ bool cli_refuse(const char *format, ...)
     return cli_refuse_with(&message);
 }
 
-void cli_version(char text_out[128])
+const char *cli_version(void)
 {
-    if (CLI_REVISION[0] == '\0') {
-        snprintf(text_out, 128, "%s", CLI_VERSION);
-    } else {
-        snprintf(text_out, 128, "%s (%.80s)", CLI_VERSION, CLI_REVISION);
-    }
+    return CLI_REVISION[0] == '\0' ? CLI_VERSION : CLI_VERSION " (" CLI_REVISION ")";
+}
+
+const char *cli_keep(char *text)
+{
+    static SIM_ARRAY(char *) kept;
+    return *SIM_APPEND(kept) = text;
 }
 
 const char *cli_colour(FILE *file, enum cli_colour colour)
@@ -79,16 +79,6 @@ const char *cli_colour(FILE *file, enum cli_colour colour)
         return "";
     }
     return codes[colour];
-}
-
-const char *cli_nearest(const char *word, const char *const *names, size_t count)
-{
-    struct rp_nearest nearest;
-    rp_nearest_init(&nearest, word);
-    for (size_t i = 0; i < count; i++) {
-        rp_nearest_try(&nearest, names[i]);
-    }
-    return nearest.best;
 }
 
 bool cli_has_terminal(void)
@@ -118,4 +108,13 @@ void cli_line(FILE *file, const char *format, ...)
     sim_one_line_write(line, file);
     (void)fputc('\n', file);
     free(line);
+}
+
+int cli_print_json(json_t *document, size_t flags)
+{
+    char *text = json_dumps(document, flags);
+    const bool is_printed = text != NULL && puts(text) != EOF;
+    free(text);
+    json_decref(document);
+    return is_printed ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
 }

@@ -53,9 +53,8 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
     json_t *document = sim_result_members(&brief);
     annotate_violations(result, json_object_get(document, "violations"));
 
-    char fingerprint[33], version[128];
+    char fingerprint[33];
     sim_fingerprint_text(result->fingerprint, fingerprint);
-    cli_version(version);
     struct report_remarks remarks = {0};
     report_remarks_add(&remarks, "", document);
     const struct sim_hash_check *hashes = summary->hashes;
@@ -64,7 +63,7 @@ void cli_summary_print(const struct sim_result *result, const struct cli_summary
         {"seed", sim_json_seed(result->seed)},
         {"verdict", json_string(sim_verdict_name(result->verdict))},
         {"fingerprint", json_string(fingerprint)},
-        {"program", json_string(version)},
+        {"program", json_string(cli_version())},
         {"arguments", json_incref(result->arguments)},
         {"remarks", report_remarks_document(&remarks)},
         {"cut_off_sentences", cut_off_sentences(result)},

@@ -16,14 +16,6 @@
 #define LINE_EVERY_S 30.0
 #define LINE_BYTES   200
 
-void cli_progress_begin(struct cli_progress *progress, bool is_quiet, double budget_s)
-{
-    memset(progress, 0, sizeof *progress);
-    progress->budget_s = budget_s;
-    progress->is_quiet = is_quiet;
-    progress->is_terminal = cli_has_terminal();
-}
-
 void cli_progress_clear(struct cli_progress *progress)
 {
     if (progress->width > 0) {
@@ -91,12 +83,12 @@ static void show_bar(struct cli_progress *progress, const struct sweep_state *st
 void cli_progress_show(struct cli_progress *progress, const struct sweep_state *state)
 {
     char text[LINE_BYTES];
-    double every_s = progress->is_terminal ? BAR_EVERY_S : LINE_EVERY_S;
+    double every_s = cli_has_terminal() ? BAR_EVERY_S : LINE_EVERY_S;
     if (progress->is_quiet || state->elapsed_s - progress->shown_s < every_s) {
         return;
     }
     progress->shown_s = state->elapsed_s;
-    if (progress->is_terminal) {
+    if (cli_has_terminal()) {
         show_bar(progress, state);
     } else {
         format_state(progress, state, text);
@@ -106,17 +98,11 @@ void cli_progress_show(struct cli_progress *progress, const struct sweep_state *
 
 /* ---- The summary --------------------------------------------------------------------------------------- */
 
-static const char *stop_name(enum sweep_stop stop)
-{
-    switch (stop) {
-    case SWEEP_STOP_COMPLETE: return "complete";
-    case SWEEP_STOP_BUDGET: return "budget";
-    case SWEEP_STOP_FAIL_FAST: return "fail-fast";
-    case SWEEP_STOP_INTERRUPTED: return "interrupted";
-    case SWEEP_STOP_BROKEN: break;
-    }
-    return "broken";
-}
+static const char *const stop_names[] = {
+    [SWEEP_STOP_COMPLETE] = "complete",   [SWEEP_STOP_BUDGET] = "budget",
+    [SWEEP_STOP_FAIL_FAST] = "fail-fast", [SWEEP_STOP_INTERRUPTED] = "interrupted",
+    [SWEEP_STOP_BROKEN] = "broken",
+};
 
 json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_driven *driven,
                        uint32_t jobs, int code)
@@ -124,7 +110,7 @@ json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_d
     const struct sweep_state *state = &driven->state;
     const struct sim_json_member members[] = {
         {"exit_code", json_integer(code)},
-        {"stop", json_string(stop_name(driven->stop))},
+        {"stop", json_string(stop_names[driven->stop])},
         {"jobs", json_integer(jobs)},
         {"ran", sim_json_count(state->ran)},
         {"wall_seconds", json_real(state->elapsed_s)},
@@ -177,10 +163,8 @@ json_t *cli_sweep_document(const struct sweep_summary *summary, const struct swe
     for (enum sim_reach_group group = 0; group < SIM_REACH_GROUP_COUNT; group++) {
         floor_count += sim_reach_row_count(group);
     }
-    char version[128];
-    cli_version(version);
     const struct sim_json_member members[] = {
-        {"program", json_string(version)},
+        {"program", json_string(cli_version())},
         {"remarks", report_remarks_document(&summary->remarks)},
         {"wrong_scenarios", sim_json_count(wrong_count)},
         {"floor_count", sim_json_count(floor_count)},

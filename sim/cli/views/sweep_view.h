@@ -8,13 +8,11 @@
 
 /* On standard error: a bar that moves on a terminal, else a line now and then. */
 struct cli_progress {
-    bool is_quiet;    /* shows nothing */
-    bool is_terminal; /* set by begin */
-    double budget_s;  /* of the whole sweep; INFINITY: none */
-    double shown_s;   /* when it was last shown */
-    size_t width;     /* of what stands in the line of the bar */
+    bool is_quiet;   /* shows nothing */
+    double budget_s; /* of the whole sweep; INFINITY: none */
+    double shown_s;  /* when it was last shown */
+    size_t width;    /* of what stands in the line of the bar */
 };
-void cli_progress_begin(struct cli_progress *progress, bool is_quiet, double budget_s);
 void cli_progress_show(struct cli_progress *progress, const struct sweep_state *state);
 /* Clears the bar away, so that something else may be printed. */
 void cli_progress_clear(struct cli_progress *progress);

@@ -188,8 +188,6 @@ static bool fail(const struct calibrate_disk *disk, struct sim_builder *error_ou
 bool calibrate_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
                     struct sim_builder *error_out)
 {
-    static const enum calibrate_quantity measured[] = {CALIBRATE_DISK_READ, CALIBRATE_DISK_WRITE,
-                                                       CALIBRATE_DISK_LATENCY, CALIBRATE_DISK_SYNC};
     uint64_t began_ns = uv_hrtime();
     for (unsigned i = 0; i < SMALL_COUNT_MAX && uv_hrtime() - began_ns < SMALL_ROUND_NS; i += 1) {
         if (calibrate_is_interrupted()) {
@@ -199,13 +197,8 @@ bool calibrate_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
             return fail(disk, error_out);
         }
     }
-    if (!time_large(disk, calibrate_spread_of(&all[CALIBRATE_DISK_SYNC]).median, all)) {
-        return fail(disk, error_out);
-    }
-    for (size_t i = 0; i < sizeof measured / sizeof measured[0]; i += 1) {
-        calibrate_round_end(&all[measured[i]]);
-    }
-    return true;
+    return time_large(disk, calibrate_spread_of(&all[CALIBRATE_DISK_SYNC]).median, all) ||
+           fail(disk, error_out);
 }
 
 /* ---- Opening and closing --------------------------------------------------------------------- */

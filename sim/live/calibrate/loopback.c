@@ -5,11 +5,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
-#ifdef __linux__
-#include <sys/prctl.h>
-#endif
 
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/net.h"
@@ -247,28 +245,12 @@ bool calibrate_loopback(struct calibrate_loopback *loopback, struct calibrate_sa
     }
     is_good = is_good && time_rate(loopback, &all[CALIBRATE_NET_RATE]);
     (void)uv_timer_stop(&loopback->timeout);
-    if (!is_good) {
-        sim_fail(error_out, "loopback (%s): %s", loopback->address,
-                 loopback->is_timed_out ? "no answer" : rp_strerror(loopback->end.error));
-    }
-    calibrate_round_end(&all[CALIBRATE_NET_LATENCY]);
-    calibrate_round_end(&all[CALIBRATE_NET_RATE]);
-    return is_good;
+    return is_good ||
+           sim_fail(error_out, "loopback (%s): %s", loopback->address,
+                    loopback->is_timed_out ? "no answer" : rp_strerror(loopback->end.error));
 }
 
 /* ---- Opening and closing --------------------------------------------------------------------- */
-
-/* Runs in the child, and never returns. */
-static void run_server(int pipe_fd, pid_t parent)
-{
-#ifdef __linux__
-    (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-#endif
-    if (getppid() == parent) {
-        serve(pipe_fd);
-    }
-    _exit(EXIT_FAILURE);
-}
 
 /* Returns the port of the server, or 0 if it did not start. */
 static unsigned start_server(struct calibrate_loopback *loopback)
@@ -282,7 +264,11 @@ static unsigned start_server(struct calibrate_loopback *loopback)
     loopback->server = fork();
     if (loopback->server == 0) {
         (void)close(fds[0]);
-        run_server(fds[1], parent);
+        (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (getppid() == parent) {
+            serve(fds[1]);
+        }
+        _exit(EXIT_FAILURE);
     }
     (void)close(fds[1]);
     if (loopback->server < 0 || read(fds[0], &port, sizeof port) != (ssize_t)sizeof port) {

@@ -1,18 +1,129 @@
-/* For nftw. */
-#define _XOPEN_SOURCE 700
 #include "sim/live/calibrate/measure.h"
 
-#include <ftw.h>
+#include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
+#include <time.h>
 #include <unistd.h>
 #include <uv.h>
 
 #include "protocol/uv/raft/raft_transport.h"
+#include "protocol/wire/sha256.h"
 #include "sim/base/memory.h"
+#include "sim/base/process/temporary.h"
 
-#define ROUND_COUNT 9
+void calibrate_block_signals(void)
+{
+    sigset_t blocked;
+    sigemptyset(&blocked);
+    sigaddset(&blocked, SIGINT);
+    sigaddset(&blocked, SIGTERM);
+    sigaddset(&blocked, SIGHUP);
+    sigprocmask(SIG_BLOCK, &blocked, NULL);
+    (void)signal(SIGPIPE, SIG_IGN);
+}
+
+bool calibrate_is_interrupted(void)
+{
+    sigset_t pending;
+    return sigpending(&pending) == 0 &&
+           (sigismember(&pending, SIGINT) == 1 || sigismember(&pending, SIGTERM) == 1 ||
+            sigismember(&pending, SIGHUP) == 1);
+}
+
+/* ---- Samples ------------------------------------------------------------------------------------- */
+
+void calibrate_sample(struct calibrate_samples *samples, double value)
+{
+    if (samples->count < CALIBRATE_SAMPLE_MAX) {
+        samples->values[samples->count++] = value;
+    }
+}
+
+static int compare(const void *left, const void *right)
+{
+    double a = *(const double *)left, b = *(const double *)right;
+    return (a > b) - (a < b);
+}
+
+/* Interpolates a quantile of a sorted list. */
+static double quantile(const double *sorted, size_t count, double share)
+{
+    double place = share * (double)(count - 1);
+    size_t below = (size_t)place;
+    size_t above = below + 1 < count ? below + 1 : below;
+    return sorted[below] + (sorted[above] - sorted[below]) * (place - (double)below);
+}
+
+static struct calibrate_spread spread(const double *values, size_t count)
+{
+    static const struct calibrate_spread none;
+    double sorted[CALIBRATE_SAMPLE_MAX];
+    if (count == 0) {
+        return none;
+    }
+    memcpy(sorted, values, count * sizeof *sorted);
+    qsort(sorted, count, sizeof *sorted, compare);
+    return (struct calibrate_spread){
+        .least = quantile(sorted, count, 0.05),
+        .low = quantile(sorted, count, 0.25),
+        .median = quantile(sorted, count, 0.5),
+        .high = quantile(sorted, count, 0.75),
+    };
+}
+
+static void end_round(struct calibrate_samples *samples)
+{
+    const size_t first = samples->round_first;
+    if (samples->count > first) {
+        RP_ASSERT(samples->round_count < CALIBRATE_ROUND_COUNT);
+        samples->medians[samples->round_count++] =
+            spread(samples->values + first, samples->count - first).median;
+        samples->round_first = samples->count;
+    }
+}
+
+struct calibrate_spread calibrate_spread_of(const struct calibrate_samples *samples)
+{
+    struct calibrate_spread all = spread(samples->values, samples->count);
+    struct calibrate_spread rounds = spread(samples->medians, samples->round_count);
+    all.drift = all.median > 0 ? (rounds.high - rounds.low) / all.median : 0;
+    all.round_count = samples->round_count;
+    return all;
+}
+
+/* ---- Hashing --------------------------------------------------------------------------------- */
+
+#define HASH_PIECE_BYTES 65536u /* Nodes hash a transfer in pieces. */
+#define HASH_ROUND_S     0.03
+
+/* Returns the CPU time of this thread, which other processes do not inflate. */
+static double cpu_time_s(void)
+{
+    struct timespec used = {0};
+    (void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+    return (double)used.tv_sec + (double)used.tv_nsec / 1e9;
+}
+
+static void measure_hash(struct calibrate_samples *all)
+{
+    struct rp_sha256 *hash = NULL;
+    uint8_t *piece = sim_calloc(1, HASH_PIECE_BYTES);
+    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &hash));
+    double began_s = cpu_time_s(), took_s = 0, bytes = 0;
+    while (took_s < HASH_ROUND_S) {
+        rp_sha256_update(hash, rp_view_make(piece, HASH_PIECE_BYTES));
+        bytes += HASH_PIECE_BYTES;
+        took_s = cpu_time_s() - began_s;
+    }
+    rp_sha256_free(hash);
+    free(piece);
+    calibrate_sample(&all[CALIBRATE_HASH_RATE], bytes / took_s);
+}
+
+/* ---- Other processes ------------------------------------------------------------------------- */
 
 struct load {
     double wall_s;
@@ -54,14 +165,7 @@ static double share_of_others(const struct load *before, const struct load *afte
     return others_s > 0 && available_s > 0 ? others_s / available_s : 0;
 }
 
-static int remove_entry(const char *path, const struct stat *about, int kind, struct FTW *place)
-{
-    (void)about;
-    (void)kind;
-    (void)place;
-    (void)remove(path);
-    return 0;
-}
+/* ---- Rounds ---------------------------------------------------------------------------------- */
 
 static enum calibrate_result run_rounds(const char *folder, struct calibrate_samples *all,
                                         struct sim_builder *error_out)
@@ -70,11 +174,15 @@ static enum calibrate_result run_rounds(const char *folder, struct calibrate_sam
     struct calibrate_loopback *loopback = NULL;
     bool has_loopback = calibrate_loopback_open(&loopback, error_out);
     bool is_good = has_loopback && calibrate_disk_open(folder, &disk, error_out);
-    for (int round = 0; is_good && round < ROUND_COUNT && !calibrate_is_interrupted(); round += 1) {
-        calibrate_hash(all);
+    for (int round = 0; is_good && round < CALIBRATE_ROUND_COUNT && !calibrate_is_interrupted();
+         round += 1) {
+        measure_hash(all);
         is_good = calibrate_disk(disk, all, error_out) &&
                   calibrate_loopback(loopback, all, error_out) &&
                   calibrate_node(folder, all, error_out);
+        for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
+            end_round(&all[i]);
+        }
     }
     calibrate_disk_close(disk);
     calibrate_loopback_close(loopback);
@@ -84,19 +192,28 @@ static enum calibrate_result run_rounds(const char *folder, struct calibrate_sam
                                       : CALIBRATE_FAILED;
 }
 
-enum calibrate_result calibrate_all(const char *folder, struct calibration *calibration_out,
+enum calibrate_result calibrate_all(const char *data, void (*on_measuring)(bool is_measuring),
+                                    struct calibration *calibration_out,
                                     struct sim_builder *error_out)
 {
+    char folder[4096];
+    (void)snprintf(folder, sizeof folder, "%.4000s/.replisim-XXXXXX", data);
+    if (!process_temporary_folder(folder)) {
+        sim_fail(error_out, "--data %s: nothing can be written there: %s", data, strerror(errno));
+        return CALIBRATE_UNUSABLE;
+    }
     struct calibrate_samples *all = sim_calloc(CALIBRATE_QUANTITY_COUNT, sizeof *all);
     const struct load before = load_now();
+    on_measuring(true);
     enum calibrate_result result = run_rounds(folder, all, error_out);
+    on_measuring(false);
     const struct load after = load_now();
     calibration_out->others_busy = share_of_others(&before, &after);
     calibrate_sample(&all[CALIBRATE_NET_REDIAL], (double)RP_RAFT_RETRY_NS / RP_NS_PER_S);
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
         calibration_out->spreads[i] = calibrate_spread_of(&all[i]);
     }
-    (void)nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
+    process_temporary_remove(folder);
     free(all);
     return result;
 }

@@ -5,8 +5,8 @@
 
 #include "sim/base/failure.h"
 
-#define CALIBRATE_ROUND_MAX  32
-#define CALIBRATE_SAMPLE_MAX 8192
+#define CALIBRATE_ROUND_COUNT 9
+#define CALIBRATE_SAMPLE_MAX  8192
 
 enum calibrate_quantity {
     CALIBRATE_HASH_RATE,    /* bytes per second of SHA-256 */
@@ -21,16 +21,14 @@ enum calibrate_quantity {
     CALIBRATE_QUANTITY_COUNT
 };
 
-/* The samples of one quantity, and the index at which each round ends. A rate has one sample per round. */
+/* The samples of one quantity, and the median of each round. A rate has one sample per round. */
 struct calibrate_samples {
-    double values[CALIBRATE_SAMPLE_MAX];
-    size_t count;
-    size_t round_ends[CALIBRATE_ROUND_MAX];
-    size_t round_count;
+    double values[CALIBRATE_SAMPLE_MAX], medians[CALIBRATE_ROUND_COUNT];
+    size_t count, round_count;
+    size_t round_first; /* the index of the current round's first value */
 };
-void calibrate_sample(struct calibrate_samples *samples,
-                      double value); /* Drops the value if the array is full. */
-void calibrate_round_end(struct calibrate_samples *samples);
+/* Drops the value if the array is full. */
+void calibrate_sample(struct calibrate_samples *samples, double value);
 
 /* Statistics over all samples of one quantity. */
 struct calibrate_spread {
@@ -53,18 +51,18 @@ enum calibrate_result {
     CALIBRATE_INTERRUPTED
 };
 
-/* Measures everything in `folder`, which must be empty, and then removes the folder. The result is UNUSABLE if a
- * measurement failed, and FAILED if the helper process did not start. */
-enum calibrate_result calibrate_all(const char *folder, struct calibration *calibration_out,
+/* Blocks SIGINT, SIGTERM and SIGHUP. The measurements poll for them, so that files are removed before the program ends. */
+void calibrate_block_signals(void);
+bool calibrate_is_interrupted(void);
+
+/* Measures everything in a temporary folder below `data`. The result is UNUSABLE if a measurement failed, and FAILED if
+ * the helper process did not start. */
+enum calibrate_result calibrate_all(const char *data, void (*on_measuring)(bool is_measuring),
+                                    struct calibration *calibration_out,
                                     struct sim_builder *error_out);
 
 /* Each function below that takes `all` measures one round, and adds samples to that array, which is indexed by
  * quantity. It returns false after an error or an interrupt. */
-
-/* Returns true if SIGINT, SIGTERM or SIGHUP is pending. The caller of calibrate_all blocks these signals. */
-bool calibrate_is_interrupted(void);
-
-void calibrate_hash(struct calibrate_samples *all);
 
 /* The node keeps its data below `folder`. */
 bool calibrate_node(const char *folder, struct calibrate_samples *all,

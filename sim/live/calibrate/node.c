@@ -65,15 +65,6 @@ static bool read_log(struct process *process)
     return got > 0;
 }
 
-static bool await_start(struct process *process)
-{
-    bool is_started = false;
-    while (!is_started && read_log(process)) {
-        is_started = strstr(process->log, STARTED) != NULL;
-    }
-    return is_started;
-}
-
 /* Stops the node gracefully, or kills it if its log falls silent without ending. Returns true for exit code 0. */
 static bool stop(struct process *process)
 {
@@ -97,7 +88,10 @@ bool calibrate_node(const char *folder, struct calibrate_samples *all,
     if (!start(&process, folder)) {
         return sim_fail(error_out, "no process can be started: %s", strerror(errno));
     }
-    bool is_started = await_start(&process);
+    bool is_started = false;
+    while (!is_started && read_log(&process)) {
+        is_started = strstr(process.log, STARTED) != NULL;
+    }
     bool is_stopped = stop(&process);
     double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
     (void)close(process.log_fd);
@@ -106,6 +100,5 @@ bool calibrate_node(const char *folder, struct calibrate_samples *all,
                         process.log_bytes > 0 ? process.log : "it says nothing");
     }
     calibrate_sample(&all[CALIBRATE_NODE_RESTART], taken_s);
-    calibrate_round_end(&all[CALIBRATE_NODE_RESTART]);
     return true;
 }

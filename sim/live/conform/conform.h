@@ -87,7 +87,7 @@ enum conform_outlook {
     CONFORM_GOOD,     /* no mistake was detected */
     CONFORM_STRANGER, /* the peer refuses signed requests: wrong secret, cluster, release or time */
     CONFORM_NO_FILE,  /* the peer says that it lacks the file of the spec */
-    CONFORM_MUTE /* the peer answers neither a heartbeat nor a fetch, for example because it wants TLS */
+    CONFORM_MUTE      /* the peer answers neither a heartbeat nor a fetch; it may want TLS */
 };
 /* Checks the set-up. Call it before the items. This function and those below return the error of a request that
  * could not be signed or encoded. */

@@ -10,7 +10,8 @@
 
 #define FRAME_HEAD_BYTES 5 /* length and type */
 #define ABSENT_PATH      "replisim-conform/no/such/file.parquet"
-#define FORGED_MAC       rp_view_text("0000000000000000000000000000000000000000000000000000000000000000")
+
+static const char FORGED_MAC[] = "0000000000000000000000000000000000000000000000000000000000000000";
 
 /* ---- Sessions ---------------------------------------------------------------------------------- */
 
@@ -93,8 +94,8 @@ void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_f
             .timestamp = heartbeat->auth_timestamp,
             .message = &message,
         };
-        heartbeat->auth_hmac =
-            is_forged ? FORGED_MAC : sign(session, session->auth, &tuple, session->mac);
+        heartbeat->auth_hmac = is_forged ? rp_view_text(FORGED_MAC)
+                                         : sign(session, session->auth, &tuple, session->mac);
     }
     encode(session, &message);
 }
@@ -120,8 +121,8 @@ void session_fetch(struct conform_session *session, struct session_fetch fetch)
         .addressee = rp_view_text(fetch.addressee != NULL ? fetch.addressee : session->peer_id),
         .byte_offset = request->byte_offset,
     };
-    request->hmac =
-        fetch.is_forged ? FORGED_MAC : sign(session, session->auth, &tuple, session->mac);
+    request->hmac = fetch.is_forged ? rp_view_text(FORGED_MAC)
+                                    : sign(session, session->auth, &tuple, session->mac);
     tuple.kind = RP_AUTH_BOUND_FETCH;
     if (!fetch.is_unbound) {
         request->bound_hmac = sign(session, session->binder, &tuple, session->bound_mac);
@@ -170,7 +171,7 @@ void session_forged_join(struct conform_session *session, struct rp_view cluster
     request->core_count = 1;
     request->auth_nonce = conform_draw_nonce(&port->random, session->nonce);
     request->auth_timestamp = port->wall_unix_s(port->state);
-    request->auth_hmac = FORGED_MAC;
+    request->auth_hmac = rp_view_text(FORGED_MAC);
     encode(session, &message);
 }
 
@@ -183,7 +184,7 @@ void session_forged_command(struct conform_session *session)
     request->node_id = rp_view_text(session->peer_id);
     request->nonce = conform_draw_nonce(&port->random, session->nonce);
     request->timestamp = port->wall_unix_s(port->state);
-    request->hmac = FORGED_MAC;
+    request->hmac = rp_view_text(FORGED_MAC);
     encode(session, &message);
 }
 

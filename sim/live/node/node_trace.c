@@ -16,10 +16,10 @@
 #include "sim/engine/trace.h"
 
 #define PENDING_BYTES_MAX (UINT32_C(1) << 20)
-#define WRITE_BYTES                                                                                \
-    (UINT32_C(1) << 16) /* This many bytes are written without waiting for the timer. */
-#define WRITE_NS RP_NS_PER_S
-#define ALIVE_NS (10 * RP_NS_PER_S)
+/* This many bytes are written without waiting for the timer. */
+#define WRITE_BYTES (UINT32_C(1) << 16)
+#define WRITE_NS    RP_NS_PER_S
+#define ALIVE_NS    (10 * RP_NS_PER_S)
 
 struct node_trace {
     const char *path;      /* borrowed */
@@ -114,17 +114,12 @@ static bool put(struct node_trace *trace, struct sim_trace_record *record)
     return true;
 }
 
-static bool put_mark(struct node_trace *trace, const char *name, struct rp_view text)
-{
-    struct sim_trace_record record = {.sort = SIM_TRACE_MARK, .name = name, .data = text};
-    return put(trace, &record);
-}
-
 static void put_lost(struct node_trace *trace)
 {
     char text[24];
     (void)snprintf(text, sizeof text, "%" PRIu64, trace->lost_count);
-    if (put_mark(trace, "lost", rp_view_text(text))) {
+    if (put(trace, &(struct sim_trace_record){
+                       .sort = SIM_TRACE_MARK, .name = "lost", .data = rp_view_text(text)})) {
         trace->lost_count = 0;
     }
 }
@@ -197,9 +192,7 @@ static int open_file(const char *path, struct sim_builder *error_out)
     }
     if (flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         sim_fail(error_out,
-                 "--trace %s: another process writes it; each node needs a file of "
-                 "its own",
-                 path);
+                 "--trace %s: another process writes it; each node needs a file of its own", path);
         (void)close(file);
         return -1;
     }

@@ -1,12 +1,18 @@
 #include "sim/live/node/signed.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <jansson.h>
+#include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "protocol/limits.h"
 #include "protocol/uv/control/control_auth.h"
 #include "protocol/uv/control/http.h"
+#include "protocol/uv/control/request.h"
 #include "protocol/uv/ports/random.h"
+#include "protocol/wire/sha256.h"
 #include "sim/base/memory.h"
 
 #define TIMEOUT_S 600 /* a node stores a large file before it answers */
@@ -112,4 +118,52 @@ enum live_signed_result live_signed_send(const struct live_signed_request *reque
     }
     memcpy(reason_out, attempt.reason, LIVE_REASON_BYTES);
     return attempt.status == 404 ? LIVE_SIGNED_NOT_FOUND : LIVE_SIGNED_FAILED;
+}
+
+/* ---- Files --------------------------------------------------------------------------------------- */
+
+const char *live_file_open(struct live_file *file, const char *database, const char *measurement)
+{
+    char hour[32];
+    struct stat about;
+    struct tm parts;
+    const time_t now = time(NULL);
+    /* Without O_NONBLOCK, opening a named pipe would wait for a writer. */
+    file->fd = open(file->name, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (file->fd < 0 || fstat(file->fd, &about) != 0) {
+        return strerror(errno);
+    }
+    if (!S_ISREG(about.st_mode)) {
+        return "is not a regular file";
+    }
+    if (gmtime_r(&now, &parts) == NULL || strftime(hour, sizeof hour, "%Y/%m/%d/%H", &parts) == 0) {
+        return "the clock cannot be read";
+    }
+    const char *slash = strrchr(file->name, '/');
+    (void)snprintf(file->path, sizeof file->path, "%s/%s/%s/%s", database, measurement, hour,
+                   slash == NULL ? file->name : slash + 1);
+    return real_request_check_path(rp_view_text(file->path));
+}
+
+const char *live_file_hash(struct live_file *file)
+{
+    static char piece[262144];
+    struct rp_sha256 *sha256 = NULL;
+    ssize_t length;
+    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &sha256));
+    while ((length = read(file->fd, piece, sizeof piece)) > 0) {
+        rp_sha256_update(sha256, rp_view_make(piece, (size_t)length));
+        file->size_bytes += (uint64_t)length;
+    }
+    const char *reason = length == 0 ? NULL : strerror(errno);
+    rp_sha256_hex(sha256, file->sha256);
+    rp_sha256_free(sha256);
+    return reason;
+}
+
+void live_file_close(const struct live_file *file)
+{
+    if (file->fd >= 0) {
+        (void)close(file->fd);
+    }
 }

@@ -29,4 +29,20 @@ enum live_signed_result {
 enum live_signed_result live_signed_send(const struct live_signed_request *request,
                                          char reason_out[LIVE_REASON_BYTES]);
 
+#define LIVE_PATH_BYTES 4096
+
+/* A local file that is to be flushed. */
+struct live_file {
+    const char *name; /* The caller sets it, and zeroes the other members. */
+    int fd;
+    char path[LIVE_PATH_BYTES]; /* in the cluster */
+    uint64_t size_bytes;
+    char sha256[RP_SHA256_HEX + 1];
+};
+/* These two functions return NULL, or the reason why the file cannot be used. The caller closes it in either case.
+ * The path becomes database/measurement/year/month/day/hour/name, with the current hour, as a database would choose. */
+const char *live_file_open(struct live_file *file, const char *database, const char *measurement);
+const char *live_file_hash(struct live_file *file);
+void live_file_close(const struct live_file *file);
+
 #endif

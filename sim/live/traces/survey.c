@@ -50,13 +50,6 @@ enum sim_disk trace_survey_look(const void *context, struct rp_view node, uint64
 }
 
 /* Flushed versions are recorded under an empty node name and incarnation 0. */
-static void record_flush(struct trace_survey *survey, const struct rp_observation *seen)
-{
-    if (seen->kind == RP_SEE_PUBLISHED && seen->value == 1) {
-        record_probe(survey, rp_view_text(""), 0, seen);
-    }
-}
-
 static bool is_flushed(const struct trace_survey *survey,
                        const struct old_registration *registration)
 {
@@ -94,17 +87,15 @@ static int compare_registrations(const void *left_pointer, const void *right_poi
     return rp_view_compare((*left)->path, (*right)->path);
 }
 
-const struct old_registration **trace_survey_old_registrations(
-    const struct trace_survey *survey,
-    bool (*is_before)(const void *context, const struct old_registration *registration),
-    const void *context, size_t *count_out)
+const struct old_registration **trace_survey_old_registrations(const struct trace_survey *survey,
+                                                               size_t *count_out)
 {
     size_t cursor = 0, count = 0;
     const struct old_registration **list = (const struct old_registration **)sim_calloc(
         rp_table_count(&survey->old_registrations) + 1, sizeof(void *));
     for (const struct old_registration *registration;
          (registration = rp_table_next(&survey->old_registrations, &cursor)) != NULL;) {
-        if (!is_flushed(survey, registration) && is_before(context, registration)) {
+        if (!is_flushed(survey, registration)) {
             list[count++] = registration;
         }
     }
@@ -133,7 +124,9 @@ void trace_survey_see(struct trace_survey *survey, const struct sim_trace_entry 
     case RP_SEE_ABSENT:
     case RP_SEE_PUBLISHED:
         record_probe(survey, entry->node, incarnation, seen);
-        record_flush(survey, seen);
+        if (seen->kind == RP_SEE_PUBLISHED && seen->value == 1) {
+            record_probe(survey, rp_view_text(""), 0, seen);
+        }
         break;
     case RP_SEE_ACK:
         if (seen->peer_id.length_bytes != 0) {

@@ -35,11 +35,9 @@ void trace_survey_see(struct trace_survey *survey, const struct sim_trace_entry 
 enum sim_disk trace_survey_look(const void *context, struct rp_view node, uint64_t incarnation,
                                 struct rp_view path, uint64_t version);
 
-/* Returns the registrations that precede all traces, in log order, as an array that the caller frees. `is_before`
- * corrects the clocks. A file whose flush appears in a trace is never listed, whatever its timestamp. */
-const struct old_registration **trace_survey_old_registrations(
-    const struct trace_survey *survey,
-    bool (*is_before)(const void *context, const struct old_registration *registration),
-    const void *context, size_t *count_out);
+/* Returns the old registrations in log order, as an array that the caller frees. A file whose flush appears in a trace is
+ * never listed, whatever its timestamp. */
+const struct old_registration **trace_survey_old_registrations(const struct trace_survey *survey,
+                                                               size_t *count_out);
 
 #endif

@@ -367,9 +367,9 @@ static int take_line(struct reader *reader)
     return error;
 }
 
-static bool precedes_traces(const void *context, const struct old_registration *registration)
+static bool precedes_traces(const struct reader *reader,
+                            const struct old_registration *registration)
 {
-    const struct reader *reader = context;
     int64_t ahead_ns = 0;
     for (size_t row = 0; row < reader->head_count; row += 1) {
         if (rp_view_equal(rp_view_text(reader->heads[row]->node), registration->origin)) {
@@ -383,7 +383,7 @@ static void begin_replay(struct reader *reader)
 {
     size_t count = 0;
     const struct old_registration **registrations =
-        trace_survey_old_registrations(&reader->survey, precedes_traces, reader, &count);
+        trace_survey_old_registrations(&reader->survey, &count);
     sim_replay_begins(reader->replay, reader->zero_ns);
     for (size_t row = 0; row < count; row += 1) {
         const struct rp_observation seen = {.kind = RP_SEE_FILE_REGISTERED,
@@ -391,7 +391,9 @@ static void begin_replay(struct reader *reader)
                                             .sha256 = registrations[row]->sha256,
                                             .peer_id = registrations[row]->origin,
                                             .value = registrations[row]->index};
-        sim_replay_registered_before(reader->replay, &seen);
+        if (precedes_traces(reader, registrations[row])) {
+            sim_replay_registered_before(reader->replay, &seen);
+        }
     }
     free((void *)registrations);
 }
@@ -440,10 +442,10 @@ static int replay_run(struct reader *reader, struct source *source)
 
 static int read_nodes(struct reader *reader)
 {
-    static const char empty[] = "%.300s: has no line of a trace yet";
     int error = survey_all(reader);
     if (error == 0 && reader->head_count == 0) {
-        snprintf(reader->note, SIM_TRACE_NOTE_BYTES, empty, reader->sources[0].file.path);
+        snprintf(reader->note, SIM_TRACE_NOTE_BYTES, "%.300s: has no line of a trace yet",
+                 reader->sources[0].file.path);
         return RP_ERR_TYPE;
     }
     if (error != 0) {

@@ -24,7 +24,8 @@ static int run(lua_State *lua)
 {
     const struct explanation *explanation = shrink_lua_context(lua);
     struct shrink_report report;
-    (void)shrink_trial_run(&explanation->trials, luaL_checkstring(lua, 1), NULL, 0, NULL, &report);
+    (void)shrink_trial_run(&explanation->trials,
+                           (struct shrink_job){.text = luaL_checkstring(lua, 1)}, &report);
     push_and_release(lua, shrink_report_json(&report));
     return 1;
 }
@@ -36,7 +37,8 @@ static int run_with_witness(lua_State *lua)
     report.failure = explanation->small->failure; /* Other violations may have preceded it. */
     struct witness *witness = witness_new(&report);
     const struct shrink_observer observer = {witness, witness_begin, witness_end};
-    shrink_trial_observe(&explanation->trials, explanation->small->text, &observer, &report);
+    const struct shrink_job job = {explanation->small->text, .is_cut = true, .observer = &observer};
+    (void)shrink_trial_run(&explanation->trials, job, &report);
     push_and_release(lua, shrink_report_json(&report));
     push_and_release(lua, witness_json(witness));
     witness_free(witness);
@@ -46,7 +48,7 @@ static int run_with_witness(lua_State *lua)
 static int is_interrupted(lua_State *lua)
 {
     const struct explanation *explanation = shrink_lua_context(lua);
-    lua_pushboolean(lua, shrink_trials_are_over(&explanation->trials));
+    lua_pushboolean(lua, explanation->trials.request->is_interrupted());
     return 1;
 }
 
@@ -59,13 +61,10 @@ json_t *explain_failure(const struct shrink_request *request, const struct shrin
     RP_ASSERT(small->text != NULL);
     struct explanation explanation = {
         .small = small,
-        .trials = {.path = request->path,
-                   .seed = request->seed,
+        .trials = {.request = request,
+                   .is_interruptible = true,
                    .target = small->failure,
-                   .jobs = 1,
-                   .timeout_s = request->timeout_s > 0 ? request->timeout_s : TIMEOUT_DEFAULT_S,
-                   .now = request->now,
-                   .is_interrupted = request->is_interrupted},
+                   .timeout_s = request->timeout_s > 0 ? request->timeout_s : TIMEOUT_DEFAULT_S},
     };
     json_t *document = shrink_small_json(request, small);
     enum sim_property property;

@@ -53,11 +53,7 @@ static bool failure_names(const struct witness *witness, const char *path)
 
 uint64_t witness_digest(struct rp_view text)
 {
-    uint64_t hash = UINT64_C(14695981039346656037); /* FNV-1a */
-    for (size_t at = 0; at < text.length_bytes; at += 1) {
-        hash = (hash ^ text.bytes[at]) * UINT64_C(1099511628211);
-    }
-    return text.length_bytes == 0 ? 0 : hash;
+    return text.length_bytes == 0 ? 0 : rp_table_hash(text);
 }
 
 unsigned witness_version(struct witness *witness, const char *path, struct rp_view sha256)

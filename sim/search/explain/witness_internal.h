@@ -31,8 +31,7 @@ struct witness_event {
     bool is_origin;    /* The node created the file or decided to delete it. */
     bool is_arrival;   /* The node learned of the file or received it. */
     bool changes_copy; /* The node's disk gained or lost a copy of the file. */
-    bool
-        is_failure; /* A message about the file was lost or refused, or a node gave up on the file. */
+    bool is_failure;   /* A message about the file was lost or refused, or a node gave up. */
     char node[WITNESS_ID_BYTES], peer[WITNESS_ID_BYTES], path[WITNESS_PATH_BYTES];
     char description[96];
     uint64_t request; /* A request is identified by the digest of its nonce. Other events have 0. */
@@ -65,8 +64,7 @@ struct pending {
     enum relevance relevance;
     struct rp_block *block; /* owned reference to a consensus message; NULL for other messages */
     sim_site to;
-    uint64_t
-        stamp; /* The timestamp identifies a refused request, because a refusal names no nonce. */
+    uint64_t stamp; /* This identifies a refused request, because a refusal names no nonce. */
     bool has_arrived;
     double arrived_s;
 };
@@ -98,8 +96,7 @@ struct witness {
     uint64_t frame_count;
     struct witness_event last_flush;
 
-    char
-        first_file[WITNESS_PATH_BYTES]; /* the first file seen among those that the failure names */
+    char first_file[WITNESS_PATH_BYTES]; /* the first seen of the files that the failure names */
     bool has_several_files;
     uint64_t versions[WITNESS_VERSIONS_MAX]; /* the digest of each version's hash */
     unsigned version_count;

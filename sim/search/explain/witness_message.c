@@ -1,4 +1,5 @@
 /* Reconstructs the messages between nodes from what their two ends observe, and from a tap on the network. */
+#define _GNU_SOURCE /* memmem */
 #include <string.h>
 
 #include "protocol/base/error.h"
@@ -183,9 +184,9 @@ void witness_response_sent(struct witness *witness, const struct sim_trace_recor
                          : 0;
 }
 
-/* Finds the node's latest request for the file that reached the responding peer. */
-static bool find_answered_request(const struct witness *witness,
-                                  const struct sim_trace_record *record, size_t *index_out)
+/* Returns the index of the node's latest request for the file that reached the responding peer, or else pending_count. */
+static size_t find_answered_request(const struct witness *witness,
+                                    const struct sim_trace_record *record)
 {
     for (size_t at = witness->pending_count; at > 0; at -= 1) {
         const struct pending *pending = &witness->pending[at - 1];
@@ -193,29 +194,25 @@ static bool find_answered_request(const struct witness *witness,
             rp_view_equal(record->node_id, rp_view_text(pending->event.node)) &&
             rp_view_equal(record->observation.peer_id, rp_view_text(pending->event.peer)) &&
             rp_view_equal(record->observation.path, rp_view_text(pending->event.path))) {
-            *index_out = at - 1;
-            return true;
+            return at - 1;
         }
     }
-    return false;
+    return witness->pending_count;
 }
 
 void witness_response_received(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
-    size_t from = 0;
-    if (find_answered_request(witness, record, &from)) {
-        for (size_t at = from; at < witness->pending_count; at += 1) {
-            struct pending *pending = &witness->pending[at];
-            if (pending->event.request == 0 && pending->block == NULL &&
-                rp_view_equal(seen->path, rp_view_text(pending->event.path)) &&
-                rp_view_equal(seen->peer_id, rp_view_text(pending->event.node))) {
-                witness_copy(pending->event.peer, WITNESS_ID_BYTES, record->node_id);
-                add_message(witness, pending, sim_world_seconds(witness->world, record->time_ns),
-                            false);
-                remove_pending(witness, at);
-                return;
-            }
+    for (size_t at = find_answered_request(witness, record); at < witness->pending_count; at += 1) {
+        struct pending *pending = &witness->pending[at];
+        if (pending->event.request == 0 && pending->block == NULL &&
+            rp_view_equal(seen->path, rp_view_text(pending->event.path)) &&
+            rp_view_equal(seen->peer_id, rp_view_text(pending->event.node))) {
+            witness_copy(pending->event.peer, WITNESS_ID_BYTES, record->node_id);
+            add_message(witness, pending, sim_world_seconds(witness->world, record->time_ns),
+                        false);
+            remove_pending(witness, at);
+            return;
         }
     }
     witness_add_observation(witness, record);
@@ -223,38 +220,23 @@ void witness_response_received(struct witness *witness, const struct sim_trace_r
 
 /* ---- Consensus messages ------------------------------------------------------------------------------- */
 
-static bool contains(struct rp_view bytes, const char *text)
-{
-    size_t length = strlen(text);
-    for (size_t at = 0; length > 0 && at + length <= bytes.length_bytes; at += 1) {
-        if (bytes.bytes[at] == (uint8_t)text[0] && memcmp(bytes.bytes + at, text, length) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Finds the first path in the failure's message that occurs in one of the log entries. */
 static bool find_named_file(const struct witness *witness, const struct sim_raft_message *message,
                             char path_out[WITNESS_PATH_BYTES])
 {
-    const char *detail = witness->known.detail;
-    while (*detail != '\0') {
-        size_t length = strcspn(detail, " ,;()");
-        path_out[0] = '\0';
-        if (length > 0 && length < WITNESS_PATH_BYTES && memchr(detail, '/', length) != NULL) {
-            memcpy(path_out, detail, length);
-            path_out[length] = '\0';
-        }
-        for (size_t entry = 0; path_out[0] != '\0' && entry < sim_raft_entry_count(message);
-             entry += 1) {
-            if (contains(sim_raft_entry_at(message, entry).bytes, path_out)) {
+    for (const char *word = witness->known.detail; *word != '\0';) {
+        const size_t length = strcspn(word, " ,;()");
+        const bool is_path = length < WITNESS_PATH_BYTES && memchr(word, '/', length) != NULL;
+        for (size_t entry = 0; is_path && entry < sim_raft_entry_count(message); entry += 1) {
+            const struct rp_view bytes = sim_raft_entry_at(message, entry).bytes;
+            if (bytes.length_bytes > 0 &&
+                memmem(bytes.bytes, bytes.length_bytes, word, length) != NULL) {
+                witness_copy(path_out, WITNESS_PATH_BYTES, rp_view_make(word, length));
                 return true;
             }
         }
-        detail += length + (detail[length] != '\0');
+        word += length + (word[length] != '\0');
     }
-    path_out[0] = '\0';
     return false;
 }
 

@@ -12,29 +12,7 @@ struct search {
     const struct shrink_request *request;
     struct shrink_small *small;
     struct shrink_trials trials;
-    char phase[64];
-    size_t fault_count; /* in the smallest scenario so far */
-    double shown_s;
 };
-
-/* ---- Progress --------------------------------------------------------------------------------- */
-
-static void show_progress(struct search *search)
-{
-    const struct shrink_request *request = search->request;
-    if (request->tell != NULL) {
-        request->tell(request->context, search->phase, &search->trials, search->fault_count);
-    }
-    search->shown_s = request->now();
-}
-
-static void on_progress(struct shrink_trials *trials)
-{
-    struct search *search = trials->progress_context;
-    if (trials->now() - search->shown_s > 0.5) {
-        show_progress(search);
-    }
-}
 
 /* ---- The first run ---------------------------------------------------------------------------- */
 
@@ -95,13 +73,8 @@ static bool run_first(struct search *search)
         return false;
     }
     double began_s = request->now();
-    if (search->trials.timeout_s <= 0) {
-        search->trials.timeout_s = 3600;
-    }
-    search->trials.property = request->property;
-    bool is_run = shrink_trial_run(&search->trials, NULL, request->sets, request->set_count, record,
-                                   &small->first);
-    search->trials.property = NULL; /* the place is known from here on */
+    bool is_run =
+        shrink_trial_run(&search->trials, (struct shrink_job){.record = record}, &small->first);
     double took_s = request->now() - began_s;
     const struct shrink_report *first = &small->first;
     bool is_early = first->has_failure && first->time_s > 0 && first->time_s < first->virtual_s;
@@ -146,15 +119,16 @@ static int is_over(lua_State *lua)
 static int begin_phase(lua_State *lua)
 {
     struct search *search = shrink_lua_context(lua);
-    (void)snprintf(search->phase, sizeof search->phase, "%s", luaL_checkstring(lua, 1));
-    show_progress(search);
+    (void)snprintf(search->trials.phase, sizeof search->trials.phase, "%s",
+                   luaL_checkstring(lua, 1));
+    shrink_trials_show_progress(&search->trials);
     return 0;
 }
 
 static int set_fault_count(lua_State *lua)
 {
     struct search *search = shrink_lua_context(lua);
-    search->fault_count = (size_t)luaL_checkinteger(lua, 1);
+    search->trials.fault_count = (size_t)luaL_checkinteger(lua, 1);
     return 0;
 }
 
@@ -181,12 +155,13 @@ static int confirm(lua_State *lua)
     struct shrink_report *last = &search->small->last;
     struct shrink_trials trials = search->trials;
     trials.record_max = 0;
-    trials.is_interrupted = NULL; /* The result is worthless without this run. */
+    trials.is_interruptible = false; /* The result is worthless without this run. */
     FILE *record = tmpfile();
     if (record == NULL) {
         return 0;
     }
-    bool is_run = shrink_trial_run(&trials, lua_tostring(lua, 1), NULL, 0, record, last);
+    bool is_run = shrink_trial_run(
+        &trials, (struct shrink_job){lua_tostring(lua, 1), .record = record}, last);
     char *text = take_record(record);
     lua_pushstring(lua, text);
     free(text);
@@ -228,17 +203,11 @@ void shrink_make_small(const struct shrink_request *request, struct shrink_small
     memset(small_out, 0, sizeof *small_out);
     struct search search = {.request = request, .small = small_out};
     search.trials = (struct shrink_trials){
-        .path = request->path,
-        .seed = request->seed,
+        .request = request,
+        .is_interruptible = true,
         .is_no_loss = request->is_no_loss,
-        .jobs = request->jobs,
-        .timeout_s = request->timeout_s,
-        .now = request->now,
+        .timeout_s = request->timeout_s > 0 ? request->timeout_s : 3600,
         .deadline_s = request->budget_s > 0 ? began_s + request->budget_s : 0,
-        .tries_max = request->tries_max,
-        .is_interrupted = request->is_interrupted,
-        .progress = on_progress,
-        .progress_context = &search,
     };
     if (run_first(&search)) {
         run_search(&search);

@@ -8,32 +8,12 @@
 
 #include "sim/search/shrink/trial.h"
 
-struct shrink_request {
-    const char *path;
-    uint64_t seed;
-    const char *property; /* whose first violation it is about; NULL: the first of the run */
-    const char *const *sets;
-    size_t set_count;
-    bool is_no_loss; /* as `run --no-loss` */
-    unsigned jobs;
-    double timeout_s; /* a run; 0: from how long the first one took */
-    double budget_s;  /* for all; 0: none */
-    uint64_t tries_max;
-    bool is_faults_only;          /* leaves the rest as it is */
-    double (*now)(void);          /* seconds of a monotonic clock */
-    bool (*is_interrupted)(void); /* may be NULL */
-    /* Called now and then; may be NULL. */
-    void *context;
-    void (*tell)(void *context, const char *what, const struct shrink_trials *trials,
-                 size_t fault_count);
-};
-
 enum shrink_end {
     SHRINK_DONE,
-    SHRINK_CUT_SHORT, /* by an interrupt, the budget or the tries: what is there is smaller, and fails */
-    SHRINK_PASSES, /* the run does not fail */
-    SHRINK_ERROR,  /* the scenario is wrong, or the system refused; `error` tells */
-    SHRINK_UNLIKE  /* no text of its own fails alike; `error` has the details */
+    SHRINK_CUT_SHORT, /* by an interrupt, the budget or the tries; the text still fails */
+    SHRINK_PASSES,    /* the run does not fail */
+    SHRINK_ERROR,     /* the scenario is wrong, or the system refused; `error` tells */
+    SHRINK_UNLIKE     /* no text of its own fails alike; `error` has the details */
 };
 
 struct shrink_small {
@@ -59,5 +39,7 @@ json_t *shrink_arguments(const struct shrink_request *request, const char *small
 
 /* Runs the scenario file with a new process of this program, and returns whether it fails in the same way. */
 bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_failure *failure);
+/* Does the same with a text, in a temporary file. */
+bool shrink_text_fails_alone(const char *text, uint64_t seed, const struct shrink_failure *failure);
 
 #endif

@@ -6,17 +6,12 @@
 #include <string.h>
 
 #include "protocol/base/error.h"
-#include "sim/engine/trace.h"
 #include "sim/base/process/pool.h"
+#include "sim/engine/trace.h"
 #include "sim/result/failure_message.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "sim/search/shrink/passes.h"
-
-struct shrink_known {
-    uint64_t hash, length;
-    bool is_alike;
-};
 
 bool shrink_is_alike(const struct shrink_failure *left, const struct shrink_failure *right)
 {
@@ -33,7 +28,7 @@ static bool is_digit(char byte)
 }
 
 /* Numbers are what becomes smaller: they part no messages. */
-void shrink_take_what(const char *place, const char *detail, char what_out[SHRINK_NAME_MAX])
+static void take_what(const char *place, const char *detail, char what_out[SHRINK_NAME_MAX])
 {
     char message[SHRINK_NAME_MAX];
     size_t length = 0;
@@ -56,14 +51,15 @@ struct watched {
     const struct shrink_observer *observer; /* may be NULL */
 };
 
-static bool is_target(const struct shrink_failure *target, const struct sim_violation *violation)
+bool shrink_is_target(const struct shrink_failure *target, const char *property, const char *place,
+                      const char *detail)
 {
     char what[SHRINK_NAME_MAX];
-    if (target->is_crash || strcmp(violation->property, target->property) != 0 ||
-        strcmp(violation->place, target->place) != 0) {
+    if (target->is_crash || strcmp(property, target->property) != 0 ||
+        strcmp(place, target->place) != 0) {
         return false;
     }
-    shrink_take_what(violation->place, violation->detail, what);
+    take_what(place, detail, what);
     return strcmp(what, target->what) == 0;
 }
 
@@ -72,7 +68,8 @@ static void on_violated(void *context, struct sim_world *world,
                         const struct sim_violation *violation)
 {
     const struct watched *watched = context;
-    if (is_target(watched->target, violation)) {
+    if (shrink_is_target(watched->target, violation->property, violation->place,
+                         violation->detail)) {
         sim_world_interrupt(world);
     }
 }
@@ -112,13 +109,12 @@ static void tell_violation(struct shrink_report *report, const struct sim_violat
 
 /* The first that fails the run and was asked for; who asks for losses means one, if there is any. NULL: none. */
 static const struct sim_violation *find_asked(const struct shrink_trials *trials,
-                                              const struct sim_result *result)
+                                              const char *property, const struct sim_result *result)
 {
     const struct sim_violation *first = NULL;
     for (size_t row = 0; row < result->violation_count; row += 1) {
         const struct sim_violation *violation = &result->violations[row];
-        bool is_asked =
-            trials->property == NULL || strcmp(trials->property, violation->property) == 0;
+        bool is_asked = property == NULL || strcmp(property, violation->property) == 0;
         if (violation->is_tolerated || !is_asked) {
             continue;
         }
@@ -136,7 +132,7 @@ static void tell_failure(struct shrink_report *report, const struct sim_violatio
     report->has_failure = true;
     (void)snprintf(failure->property, sizeof failure->property, "%s", violation->property);
     (void)snprintf(failure->place, sizeof failure->place, "%s", violation->place);
-    shrink_take_what(violation->place, violation->detail, failure->what);
+    take_what(violation->place, violation->detail, failure->what);
     tell_violation(report, violation);
 }
 
@@ -172,10 +168,10 @@ static void find_target_loss(const struct shrink_failure *target, const struct s
     report->has_target = false;
 }
 
-static void tell_result(const struct shrink_trials *trials, const struct sim_result *result,
-                        struct shrink_report *report)
+static void tell_result(const struct shrink_trials *trials, const char *property,
+                        const struct sim_result *result, struct shrink_report *report)
 {
-    const struct sim_violation *asked = find_asked(trials, result);
+    const struct sim_violation *asked = find_asked(trials, property, result);
     report->virtual_s = result->virtual_seconds;
     tell_lost(result, report);
     if (asked != NULL) {
@@ -187,9 +183,9 @@ static void tell_result(const struct shrink_trials *trials, const struct sim_res
     }
     for (size_t row = 0; row < result->violation_count; row += 1) {
         const struct sim_violation *violation = &result->violations[row];
-        report->violation_count += !violation->is_tolerated;
         if (!violation->is_tolerated && !report->has_target &&
-            is_target(&trials->target, violation)) {
+            shrink_is_target(&trials->target, violation->property, violation->place,
+                             violation->detail)) {
             report->has_target = true;
             tell_violation(report, violation);
         }
@@ -227,43 +223,35 @@ struct runs {
     struct shrink_report *report; /* of a run alone */
 };
 
-struct job {
-    const char *text;
-    const char *const *sets;
-    size_t set_count;
-    FILE *record;
-    bool is_cut;                            /* ends at the target */
-    const struct shrink_observer *observer; /* may be NULL */
-};
-
 /* In this process. */
-static void run_text(const struct shrink_trials *trials, const struct job *job,
+static void run_text(const struct shrink_trials *trials, const struct shrink_job *job,
                      struct shrink_report *report_out)
 {
+    const struct shrink_request *request = trials->request;
+    const bool is_first = job->text == NULL;
     struct script_outcome outcome;
     struct watched watched = {.target = job->is_cut ? &trials->target : NULL,
                               .record_max = job->is_cut ? trials->record_max : 0,
                               .observer = job->observer};
     struct script_options options = {
-        .path = trials->path,
+        .path = request->path,
         .text = job->text,
-        .sets = job->sets,
-        .set_count = job->set_count,
-        .seed = trials->seed,
-        .is_no_loss = trials->is_no_loss && job->text == NULL,
+        .sets = request->sets,
+        .set_count = is_first ? request->set_count : 0,
+        .seed = request->seed,
+        .is_no_loss = is_first && request->is_no_loss,
         .record = job->record,
         .watch_context = &watched,
         .world_begins = world_begins,
     };
     memset(report_out, 0, sizeof *report_out);
-    if (script_run_file(&options, &outcome) != 0) {
-        sim_out_of_memory();
-    }
+    sim_must_succeed(script_run_file(&options, &outcome));
     report_out->is_complete = true;
     report_out->end = (int)outcome.end;
     (void)snprintf(report_out->error, sizeof report_out->error, "%s", outcome.error);
     if (outcome.result != NULL) {
-        tell_result(trials, outcome.result, report_out);
+        /* The place of the failure is known after the first run. */
+        tell_result(trials, is_first ? request->property : NULL, outcome.result, report_out);
         note_limit(&outcome.expect, report_out);
     }
     if (outcome.result != NULL && job->record != NULL) {
@@ -306,7 +294,7 @@ static bool holds_control(const struct shrink_trials *trials, const struct shrin
     bool is_same = strcmp(other, text) == 0; /* it fails, as is known */
     bool is_holding = !is_same && strcmp(other, control->text) == 0;
     if (!is_same && !is_holding) {
-        struct job job = {.text = other, .is_cut = true};
+        struct shrink_job job = {.text = other, .is_cut = true};
         struct shrink_report report;
         run_text(trials, &job, &report);
         is_holding = standing_of(trials, &report) >= control->least;
@@ -320,7 +308,7 @@ static int run_job(void *context, void *its_job, int result_file)
 {
     const struct runs *runs = context;
     const struct shrink_trials *trials = runs->trials;
-    const struct job *job = its_job;
+    const struct shrink_job *job = its_job;
     struct shrink_report report;
     run_text(trials, job, &report);
     for (size_t row = 0; row < trials->control_count && job->is_cut && report.has_target;
@@ -359,7 +347,7 @@ static struct process_pool *new_pool(struct runs *runs, unsigned jobs,
     const struct process_pool_spec spec = {
         .jobs = jobs,
         .kill_after_s = trials->timeout_s < 1 ? 1 : trials->timeout_s,
-        .now = trials->now,
+        .now = trials->request->now,
         .work = run_job,
         .ended = ended,
         .context = runs,
@@ -369,7 +357,7 @@ static struct process_pool *new_pool(struct runs *runs, unsigned jobs,
 
 static bool is_interrupted(const struct shrink_trials *trials)
 {
-    return trials->is_interrupted != NULL && trials->is_interrupted();
+    return trials->is_interruptible && trials->request->is_interrupted();
 }
 
 static bool end_alone(void *context, const struct process_ended *ended)
@@ -379,14 +367,14 @@ static bool end_alone(void *context, const struct process_ended *ended)
     return true;
 }
 
-static bool run_alone(const struct shrink_trials *trials, struct job *job,
+bool shrink_trial_run(const struct shrink_trials *trials, struct shrink_job job,
                       struct shrink_report *report_out)
 {
     struct runs runs = {.trials = trials, .report = report_out};
     char note[PROCESS_NOTE_BYTES] = "";
     struct process_pool *pool = new_pool(&runs, 1, end_alone);
     memset(report_out, 0, sizeof *report_out);
-    bool is_started = process_pool_start(pool, job, note) == 0;
+    bool is_started = process_pool_start(pool, &job, note) == 0;
     (void)snprintf(report_out->error, sizeof report_out->error, "%s",
                    is_started ? "ended from outside" : note);
     while (is_started && process_pool_running(pool) > 0 && !is_interrupted(trials)) {
@@ -396,29 +384,15 @@ static bool run_alone(const struct shrink_trials *trials, struct job *job,
     return is_started;
 }
 
-bool shrink_trial_run(const struct shrink_trials *trials, const char *text, const char *const *sets,
-                      size_t set_count, FILE *record, struct shrink_report *report_out)
-{
-    struct job job = {.text = text, .sets = sets, .set_count = set_count, .record = record};
-    return run_alone(trials, &job, report_out);
-}
-
-void shrink_trial_observe(const struct shrink_trials *trials, const char *text,
-                          const struct shrink_observer *observer, struct shrink_report *report_out)
-{
-    RP_ASSERT(trials->control_count == 0);
-    struct job job = {.text = text, .is_cut = true, .observer = observer};
-    (void)run_alone(trials, &job, report_out);
-}
-
 static enum shrink_standing run_control(struct shrink_trials *trials, const char *text)
 {
     struct shrink_trials alone = *trials;
-    struct job job = {.text = text, .is_cut = true};
+    struct shrink_job job = {.text = text, .is_cut = true};
     struct shrink_report report;
     alone.control_count = 0;
     trials->run_count += 1;
-    return run_alone(&alone, &job, &report) ? standing_of(trials, &report) : SHRINK_STANDS_BAD;
+    return shrink_trial_run(&alone, job, &report) ? standing_of(trials, &report)
+                                                  : SHRINK_STANDS_BAD;
 }
 
 void shrink_trials_add_controls(struct shrink_trials *trials, const char *text)
@@ -438,58 +412,33 @@ void shrink_trials_add_controls(struct shrink_trials *trials, const char *text)
     }
 }
 
-/* ---- Known texts ------------------------------------------------------------------------------ */
-
-static struct shrink_known hash_of(const char *text)
-{
-    struct shrink_known known = {UINT64_C(14695981039346656037), 0, false};
-    for (; text[known.length] != '\0'; known.length += 1) {
-        known.hash = (known.hash ^ (unsigned char)text[known.length]) * UINT64_C(1099511628211);
-    }
-    return known;
-}
-
-static const struct shrink_known *find_known(const struct shrink_trials *trials, const char *text)
-{
-    struct shrink_known wanted = hash_of(text);
-    for (size_t row = 0; row < trials->known.count; row += 1) {
-        const struct shrink_known *known = &trials->known.items[row];
-        if (known->hash == wanted.hash && known->length == wanted.length) {
-            return known;
-        }
-    }
-    return NULL;
-}
-
-static void remember(struct shrink_trials *trials, const char *text, bool is_alike)
-{
-    struct shrink_known *known = SIM_APPEND(trials->known);
-    *known = hash_of(text);
-    known->is_alike = is_alike;
-}
-
 void shrink_trials_clear(struct shrink_trials *trials)
 {
     for (size_t row = 0; row < trials->control_count; row += 1) {
         free(trials->controls[row].text);
     }
     trials->control_count = 0;
-    free(trials->known.items);
-    memset(&trials->known, 0, sizeof trials->known);
+    sim_hash_set_clear(&trials->tried, sim_libc_alloc());
+    sim_hash_set_clear(&trials->alike, sim_libc_alloc());
 }
 
 /* ---- Side by side ----------------------------------------------------------------------------- */
 
-bool shrink_trials_are_over(const struct shrink_trials *trials)
-{
-    return is_interrupted(trials) ||
-           (trials->deadline_s > 0 && trials->now() > trials->deadline_s) ||
-           (trials->tries_max > 0 && trials->try_count >= trials->tries_max);
-}
-
 static bool is_stopped(const struct shrink_trials *trials)
 {
-    return is_interrupted(trials) || (trials->deadline_s > 0 && trials->now() > trials->deadline_s);
+    return is_interrupted(trials) ||
+           (trials->deadline_s > 0 && trials->request->now() > trials->deadline_s);
+}
+
+bool shrink_trials_are_over(const struct shrink_trials *trials)
+{
+    return is_stopped(trials) || trials->try_count >= trials->request->tries_max;
+}
+
+void shrink_trials_show_progress(struct shrink_trials *trials)
+{
+    trials->request->on_progress(trials);
+    trials->shown_s = trials->request->now();
 }
 
 struct race {
@@ -497,9 +446,9 @@ struct race {
     struct shrink_trials *trials;
     struct process_pool *pool;
     const char *const *texts;
-    size_t next;      /* to be started */
-    size_t first;     /* that fails alike, so far */
-    struct job *jobs; /* owned; one a text */
+    size_t next;             /* to be started */
+    size_t first;            /* that fails alike, so far */
+    struct shrink_job *jobs; /* owned; one a text */
 };
 
 static bool is_alike(const struct shrink_trials *trials, const struct shrink_report *report)
@@ -510,13 +459,6 @@ static bool is_alike(const struct shrink_trials *trials, const struct shrink_rep
     return report->is_complete && report->has_target;
 }
 
-static void settle(struct race *race, size_t number, bool is_found)
-{
-    if (is_found && number < race->first) {
-        race->first = number;
-    }
-}
-
 /* Starts what may still matter, until all places are taken. */
 static void start_some(struct race *race)
 {
@@ -525,10 +467,10 @@ static void start_some(struct race *race)
     while (process_pool_has_room(race->pool) && race->next < race->first) {
         size_t number = race->next;
         race->next += 1;
-        const struct shrink_known *known = find_known(trials, race->texts[number]);
-        race->jobs[number] = (struct job){.text = race->texts[number], .is_cut = true};
-        if (known != NULL) {
-            settle(race, number, known->is_alike);
+        const uint64_t hash = rp_table_hash(rp_view_text(race->texts[number]));
+        race->jobs[number] = (struct shrink_job){.text = race->texts[number], .is_cut = true};
+        if (sim_hash_set_contains(&trials->tried, hash)) {
+            race->first = sim_hash_set_contains(&trials->alike, hash) ? number : race->first;
         } else if (process_pool_start(race->pool, &race->jobs[number], note) == 0) {
             trials->run_count += 1;
         }
@@ -538,14 +480,17 @@ static void start_some(struct race *race)
 static bool end_one(void *context, const struct process_ended *ended)
 {
     struct race *race = context;
-    const struct job *job = ended->job;
+    const struct shrink_job *job = ended->job;
     size_t number = (size_t)(job - race->jobs);
     struct shrink_report report;
     take_end(ended, &report);
-    bool is_found = is_alike(race->trials, &report);
+    const uint64_t hash = rp_table_hash(rp_view_text(job->text));
     race->trials->run_count += report.control_count;
-    remember(race->trials, race->texts[number], is_found);
-    settle(race, number, is_found);
+    (void)sim_hash_set_add(&race->trials->tried, sim_libc_alloc(), hash);
+    if (is_alike(race->trials, &report)) {
+        (void)sim_hash_set_add(&race->trials->alike, sim_libc_alloc(), hash);
+        race->first = number < race->first ? number : race->first;
+    }
     return true;
 }
 
@@ -553,21 +498,21 @@ static bool end_one(void *context, const struct process_ended *ended)
 static bool is_late(void *context, const void *job)
 {
     const struct race *race = context;
-    return (size_t)((const struct job *)job - race->jobs) > race->first;
+    return (size_t)((const struct shrink_job *)job - race->jobs) > race->first;
 }
 
 size_t shrink_trials_first(struct shrink_trials *trials, const char *const *texts, size_t count)
 {
     struct race race = {.runs.trials = trials, .trials = trials, .texts = texts, .first = count};
     race.jobs = sim_calloc(count, sizeof *race.jobs);
-    race.pool = new_pool(&race.runs, trials->jobs, end_one);
+    race.pool = new_pool(&race.runs, trials->request->jobs, end_one);
     start_some(&race);
     while (process_pool_running(race.pool) > 0 && !is_stopped(trials)) {
         (void)process_pool_wait(race.pool, 0.2);
         process_pool_drop(race.pool, is_late);
         start_some(&race);
-        if (trials->progress != NULL) {
-            trials->progress(trials);
+        if (trials->request->now() - trials->shown_s > 0.5) {
+            shrink_trials_show_progress(trials);
         }
     }
     bool is_cut = process_pool_running(race.pool) > 0;

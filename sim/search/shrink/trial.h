@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "sim/base/hash_set.h"
 #include "sim/base/memory.h"
 
 #define SHRINK_JOBS_MAX 64
@@ -35,15 +36,13 @@ struct shrink_report {
     char node[SHRINK_NAME_MAX];
     char detail[1024];
     double virtual_s;
-    uint64_t record_count; /* events and observations */
-    uint64_t violation_count;
+    uint64_t record_count;  /* events and observations */
     uint64_t control_count; /* controls that ran as well */
     uint64_t lost_count;    /* files that no disk has any more, ... */
     double lost_s;          /* ... when the first went, and which and why */
     char lost[1024];
     char error[1024];
-    char at_most
-        [128]; /* the exceeded limit as a field of `expect.at_most`; "": the failure is another one */
+    char at_most[128];   /* the exceeded limit as a field of `expect.at_most`, or "" */
     char remarks[16384]; /* sim_result_remarks as JSON; only a run that is recorded has them */
 };
 
@@ -61,35 +60,45 @@ struct shrink_control {
 };
 #define SHRINK_CONTROLS_MAX 2
 
-struct shrink_trials {
+struct shrink_trials;
+
+struct shrink_request {
     const char *path; /* of the scenario: where its `from` and `require` look */
     uint64_t seed;
-    const char *property; /* the failure is its first violation; NULL: the first of any */
-    bool
-        is_no_loss; /* a lost file is a failure, and is meant before others; texts say so themselves */
-    struct shrink_failure target;
+    const char *property; /* whose first violation it is about; NULL: the first of the run */
+    const char *const *sets;
+    size_t set_count;
+    bool is_no_loss; /* as `run --no-loss` */
     unsigned jobs;
+    double timeout_s; /* a run; 0: from how long the first one took */
+    double budget_s;  /* for all; 0: none */
+    uint64_t tries_max;
+    bool is_faults_only; /* leaves the rest as it is */
+    double (*now)(void); /* seconds of a monotonic clock */
+    bool (*is_interrupted)(void);
+    void (*on_progress)(const struct shrink_trials *trials);
+};
+
+struct shrink_trials {
+    const struct shrink_request *request; /* borrowed */
+    struct shrink_failure target;
     uint64_t record_max; /* a run with more events and observations does not fail alike; 0: none */
     double timeout_s;    /* real seconds a run; a run that takes longer does not fail alike */
-    double (*now)(void); /* seconds of a monotonic clock */
-    double deadline_s;   /* of that clock; 0: none */
-    uint64_t tries_max;
-    bool (*is_interrupted)(void); /* may be NULL */
+    double deadline_s;   /* of the request's clock; 0: none */
+    bool is_interruptible;
+    bool is_no_loss; /* A lost file takes precedence over other failures. */
     /* A text counts only when each of its controls ends as well as that of the first text. */
     struct shrink_control controls[SHRINK_CONTROLS_MAX];
     size_t control_count;
-    void (*progress)(struct shrink_trials *trials);
-    void *progress_context;
-    double run_s; /* real seconds that the first run took up to its failure; 0: it is not over */
-    /* Kept here. */
-    uint64_t try_count, run_count;
-    SIM_ARRAY(struct shrink_known) known; /* owned: texts that were tried */
-};
+    struct sim_hash_set tried, alike; /* the texts that were run, and those that failed alike */
 
-/* Runs once to the end; `text` NULL: the file itself, with the parameters. `record`: sim/script/record/script_record.h.
- * A crash is told in `failure`. False: the system refused, told in report->error. */
-bool shrink_trial_run(const struct shrink_trials *trials, const char *text, const char *const *sets,
-                      size_t set_count, FILE *record, struct shrink_report *report_out);
+    /* These members describe the progress. */
+    char phase[64];
+    size_t fault_count; /* in the smallest scenario so far */
+    double run_s; /* real seconds that the first run took up to its failure; 0: it is not over */
+    double shown_s;
+    uint64_t try_count, run_count;
+};
 
 /* Watches a run from within its process. */
 struct sim_world;
@@ -98,9 +107,16 @@ struct shrink_observer {
     void (*begin)(void *context, struct sim_world *world);
     void (*end)(void *context);
 };
-/* Runs the text until it fails as the target. */
-void shrink_trial_observe(const struct shrink_trials *trials, const char *text,
-                          const struct shrink_observer *observer, struct shrink_report *report_out);
+
+struct shrink_job {
+    const char *text; /* NULL runs the file itself, with the parameters of the request. */
+    FILE *record;     /* may be NULL (sim/script/record/script_record.h) */
+    bool is_cut;      /* The run ends when it fails as the target. */
+    const struct shrink_observer *observer; /* may be NULL */
+};
+/* Runs one job. A crash is reported in `failure`. Returns false if no process could be started; `error` says why. */
+bool shrink_trial_run(const struct shrink_trials *trials, struct shrink_job job,
+                      struct shrink_report *report_out);
 
 /* Runs the controls of the text (control.lua), and requires from now on those that do not fail as it does. */
 void shrink_trials_add_controls(struct shrink_trials *trials, const char *text);
@@ -109,8 +125,10 @@ size_t shrink_trials_first(struct shrink_trials *trials, const char *const *text
 /* Interrupted, out of time or of tries. */
 bool shrink_trials_are_over(const struct shrink_trials *trials);
 bool shrink_is_alike(const struct shrink_failure *left, const struct shrink_failure *right);
-/* `what` of a failure, from a violation. */
-void shrink_take_what(const char *place, const char *detail, char what_out[SHRINK_NAME_MAX]);
+/* Returns true if a violation with these members is the target. */
+bool shrink_is_target(const struct shrink_failure *target, const char *property, const char *place,
+                      const char *detail);
+void shrink_trials_show_progress(struct shrink_trials *trials);
 void shrink_trials_clear(struct shrink_trials *trials);
 
 #endif

@@ -1,23 +1,22 @@
 /* Verifies a written scenario in a process that shares no state with the search. */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
+#include "sim/base/builder.h"
 #include "sim/base/process/spawn.h"
+#include "sim/base/process/temporary.h"
 #include "sim/script/script.h"
 #include "sim/search/shrink/shrink.h"
 
 static bool is_violation_alike(json_t *violation, const struct shrink_failure *failure)
 {
     const char *property = NULL, *place = NULL, *detail = NULL;
-    char what[SHRINK_NAME_MAX];
-    if (json_is_true(json_object_get(violation, "tolerated")) ||
-        json_unpack(violation, "{ss ss ss}", "property", &property, "place", &place, "detail",
-                    &detail) != 0) {
-        return false;
-    }
-    shrink_take_what(place, detail, what);
-    return strcmp(property, failure->property) == 0 && strcmp(place, failure->place) == 0 &&
-           strcmp(what, failure->what) == 0;
+    return !json_is_true(json_object_get(violation, "tolerated")) &&
+           json_unpack(violation, "{ss ss ss}", "property", &property, "place", &place, "detail",
+                       &detail) == 0 &&
+           shrink_is_target(failure, property, place, detail);
 }
 
 bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_failure *failure)
@@ -48,4 +47,18 @@ bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_fai
     int exit_code = status >= 0 && WIFEXITED(status) ? WEXITSTATUS(status) : SCRIPT_END_PASS;
     return failure->is_crash ? exit_code >= SCRIPT_END_BROKEN
                              : exit_code == SCRIPT_END_FAIL && has_violation;
+}
+
+bool shrink_text_fails_alone(const char *text, uint64_t seed, const struct shrink_failure *failure)
+{
+    char *path = sim_format("%s/replisim-small-XXXXXX", process_temporary_root());
+    const int file = process_temporary_file(path);
+    const bool is_alike = file >= 0 && write(file, text, strlen(text)) == (ssize_t)strlen(text) &&
+                          shrink_fails_alone(path, seed, failure);
+    if (file >= 0) {
+        (void)close(file);
+        process_temporary_remove(path);
+    }
+    free(path);
+    return is_alike;
 }

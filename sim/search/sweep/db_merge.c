@@ -209,7 +209,7 @@ static int add_source(struct sweep_db *db, const char *target, const char *path,
 /* No journal: until it has its name nobody knows the file, and if this fails it is removed. */
 static int make_target(char *temporary, struct sweep_db **db_out)
 {
-    int handle = mkstemp(temporary);
+    int handle = process_temporary_file(temporary);
     mode_t mask = umask(0);
     umask(mask);
     if (handle < 0) {
@@ -217,7 +217,6 @@ static int make_target(char *temporary, struct sweep_db **db_out)
     }
     (void)fchmod(handle, 0666 & ~mask);
     close(handle);
-    process_temporary_add(temporary);
     struct sweep_db *db = *db_out = sweep_db_make(temporary);
     const bool is_made =
         sqlite3_open_v2(db->file, &db->handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_URI, NULL) ==

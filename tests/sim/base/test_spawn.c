@@ -68,22 +68,30 @@ TEST(temporary_files_are_removed_when_memory_runs_out)
     char folder[] = "/tmp/replisim-test-XXXXXX";
     ck_assert_ptr_nonnull(mkdtemp(folder));
     ck_assert_int_eq(chdir(folder), 0);
-    const char *const files[] = {"parents", "file", "kept", "folder/file"};
-    ck_assert_int_eq(mkdir("folder", 0700), 0);
-    for (int row = 0; row < ROWS(files); row += 1) {
-        ck_assert_int_eq(close(creat(files[row], 0600)), 0);
-    }
-    process_temporary_add("parents");
+    char parents[] = "parents-XXXXXX";
+    ck_assert_int_eq(close(process_temporary_file(parents)), 0);
     const pid_t child = fork();
     if (child == 0) {
-        process_temporary_add("file");
-        process_temporary_add("kept");
-        process_temporary_add("folder");
-        process_temporary_forget("kept");
-        sim_out_of_memory();
+        char file[] = "file-XXXXXX", kept[] = "kept-XXXXXX", tree[] = "tree-XXXXXX";
+        bool is_made = process_temporary_file(file) >= 0 && process_temporary_file(kept) >= 0 &&
+                       process_temporary_folder(tree);
+        process_temporary_forget(kept);
+        /* The link must go, and the folder that it leads to must stay. */
+        is_made = is_made && chdir(tree) == 0 && mkdir("inner", 0700) == 0 &&
+                  creat("inner/file", 0600) >= 0 && symlink(folder, "inner/link") == 0 &&
+                  chdir(folder) == 0 && symlink(kept, "kept") == 0;
+        if (is_made) {
+            sim_out_of_memory();
+        }
+        _exit(0);
     }
-    ck_assert_int_eq(waitpid(child, NULL, 0), child);
-    ck_assert_int_eq(unlink("parents"), 0);
+    int status = 0;
+    char kept[sizeof "kept-XXXXXX"] = "";
+    ck_assert_int_eq(waitpid(child, &status, 0), child);
+    ck_assert_int_eq(WEXITSTATUS(status), SIM_OUT_OF_MEMORY_EXIT_CODE);
+    ck_assert_int_eq(readlink("kept", kept, sizeof kept - 1), sizeof kept - 1);
+    ck_assert_int_eq(unlink(parents), 0);
+    ck_assert_int_eq(unlink(kept), 0);
     ck_assert_int_eq(unlink("kept"), 0);
     ck_assert_int_eq(rmdir(folder), 0);
 }

@@ -1,8 +1,6 @@
-#define _XOPEN_SOURCE 700 /* nftw */
-#include "sim/cli/commands/report_again.h"
+#include "sim/search/rerun.h"
 
 #include <errno.h>
-#include <ftw.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -10,9 +8,11 @@
 
 #include "reports/run/read.h"
 #include "sim/base/arguments.h"
+#include "sim/base/failure.h"
 #include "sim/base/memory.h"
 #include "sim/base/process/pool.h"
-#include "sim/cli/commands/commands.h"
+#include "sim/base/process/temporary.h"
+#include "sim/script/script.h"
 #include "sim/search/sweep/load/traces.h"
 
 struct job {
@@ -73,23 +73,23 @@ static bool can_run(struct job *job)
 
 /* ---- Running ----------------------------------------------------------------------------------- */
 
-static int replay(const char *traces, const char *folder)
+static int replay(const char *traces, const char *plots, const char *folder)
 {
-    char note[REPORT_NOTE_BYTES], plots[CLI_PATH_MAX];
-    cli_data_path("reports/plots", plots);
+    char note[REPORT_NOTE_BYTES];
     const bool is_drawn = mkdir(folder, 0777) == 0 && sweep_traces_write(traces, folder) &&
                           report_run_draw_staleness(folder, plots, note) == REPORT_OK;
-    return is_drawn ? CLI_EXIT_PASS : CLI_EXIT_BROKEN;
+    return is_drawn ? SCRIPT_END_PASS : SCRIPT_END_BROKEN;
 }
 
 /* Runs `replisim run ... --quiet --out FOLDER` in a worker process. */
 static int work(void *context, void *pointer, int result_file)
 {
+    const struct search_reruns *reruns = context;
     struct job *job = pointer;
     const char *path = report_text(job->arguments, "path", "");
-    (void)context, (void)result_file;
+    (void)result_file;
     if (is_report(job->arguments)) {
-        return replay(path, job->again->folder);
+        return replay(path, reruns->plots, job->again->folder);
     }
     sim_arguments_add(job->arguments, "--quiet", NULL);
     sim_arguments_add(job->arguments, "--out", job->again->folder);
@@ -104,21 +104,19 @@ static int work(void *context, void *pointer, int result_file)
         }
     }
     *SIM_APPEND(words) = NULL;
-    const int code = cli_run_for_staleness((int)words.count - 1, words.items);
-    for (size_t i = 0; i < words.count; i++) {
-        free(words.items[i]);
-    }
-    free((void *)words.items);
-    return code;
+    return reruns->run((int)words.count - 1,
+                       words.items); /* The words last until the worker ends. */
 }
 
 /* Another program or a changed scenario may give a different run. */
-static void check(struct job *job, const struct process_ended *ended)
+static bool check(void *context, const struct process_ended *ended)
 {
+    const struct job *job = ended->job;
     struct many_rerun *again = job->again;
     struct report_run run = {0};
     char note[REPORT_NOTE_BYTES];
-    if (ended->is_signalled || ended->code > CLI_EXIT_FAIL ||
+    (void)context;
+    if (ended->is_signalled || ended->code > SCRIPT_END_FAIL ||
         report_read(again->folder, &run, note) != REPORT_OK) {
         snprintf(again->note, sizeof again->note, "No curves: the run could not be repeated.");
         again->folder[0] = '\0';
@@ -128,19 +126,13 @@ static void check(struct job *job, const struct process_ended *ended)
                  "is not the one that made the results.");
     }
     report_read_clear(&run);
-}
-
-static bool ended(void *context, const struct process_ended *how)
-{
-    (void)context;
-    check(how->job, how);
     return true;
 }
 
-static void run_jobs(struct job *jobs, size_t count)
+static void run_jobs(struct search_reruns *reruns, struct job *jobs, size_t count)
 {
     const struct process_pool_spec spec = {
-        .jobs = cli_default_jobs(64), .now = cli_watch_now, .work = work, .ended = ended};
+        .jobs = reruns->jobs, .now = reruns->now, .work = work, .ended = check, .context = reruns};
     struct process_pool *pool = process_pool_new(&spec);
     for (size_t i = 0; i < count; i++) {
         char note[PROCESS_NOTE_BYTES];
@@ -160,39 +152,29 @@ static void run_jobs(struct job *jobs, size_t count)
 
 /* ---- All groups -------------------------------------------------------------------------------- */
 
-static bool make_folder(struct cli_again *again)
+bool search_reruns_run(struct search_reruns *reruns, const struct many_report *report,
+                       struct sim_builder *error_out)
 {
-    const char *place = getenv("TMPDIR");
-    snprintf(again->folder, sizeof again->folder, "%.150s/replisim-XXXXXX",
-             place != NULL && place[0] != '\0' ? place : "/tmp");
-    if (mkdtemp(again->folder) == NULL) {
-        cli_error("replisim report: %s: %s", again->folder, strerror(errno));
-        again->folder[0] = '\0';
-        return false;
-    }
-    return true;
-}
-
-bool cli_again_run(struct cli_again *again, const struct many_report *report)
-{
-    if (!make_folder(again)) {
-        return false;
+    (void)snprintf(reruns->folder, sizeof reruns->folder, "%.150s/replisim-XXXXXX",
+                   process_temporary_root());
+    if (!process_temporary_folder(reruns->folder)) {
+        return sim_fail(error_out, "%s: %s", reruns->folder, strerror(errno));
     }
     size_t group_count = report->set->group_count, count = 0;
     struct job *jobs = sim_calloc(group_count, sizeof *jobs);
-    again->runs = sim_calloc(group_count, sizeof *again->runs);
+    reruns->runs = sim_calloc(group_count, sizeof *reruns->runs);
     for (size_t i = 0; i < group_count; i++) {
         const struct many_run *worst = report->summaries[i].worst;
-        struct job job = {worst, &again->runs[i],
+        struct job job = {worst, &reruns->runs[i],
                           worst != NULL ? sim_arguments_parse(worst->repeat) : NULL};
         if (worst != NULL && can_run(&job)) {
-            snprintf(job.again->folder, sizeof job.again->folder, "%s/%zu", again->folder, i + 1);
+            snprintf(job.again->folder, sizeof job.again->folder, "%s/%zu", reruns->folder, i + 1);
             jobs[count++] = job;
         } else {
             json_decref(job.arguments);
         }
     }
-    run_jobs(jobs, count);
+    run_jobs(reruns, jobs, count);
     for (size_t i = 0; i < count; i++) {
         json_decref(jobs[i].arguments);
     }
@@ -200,17 +182,8 @@ bool cli_again_run(struct cli_again *again, const struct many_report *report)
     return true;
 }
 
-static int remove_one(const char *path, const struct stat *about, int kind, struct FTW *where)
+void search_reruns_clear(struct search_reruns *reruns)
 {
-    (void)about, (void)kind, (void)where;
-    return remove(path);
-}
-
-void cli_again_clear(struct cli_again *again)
-{
-    if (again->folder[0] != '\0') {
-        (void)nftw(again->folder, remove_one, 8, FTW_DEPTH | FTW_PHYS);
-    }
-    free(again->runs);
-    *again = (struct cli_again){.runs = NULL};
+    process_temporary_remove(reruns->folder);
+    free(reruns->runs);
 }
