@@ -12,7 +12,7 @@ replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_sim PR
 replisim_library(replisim_process FOLDERS base/process DEPENDS replisim_base)
 replisim_library(replisim_shrink FOLDERS search/shrink search/explain
     DEPENDS replisim_script replisim_process replisim_lua replisim_reports)
-replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load
+replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load search/sweep/summary
     DEPENDS replisim_script replisim_process replisim_reports
     PRIVATE PkgConfig::SQLITE3)
 replisim_library(replisim_search FOLDERS search DEPENDS replisim_sweep replisim_lag_reports)

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "sim/search/sweep/summary.h"
+#include "sim/search/sweep/summary/summary.h"
 
 /* On standard error: a bar that moves on a terminal, else a line now and then. */
 struct cli_progress {

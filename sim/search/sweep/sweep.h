@@ -9,7 +9,7 @@
  *   run.h     what one run gave; the border between the workers (sim/base/process/pool.h) and everything that follows
  *   db.h      the database of results: resume, merge, query
  *   group.h   failures by cause
- *   junit.h, progress.h, ...  what people and other programs read */
+ *   summary/  the summary and the JUnit report of a whole sweep */
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_SWEEP_H
 #define REPLISIM_SIM_SEARCH_SWEEP_SWEEP_H
 

@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "sim/search/sweep/group.h"
-#include "sim/search/sweep/junit.h"
+#include "sim/search/sweep/summary/junit.h"
 #include "tests/lib/view.h"
 #include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"

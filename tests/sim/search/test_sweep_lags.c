@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/search/sweep/lags.h"
+#include "sim/search/sweep/summary/lags.h"
 #include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"
 

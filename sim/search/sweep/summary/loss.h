@@ -1,6 +1,6 @@
 /* Summarizes the files that the runs of a sweep lost, by scenario, with seeds and an example. */
-#ifndef REPLISIM_SIM_SEARCH_SWEEP_LOSS_H
-#define REPLISIM_SIM_SEARCH_SWEEP_LOSS_H
+#ifndef REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_LOSS_H
+#define REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_LOSS_H
 
 #include "sim/search/sweep/run.h"
 

@@ -1,16 +1,16 @@
 /* What a sweep came to, told from its database: a sweep that was resumed says the same as one that was
  * not, and so does one with other --jobs. */
-#ifndef REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_H
-#define REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_H
+#ifndef REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_SUMMARY_H
+#define REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_SUMMARY_H
 
 #include "reports/run/remarks.h"
 #include "sim/result/reach.h"
 #include "sim/search/sweep/coverage.h"
 #include "sim/search/sweep/db.h"
 #include "sim/search/sweep/group.h"
-#include "sim/search/sweep/junit.h"
-#include "sim/search/sweep/lags.h"
-#include "sim/search/sweep/loss.h"
+#include "sim/search/sweep/summary/junit.h"
+#include "sim/search/sweep/summary/lags.h"
+#include "sim/search/sweep/summary/loss.h"
 #include "sim/search/sweep/runner.h"
 
 /* Names of c:sometimes that are kept of one scenario; names made at run time might have no end. */

@@ -1,7 +1,7 @@
 /* Summarizes the replication lag of a sweep by scenario. The unit is a run rather than a copy, because the copies of
  * one run share its faults. `replisim report` gives more detail, with confidence intervals. */
-#ifndef REPLISIM_SIM_SEARCH_SWEEP_LAGS_H
-#define REPLISIM_SIM_SEARCH_SWEEP_LAGS_H
+#ifndef REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_LAGS_H
+#define REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_LAGS_H
 
 #include "sim/search/sweep/run.h"
 

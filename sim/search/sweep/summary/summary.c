@@ -1,4 +1,4 @@
-#include "sim/search/sweep/summary.h"
+#include "sim/search/sweep/summary/summary.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-#include "sim/search/sweep/lags.h"
+#include "sim/search/sweep/summary/lags.h"
 
 #include <math.h>
 #include <stdlib.h>

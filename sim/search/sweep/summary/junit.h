@@ -1,7 +1,7 @@
 /* Collects the runs of a sweep for its JUnit report, which sim/cli/views/junit.lua prints. Each scenario is one test
  * case, with its failing seeds, their causes (group.h), its lost files, warnings and releases. */
-#ifndef REPLISIM_SIM_SEARCH_SWEEP_JUNIT_H
-#define REPLISIM_SIM_SEARCH_SWEEP_JUNIT_H
+#ifndef REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_JUNIT_H
+#define REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_JUNIT_H
 
 #include "sim/search/sweep/run.h"
 

@@ -1,4 +1,4 @@
-#include "sim/search/sweep/loss.h"
+#include "sim/search/sweep/summary/loss.h"
 
 #include <stdlib.h>
 #include <string.h>

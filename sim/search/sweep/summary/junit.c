@@ -1,4 +1,4 @@
-#include "sim/search/sweep/junit.h"
+#include "sim/search/sweep/summary/junit.h"
 
 #include <stdlib.h>
 
@@ -7,7 +7,7 @@
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/search/sweep/group.h"
-#include "sim/search/sweep/loss.h"
+#include "sim/search/sweep/summary/loss.h"
 
 struct test_case {
     char *path, *scenario; /* owned */
