@@ -62,9 +62,8 @@ static const char *parameter_value(size_t quantity, char text_out[VALUE_BYTES])
     const struct calibrate_spread *spread = &measured.spreads[quantity];
     if (quantities[quantity].kind == RANGE) {
         double radius_s = fmin(spread->high - spread->low, spread->median - spread->least);
-        char *rest = stpcpy(
-            text_out + write_scaled(text_out, (spread->median - radius_s) * 1e9, times), "..");
-        write_scaled(rest, (spread->median + radius_s) * 1e9, times);
+        int length = write_scaled(text_out, (spread->median - radius_s) * 1e9, times);
+        write_scaled(stpcpy(text_out + length, ".."), (spread->median + radius_s) * 1e9, times);
     } else if (quantities[quantity].kind == DURATION) {
         write_scaled(text_out, spread->median * 1e9, times);
     } else {

@@ -171,7 +171,7 @@ static bool apply_weight(const char *pair)
     }
     for (size_t i = 0; i < given.inputs.scenarios.count; i++) {
         struct sweep_scenario *scenario = &given.inputs.scenarios.items[i];
-        if (rp_view_equal(rp_view_text(scenario->name), rp_view_make(pair, length))) {
+        if (rp_view_is(rp_view_make(pair, length), scenario->name)) {
             scenario->weight = (uint32_t)weight;
             return true;
         }

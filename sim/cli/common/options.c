@@ -146,8 +146,7 @@ const struct cli_option *cli_option_find(const struct cli_command *command, stru
 {
     for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
         if (is_option(row) &&
-            (rp_view_equal(name, rp_view_text(row->name)) ||
-             (row->alias != NULL && rp_view_equal(name, rp_view_text(row->alias))))) {
+            (rp_view_is(name, row->name) || (row->alias != NULL && rp_view_is(name, row->alias)))) {
             return row;
         }
     }

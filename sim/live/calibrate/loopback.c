@@ -190,10 +190,10 @@ static bool ask(struct calibrate_loopback *loopback, uint64_t response_bytes)
 {
     struct end *end = &loopback->end;
     struct rp_block *block = NULL;
-    uint8_t *request = NULL;
-    sim_must_succeed(rp_block_new(sim_libc_alloc(), REQUEST_BYTES, &block, &request));
-    memset(request, 0, REQUEST_BYTES);
+    uint8_t request[REQUEST_BYTES] = {0};
     memcpy(request, &response_bytes, sizeof response_bytes);
+    sim_must_succeed(
+        rp_block_copy(sim_libc_alloc(), rp_view_make(request, sizeof request), &block));
     end->received_bytes = 0;
     (void)end->port.send(end->port.state, end->conn, rp_chunk_of(block));
     rp_block_release(block);

@@ -61,8 +61,7 @@ static enum finding expect_refusal(struct conform_session *session, const char *
     struct rp_view refusal = session_refusal(ack);
     bool is_plain = session->traits->wire_fields == RP_WIRE_PLAIN && refusal.length_bytes == 0 &&
                     strcmp(code, "manifest") != 0;
-    return rp_view_equal(ack->status, rp_view_text("error")) &&
-                   (is_plain || rp_view_equal(refusal, rp_view_text(code)))
+    return rp_view_is(ack->status, "error") && (is_plain || rp_view_is(refusal, code))
                ? FOUND_RIGHT
                : FOUND_OTHER;
 }
@@ -249,9 +248,8 @@ static enum finding check_command_mac(struct conform_session *session)
     if (expect_message(session, RP_MSG_FORWARD_APPLY_ACK) != FOUND_RIGHT) {
         return FOUND_WRONG;
     }
-    return rp_view_equal(session->answer.as.forward_apply_ack.code, rp_view_text("auth"))
-               ? FOUND_RIGHT
-               : FOUND_OTHER;
+    return rp_view_is(session->answer.as.forward_apply_ack.code, "auth") ? FOUND_RIGHT
+                                                                         : FOUND_OTHER;
 }
 
 static enum finding check_heartbeat_replay(struct conform_session *session)
@@ -269,8 +267,7 @@ static enum finding check_fetch_replay(struct conform_session *session)
     session_ask(session); /* send the same frame again */
     return session->heard != HEARD_MESSAGE || session->answer.type != RP_MSG_FETCH_FILE_ACK
                ? FOUND_WRONG
-           : rp_view_equal(session_refusal(&session->answer.as.fetch_file_ack),
-                           rp_view_text("manifest"))
+           : rp_view_is(session_refusal(&session->answer.as.fetch_file_ack), "manifest")
                ? FOUND_OTHER
                : FOUND_RIGHT;
 }
@@ -348,7 +345,7 @@ static enum finding fetch_body(struct conform_session *session, int64_t byte_off
         return FOUND_WRONG;
     }
     const struct rp_fetch_file_ack *ack = &session->answer.as.fetch_file_ack;
-    if (!rp_view_equal(ack->status, rp_view_text("ok")) || ack->size_bytes < 0 ||
+    if (!rp_view_is(ack->status, "ok") || ack->size_bytes < 0 ||
         ack->sha256.length_bytes != RP_SHA256_HEX) {
         return FOUND_WRONG;
     }

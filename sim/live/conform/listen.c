@@ -174,7 +174,7 @@ static void on_registered(struct conform_listener *listener, const struct rp_mes
         return;
     }
     bool is_ack = answer != NULL && answer->type == RP_MSG_FORWARD_APPLY_ACK;
-    if (!is_ack || !rp_view_equal(answer->as.forward_apply_ack.status, rp_view_text("ok"))) {
+    if (!is_ack || !rp_view_is(answer->as.forward_apply_ack.status, "ok")) {
         refuse(listener, ITEM_COMMAND,
                is_ack ? "the node refuses a registration: " : "a registration is not answered",
                is_ack ? answer->as.forward_apply_ack.error : rp_view_make(NULL, 0));

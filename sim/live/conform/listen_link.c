@@ -67,10 +67,8 @@ void listen_link_send(struct listen_link *link, struct rp_view bytes)
 {
     const struct rp_net_port *net = &link->listener->spec.net;
     struct rp_block *block;
-    uint8_t *copy;
     RP_ASSERT(bytes.length_bytes > 0);
-    sim_must_succeed(rp_block_new(sim_libc_alloc(), bytes.length_bytes, &block, &copy));
-    memcpy(copy, bytes.bytes, bytes.length_bytes);
+    sim_must_succeed(rp_block_copy(sim_libc_alloc(), bytes, &block));
     /* Every message fits into the send buffer. */
     (void)net->send(net->state, link->conn, rp_chunk_of(block));
     rp_block_release(block);

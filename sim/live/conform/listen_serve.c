@@ -252,7 +252,7 @@ static struct listen_probe *find_probe(struct conform_listener *listener,
 {
     for (size_t i = 0; i < conform_listen_count(); i++) {
         struct listen_probe *probe = &listener->probes[i];
-        if (probe->is_offered && rp_view_equal(request->path, rp_view_text(probe->path))) {
+        if (probe->is_offered && rp_view_is(request->path, probe->path)) {
             return probe;
         }
     }

@@ -14,14 +14,6 @@ static bool is_signed(struct conform_session *session)
                                    port->wall_unix_s(port->state), &session->answer);
 }
 
-/* Earlier releases of Arc name the reason. */
-static bool names_cluster_mismatch(const struct conform_session *session)
-{
-    static const char TEXT[] = "cluster name mismatch";
-    struct rp_view error = session->answer.as.join_response.error;
-    return error.length_bytes >= sizeof TEXT - 1 && memcmp(error.bytes, TEXT, sizeof TEXT - 1) == 0;
-}
-
 int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_out)
 {
     const struct conform_port *port = session->spec->port;
@@ -40,8 +32,10 @@ int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_ou
     if (verdict == RP_PROBE_REPLISIM || (is_refusal && is_signed(session))) {
         *vote_out = CONFORM_VOTE_NONE;
     } else {
-        *vote_out = is_refusal && names_cluster_mismatch(session) ? CONFORM_VOTE_GIVEN
-                                                                  : CONFORM_VOTE_UNKNOWN;
+        /* Earlier releases of Arc name the reason. */
+        bool is_arc = is_refusal && rp_view_starts_with(session->answer.as.join_response.error,
+                                                        rp_view_text("cluster name mismatch"));
+        *vote_out = is_arc ? CONFORM_VOTE_GIVEN : CONFORM_VOTE_UNKNOWN;
     }
     session_hang_up(session);
     return session->error;

@@ -15,12 +15,11 @@ static enum conform_outlook fetch(struct conform_session *session, enum session_
         return CONFORM_GOOD;
     }
     struct rp_view refusal = session_refusal(&session->answer.as.fetch_file_ack);
-    bool is_absent = rp_view_equal(refusal, rp_view_text("manifest")) ||
-                     rp_view_equal(refusal, rp_view_text("not_found"));
+    bool is_absent = rp_view_is(refusal, "manifest") || rp_view_is(refusal, "not_found");
     bool is_refused = heartbeat == HEARD_CLOSE;
-    return is_refused && rp_view_equal(refusal, rp_view_text("auth")) ? CONFORM_STRANGER
-           : path != NULL && is_absent                                ? CONFORM_NO_FILE
-                                                                      : CONFORM_GOOD;
+    return is_refused && rp_view_is(refusal, "auth") ? CONFORM_STRANGER
+           : path != NULL && is_absent               ? CONFORM_NO_FILE
+                                                     : CONFORM_GOOD;
 }
 
 int conform_look(struct conform_session *session, enum conform_outlook *outlook_out)

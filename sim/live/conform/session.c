@@ -201,7 +201,7 @@ void conform_frame_insert(struct rp_buffer *frame, size_t offset, const char *te
     const size_t moved_bytes = frame->length_bytes - offset;
     sim_must_succeed(rp_buffer_append(frame, inserted));
     memmove(frame->bytes + offset + inserted.length_bytes, frame->bytes + offset, moved_bytes);
-    memcpy(frame->bytes + offset, inserted.bytes, inserted.length_bytes);
+    rp_view_copy(frame->bytes + offset, inserted);
     for (int i = 0; i < 4; i++) {
         frame->bytes[i] = (uint8_t)((frame->length_bytes - 4) >> (24 - 8 * i));
     }
@@ -300,11 +300,9 @@ struct rp_view session_refusal(const struct rp_fetch_file_ack *ack)
     if (ack->code.length_bytes > 0) {
         return ack->code;
     }
-    return rp_view_equal(ack->error, rp_view_text("file not in manifest"))
-               ? rp_view_text("manifest")
-           : rp_view_equal(ack->error, rp_view_text("file not found on local backend"))
-               ? rp_view_text("not_found")
-               : rp_view_make(NULL, 0);
+    return rp_view_is(ack->error, "file not in manifest")              ? rp_view_text("manifest")
+           : rp_view_is(ack->error, "file not found on local backend") ? rp_view_text("not_found")
+                                                                       : rp_view_make(NULL, 0);
 }
 
 void conform_copy_printable(struct rp_view text, char *copy_out, size_t copy_bytes)

@@ -167,7 +167,7 @@ static bool is_target_path(void *context, struct rp_view path)
 {
     const struct script_drill_step *step = context;
     for (size_t row = 0; row < step->path_count; row += 1) {
-        if (rp_view_equal(path, rp_view_text(step->paths[row]))) {
+        if (rp_view_is(path, step->paths[row])) {
             return true;
         }
     }

@@ -472,15 +472,10 @@ static void take_observation(struct sim_replay *replay, struct replay_node *node
     see_transfer(replay, node, &seen);
 }
 
-static bool is_text(struct rp_view text, const char *wanted)
-{
-    return rp_view_equal(text, rp_view_text(wanted));
-}
-
 static void take_note(struct sim_replay *replay, const struct sim_trace_entry *entry)
 {
-    bool is_begin = is_text(entry->note, "life-begins");
-    bool is_end = is_text(entry->note, "life-killed") || is_text(entry->note, "life-stopped");
+    bool is_begin = rp_view_is(entry->note, "life-begins");
+    bool is_end = rp_view_is(entry->note, "life-killed") || rp_view_is(entry->note, "life-stopped");
     struct replay_node *node = is_begin || is_end ? node_of(replay, entry->text) : NULL;
     if (node != NULL && is_begin) {
         begin_process(replay, node);
@@ -512,22 +507,22 @@ static void end_scenario(struct sim_replay *replay)
 static void take_mark_of_node(struct sim_replay *replay, struct replay_node *node,
                               const struct sim_trace_entry *entry)
 {
-    if (is_text(entry->mark, "process")) {
+    if (rp_view_is(entry->mark, "process")) {
         begin_process(replay, node);
     } else if (entry->mark.length_bytes > 5 && memcmp(entry->mark.bytes, "gone-", 5) == 0) {
         add_loss(replay, node, entry->text);
-    } else if (is_text(entry->mark, "volume-taken") && entry->text.length_bytes != 0) {
+    } else if (rp_view_is(entry->mark, "volume-taken") && entry->text.length_bytes != 0) {
         swap_disks(replay, node, node_of(replay, entry->text));
-    } else if (is_text(entry->mark, "replaced") && !node->is_up) {
+    } else if (rp_view_is(entry->mark, "replaced") && !node->is_up) {
         node->is_gone = true;
         sim_lag_retires(replay->copies, node->number);
     } else if (entry->is_fault && entry->fault.kind == SIM_FAULT_PAUSE) {
         node->is_frozen = node->is_up && !entry->fault.is_end;
         update_state(replay, node);
-    } else if (is_text(entry->mark, "serving")) {
-        node->serving = is_text(entry->text, "yes")  ? SIM_SERVING_YES
-                        : is_text(entry->text, "no") ? SIM_SERVING_NO
-                                                     : SIM_SERVING_IF_READY;
+    } else if (rp_view_is(entry->mark, "serving")) {
+        node->serving = rp_view_is(entry->text, "yes")  ? SIM_SERVING_YES
+                        : rp_view_is(entry->text, "no") ? SIM_SERVING_NO
+                                                        : SIM_SERVING_IF_READY;
         update_state(replay, node);
     }
 }
@@ -538,15 +533,15 @@ static void take_mark(struct sim_replay *replay, const struct sim_trace_entry *e
     if (entry->is_fault) {
         sim_faults_record(replay->faults, &entry->fault, elapsed_ns(replay));
     }
-    if (is_text(entry->mark, "phase") && is_text(entry->text, "story")) {
+    if (rp_view_is(entry->mark, "phase") && rp_view_is(entry->text, "story")) {
         begin_scenario(replay);
-    } else if (is_text(entry->mark, "phase")) {
+    } else if (rp_view_is(entry->mark, "phase")) {
         end_scenario(replay);
-    } else if (is_text(entry->mark, "release") && rp_release_parse(entry->text, &release)) {
+    } else if (rp_view_is(entry->mark, "release") && rp_release_parse(entry->text, &release)) {
         replay->releases |= 1U << release;
-    } else if (is_text(entry->mark, "rest")) {
+    } else if (rp_view_is(entry->mark, "rest")) {
         (void)sim_replay_ends(replay, replay->now_ns);
-    } else if (is_text(entry->mark, "window") && replay->is_begun && !replay->is_over) {
+    } else if (rp_view_is(entry->mark, "window") && replay->is_begun && !replay->is_over) {
         char window[256];
         snprintf(window, sizeof window, "%.*s", (int)entry->text.length_bytes, entry->text.bytes);
         sim_lag_window_begins(replay->copies, window, replay->now_ns);

@@ -111,7 +111,7 @@ void trace_survey_see(struct trace_survey *survey, const struct sim_trace_entry 
 {
     const struct rp_observation *seen = &entry->seen;
     if (!entry->is_observation) {
-        if (rp_view_equal(entry->mark, rp_view_text("lost"))) {
+        if (rp_view_is(entry->mark, "lost")) {
             char digits[24];
             snprintf(digits, sizeof digits, "%.*s", (int)entry->text.length_bytes,
                      entry->text.bytes);

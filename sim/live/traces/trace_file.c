@@ -97,9 +97,8 @@ static struct rp_view without_zeros(struct rp_view line)
 
 static bool has_line_prefix(struct rp_view line)
 {
-    static const char begin[] = "{\"time_ns\":";
-    size_t length = line.length_bytes < sizeof begin - 1 ? line.length_bytes : sizeof begin - 1;
-    return memcmp(line.bytes, begin, length) == 0;
+    const struct rp_view prefix = rp_view_text("{\"time_ns\":");
+    return rp_view_starts_with(line, prefix) || rp_view_starts_with(prefix, line);
 }
 
 int trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out,

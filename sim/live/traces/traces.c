@@ -58,7 +58,7 @@ static void report_progress(struct reader *reader, const struct source *source)
 
 static bool is_process_start(const struct sim_trace_entry *entry)
 {
-    return rp_view_equal(entry->mark, rp_view_text("process"));
+    return rp_view_is(entry->mark, "process");
 }
 
 /* ---- The first pass -------------------------------------------------------------------------- */
@@ -100,7 +100,7 @@ static int take_first(struct reader *reader, struct source *source,
 static int survey_line(struct reader *reader, struct source *source,
                        const struct sim_trace_entry *entry, uint64_t *incarnation)
 {
-    if (!rp_view_equal(entry->node, rp_view_text(source->node))) {
+    if (!rp_view_is(entry->node, source->node)) {
         return refuse(reader, source, "is of another node than the lines above; one file a node");
     }
     *incarnation += is_process_start(entry) || *incarnation == 0;
@@ -372,7 +372,7 @@ static bool precedes_traces(const struct reader *reader,
 {
     int64_t ahead_ns = 0;
     for (size_t row = 0; row < reader->head_count; row += 1) {
-        if (rp_view_equal(rp_view_text(reader->heads[row]->node), registration->origin)) {
+        if (rp_view_is(registration->origin, reader->heads[row]->node)) {
             ahead_ns = reader->heads[row]->ahead_ns;
         }
     }

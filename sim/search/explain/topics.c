@@ -110,7 +110,7 @@ static const struct {
 /* A successful download is routine, because the arrival of the file already shows it. */
 static bool is_routine_outcome(const struct rp_observation *seen)
 {
-    return rp_view_equal(seen->code, rp_view_text("heartbeat")) ||
+    return rp_view_is(seen->code, "heartbeat") ||
            (seen->kind == RP_SEE_FETCH_END && seen->value == RP_FETCH_OK) ||
            (seen->kind == RP_SEE_PULL_END &&
             (seen->value == RP_PULL_PULLED || seen->value == RP_PULL_PRESENT));

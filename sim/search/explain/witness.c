@@ -27,9 +27,7 @@ static const struct {
 void witness_copy(char *target, size_t size, struct rp_view view)
 {
     size_t length = view.length_bytes < size - 1 ? view.length_bytes : size - 1;
-    if (length > 0) {
-        memcpy(target, view.bytes, length);
-    }
+    rp_view_copy(target, rp_view_make(view.bytes, length));
     target[length] = '\0';
 }
 

@@ -30,7 +30,7 @@ static void end_intervals(struct witness *witness, const char *mark, double now_
     for (size_t at = 0; at < witness->fault_count; at += 1) {
         struct fault_interval *interval = &witness->faults[at];
         if (strcmp(interval->mark, mark) == 0 && interval->end_s == HUGE_VAL &&
-            rp_view_equal(node, rp_view_text(interval->node))) {
+            rp_view_is(node, interval->node)) {
             interval->end_s = now_s;
         }
     }
@@ -111,7 +111,7 @@ static bool merge_link(struct witness *witness, double now_s, struct rp_view nod
         if (interval->begin_s != now_s) {
             return false;
         }
-        if (interval->link_count > 0 && rp_view_equal(node, rp_view_text(interval->node))) {
+        if (interval->link_count > 0 && rp_view_is(node, interval->node)) {
             interval->link_count += 1;
             (void)snprintf(interval->description, sizeof interval->description,
                            "slow or bad links to %u nodes", interval->link_count);
@@ -201,7 +201,7 @@ void witness_mark(struct witness *witness, const struct sim_trace_record *record
     if (record->fault != NULL) {
         on_fault(witness, sim_world_seconds(witness->world, record->time_ns), record->fault);
     } else if (strcmp(record->name, "phase") == 0) {
-        witness->is_in_final_checks |= rp_view_equal(record->data, rp_view_text("closing"));
+        witness->is_in_final_checks |= rp_view_is(record->data, "closing");
     } else if (witness->is_loss) {
         on_lost_copy(witness, record);
     }

@@ -52,7 +52,7 @@ static const char *describe_request(struct rp_view code)
         {"heartbeat", "heartbeat"},       {"join", "asks to join"},
         {"leave", "says that it leaves"}, {"reconcile", "asks what it holds"}};
     for (size_t row = 0; row < sizeof description / sizeof description[0]; row += 1) {
-        if (rp_view_equal(code, rp_view_text(description[row][0]))) {
+        if (rp_view_is(code, description[row][0])) {
             return description[row][1];
         }
     }
@@ -66,8 +66,7 @@ void witness_request_sent(struct witness *witness, const struct sim_trace_record
     struct witness_event *event = &pending->event;
     witness_copy(event->peer, sizeof event->peer, seen->peer_id);
     /* A forwarded command names no file, so take the file that the node flushed at the same instant. */
-    if (rp_view_equal(seen->code, rp_view_text("forward")) &&
-        witness->last_flush.time_s == event->time_s &&
+    if (rp_view_is(seen->code, "forward") && witness->last_flush.time_s == event->time_s &&
         strcmp(witness->last_flush.node, event->node) == 0) {
         memcpy(event->path, witness->last_flush.path, sizeof event->path);
     }
@@ -118,9 +117,9 @@ static struct pending *find_request(struct witness *witness, const struct rp_obs
     for (size_t at = witness->pending_count; at > 0; at -= 1) {
         struct pending *pending = &witness->pending[at - 1];
         if (pending->event.request != 0 &&
-            (is_refused ? pending->stamp == seen->lsn &&
-                              rp_view_equal(seen->peer_id, rp_view_text(pending->event.node))
-                        : pending->event.request == request)) {
+            (is_refused
+                 ? pending->stamp == seen->lsn && rp_view_is(seen->peer_id, pending->event.node)
+                 : pending->event.request == request)) {
             return pending;
         }
     }
@@ -190,10 +189,9 @@ static size_t find_answered_request(const struct witness *witness,
 {
     for (size_t at = witness->pending_count; at > 0; at -= 1) {
         const struct pending *pending = &witness->pending[at - 1];
-        if (pending->has_arrived &&
-            rp_view_equal(record->node_id, rp_view_text(pending->event.node)) &&
-            rp_view_equal(record->observation.peer_id, rp_view_text(pending->event.peer)) &&
-            rp_view_equal(record->observation.path, rp_view_text(pending->event.path))) {
+        if (pending->has_arrived && rp_view_is(record->node_id, pending->event.node) &&
+            rp_view_is(record->observation.peer_id, pending->event.peer) &&
+            rp_view_is(record->observation.path, pending->event.path)) {
             return at - 1;
         }
     }
@@ -206,8 +204,8 @@ void witness_response_received(struct witness *witness, const struct sim_trace_r
     for (size_t at = find_answered_request(witness, record); at < witness->pending_count; at += 1) {
         struct pending *pending = &witness->pending[at];
         if (pending->event.request == 0 && pending->block == NULL &&
-            rp_view_equal(seen->path, rp_view_text(pending->event.path)) &&
-            rp_view_equal(seen->peer_id, rp_view_text(pending->event.node))) {
+            rp_view_is(seen->path, pending->event.path) &&
+            rp_view_is(seen->peer_id, pending->event.node)) {
             witness_copy(pending->event.peer, WITNESS_ID_BYTES, record->node_id);
             add_message(witness, pending, sim_world_seconds(witness->world, record->time_ns),
                         false);
