@@ -1,5 +1,6 @@
 set(layering ${CMAKE_CURRENT_SOURCE_DIR}/layering.sh)
 add_test(NAME layering.arrows COMMAND sh ${layering} arrows ${CMAKE_SOURCE_DIR})
+add_test(NAME layering.calls COMMAND sh ${layering} calls ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR})
 # Sanitizers keep globals of their own in every object.
 if(REPLISIM_SANITIZE OR CMAKE_C_FLAGS MATCHES "--coverage")
     add_test(NAME layering.symbols COMMAND sh ${layering} symbols ${CMAKE_BINARY_DIR})
@@ -9,7 +10,7 @@ endif()
 add_test(NAME layering.self_test
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/self_test.sh ${layering} ${CMAKE_C_COMPILER})
 add_test(NAME format COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/format.sh ${CMAKE_SOURCE_DIR})
-set_tests_properties(layering.symbols PROPERTIES LABELS unit TIMEOUT 600)
+set_tests_properties(layering.calls layering.symbols PROPERTIES LABELS unit TIMEOUT 600)
 # These read the sources alone: once is enough.
 set_tests_properties(layering.arrows layering.self_test format PROPERTIES LABELS "unit;source" TIMEOUT 600)
 set_tests_properties(format PROPERTIES SKIP_RETURN_CODE 77)

@@ -12,7 +12,7 @@ export LC_ALL
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT INT TERM
 
-folder_size_max=60
+folder_size_max=50
 rules=$(cd "$(dirname "$0")" && pwd)
 
 arrows()

@@ -67,11 +67,11 @@ tests/sim/a.c|#include "sim/net/net_internal.h"|-
 ROWS
 
 # A folder that is too large is named.
-for number in $(seq 61); do
+for number in $(seq 51); do
     : >"$scratch/tree/sim/cli/$number.c"
 done
-sh "$layering" arrows "$scratch/tree" | grep -q '^sim/cli: 61 C files' || {
-    echo "61 files in a folder should fail"
+sh "$layering" arrows "$scratch/tree" | grep -q '^sim/cli: 51 C files' || {
+    echo "51 files in a folder should fail"
     failures=$((failures + 1))
 }
 rm "$scratch"/tree/sim/cli/*.c
