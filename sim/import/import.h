@@ -1,6 +1,6 @@
-/* What kubectl prints becomes a scenario (docs/import-k8s.md): an incident with its times, or manifests with their
- * controllers. Files are read object by object, and may come from anybody: their size does not bound what is kept of
- * them, and only names and numbers of theirs reach the scenario. Out of memory is a panic. */
+/* Turns the output of kubectl into a scenario (docs/import-k8s.md): events become an incident with its times, and
+ * manifests become a rollout. Files are untrusted. They are read object by object, within a memory limit, and only
+ * names and numbers from them reach the scenario. */
 #ifndef REPLISIM_SIM_IMPORT_IMPORT_H
 #define REPLISIM_SIM_IMPORT_IMPORT_H
 
@@ -17,18 +17,18 @@ struct import_file {
 
 enum import_volume { IMPORT_VOLUME_UNKNOWN, IMPORT_VOLUME_KEPT, IMPORT_VOLUME_LOST };
 
-/* All is borrowed. Zeros leave the choice to the import, which tells what it assumed. */
+/* All pointers are borrowed. For a member that is zero, the import chooses a value and reports it as an assumption. */
 struct import_options {
     const char *const *selections; /* patterns for names of controllers, or LABEL=VALUE */
     size_t selection_count;
-    const char *const *roles; /* PATTERN=ROLE, as import_is_role_rule takes them */
+    const char *const *roles; /* PATTERN=ROLE, checked by import_is_role_rule */
     size_t role_count;
     const char *namespace_name;
     const char *container;
     const char *release; /* as rp_release_resolve accepts it; overrides the images */
     bool is_verbose;     /* also list the ignored fields that cannot change the verdict */
-    /* Of incidents only: */
-    const char *const *replicas; /* N or PATTERN=N, as import_is_replicas_rule takes them */
+    /* The remaining members apply only to incidents. */
+    const char *const *replicas; /* N or PATTERN=N, checked by import_is_replicas_rule */
     size_t replicas_count;
     enum import_volume volume;
     int64_t since_unix_s, until_unix_s;
@@ -41,7 +41,7 @@ struct import_result {
     char error[IMPORT_ERROR_BYTES]; /* "FILE:LINE: cause" */
 };
 
-/* False: the input is wrong; the result has the error, and no texts. `pods` may be NULL. */
+/* These return false for invalid input. The result then has an error and no texts. `pods` may be NULL. */
 RP_MUST_USE bool import_incident(const struct import_file *events, const struct import_file *pods,
                                  const struct import_options *options,
                                  struct import_result *result_out);
@@ -50,7 +50,7 @@ RP_MUST_USE bool import_manifests(const struct import_file *files, size_t file_c
                                   struct import_result *result_out);
 void import_result_clear(struct import_result *result);
 
-/* "2026-03-14T09:30:00Z", also with a fraction, which is dropped, or with an offset. */
+/* Parses a time such as "2026-03-14T09:30:00Z". It may have an offset, and a fraction, which is dropped. */
 RP_MUST_USE bool import_parse_time(const char *text, int64_t *unix_s_out);
 bool import_is_role_rule(const char *text);
 bool import_is_replicas_rule(const char *text);

@@ -1,11 +1,14 @@
-/* One import: its memory, its first error, and what it tells beside the scenario. */
+/* The state of one import: its memory, its first error, its notes, and the texts that it writes.
+ *
+ * Everything that an import allocates belongs to the job and is released with it. Allocation does not fail. Instead,
+ * every loop whose length the input decides calls import_check_memory. */
 #ifndef REPLISIM_SIM_IMPORT_JOB_H
 #define REPLISIM_SIM_IMPORT_JOB_H
 
 #include <jansson.h>
 
-#include "protocol/base/buffer.h"
-#include "protocol/base/table.h"
+#include "sim/base/arena.h"
+#include "sim/base/builder.h"
 #include "sim/import/import.h"
 
 #define IMPORT_PRINTF(at)   __attribute__((format(printf, at, (at) + 1)))
@@ -15,67 +18,91 @@
 
 /* The sections of the summary, in order. Warnings are whole sentences, and also appear in every verdict. */
 enum import_section {
-    IMPORT_FIRST_WARNING, /* precedes other warnings, because the deployment would not work as it is simulated */
+    IMPORT_SEVERE, /* a warning that the deployment would not work as it is simulated */
     IMPORT_WARNING,
     IMPORT_SIMULATED,
     IMPORT_ASSUMED,
-    IMPORT_LEFT_OUT,
+    IMPORT_IGNORED,
     IMPORT_UNKNOWN,
     IMPORT_DETAIL, /* ignored, and without effect on the verdict; shown only with --verbose */
     IMPORT_SECTION_COUNT
 };
 
-/* Pointers in the memory of a job. Zeroed: empty. */
-struct import_list {
-    void **items;
-    size_t count, room;
-};
+typedef SIM_ARRAY(const char *) import_texts;
 
 struct import_place {
     const char *file;
-    size_t line; /* 0: the file as a whole */
+    size_t line; /* 0 stands for the file as a whole */
 };
 
+/* A job must not move after import_job_begin. */
 struct import_job {
     const struct import_options *options; /* borrowed */
     struct import_result *result;         /* borrowed */
+    const char *input_name;        /* names the file of events, or the manifests, in messages */
+    struct sim_alloc_scope scope;  /* owns the arena, the arrays and the tables */
+    struct sim_alloc_watch arrays; /* counts the memory of arrays */
     struct rp_arena arena;
-    size_t kept_bytes;
-    struct rp_table names;
-    struct import_list notes[IMPORT_SECTION_COUNT];
-    struct rp_table notes_by_text;
-    json_t *sources;          /* owned; ConfigMaps and Secrets, see container.c */
-    FILE *scenario, *summary; /* owned; they write into the result */
-    size_t scenario_bytes, summary_bytes;
+    size_t kept_bytes; /* an estimate of all other memory in use */
+    json_t *values;    /* owned; the values of import_keep */
+    json_t *sources;   /* the ConfigMaps and Secrets; see workload/container.c */
+    struct rp_table names, notes_by_text;
+    SIM_ARRAY(struct import_note *) notes[IMPORT_SECTION_COUNT];
+    struct sim_builder scenario, summary;
 };
 
 void import_job_begin(struct import_job *job, const struct import_options *options,
                       struct import_result *result);
-/* False: it has failed. */
+/* Moves the texts into the result and releases all memory. Returns false if the job has failed. */
 bool import_job_end(struct import_job *job);
 
-/* The first error stays. Gives false. */
+/* ---- Errors ---------------------------------------------------------------------------------- */
+
+/* These record an error unless the job has one already, and return false. IMPORT_REFUSE blames the input as a whole. */
 bool import_fail(struct import_job *job, struct import_place place, const char *format, ...)
     IMPORT_PRINTF(3);
+#define IMPORT_REFUSE(job, ...)                                                                    \
+    import_fail(job, (struct import_place){(job)->input_name, 0}, __VA_ARGS__)
 bool import_has_failed(const struct import_job *job);
-/* After each object that was read. False: too much is kept, and the job has failed. */
+/* Fails the job if it exceeds IMPORT_KEPT_MIB_MAX. Returns false if the job has failed for any reason. */
 bool import_check_memory(struct import_job *job, struct import_place place);
 
-/* These live as long as the job. */
-void *import_allocate(struct import_job *job, size_t size_bytes); /* zeroed */
-char *import_format(struct import_job *job, const char *format, ...) IMPORT_PRINTF(2);
-/* A text from outside as it may be shown: one line, printable, and no longer than a name of Kubernetes. Equal texts
- * give the same pointer. NULL counts as "". */
-const char *import_name(struct import_job *job, const char *text);
-void import_append(struct import_job *job, struct import_list *list, void *item);
-void import_append_text(struct import_job *job, struct import_list *list, const char *text);
-/* `compare` gets pointers to the items, as from qsort. */
-void import_sort(struct import_list *list, int (*compare)(const void *left, const void *right));
-/* The texts of a list with commas between them; those behind `count_max` are only counted. */
-const char *import_join(struct import_job *job, const struct import_list *texts, size_t count_max);
-void import_put(struct rp_table *table, struct rp_view key, void *value);
+/* ---- Memory ---------------------------------------------------------------------------------- */
 
-/* A line of a section. Texts from outside have passed import_name. */
+/* Returns zeroed memory. */
+void *import_allocate(struct import_job *job, size_t size_bytes);
+#define IMPORT_COPY(job, value) memcpy(import_allocate(job, sizeof(value)), &(value), sizeof(value))
+/* Works like SIM_APPEND, in the memory of the job. */
+#define IMPORT_APPEND(job, array)                                                                  \
+    SIM_APPEND_IN(&(job)->arrays.alloc, (array).items, (array).count, (array).capacity)
+/* Sorts a SIM_ARRAY of pointers. `compare` gets the addresses of two of them. */
+void import_sort(void *pointers, size_t count, int (*compare)(const void *left, const void *right));
+struct rp_table import_new_table(struct import_job *job);
+/* Returns the table's record for the key, and creates a zeroed one if there is none. */
+void *import_record(struct import_job *job, struct rp_table *table, struct rp_view key,
+                    size_t size_bytes);
+/* Takes over a reference to the value, which may be NULL, and returns the value. */
+json_t *import_keep(struct import_job *job, json_t *value);
+
+/* ---- Texts ----------------------------------------------------------------------------------- */
+
+char *import_format(struct import_job *job, const char *format, ...) IMPORT_PRINTF(2);
+/* Returns a copy of the beginning of the text. */
+char *import_prefix(struct import_job *job, const void *text, size_t length_bytes);
+/* Makes a text from the input safe to show: one printable line, no longer than a Kubernetes name. Equal texts give the
+ * same pointer. NULL counts as "". */
+const char *import_name(struct import_job *job, const char *text);
+/* Joins the first `count_max` texts with commas, and says how many more there are. */
+const char *import_join(struct import_job *job, const import_texts *texts, size_t count_max);
+/* Returns "1 pod" or "2 pods". */
+const char *import_count(struct import_job *job, size_t count, const char *noun);
+/* Appends the text unless the array contains it or has `count_max` texts. */
+void import_append_unique(struct import_job *job, import_texts *texts, const char *text,
+                          size_t count_max);
+
+/* ---- Notes: texts from the input must have passed import_name -------------------------------- */
+
+/* Adds a line to a section. A warning is added only once. */
 void import_note(struct import_job *job, enum import_section section, const char *format, ...)
     IMPORT_PRINTF(3);
 /* Adds "SUBJECT: TEXT". Subjects with the same text share one line. */
@@ -83,17 +110,21 @@ void import_note_about(struct import_job *job, enum import_section section, cons
                        const char *text);
 const char *import_note_text(struct import_job *job, enum import_section section, size_t index);
 /* Writes all sections into the summary, or all but the warnings as a comment into the scenario. */
-void import_write_notes(struct import_job *job, FILE *stream);
-void import_print(FILE *stream, const char *format, ...) IMPORT_PRINTF(2);
-
-static inline const char *import_plural(size_t count)
-{
-    return count == 1 ? "" : "s";
-}
+void import_write_notes(struct import_job *job, struct sim_builder *output);
 
 static inline int import_order(int64_t left, int64_t right)
 {
     return (left > right) - (left < right);
+}
+
+static inline int64_t import_min(int64_t left, int64_t right)
+{
+    return left < right ? left : right;
+}
+
+static inline int64_t import_max(int64_t left, int64_t right)
+{
+    return left > right ? left : right;
 }
 
 #endif

@@ -5,8 +5,6 @@
 
 #include "protocol/base/calendar.h"
 
-#define DIGITS "0123456789"
-
 json_t *import_get(const json_t *object, const char *path)
 {
     for (;;) {
@@ -26,14 +24,29 @@ const char *import_text(const json_t *object, const char *path)
     return text == NULL ? "" : text;
 }
 
-json_t *import_named(const json_t *list, const char *name)
+bool import_has(const json_t *object, const char *path)
 {
-    for (size_t index = 0; index < json_array_size(list); index += 1) {
-        if (strcmp(import_text(json_array_get(list, index), "name"), name) == 0) {
-            return json_array_get(list, index);
-        }
+    return import_get(object, path) != NULL;
+}
+
+const char *import_name_at(struct import_job *job, const json_t *object, const char *path)
+{
+    return import_name(job, import_text(object, path));
+}
+
+bool import_text_is(const json_t *object, const char *path, const char *text)
+{
+    return strcmp(import_text(object, path), text) == 0;
+}
+
+json_t *import_find(const json_t *list, const char *path, const char *text)
+{
+    size_t index = 0;
+    while (index < json_array_size(list) &&
+           !import_text_is(json_array_get(list, index), path, text)) {
+        index += 1;
     }
-    return NULL;
+    return json_array_get(list, index);
 }
 
 bool import_begins(const char *text, const char *beginning)
@@ -41,9 +54,20 @@ bool import_begins(const char *text, const char *beginning)
     return strncmp(text, beginning, strlen(beginning)) == 0;
 }
 
+bool import_is_among(const char *text, const char *words)
+{
+    const size_t length = strcspn(text, " ");
+    for (const char *at = words; length > 0 && (at = strstr(at, text)) != NULL; at += length) {
+        if ((at == words || at[-1] == ' ') && strcspn(at, " ") == strlen(text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- Times ----------------------------------------------------------------------------------- */
 
-/* In a shape, "0" stands for any digit, and "T" for a blank too. */
+/* In a shape, "0" stands for any digit, and "T" also matches a space. */
 static bool has_shape(const char *text, const char *shape)
 {
     for (; *shape != '\0'; shape += 1, text += 1) {
@@ -87,7 +111,7 @@ bool import_parse_time(const char *text, int64_t *unix_s_out)
     int64_t second = number_at(text + 17), offset_s = 0;
     const char *rest = text + strlen(shape);
     if (has_shape(rest, ".0")) {
-        rest += 1 + strspn(rest + 1, DIGITS);
+        rest += 1 + strspn(rest + 1, IMPORT_DIGITS);
     }
     bool is_date = date.month >= 1 && date.month <= 12 && date.day >= 1 &&
                    date.day <= rp_days_in_month(date.year, date.month);
@@ -111,7 +135,7 @@ const char *import_time_text(struct import_job *job, int64_t unix_s)
 
 /* ---- Quantities ------------------------------------------------------------------------------ */
 
-/* digits * 10^tens * 2^twos */
+/* The value is digits * 10^tens * 2^twos. */
 struct quantity {
     uint64_t digits;
     int64_t tens, twos;
@@ -132,7 +156,7 @@ static bool parse_suffix(const char *suffix, struct quantity *quantity)
         return true;
     }
     const char *exponent = suffix + 1 + (suffix[1] == '+' || suffix[1] == '-');
-    size_t length = strspn(exponent, DIGITS);
+    size_t length = strspn(exponent, IMPORT_DIGITS);
     if ((*suffix != 'e' && *suffix != 'E') || length < 1 || length > 2 ||
         exponent[length] != '\0') {
         return false;

@@ -1,24 +1,29 @@
-/* Values as Kubernetes writes them. A path is keys with dots between them; a value that is missing, null or of another
- * type counts as absent. All results are borrowed. */
+/* Reads values as Kubernetes writes them. A path is a list of keys joined by dots. A value that is missing, null or of
+ * another type counts as absent. All results are borrowed. */
 #ifndef REPLISIM_SIM_IMPORT_VALUE_H
 #define REPLISIM_SIM_IMPORT_VALUE_H
 
-#include <jansson.h>
-
 #include "sim/import/job.h"
 
-/* NULL: absent. */
-json_t *import_get(const json_t *object, const char *path);
-/* "": absent. */
-const char *import_text(const json_t *object, const char *path);
-/* The element of a list that has this `name`. NULL: none. */
-json_t *import_named(const json_t *list, const char *name);
-bool import_begins(const char *text, const char *beginning);
+#define IMPORT_DIGITS "0123456789"
 
-/* A quantity such as "10Gi", "1.5G", "12e6" or "1288490188800m", rounded up to whole bytes. False: it is none, is
- * negative, or has more than 2^63. */
+/* For an absent value, these return NULL, false, "" and "". import_name_at applies import_name. */
+json_t *import_get(const json_t *object, const char *path);
+bool import_has(const json_t *object, const char *path);
+const char *import_text(const json_t *object, const char *path);
+const char *import_name_at(struct import_job *job, const json_t *object, const char *path);
+bool import_text_is(const json_t *object, const char *path, const char *text);
+/* Returns the first element of the list that has this text at the path, or NULL. */
+json_t *import_find(const json_t *list, const char *path, const char *text);
+
+bool import_begins(const char *text, const char *beginning);
+/* Returns true if the text is one of the words, which are separated by spaces. */
+bool import_is_among(const char *text, const char *words);
+
+/* Parses a quantity such as "10Gi", "1.5G", "12e6" or "1288490188800m", rounded up to whole bytes. Returns false if the
+ * text is not a quantity, is negative, or is 8Ei or more. */
 bool import_parse_quantity(const char *text, uint64_t *size_bytes_out);
-/* "2026-03-14T09:30:00Z". */
+/* Returns a time such as "2026-03-14T09:30:00Z". */
 const char *import_time_text(struct import_job *job, int64_t unix_s);
 
 #endif

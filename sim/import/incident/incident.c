@@ -1,25 +1,40 @@
 #include "sim/import/incident/incident.h"
 
-#include "protocol/base/panic.h"
-#include "sim/base/alloc.h"
-
-bool incident_is_of_node(const struct incident_object *pod, const struct incident_record *record)
+bool incident_concerns_node(const struct incident_object *pod, const struct incident_record *record)
 {
     const char *container =
         pod->facts != NULL ? pod->facts->container : pod->member->workload->container;
-    return !record->is_of_init && (record->container == NULL || record->container == container);
+    return !record->is_init_container &&
+           (record->container == NULL || record->container == container);
 }
 
 struct incident_step *incident_add_step(struct incident *incident, struct incident_step step)
 {
-    struct incident_step *copy = import_allocate(incident->job, sizeof *copy);
-    *copy = step;
-    copy->number = incident->steps.count;
-    import_append(incident->job, &incident->steps, copy);
+    step.number = incident->steps.count;
+    struct incident_step *copy = IMPORT_COPY(incident->job, step);
+    *IMPORT_APPEND(incident->job, incident->steps) = copy;
     if (step.object->member != NULL) {
-        import_append(incident->job, &step.object->member->steps, copy);
+        *IMPORT_APPEND(incident->job, step.object->member->steps) = copy;
     }
     return copy;
+}
+
+static int compare_steps(const void *left_item, const void *right_item)
+{
+    const struct incident_step *left = *(struct incident_step *const *)left_item;
+    const struct incident_step *right = *(struct incident_step *const *)right_item;
+    const struct incident_object *first = left->object, *second = right->object;
+    int order = import_order(incident_step_ms(left), incident_step_ms(right));
+    order = order != 0 ? order : import_order(first->member != NULL, second->member != NULL);
+    order = order != 0 ? order : strcmp(first->name, second->name);
+    order = order != 0 ? order : import_order((int64_t)first->rank, (int64_t)second->rank);
+    order = order != 0 ? order : import_order(left->type, right->type);
+    return order != 0 ? order : import_order((int64_t)left->number, (int64_t)right->number);
+}
+
+void incident_sort_steps(incident_steps *steps)
+{
+    import_sort(steps->items, steps->count, compare_steps);
 }
 
 bool import_incident(const struct import_file *events, const struct import_file *pods,
@@ -27,21 +42,14 @@ bool import_incident(const struct import_file *events, const struct import_file 
 {
     struct import_job job;
     import_job_begin(&job, options, result_out);
-    struct incident incident = {
-        .job = &job,
-        .events_file = import_name(&job, events->name),
-        .pods_file = pods == NULL ? NULL : import_name(&job, pods->name),
-        .kept = json_array(),
-    };
-    RP_ASSERT(incident.kept != NULL);
-    rp_table_init(&incident.objects, sim_libc_alloc());
+    job.input_name = import_name(&job, events->name);
+    struct incident incident = {.job = &job, .objects = import_new_table(&job)};
     if (incident_read(&incident, events, pods) && incident_find_members(&incident) &&
-        incident_read_setups(&incident) && incident_unfold(&incident) && incident_cast(&incident)) {
-        incident_decide(&incident);
-        incident_tell_rest(&incident);
+        incident_read_setups(&incident) && incident_unfold(&incident) &&
+        incident_assign_roles(&incident)) {
+        incident_decide_actions(&incident);
+        incident_note_ignored(&incident);
         incident_write(&incident);
     }
-    json_decref(incident.kept);
-    rp_table_clear(&incident.objects);
     return import_job_end(&job);
 }

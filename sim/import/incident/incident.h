@@ -1,209 +1,218 @@
-/* An incident on its way to a scenario:
+/* Turns the events of an incident into a scenario. Each file is one stage:
  *
- *   read     events and pods      -> records about objects, as Kubernetes folded them
+ *   read     events and pods      -> records about objects, aggregated as Kubernetes reports them
  *   members  objects              -> the pods of the cluster by name; each name becomes a node
  *   setups   workloads            -> their release, configuration and readiness probe
  *   unfold   the records of a pod -> steps, each at one time
- *   cast     members              -> their roles and volumes, and which run at first
- *   decide   steps of a member    -> what each does to the node, by the state that it is in
+ *   roles    members              -> their roles and volumes, and which of them run at the beginning
+ *   actions  steps of a member    -> what each step does to the node, given the node's state
+ *   ignored  the other records    -> notes
  *   write    all steps            -> Lua
  *
- * Times are seconds since 1970; 0 is none. Texts have passed import_name, so equal ones are one pointer. */
+ * A "host" is a Kubernetes Node. Times are seconds since 1970, and 0 stands for none. Texts have passed import_name, so
+ * equal texts have the same address. */
 #ifndef REPLISIM_SIM_IMPORT_INCIDENT_INCIDENT_H
 #define REPLISIM_SIM_IMPORT_INCIDENT_INCIDENT_H
 
-#include "sim/import/workload/setup.h"
+#include "sim/import/read/items.h"
+#include "sim/import/workload/scenario.h"
 
-#define INCIDENT_LEAD_S         30 /* of the story before the first event */
+#define INCIDENT_LEAD_S         30 /* how long the scenario runs before the first event */
 #define INCIDENT_BACK_OFF_S     10
 #define INCIDENT_BACK_OFF_MAX_S 300
 #define INCIDENT_PROBE_PERIOD_S 10
 #define INCIDENT_GRACE_S        30
 #define INCIDENT_HOOK_FAILED    "FailedPreStopHook"
 
-/* Within one second and one pod they happen in this order. */
-enum incident_what {
+/* Events of one pod within one second happen in this order. */
+enum incident_type {
     INCIDENT_SCHEDULED,
-    INCIDENT_MACHINE_LOST,
+    INCIDENT_HOST_LOST,
     INCIDENT_REBOOTED,
-    INCIDENT_MACHINE_BACK,
-    INCIDENT_NOT_ALIVE,    /* a liveness or start-up probe failed */
-    INCIDENT_PROBE_KILLED, /* the kubelet stops the container, to start it again */
+    INCIDENT_HOST_BACK,
+    INCIDENT_NOT_ALIVE,    /* a liveness or startup probe failed */
+    INCIDENT_PROBE_KILLED, /* the kubelet stops the container in order to restart it */
     INCIDENT_EXITED,
     INCIDENT_BACK_OFF, /* the container has exited by now */
     INCIDENT_STARTED,
     INCIDENT_READY,
     INCIDENT_NOT_READY,
     INCIDENT_EVICTED,
-    INCIDENT_STOPPED, /* the pod is deleted */
-    INCIDENT_MENDED,  /* no event: it is down when they end, and comes back */
-    INCIDENT_TOLD,    /* it explains others, and does nothing */
-    INCIDENT_QUIET,   /* known, and not worth a line */
+    INCIDENT_STOPPED,   /* the pod is deleted */
+    INCIDENT_RECOVERED, /* the import restarts a pod that is down when the events end */
+    INCIDENT_CONTEXT,   /* the event explains others, and becomes a comment */
+    INCIDENT_ROUTINE,   /* the event is only counted */
     INCIDENT_UNKNOWN
 };
 
-enum incident_storage {
-    INCIDENT_STORAGE_UNKNOWN,
-    INCIDENT_CLAIM,
-    INCIDENT_HOST_PATH,
-    INCIDENT_OF_POD
-};
+enum incident_storage { INCIDENT_CLAIM, INCIDENT_HOST_PATH, INCIDENT_EPHEMERAL };
 
-/* What the file of pods says of one. */
+/* The facts that a Pod object gives and events do not. */
 struct incident_facts {
-    const char *container; /* the node's; NULL: it has not that of --container */
+    const char *container; /* the node's container; NULL if the pod lacks that of --container */
     enum import_role role;
     const char *json; /* the pod without its status */
     struct import_place place;
     int64_t created_s, grace_s, restart_count;
-    int64_t pre_stop_s; /* -1: it has no hook that only sleeps */
-    int64_t readiness_period_s, liveness_period_s;
+    int64_t pre_stop_s; /* -1 unless the pod has a hook that only sleeps */
+    int64_t readiness_period_s, liveness_period_s; /* 0 stands for the default */
     bool has_selected_label, has_pre_stop, is_finished;
 };
 
 struct incident_image {
     const char *name;
-    const char *container; /* NULL: not known */
+    const char *container; /* NULL if unknown */
     int64_t time_s;
     size_t line;
 };
 
-/* A pod with its uid, a machine, or whatever else an event is about. */
-struct incident_object {
-    const char *kind, *namespace_name, *name, *uid;
-    const char *machine;          /* of a pod; NULL: not known */
-    struct incident_facts *facts; /* NULL: it is not in the file of pods */
-    struct incident_member *member;
-    struct import_list records, images;
-    bool is_used;      /* a machine that has a pod of the cluster */
-    size_t fact_count; /* records that come from its status */
-    size_t quiet_count;
-    int64_t first_s; /* the earliest time at which it is known to exist */
-    int64_t born_s;
-    size_t number; /* in the order of the files */
-    size_t rank;   /* among the pods of its name, by age */
-};
-
+/* An event, which Kubernetes may have aggregated from `count` occurrences, or a time in the status of a pod. */
 struct incident_record {
-    enum incident_what what;
+    enum incident_type type;
+    bool is_init_container, is_from_status;
     const char *reason;
-    const char *container; /* NULL: it is about the whole pod */
-    bool is_of_init, is_of_pods;
-    uint64_t series; /* equal in the versions of one event */
+    const char *container; /* NULL if the record concerns the whole pod */
+    uint64_t series;       /* equal in all versions of one event */
     int64_t first_s, last_s, count;
     size_t line;
 };
+typedef SIM_ARRAY(struct incident_record *) incident_records;
 
-struct incident_workload {
-    struct import_workload base;
-    struct import_list members;
-    const struct incident_facts *facts; /* of its newest pod; NULL: none has any */
-    struct import_setup *setup;
-    const char *probe_path; /* of its readiness probe, as n:ready takes it */
-    const char *container;  /* NULL: only sidecars were seen */
-    enum incident_storage storage;
-    const struct incident_member *claim_holder; /* a deleted pod whose claim the next one takes */
+/* A pod with its uid, a host, or whatever else an event is about. */
+struct incident_object {
+    const char *kind, *namespace_name, *name, *uid;
+    const char *host;             /* where a pod runs; NULL if unknown */
+    struct incident_facts *facts; /* NULL if the input has no Pod object for it */
+    struct incident_member *member;
+    incident_records records;
+    SIM_ARRAY(struct incident_image *) images;
+    bool is_used; /* the object is a host that runs a pod of the cluster */
+    size_t status_record_count, routine_event_count;
+    int64_t first_s; /* the earliest time at which it is known to exist */
+    int64_t born_s;  /* when a pod was created or scheduled */
+    size_t number;   /* its position in the files */
+    size_t rank;     /* its position among the pods of its name, oldest first */
 };
-
-struct incident_member {
-    struct incident_workload *workload;
-    const char *name;
-    int64_t ordinal; /* -1: it has none */
-    struct import_list pods, steps;
-    enum import_role role;
-    bool is_cast;    /* it is a node of the scenario */
-    bool is_initial; /* it runs when the story begins */
-    const char *node_id;
-};
+typedef SIM_ARRAY(struct incident_object *) incident_objects;
 
 enum incident_action {
-    INCIDENT_DO_NOTHING, /* a comment */
+    INCIDENT_DO_COMMENT,
     INCIDENT_DO_OMIT,
     INCIDENT_DO_ADD,
     INCIDENT_DO_SUCCEED, /* a pod with a new name takes the volume of `predecessor` */
     INCIDENT_DO_REPLACE,
+    INCIDENT_DO_REPLACE_EMPTY, /* the new pod has an empty volume */
     INCIDENT_DO_START,
-    INCIDENT_DO_RESTART, /* as START, after a stop that may not be over */
+    INCIDENT_DO_RESTART, /* a start after a stop that may not be over */
     INCIDENT_DO_STOP,
-    INCIDENT_DO_RETIRE, /* a stop for good, with the loss of the volume */
+    INCIDENT_DO_RETIRE, /* a permanent stop that loses the volume */
     INCIDENT_DO_CRASH,
     INCIDENT_DO_POWER_OFF,
     INCIDENT_DO_ISOLATE,
-    INCIDENT_DO_COMPARE
+    INCIDENT_DO_COMPARE,
+    INCIDENT_ACTION_COUNT
 };
 
 struct incident_step {
     int64_t time_s;
-    enum incident_what what;
+    enum incident_type type;
     const char *reason;
     const struct incident_object *object;
-    size_t number; /* in the order of their making */
-    bool is_estimated, is_of_pods;
+    size_t number; /* its position in the order of creation */
+    bool is_estimated, is_from_status;
     bool is_late; /* a BackOff that may have been reported before, for the same crash */
-    /* Decided: */
+    /* actions.c sets the remaining members. */
     enum incident_action action;
-    int64_t delay_ms; /* keeps the order of what happens to a node within a second */
-    int64_t span_s;   /* the grace of a stop; how long a node is cut off, or 0 for ever */
-    bool is_volume_lost;
+    int64_t delay_ms; /* keeps the calls on one node in order within a second */
+    int64_t span_s;   /* the grace of a stop, or the length of an isolation; 0 if that never ends */
     const struct incident_member *predecessor;
-    const char *remark; /* follows the reason in the scenario; NULL: none */
+    const char *remark; /* follows the reason in the scenario; may be NULL */
+};
+typedef SIM_ARRAY(struct incident_step *) incident_steps;
+
+/* A member is the sequence of pods that have one name. */
+struct incident_member {
+    struct import_node node;
+    struct incident_workload *workload;
+    int64_t ordinal; /* -1 unless the pods belong to a StatefulSet */
+    incident_objects pods;
+    incident_steps steps;
+};
+typedef SIM_ARRAY(struct incident_member *) incident_members;
+
+struct incident_workload {
+    struct import_workload base;
+    incident_members members;
+    incident_objects pods;              /* the pods of all members, if the workload is selected */
+    const struct incident_facts *facts; /* the facts of its newest pod; NULL if no pod has any */
+    struct import_setup *setup;
+    const char *probe_path; /* the path of its readiness probe, as n:ready takes it */
+    const char *container;  /* the node's container; NULL if only sidecars were seen */
+    enum incident_storage storage;
+    const struct incident_member *claim_holder; /* a deleted pod whose claim the next one takes */
 };
 
 struct incident {
     struct import_job *job;
-    const char *events_file, *pods_file; /* the second is NULL without one */
-    struct import_source source;         /* of the events */
-    json_t *kept;                        /* owned; the values that setups borrow */
+    const char *pods_file;       /* the file that has Pod objects, or NULL */
+    struct import_source source; /* describes the file of events */
     struct rp_table objects;
-    struct import_list setups; /* of the selected workloads */
-    struct import_list workloads;
-    struct import_list members;  /* of the selected workloads */
-    struct import_list machines; /* objects: those of the members */
-    struct import_list steps;
-    struct import_list nodes; /* members, in the order in which they come */
-    size_t initial_counts[IMPORT_ROLE_COUNT];
-    bool has_own_writer; /* writer-1 is no pod */
+    /* These belong to the cluster, as opposed to other applications. */
+    SIM_ARRAY(struct incident_workload *) workloads;
+    incident_members members;
+    incident_members nodes; /* the simulated members, in the order in which they start */
+    incident_objects pods, hosts;
+    incident_steps steps;
+    struct import_cluster cluster;
     size_t event_count;
     int64_t unfolded_count;
-    int64_t since_s, until_s; /* steps lie between them */
-    int64_t begin_s, end_s;   /* time 0 of the story; its last event */
+    int64_t since_s, until_s; /* all steps lie between these times */
+    int64_t begin_s, end_s;   /* time 0 of the scenario, and its last event */
 };
 
-/* Each gives false when the job has failed. */
+/* The stages that have a result return false if the job has failed. */
 bool incident_read(struct incident *incident, const struct import_file *events,
                    const struct import_file *pods);
 bool incident_find_members(struct incident *incident);
 bool incident_read_setups(struct incident *incident);
 bool incident_unfold(struct incident *incident);
-bool incident_cast(struct incident *incident);
-void incident_decide(struct incident *incident);
-void incident_tell_rest(struct incident *incident);
+bool incident_assign_roles(struct incident *incident);
+void incident_decide_actions(struct incident *incident);
+void incident_note_ignored(struct incident *incident);
 void incident_write(struct incident *incident);
 
-/* Is it about the pod as a whole, or about the node's container? */
-bool incident_is_of_node(const struct incident_object *pod, const struct incident_record *record);
-/* A copy, at the end of the incident's steps, and of those of the object's member. */
+/* Returns true if the record concerns the whole pod or the node's container. */
+bool incident_concerns_node(const struct incident_object *pod,
+                            const struct incident_record *record);
+/* Appends a copy to the steps of the incident and of the object's member, and returns it. */
 struct incident_step *incident_add_step(struct incident *incident, struct incident_step step);
+void incident_sort_steps(incident_steps *steps);
 
-/* The container ends, and the pod stays. */
-static inline bool incident_is_exit(enum incident_what what)
+/* What the name of a pod reveals: "arc-2" and "arc-7d9f8c6b5-x2x4k" both belong to the workload "arc". */
+struct incident_owner {
+    const char *name;
+    enum import_kind kind;
+    int64_t ordinal; /* -1 unless the owner is a StatefulSet */
+};
+struct incident_owner incident_owner_of(struct import_job *job, const char *pod_name);
+
+/* Lowers `first_s` to this time, unless the time is 0. */
+static inline void incident_note_existence(struct incident_object *object, int64_t time_s)
 {
-    return what == INCIDENT_EXITED || what == INCIDENT_PROBE_KILLED || what == INCIDENT_BACK_OFF;
+    if (time_s != 0 && (object->first_s == 0 || time_s < object->first_s)) {
+        object->first_s = time_s;
+    }
 }
 
-static inline bool incident_is_of_machine(enum incident_what what)
+/* Returns true if the container ends and the pod stays. */
+static inline bool incident_is_exit(enum incident_type type)
 {
-    return what == INCIDENT_MACHINE_LOST || what == INCIDENT_REBOOTED ||
-           what == INCIDENT_MACHINE_BACK;
+    return type == INCIDENT_EXITED || type == INCIDENT_PROBE_KILLED || type == INCIDENT_BACK_OFF;
 }
 
 static inline int64_t incident_step_ms(const struct incident_step *step)
 {
     return step->time_s * 1000 + step->delay_ms;
 }
-
-/* "arc" of "arc-2" and of "arc-7d9f8c6b5-x2x4k", with what the name says of its controller. */
-const char *incident_workload_name(struct import_job *job, const char *pod_name,
-                                   enum import_kind *kind_out, int64_t *ordinal_out);
 
 #endif

@@ -1,211 +1,177 @@
-/* Events of core/v1 and events.k8s.io/v1, and pods, become records. Messages are only looked at: one may hold whatever
- * a probe printed. */
+/* Turns events of core/v1 and events.k8s.io/v1, and pods, into records. Messages are searched but never copied, since
+ * one may hold whatever a probe printed. */
 #include <stdlib.h>
 
 #include "sim/import/incident/incident.h"
 
-#define FACTS_MAX  2000
-#define IMAGES_MAX 50 /* of one pod */
+#define STATUS_RECORDS_MAX 2000 /* for one pod */
+#define IMAGES_MAX         50   /* for one pod */
 
-struct rule {
-    const char *kind; /* NULL: any */
-    const char *reason;
-    const char *words; /* that the message has; NULL: any */
-    enum incident_what what;
-    const char *shown; /* NULL: the reason */
-};
-
-/* The first one that fits counts. */
-static const struct rule rules[] = {
-    {"Pod", "Scheduled", NULL, INCIDENT_SCHEDULED, NULL},
-    {"Pod", "Started", NULL, INCIDENT_STARTED, NULL},
+/* The first rule that matches an event applies. */
+static const struct rule {
+    const char *kind;    /* NULL matches any kind */
+    const char *reasons; /* separated by spaces */
+    const char *phrase;  /* must occur in the message */
+    enum incident_type type;
+    const char *shown; /* replaces the reason unless it is NULL */
+} RULES[] = {
+    {"Pod", "Scheduled", "", INCIDENT_SCHEDULED, NULL},
+    {"Pod", "Started", "", INCIDENT_STARTED, NULL},
     {"Pod", "Killing", "failed liveness probe", INCIDENT_PROBE_KILLED, "Killing (liveness probe)"},
     {"Pod", "Killing", "failed startup probe", INCIDENT_PROBE_KILLED, "Killing (startup probe)"},
     {"Pod", "Killing", "will be restarted", INCIDENT_PROBE_KILLED, "Killing (to restart)"},
-    {"Pod", "Killing", NULL, INCIDENT_STOPPED, NULL},
-    {"Pod", "BackOff", "pulling image", INCIDENT_TOLD, "BackOff (image)"},
-    {"Pod", "BackOff", NULL, INCIDENT_BACK_OFF, NULL},
+    {"Pod", "Killing", "", INCIDENT_STOPPED, NULL},
+    {"Pod", "BackOff", "pulling image", INCIDENT_CONTEXT, "BackOff (image)"},
+    {"Pod", "BackOff", "", INCIDENT_BACK_OFF, NULL},
     {"Pod", "Unhealthy", "Liveness probe", INCIDENT_NOT_ALIVE, "Unhealthy (liveness)"},
     {"Pod", "Unhealthy", "Startup probe", INCIDENT_NOT_ALIVE, "Unhealthy (startup)"},
-    {"Pod", "Unhealthy", NULL, INCIDENT_NOT_READY, "Unhealthy (readiness)"},
+    {"Pod", "Unhealthy", "", INCIDENT_NOT_READY, "Unhealthy (readiness)"},
     {"Pod", "Evicted", "resource: memory", INCIDENT_EVICTED, "Evicted (memory)"},
     {"Pod", "Evicted", "ephemeral", INCIDENT_EVICTED, "Evicted (disk)"},
-    {"Pod", "Evicted", NULL, INCIDENT_EVICTED, NULL},
-    {"Pod", "NodeNotReady", NULL, INCIDENT_MACHINE_LOST, NULL},
-    {"Pod", "TaintManagerEviction", "Cancelling", INCIDENT_QUIET, NULL},
-    {"Pod", "TaintManagerEviction", NULL, INCIDENT_TOLD, NULL},
-    {"Pod", "Preempted", NULL, INCIDENT_TOLD, NULL},
-    {"Pod", "FailedScheduling", NULL, INCIDENT_TOLD, NULL},
-    {"Pod", "FailedAttachVolume", NULL, INCIDENT_TOLD, NULL},
-    {"Pod", "FailedMount", NULL, INCIDENT_TOLD, NULL},
-    {"Pod", "Failed", NULL, INCIDENT_TOLD, NULL},
-    {"Pod", INCIDENT_HOOK_FAILED, NULL, INCIDENT_TOLD, NULL},
-    {"Pod", "SandboxChanged", NULL, INCIDENT_TOLD, NULL},
-    {"Pod", "Pulling", NULL, INCIDENT_QUIET, NULL},
-    {"Pod", "Pulled", NULL, INCIDENT_QUIET, NULL},
-    {"Pod", "Created", NULL, INCIDENT_QUIET, NULL},
-    {"Pod", "SuccessfulAttachVolume", NULL, INCIDENT_QUIET, NULL},
-    {"Node", "NodeNotReady", NULL, INCIDENT_MACHINE_LOST, NULL},
-    {"Node", "NodeReady", NULL, INCIDENT_MACHINE_BACK, NULL},
-    {"Node", "Rebooted", NULL, INCIDENT_REBOOTED, NULL},
-    {"Node", "NodeNotSchedulable", NULL, INCIDENT_TOLD, NULL},
-    {"Node", "NodeSchedulable", NULL, INCIDENT_TOLD, NULL},
-    {"Node", "NodeHasDiskPressure", NULL, INCIDENT_TOLD, NULL},
-    {"Node", "NodeHasInsufficientMemory", NULL, INCIDENT_TOLD, NULL},
-    {"Node", "EvictionThresholdMet", NULL, INCIDENT_TOLD, NULL},
-    {"Node", "NodeHasNoDiskPressure", NULL, INCIDENT_QUIET, NULL},
-    {"Node", "NodeHasSufficientMemory", NULL, INCIDENT_QUIET, NULL},
-    {"Node", "NodeHasSufficientPID", NULL, INCIDENT_QUIET, NULL},
-    {"Node", "NodeAllocatableEnforced", NULL, INCIDENT_QUIET, NULL},
-    {"Node", "RegisteredNode", NULL, INCIDENT_QUIET, NULL},
-    {"Node", "Starting", NULL, INCIDENT_QUIET, NULL},
-    /* The events of their pods tell what controllers did. */
-    {NULL, "SuccessfulCreate", NULL, INCIDENT_QUIET, NULL},
-    {NULL, "SuccessfulDelete", NULL, INCIDENT_QUIET, NULL},
-    {NULL, "ScalingReplicaSet", NULL, INCIDENT_QUIET, NULL},
+    {"Pod", "Evicted", "", INCIDENT_EVICTED, NULL},
+    {"Pod", "NodeNotReady", "", INCIDENT_HOST_LOST, NULL},
+    {"Pod", "TaintManagerEviction", "Cancelling", INCIDENT_ROUTINE, NULL},
+    {"Pod", "TaintManagerEviction Preempted SandboxChanged", "", INCIDENT_CONTEXT, NULL},
+    {"Pod", "Failed FailedScheduling FailedAttachVolume FailedMount", "", INCIDENT_CONTEXT, NULL},
+    {"Pod", INCIDENT_HOOK_FAILED, "", INCIDENT_CONTEXT, NULL},
+    {"Pod", "Pulling Pulled Created SuccessfulAttachVolume", "", INCIDENT_ROUTINE, NULL},
+    {"Node", "NodeNotReady", "", INCIDENT_HOST_LOST, NULL},
+    {"Node", "NodeReady", "", INCIDENT_HOST_BACK, NULL},
+    {"Node", "Rebooted", "", INCIDENT_REBOOTED, NULL},
+    {"Node", "NodeNotSchedulable NodeSchedulable EvictionThresholdMet", "", INCIDENT_CONTEXT, NULL},
+    {"Node", "NodeHasDiskPressure NodeHasInsufficientMemory", "", INCIDENT_CONTEXT, NULL},
+    {"Node", "NodeHasNoDiskPressure NodeHasSufficientMemory", "", INCIDENT_ROUTINE, NULL},
+    {"Node", "NodeHasSufficientPID NodeAllocatableEnforced", "", INCIDENT_ROUTINE, NULL},
+    {"Node", "RegisteredNode Starting", "", INCIDENT_ROUTINE, NULL},
+    /* The events of their pods show what controllers did. */
+    {NULL, "SuccessfulCreate SuccessfulDelete ScalingReplicaSet", "", INCIDENT_ROUTINE, NULL},
 };
 
-struct reading {
+struct reader {
     struct incident *incident;
     struct import_job *job;
-    const struct import_item *item;
-    const json_t *value; /* the event or the pod */
+    struct import_source *source;
+    const char *wanted_kind; /* "Event" or "Pod" */
+    size_t wanted_count;
+    const char *other_kind; /* the kind of the first object that is not wanted, or NULL */
+    struct import_place other_place;
+    struct import_place place; /* where the current event or pod begins */
+    const json_t *value;       /* the current event or pod */
 };
 
-static struct incident_object *find_object(struct incident *incident, const char *kind,
+static struct incident_object *find_object(const struct reader *reader, const char *kind,
                                            const json_t *reference)
 {
-    struct import_job *job = incident->job;
-    bool is_pod = strcmp(kind, "Pod") == 0; /* the uid of a machine differs with who reports */
+    struct import_job *job = reader->job;
+    struct rp_table *objects = &reader->incident->objects;
+    /* Only the uid of a pod counts. That of a host depends on who reports the event. */
     const char *const key[] = {
         import_name(job, kind),
         import_name(job, strcmp(kind, "Node") == 0 ? "" : import_text(reference, "namespace")),
-        import_name(job, import_text(reference, "name")),
-        import_name(job, is_pod ? import_text(reference, "uid") : ""),
+        import_name_at(job, reference, "name"),
+        import_name(job, strcmp(kind, "Pod") == 0 ? import_text(reference, "uid") : ""),
     };
     struct incident_object *object =
-        rp_table_get(&incident->objects, rp_view_make(key, sizeof key));
-    if (object == NULL) {
-        object = import_allocate(job, sizeof *object);
-        *object = (struct incident_object){.kind = key[0],
-                                           .namespace_name = key[1],
-                                           .name = key[2],
-                                           .uid = key[3],
-                                           .number = rp_table_count(&incident->objects)};
-        void *kept = memcpy(import_allocate(job, sizeof key), key, sizeof key);
-        import_put(&incident->objects, rp_view_make(kept, sizeof key), object);
+        import_record(job, objects, rp_view_make(key, sizeof key), sizeof *object);
+    if (object->kind == NULL) {
+        *object = (struct incident_object){key[0], key[1], key[2], key[3],
+                                           .number = rp_table_count(objects)};
     }
     return object;
 }
 
-static void note_existence(struct incident_object *object, int64_t time_s)
-{
-    if (time_s != 0 && (object->first_s == 0 || time_s < object->first_s)) {
-        object->first_s = time_s;
-    }
-}
-
-static void add_record(struct import_job *job, struct incident_object *object,
-                       struct incident_record record)
-{
-    struct incident_record *copy = import_allocate(job, sizeof *copy);
-    *copy = record;
-    import_append(job, &object->records, copy);
-}
-
 /* ---- Fields ---------------------------------------------------------------------------------- */
 
-/* 0: it is absent, or the time that Go has for none. */
-static int64_t read_time(const struct reading *reading, const json_t *object, const char *path)
+/* Returns 0 if the time is absent, or is the zero time of Go. */
+static int64_t read_time(const struct reader *reader, const json_t *object, const char *path)
 {
-    const json_t *value = import_get(object, path);
     int64_t unix_s = 0;
-    if (value != NULL && !import_parse_time(import_text(object, path), &unix_s)) {
-        (void)import_fail(reading->job, reading->item->place,
-                          "%s is no time such as 2026-03-14T09:30:00Z", path);
+    if (import_has(object, path) && !import_parse_time(import_text(object, path), &unix_s)) {
+        (void)import_fail(reader->job, reader->place, "%s is no time such as 2026-03-14T09:30:00Z",
+                          path);
     }
-    return unix_s > 0 ? unix_s : 0;
+    return import_max(unix_s, 0);
 }
 
-static int64_t read_number(const struct reading *reading, const json_t *object, const char *path,
+static int64_t read_number(const struct reader *reader, const json_t *object, const char *path,
                            int64_t absent)
 {
     const json_t *value = import_get(object, path);
     json_int_t number = json_integer_value(value);
     if (value != NULL && (!json_is_integer(value) || number < 0 || number > INT32_MAX)) {
-        (void)import_fail(reading->job, reading->item->place, "%s is no whole number from 0 to %d",
-                          path, INT32_MAX);
+        (void)import_fail(reader->job, reader->place, "%s is no whole number from 0 to %d", path,
+                          INT32_MAX);
         return absent;
     }
     return value == NULL ? absent : number;
 }
 
-static int64_t first_time_of(const struct reading *reading, const char *const *paths)
+/* The two versions of the API, and their reporters, have different fields for the same fact. */
+#define PATHS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
+static int64_t first_time_of(const struct reader *reader, const char *const *paths)
 {
     int64_t time_s = 0;
     for (; *paths != NULL && time_s == 0; paths += 1) {
-        time_s = read_time(reading, reading->value, *paths);
+        time_s = read_time(reader, reader->value, *paths);
     }
     return time_s;
 }
 
-static const char *first_text_of(const json_t *object, const char *const *paths)
+static const char *first_text_of(const struct reader *reader, const char *const *paths)
 {
-    while (paths[1] != NULL && *import_text(object, *paths) == '\0') {
+    while (paths[1] != NULL && import_text_is(reader->value, *paths, "")) {
         paths += 1;
     }
-    return import_text(object, *paths);
+    return import_text(reader->value, *paths);
 }
-
-#define PATHS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 /* ---- Events ---------------------------------------------------------------------------------- */
 
-static bool read_series(const struct reading *reading, struct incident_record *record)
+static void read_series(const struct reader *reader, struct incident_record *record)
 {
+    record->series = rp_table_hash(rp_view_text(import_text(reader->value, "metadata.name")));
     record->first_s = first_time_of(
-        reading, PATHS("firstTimestamp", "deprecatedFirstTimestamp", "eventTime", "lastTimestamp",
-                       "deprecatedLastTimestamp", "metadata.creationTimestamp"));
+        reader, PATHS("firstTimestamp", "deprecatedFirstTimestamp", "eventTime", "lastTimestamp",
+                      "deprecatedLastTimestamp", "metadata.creationTimestamp"));
     record->last_s = first_time_of(
-        reading, PATHS("series.lastObservedTime", "lastTimestamp", "deprecatedLastTimestamp"));
+        reader, PATHS("series.lastObservedTime", "lastTimestamp", "deprecatedLastTimestamp"));
     record->last_s = record->last_s == 0 ? record->first_s : record->last_s;
     record->count = record->last_s > record->first_s ? 2 : 1;
     for (const char *const *path = PATHS("series.count", "count", "deprecatedCount"); *path != NULL;
          path += 1) {
-        int64_t count = read_number(reading, reading->value, *path, 0);
-        record->count = count > record->count ? count : record->count;
+        record->count = import_max(record->count, read_number(reader, reader->value, *path, 0));
     }
     if (record->first_s == 0) {
-        (void)import_fail(reading->job, reading->item->place,
+        (void)import_fail(reader->job, reader->place,
                           "the event has no time: neither firstTimestamp nor eventTime");
     }
-    return !import_has_failed(reading->job);
 }
 
 static void classify(struct import_job *job, const char *kind, const char *reason,
                      const char *message, struct incident_record *record)
 {
-    const struct rule *rule = rules;
-    while (rule < rules + IMPORT_ROWS(rules) &&
-           (strcmp(rule->reason, reason) != 0 ||
-            (rule->kind != NULL && strcmp(rule->kind, kind) != 0) ||
-            (rule->words != NULL && strstr(message, rule->words) == NULL))) {
-        rule += 1;
+    record->type = INCIDENT_UNKNOWN;
+    for (const struct rule *rule = RULES; rule < RULES + IMPORT_ROWS(RULES); rule += 1) {
+        if ((rule->kind == NULL || strcmp(rule->kind, kind) == 0) &&
+            import_is_among(reason, rule->reasons) && strstr(message, rule->phrase) != NULL) {
+            record->type = rule->type;
+            reason = rule->shown != NULL ? rule->shown : reason;
+            break;
+        }
     }
-    bool is_known = rule < rules + IMPORT_ROWS(rules);
-    record->what = is_known ? rule->what : INCIDENT_UNKNOWN;
-    record->reason = import_name(job, is_known && rule->shown != NULL ? rule->shown : reason);
+    record->reason = import_name(job, reason);
 }
 
-/* What follows `before` in the text, up to one of the signs. NULL: nothing does. */
-static const char *word_behind(struct import_job *job, const char *text, const char *before,
-                               const char *signs)
+/* Returns what follows `before` in the text, up to one of the `delimiters`. Returns NULL if nothing does. */
+static const char *word_after(struct import_job *job, const char *text, const char *before,
+                              const char *delimiters)
 {
     const char *at = strstr(text, before);
     char word[256] = "";
     if (at != NULL) {
         at += strlen(before);
-        (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(at, signs), at);
+        (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(at, delimiters), at);
     }
     return word[0] == '\0' ? NULL : import_name(job, word);
 }
@@ -216,31 +182,31 @@ static void find_container(struct import_job *job, const char *field, const char
     static const char *const phrases[] = {"Started container ",
                                           "Started container: ", "Stopping container ",
                                           "restarting failed container "};
-    record->is_of_init = import_begins(field, "spec.initContainers") ||
-                         import_begins(field, "spec.ephemeralContainers");
-    record->container = word_behind(job, field, "{", "}");
+    record->is_init_container = import_begins(field, "spec.initContainers") ||
+                                import_begins(field, "spec.ephemeralContainers");
+    record->container = word_after(job, field, "{", "}");
     for (size_t index = 0; index < IMPORT_ROWS(phrases) && record->container == NULL; index += 1) {
-        record->container = word_behind(job, message, phrases[index], " ");
+        record->container = word_after(job, message, phrases[index], " ");
     }
-    if (record->container == NULL && record->what == INCIDENT_PROBE_KILLED) {
-        record->container = word_behind(job, message, "Container ", " ");
+    if (record->container == NULL && record->type == INCIDENT_PROBE_KILLED) {
+        record->container = word_after(job, message, "Container ", " ");
     }
 }
 
-static void find_machine(const struct reading *reading, struct incident_object *pod,
-                         enum incident_what what, const char *message)
+/* Returns NULL if the event does not show where its pod runs. */
+static const char *find_host(const struct reader *reader, enum incident_type type,
+                             const char *message)
 {
-    const json_t *event = reading->value;
     const char *reporter =
-        first_text_of(event, PATHS("source.component", "deprecatedSource.component",
-                                   "reportingComponent", "reportingController"));
+        first_text_of(reader, PATHS("source.component", "deprecatedSource.component",
+                                    "reportingComponent", "reportingController"));
     const char *host =
-        first_text_of(event, PATHS("source.host", "deprecatedSource.host", "reportingInstance"));
-    if (pod->machine == NULL && what == INCIDENT_SCHEDULED) {
-        pod->machine = word_behind(reading->job, message, " to ", " ");
-    } else if (pod->machine == NULL && strcmp(reporter, "kubelet") == 0 && *host != '\0') {
-        pod->machine = import_name(reading->job, host);
+        first_text_of(reader, PATHS("source.host", "deprecatedSource.host", "reportingInstance"));
+    if (type == INCIDENT_SCHEDULED) {
+        return word_after(reader->job, message, " to ", " ");
     }
+    return strcmp(reporter, "kubelet") == 0 && *host != '\0' ? import_name(reader->job, host)
+                                                             : NULL;
 }
 
 static void add_image(struct import_job *job, struct incident_object *pod,
@@ -249,132 +215,124 @@ static void add_image(struct import_job *job, struct incident_object *pod,
     for (size_t index = 0; index < pod->images.count; index += 1) {
         struct incident_image *known = pod->images.items[index];
         if (known->name == image.name && known->container == image.container) {
-            known->time_s = image.time_s > known->time_s ? image.time_s : known->time_s;
+            known->time_s = import_max(known->time_s, image.time_s);
             return;
         }
     }
     if (image.name != NULL && *image.name != '\0' && pod->images.count < IMAGES_MAX) {
-        import_append(job, &pod->images,
-                      memcpy(import_allocate(job, sizeof image), &image, sizeof image));
+        *IMPORT_APPEND(job, pod->images) = IMPORT_COPY(job, image);
     }
 }
 
-static bool read_event(const struct reading *reading)
+static void read_event(const struct reader *reader)
 {
-    const json_t *event = reading->value;
-    const json_t *reference = import_get(event, "involvedObject");
-    reference = reference == NULL ? import_get(event, "regarding") : reference;
+    struct import_job *job = reader->job;
+    const json_t *event = reader->value;
+    const json_t *reference =
+        import_get(event, import_has(event, "involvedObject") ? "involvedObject" : "regarding");
     if (!json_is_object(reference)) {
-        return import_fail(reading->job, reading->item->place,
-                           "this is no event: it has neither involvedObject nor regarding");
-    }
-    struct incident_record record = {.line = reading->item->place.line};
-    if (!read_series(reading, &record)) {
-        return false;
+        (void)import_fail(job, reader->place,
+                          "this is no event: it has neither involvedObject nor regarding");
+        return;
     }
     const char *kind = import_text(reference, "kind");
-    const char *message = first_text_of(event, PATHS("message", "note"));
-    classify(reading->job, kind, import_text(event, "reason"), message, &record);
-    struct incident_object *object = find_object(reading->incident, kind, reference);
-    reading->incident->event_count += 1;
-    note_existence(object, record.first_s);
-    find_machine(reading, object, record.what, message);
-    find_container(reading->job, import_text(reference, "fieldPath"), message, &record);
-    if (strcmp(record.reason, "Pulled") == 0 && !record.is_of_init) {
-        add_image(reading->job, object,
-                  (struct incident_image){word_behind(reading->job, message, "image \"", "\""),
-                                          record.container, record.last_s, record.line});
+    const char *message = first_text_of(reader, PATHS("message", "note"));
+    struct incident_object *object = find_object(reader, kind, reference);
+    struct incident_record record = {.line = reader->place.line};
+    read_series(reader, &record);
+    classify(job, kind, import_text(event, "reason"), message, &record);
+    find_container(job, import_text(reference, "fieldPath"), message, &record);
+    reader->incident->event_count += 1;
+    incident_note_existence(object, record.first_s);
+    object->host = object->host != NULL ? object->host : find_host(reader, record.type, message);
+    if (strcmp(record.reason, "Pulled") == 0 && !record.is_init_container) {
+        const char *image = word_after(job, message, "image \"", "\"");
+        add_image(job, object,
+                  (struct incident_image){image, record.container, record.last_s, record.line});
     }
-    if (record.what == INCIDENT_QUIET) {
-        object->quiet_count += 1;
-        return true;
-    }
-    if (record.what == INCIDENT_SCHEDULED && object->born_s == 0) {
+    if (record.type == INCIDENT_SCHEDULED && object->born_s == 0) {
         object->born_s = record.first_s;
     }
-    record.series = rp_table_hash(rp_view_text(import_text(event, "metadata.name")));
-    add_record(reading->job, object, record);
-    return true;
+    if (record.type == INCIDENT_ROUTINE) {
+        object->routine_event_count += 1;
+    } else {
+        *IMPORT_APPEND(job, object->records) = IMPORT_COPY(job, record);
+    }
 }
 
 /* ---- Pods ------------------------------------------------------------------------------------ */
 
-/* Exact times do not fit the rounded ones of a table: one start would seem to be two. */
-static bool has_table(const struct reading *reading)
+/* With --watch, each version of a pod repeats most of the one before it. */
+static bool has_status_record(const struct incident_object *pod, enum incident_type type,
+                              int64_t time_s)
 {
-    return reading->incident->source.table.now_s != 0;
-}
-
-/* With --watch each version of a pod repeats most of the one before it. */
-static bool has_fact(const struct incident_object *pod, enum incident_what what, int64_t time_s)
-{
-    for (size_t back = 1, seen = 0; seen < pod->fact_count; back += 1) {
-        const struct incident_record *fact = pod->records.items[pod->records.count - back];
-        seen += fact->is_of_pods;
-        if (fact->is_of_pods && fact->what == what && fact->first_s == time_s) {
+    for (size_t back = 1, seen = 0; seen < pod->status_record_count; back += 1) {
+        const struct incident_record *record = pod->records.items[pod->records.count - back];
+        seen += record->is_from_status;
+        if (record->is_from_status && record->type == type && record->first_s == time_s) {
             return true;
         }
     }
     return false;
 }
 
-static void add_fact(const struct reading *reading, struct incident_object *pod,
-                     enum incident_what what, const char *reason, int64_t time_s)
+/* Does nothing for a table of events. Exact times do not fit its rounded ones, so one start would seem to be two. */
+static void add_status_record(const struct reader *reader, struct incident_object *pod,
+                              enum incident_type type, const char *reason, int64_t time_s)
 {
-    if (pod->fact_count == FACTS_MAX) {
-        (void)import_fail(reading->job, reading->item->place,
-                          "the status of %s tells more than %d times", pod->name, FACTS_MAX);
-    } else if (time_s > 0 && !has_table(reading) && !has_fact(pod, what, time_s)) {
-        pod->fact_count += 1;
-        note_existence(pod, time_s);
-        add_record(reading->job, pod,
-                   (struct incident_record){.what = what,
-                                            .reason = import_name(reading->job, reason),
-                                            .is_of_pods = true,
-                                            .first_s = time_s,
-                                            .last_s = time_s,
-                                            .count = 1});
+    const struct incident_record record = {type,
+                                           .is_from_status = true,
+                                           .reason = import_name(reader->job, reason),
+                                           .first_s = time_s,
+                                           .last_s = time_s,
+                                           .count = 1};
+    if (pod->status_record_count == STATUS_RECORDS_MAX) {
+        (void)import_fail(reader->job, reader->place, "the status of %s tells more than %d times",
+                          pod->name, STATUS_RECORDS_MAX);
+    } else if (time_s > 0 && reader->incident->source.printed_s == 0 &&
+               !has_status_record(pod, type, time_s)) {
+        pod->status_record_count += 1;
+        incident_note_existence(pod, time_s);
+        *IMPORT_APPEND(reader->job, pod->records) = IMPORT_COPY(reader->job, record);
     }
 }
 
-static void read_container_state(const struct reading *reading, struct incident_object *pod,
+static void read_container_state(const struct reader *reader, struct incident_object *pod,
                                  const json_t *state)
 {
-    const char *reason = import_text(state, "terminated.reason");
-    add_fact(reading, pod, INCIDENT_STARTED, "Started",
-             read_time(reading, state, "running.startedAt"));
-    add_fact(reading, pod, INCIDENT_STARTED, "Started",
-             read_time(reading, state, "terminated.startedAt"));
-    add_fact(reading, pod, INCIDENT_EXITED,
-             strcmp(reason, "OOMKilled") == 0 ? "OOMKilled" : "exited",
-             read_time(reading, state, "terminated.finishedAt"));
+    const bool is_oom = import_text_is(state, "terminated.reason", "OOMKilled");
+    add_status_record(reader, pod, INCIDENT_STARTED, "Started",
+                      read_time(reader, state, "running.startedAt"));
+    add_status_record(reader, pod, INCIDENT_STARTED, "Started",
+                      read_time(reader, state, "terminated.startedAt"));
+    add_status_record(reader, pod, INCIDENT_EXITED, is_oom ? "OOMKilled" : "exited",
+                      read_time(reader, state, "terminated.finishedAt"));
 }
 
-static void read_status(const struct reading *reading, struct incident_object *pod,
+static void read_status(const struct reader *reader, struct incident_object *pod,
                         const char *container)
 {
     const json_t *status =
-        import_named(import_get(reading->value, "status.containerStatuses"), container);
-    const json_t *conditions = import_get(reading->value, "status.conditions");
-    pod->facts->restart_count = read_number(reading, status, "restartCount", 0);
-    read_container_state(reading, pod, import_get(status, "lastState"));
-    read_container_state(reading, pod, import_get(status, "state"));
+        import_find(import_get(reader->value, "status.containerStatuses"), "name", container);
+    const json_t *conditions = import_get(reader->value, "status.conditions");
+    pod->facts->restart_count = read_number(reader, status, "restartCount", 0);
+    read_container_state(reader, pod, import_get(status, "lastState"));
+    read_container_state(reader, pod, import_get(status, "state"));
     for (size_t index = 0; index < json_array_size(conditions); index += 1) {
         const json_t *condition = json_array_get(conditions, index);
-        const char *type = import_text(condition, "type");
-        bool is_true = strcmp(import_text(condition, "status"), "True") == 0;
-        int64_t time_s = read_time(reading, condition, "lastTransitionTime");
-        if (strcmp(type, "Ready") == 0) {
-            add_fact(reading, pod, is_true ? INCIDENT_READY : INCIDENT_NOT_READY,
-                     is_true ? "Ready" : "not Ready", time_s);
-        } else if (strcmp(type, "PodScheduled") == 0 && is_true) {
-            add_fact(reading, pod, INCIDENT_SCHEDULED, "Scheduled", time_s);
+        const bool is_true = import_text_is(condition, "status", "True");
+        const int64_t time_s = read_time(reader, condition, "lastTransitionTime");
+        if (import_text_is(condition, "type", "Ready")) {
+            add_status_record(reader, pod, is_true ? INCIDENT_READY : INCIDENT_NOT_READY,
+                              is_true ? "Ready" : "not Ready", time_s);
+        } else if (import_text_is(condition, "type", "PodScheduled") && is_true) {
+            add_status_record(reader, pod, INCIDENT_SCHEDULED, "Scheduled", time_s);
         }
     }
 }
 
 /* Text takes far less memory than Jansson's values, and few of the pods will be needed. */
-static const char *keep_pod(struct import_job *job, const json_t *pod)
+static const char *serialize_pod(struct import_job *job, const json_t *pod)
 {
     json_t *kept = json_pack(
         "{s:{s:O?, s:O?}, s:O?}", "metadata", "labels", import_get(pod, "metadata.labels"),
@@ -386,75 +344,51 @@ static const char *keep_pod(struct import_job *job, const json_t *pod)
     return copy;
 }
 
-static void read_facts(const struct reading *reading, struct incident_object *pod,
-                       int64_t created_s)
+static void read_pod(const struct reader *reader)
 {
-    enum import_kind kind = IMPORT_OTHER_KIND;
-    int64_t ordinal = 0;
-    const json_t *value = reading->value;
-    const json_t *container = import_main_container(
-        reading->job, value, incident_workload_name(reading->job, pod->name, &kind, &ordinal));
-    const char *phase = import_text(value, "status.phase");
-    pod->facts = import_allocate(reading->job, sizeof *pod->facts);
-    *pod->facts = (struct incident_facts){
-        .container =
-            container == NULL ? NULL : import_name(reading->job, import_text(container, "name")),
+    struct import_job *job = reader->job;
+    const json_t *value = reader->value;
+    if (import_text_is(value, "metadata.name", "")) {
+        (void)import_fail(job, reader->place, "the pod has no metadata.name");
+        return;
+    }
+    struct incident_object *pod = find_object(reader, "Pod", import_get(value, "metadata"));
+    const json_t *container =
+        import_main_container(job, value, incident_owner_of(job, pod->name).name);
+    struct incident_facts facts = {
+        .container = container == NULL ? NULL : import_name_at(job, container, "name"),
         .role = import_role_by_pod(value, container),
-        .json = keep_pod(reading->job, value),
-        .place = reading->item->place,
-        .created_s = created_s,
-        .pre_stop_s = import_pre_stop_s(reading->job, container),
-        .has_pre_stop = import_get(container, "lifecycle.preStop") != NULL,
-        .grace_s =
-            read_number(reading, value, "spec.terminationGracePeriodSeconds", INCIDENT_GRACE_S),
-        .readiness_period_s = read_number(reading, container, "readinessProbe.periodSeconds",
-                                          INCIDENT_PROBE_PERIOD_S),
-        .liveness_period_s =
-            read_number(reading, container, "livenessProbe.periodSeconds", INCIDENT_PROBE_PERIOD_S),
-        .has_selected_label =
-            import_has_selected_label(reading->job, import_get(value, "metadata.labels")),
-        .is_finished = strcmp(phase, "Failed") == 0 || strcmp(phase, "Succeeded") == 0,
+        .json = serialize_pod(job, value),
+        .place = reader->place,
+        .created_s = read_time(reader, value, "metadata.creationTimestamp"),
+        .pre_stop_s = import_pre_stop_s(job, container),
+        .has_pre_stop = import_has(container, "lifecycle.preStop"),
+        .has_selected_label = import_has_selected_label(job, value),
+        .is_finished = import_is_among(import_text(value, "status.phase"), "Failed Succeeded"),
     };
-    add_image(reading->job, pod,
-              (struct incident_image){import_name(reading->job, import_text(container, "image")),
-                                      pod->facts->container, created_s, 0});
-    read_status(reading, pod, import_text(container, "name"));
-}
-
-static bool read_pod(const struct reading *reading)
-{
-    const json_t *value = reading->value;
-    if (*import_text(value, "metadata.name") == '\0') {
-        return import_fail(reading->job, reading->item->place, "the pod has no metadata.name");
+    facts.grace_s =
+        read_number(reader, value, "spec.terminationGracePeriodSeconds", INCIDENT_GRACE_S);
+    facts.readiness_period_s = read_number(reader, container, "readinessProbe.periodSeconds", 0);
+    facts.liveness_period_s = read_number(reader, container, "livenessProbe.periodSeconds", 0);
+    pod->facts = IMPORT_COPY(job, facts);
+    if (facts.created_s != 0 && reader->incident->source.printed_s == 0) {
+        pod->born_s = facts.created_s;
+        incident_note_existence(pod, facts.created_s);
     }
-    struct incident_object *pod =
-        find_object(reading->incident, "Pod", import_get(value, "metadata"));
-    int64_t created_s = read_time(reading, value, "metadata.creationTimestamp");
-    if (created_s != 0 && !has_table(reading)) {
-        pod->born_s = created_s;
-        note_existence(pod, created_s);
+    if (!import_text_is(value, "spec.nodeName", "")) {
+        pod->host = import_name_at(job, value, "spec.nodeName");
     }
-    if (*import_text(value, "spec.nodeName") != '\0') {
-        pod->machine = import_name(reading->job, import_text(value, "spec.nodeName"));
-    }
-    read_facts(reading, pod, created_s);
-    return !import_has_failed(reading->job);
+    add_image(job, pod,
+              (struct incident_image){import_name_at(job, container, "image"), facts.container,
+                                      facts.created_s, 0});
+    read_status(reader, pod, import_text(container, "name"));
 }
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
-struct file_reader {
-    struct incident *incident;
-    struct import_taker taker;
-    const char *wanted; /* "Event" or "Pod" */
-    size_t wanted_count;
-    const char *other_kind; /* of the first object that is not wanted; NULL: none */
-    struct import_place other_place;
-};
-
 static bool is_event(const json_t *value)
 {
-    return import_get(value, "involvedObject") != NULL || import_get(value, "regarding") != NULL;
+    return import_has(value, "involvedObject") || import_has(value, "regarding");
 }
 
 /* --output-watch-events and log shippers wrap each object. Returns `value` itself if nothing is wrapped. */
@@ -463,7 +397,7 @@ static json_t *unwrap(json_t *value, size_t depth_max)
     if (json_is_object(import_get(value, "object"))) {
         return import_get(value, "object");
     }
-    if (is_event(value) || *import_text(value, "kind") != '\0' || depth_max == 0) {
+    if (is_event(value) || !import_text_is(value, "kind", "") || depth_max == 0) {
         return value;
     }
     for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
@@ -476,77 +410,71 @@ static json_t *unwrap(json_t *value, size_t depth_max)
 }
 
 /* The file of events may also hold the pods, as a dump does. Both files may hold ConfigMaps and Secrets. */
-static bool take_item(void *context, const struct import_item *item)
+static void read_item(void *context, const struct import_item *item)
 {
-    struct file_reader *reader = context;
+    struct reader *reader = context;
     struct incident *incident = reader->incident;
-    const struct reading reading = {incident, incident->job, item, unwrap(item->value, 3)};
-    const bool wants_events = strcmp(reader->wanted, "Event") == 0;
-    const char *kind = import_text(reading.value, "kind");
-    kind = *kind != '\0' ? kind : is_event(reading.value) ? "Event" : wants_events ? "" : "Pod";
-    if (strcmp(kind, reader->wanted) == 0) {
+    const bool wants_events = strcmp(reader->wanted_kind, "Event") == 0;
+    reader->place = item->place;
+    reader->value = unwrap(item->value, 3);
+    const char *kind = import_text(reader->value, "kind");
+    kind = *kind != '\0' ? kind : is_event(reader->value) ? "Event" : wants_events ? "" : "Pod";
+    if (strcmp(kind, reader->wanted_kind) == 0) {
         reader->wanted_count += 1;
-        return wants_events ? read_event(&reading) : read_pod(&reading);
-    }
-    if (reader->other_kind == NULL && *kind != '\0') {
-        reader->other_kind = import_name(incident->job, kind);
+    } else if (reader->other_kind == NULL && *kind != '\0') {
+        reader->other_kind = import_name(reader->job, kind);
         reader->other_place = item->place;
     }
-    if (strcmp(kind, "Pod") == 0) {
-        incident->pods_file =
-            incident->pods_file == NULL ? incident->events_file : incident->pods_file;
-        return read_pod(&reading);
+    if (wants_events && strcmp(kind, "Event") == 0) {
+        read_event(reader);
+    } else if (strcmp(kind, "Pod") == 0) {
+        incident->pods_file = incident->pods_file != NULL ? incident->pods_file : item->place.file;
+        read_pod(reader);
+    } else if (!import_keep_source(reader->job, item->value)) {
+        import_skip(reader->source, item->place.line);
     }
-    if (!import_keep_source(incident->job, item)) {
-        import_skip(&reader->taker, item->place.line);
-    }
-    return true;
 }
 
-static bool read_file(struct incident *incident, const struct import_file *file, const char *wanted,
+static bool read_file(struct incident *incident, const struct import_file *file, const char *kind,
                       struct import_source *source)
 {
-    struct file_reader reader = {.incident = incident, .wanted = wanted};
-    reader.taker = (struct import_taker){&reader, take_item, source};
-    if (!import_read_items(incident->job, file, &reader.taker)) {
+    static const char advice[] = "--events takes what `kubectl get events -o json` prints, and "
+                                 "--pods what `kubectl get pods -o json` prints";
+    struct import_job *job = incident->job;
+    struct reader reader = {incident, job, source, .wanted_kind = kind};
+    if (!import_read_items(job, file, (struct import_consumer){&reader, read_item, source})) {
         return false;
     }
-    if (reader.wanted_count > 0 || (reader.other_kind == NULL && source->skipped_count == 0)) {
-        return true;
+    if (reader.wanted_count == 0 && reader.other_kind != NULL) {
+        return import_fail(job, reader.other_place, "this object is of the kind %s; %s",
+                           reader.other_kind, advice);
     }
-    const struct import_place skipped = {import_name(incident->job, file->name),
-                                         source->first_skipped_line};
-    const char *cause =
-        reader.other_kind != NULL
-            ? import_format(incident->job, "this object is of the kind %s", reader.other_kind)
-            : import_format(incident->job, "neither this nor a later line is of the kind %s",
-                            wanted);
-    return import_fail(incident->job, reader.other_kind != NULL ? reader.other_place : skipped,
-                       "%s; --events takes what `kubectl get events -o json` prints, and --pods "
-                       "what `kubectl get pods -o json` prints",
-                       cause);
+    const struct import_place skipped = {import_name(job, file->name), source->first_skipped_line};
+    return reader.wanted_count > 0 || source->skipped_count == 0 ||
+           import_fail(job, skipped, "neither this nor a later line is of the kind %s; %s", kind,
+                       advice);
 }
 
 /* Returns false if --since or --until cannot be applied. */
 static bool note_table(const struct incident *incident)
 {
     struct import_job *job = incident->job;
-    const struct import_table *table = &incident->source.table;
+    const struct import_source *table = &incident->source;
     if (!table->is_dated && (job->options->since_unix_s != 0 || job->options->until_unix_s != 0)) {
-        return import_fail(job, (struct import_place){incident->events_file, 0},
-                           "a table has ages instead of times, so --since and --until need --now");
+        return IMPORT_REFUSE(
+            job, "a table has ages instead of times, so --since and --until need --now");
     }
     import_note(job, IMPORT_WARNING,
                 "The events come from a table, so their times are estimated%s, and repeated "
                 "events may be missing. `kubectl get events -o json` has the exact ones.",
                 table->has_coarse_times ? ", some only to the minute or the hour" : "");
     import_note(job, IMPORT_ASSUMED, "the table was printed at %s%s",
-                import_time_text(job, table->now_s),
+                import_time_text(job, table->printed_s),
                 table->is_dated ? "" : ", a made-up time (--now)");
     if (incident->pods_file != NULL) {
-        import_note(job, IMPORT_LEFT_OUT,
-                    "the times in the status of pods, since the events "
-                    "have no exact ones to match them with");
+        import_note(job, IMPORT_IGNORED,
+                    "the times in the status of pods, since the events have no exact ones to "
+                    "match them with");
     }
     return true;
 }
@@ -554,8 +482,9 @@ static bool note_table(const struct incident *incident)
 bool incident_read(struct incident *incident, const struct import_file *events,
                    const struct import_file *pods)
 {
-    struct import_source of_pods = {.skipped_count = 0};
+    struct import_source pods_source = {.skipped_count = 0};
+    incident->pods_file = pods == NULL ? NULL : import_name(incident->job, pods->name);
     return read_file(incident, events, "Event", &incident->source) &&
-           (pods == NULL || read_file(incident, pods, "Pod", &of_pods)) &&
-           (incident->source.table.now_s == 0 || note_table(incident));
+           (pods == NULL || read_file(incident, pods, "Pod", &pods_source)) &&
+           (incident->source.printed_s == 0 || note_table(incident));
 }

@@ -1,24 +1,23 @@
-/* A container that keeps ending leaves few times behind: the first and last start, the first and last BackOff or
- * Killing, and the last two starts in the status of its pod. The rest is estimated. The kubelet restarts a container
- * at once the first time, and after a run of 10 min. Then it waits, 10 s doubling to 5 min, and what is left of the time is shared equally by the runs.
+/* Estimates the restarts of a container. One that keeps exiting leaves few times behind: the first and last start, the
+ * first and last BackOff or Killing, and the last two starts in the status of its pod. The kubelet restarts a container
+ * at once the first time, and after a run of 10 min. Otherwise it waits for 10 s, doubling up to 5 min. The runs share
+ * the remaining time equally.
  *
- * The count of BackOff is how often the kubelet looked, so it only bounds the number of restarts. The first one follows
- * the second crash at once, and the last lies anywhere in a wait. Each Killing has one start that follows it. */
+ * The count of a BackOff is how often the kubelet checked, so it only bounds the number of restarts. The first BackOff
+ * follows the second crash at once, and the last lies anywhere in a wait. Each Killing is followed by one start. */
 #include "sim/import/incident/unfold.h"
 
-#include "protocol/base/panic.h"
+#define STABLE_RUN_S 600 /* after a run this long, the kubelet restarts at once again */
 
-#define CALM_RUN_S 600 /* after such a run the kubelet restarts at once again */
-
-/* An end of a stretch of time: a start, or an exit. */
+/* An interval begins and ends with an anchor, which is a start or an exit. */
 struct anchor {
     int64_t time_s;
     bool is_start;
 };
 
-struct stretch {
+struct interval {
     struct anchor from, to;
-    int64_t start_count; /* between them */
+    int64_t start_count; /* the starts between the anchors */
     bool has_pause;      /* each wait takes `pause_s`, and does not double */
     int64_t pause_s;
 };
@@ -26,11 +25,11 @@ struct stretch {
 struct estimator {
     struct incident *incident;
     struct incident_history *history;
-    int64_t restart_index; /* of the next restart; -1: it comes at once, as the first one does */
-    int64_t spare_count;   /* starts that the pod's count of restarts has room for */
-    int64_t pause_s;       /* from a Killing to its start; -1: not known, or not always the same */
-    int64_t run_s;         /* of the latest runs; -1: not known */
-    size_t exit_index;     /* the first exit that is not behind us */
+    int64_t restart_index; /* counts the waits so far; -1 if the next restart comes at once */
+    int64_t spare_count;   /* how many more starts the pod's restartCount allows */
+    int64_t pause_s;       /* the time from a Killing to its start; -1 if unknown or varying */
+    int64_t run_s;         /* the length of the most recent runs; -1 if unknown */
+    size_t exit_index;     /* the first exit that has not been processed */
 };
 
 static int64_t wait_of(int64_t restart_index)
@@ -39,24 +38,24 @@ static int64_t wait_of(int64_t restart_index)
     for (; restart_index > 0 && wait_s < INCIDENT_BACK_OFF_MAX_S; restart_index -= 1) {
         wait_s *= 2;
     }
-    return wait_s < INCIDENT_BACK_OFF_MAX_S ? wait_s : INCIDENT_BACK_OFF_MAX_S;
+    return import_min(wait_s, INCIDENT_BACK_OFF_MAX_S);
 }
 
-static int64_t wait_count(struct stretch stretch)
+static int64_t wait_count(struct interval interval)
 {
-    return stretch.start_count + stretch.to.is_start;
+    return interval.start_count + interval.to.is_start;
 }
 
-static int64_t run_count(struct stretch stretch)
+static int64_t run_count(struct interval interval)
 {
-    return stretch.start_count + stretch.from.is_start;
+    return interval.start_count + interval.from.is_start;
 }
 
-static int64_t waits_of(struct stretch stretch, int64_t restart_index)
+static int64_t total_wait_of(struct interval interval, int64_t restart_index)
 {
-    int64_t sum_s = 0, count = wait_count(stretch);
-    if (stretch.has_pause) {
-        return count * stretch.pause_s;
+    int64_t sum_s = 0, count = wait_count(interval);
+    if (interval.has_pause) {
+        return count * interval.pause_s;
     }
     for (; count > 0 && wait_of(restart_index) < INCIDENT_BACK_OFF_MAX_S; count -= 1) {
         sum_s += wait_of(restart_index++);
@@ -64,122 +63,119 @@ static int64_t waits_of(struct stretch stretch, int64_t restart_index)
     return sum_s + count * INCIDENT_BACK_OFF_MAX_S;
 }
 
-/* What the waits may take, if each run takes a second. */
-static int64_t room_of(struct stretch stretch)
+/* Returns the time that is left for waits if each run takes a second. */
+static int64_t wait_room_of(struct interval interval)
 {
-    return stretch.to.time_s - stretch.from.time_s - run_count(stretch);
+    return interval.to.time_s - interval.from.time_s - run_count(interval);
 }
 
-static bool fits(struct stretch stretch, int64_t restart_index)
+static bool fits(struct interval interval, int64_t restart_index)
 {
-    return waits_of(stretch, restart_index) <= room_of(stretch);
+    return total_wait_of(interval, restart_index) <= wait_room_of(interval);
 }
 
-static int64_t most_that_fit(struct stretch stretch, int64_t restart_index, int64_t count_max)
+static int64_t most_that_fit(struct interval interval, int64_t restart_index, int64_t count_max)
 {
     int64_t low = 0, high = count_max;
     while (low < high) {
-        stretch.start_count = (low + high + 1) / 2;
-        if (fits(stretch, restart_index)) {
-            low = stretch.start_count;
+        interval.start_count = (low + high + 1) / 2;
+        if (fits(interval, restart_index)) {
+            low = interval.start_count;
         } else {
-            high = stretch.start_count - 1;
+            high = interval.start_count - 1;
         }
     }
     return low;
 }
 
-static void mark_estimated(const struct estimator *estimator, enum incident_what what,
-                           const char *reason, int64_t time_s)
+static void add_estimated(const struct estimator *estimator, enum incident_type type,
+                          const char *reason, int64_t time_s)
 {
-    incident_mark(estimator->incident, (struct incident_step){.time_s = time_s,
-                                                              .what = what,
-                                                              .reason = reason,
-                                                              .object = estimator->history->pod,
-                                                              .is_estimated = true});
+    const struct incident_step step = {time_s, type, reason, estimator->history->pod,
+                                       .is_estimated = true};
+    incident_add_if_within(estimator->incident, step);
 }
 
-/* Restarts that are not seen take as long as one that is. */
-static struct stretch with_pause(const struct estimator *estimator, struct stretch stretch)
+/* Assumes that unobserved restarts take as long as an observed one. */
+static struct interval with_pause(const struct estimator *estimator, struct interval interval)
 {
-    struct stretch paused = stretch;
+    struct interval paused = interval;
     paused.has_pause = true;
     paused.pause_s = estimator->pause_s;
-    return estimator->pause_s >= 0 && fits(paused, 0) ? paused : stretch;
+    return estimator->pause_s >= 0 && fits(paused, 0) ? paused : interval;
 }
 
-/* Where the rule leaves too little time, all waits are shortened alike. `loop` may be NULL. */
-static void spread(struct estimator *estimator, struct stretch stretch,
+/* Adds the exits and starts within the interval. If the waits do not fit, all are shortened in proportion. `loop` may
+ * be NULL. */
+static void spread(struct estimator *estimator, struct interval interval,
                    const struct incident_record *loop)
 {
-    bool is_killed = loop != NULL && loop->what == INCIDENT_PROBE_KILLED;
-    stretch = is_killed ? with_pause(estimator, stretch) : stretch;
-    int64_t runs = run_count(stretch), span_s = stretch.to.time_s - stretch.from.time_s;
-    bool is_calm = !stretch.has_pause && runs > 0 && span_s / runs > CALM_RUN_S;
-    if (is_calm || (estimator->restart_index == 0 && !fits(stretch, 0))) {
+    bool is_killed = loop != NULL && loop->type == INCIDENT_PROBE_KILLED;
+    interval = is_killed ? with_pause(estimator, interval) : interval;
+    int64_t runs = run_count(interval), span_s = interval.to.time_s - interval.from.time_s;
+    bool is_stable = !interval.has_pause && runs > 0 && span_s / runs > STABLE_RUN_S;
+    if (is_stable || (estimator->restart_index == 0 && !fits(interval, 0))) {
         estimator->restart_index = -1;
     }
-    int64_t waits_s = is_calm ? 0 : waits_of(stretch, estimator->restart_index);
-    int64_t given_s = room_of(stretch) < waits_s ? room_of(stretch) : waits_s;
-    given_s = given_s < 0 ? 0 : given_s;
+    int64_t waits_s = is_stable ? 0 : total_wait_of(interval, estimator->restart_index);
+    int64_t given_s = import_max(0, import_min(wait_room_of(interval), waits_s));
     estimator->run_s = runs > 0 ? (span_s - given_s) / runs : estimator->run_s;
-    int64_t waited_s = 0, run_index = 0, turn_count = runs + wait_count(stretch);
+    int64_t waited_s = 0, run_index = 0, turn_count = runs + wait_count(interval);
     for (int64_t turn = 0; turn < turn_count; turn += 1) {
-        bool is_run = (turn % 2 == 0) == stretch.from.is_start;
+        bool is_run = (turn % 2 == 0) == interval.from.is_start;
         if (is_run) {
             run_index += 1;
         } else {
-            waited_s += stretch.has_pause ? stretch.pause_s
-                                          : wait_of(is_calm ? -1 : estimator->restart_index);
-            estimator->restart_index = is_calm ? 0 : estimator->restart_index + 1;
+            waited_s += interval.has_pause ? interval.pause_s
+                                           : wait_of(is_stable ? -1 : estimator->restart_index);
+            estimator->restart_index = is_stable ? 0 : estimator->restart_index + 1;
         }
         if (turn + 1 == turn_count) {
-            break; /* the anchor */
+            break; /* The last turn ends at the anchor. */
         }
-        int64_t time_s = stretch.from.time_s + (span_s - given_s) * run_index / runs +
+        int64_t time_s = interval.from.time_s + (span_s - given_s) * run_index / runs +
                          (given_s == waits_s ? waited_s : waited_s * given_s / waits_s);
         if (is_run) {
-            mark_estimated(estimator, is_killed ? INCIDENT_PROBE_KILLED : INCIDENT_EXITED,
-                           is_killed ? loop->reason : "exited", time_s);
+            add_estimated(estimator, is_killed ? INCIDENT_PROBE_KILLED : INCIDENT_EXITED,
+                          is_killed ? loop->reason : "exited", time_s);
         } else {
-            mark_estimated(estimator, INCIDENT_STARTED, "Started", time_s);
+            add_estimated(estimator, INCIDENT_STARTED, "Started", time_s);
         }
     }
 }
 
 /* ---- The time between two known starts ------------------------------------------------------- */
 
-/* The known exits in it. */
+/* The known exits between two known starts. */
 struct exits {
     const struct incident_point *first, *last;
-    const struct incident_point *last_exact; /* a BackOff only says that it had exited */
-    struct import_list ends;                 /* points: the Killings, and a crash before them */
+    const struct incident_point *last_exact; /* the last one that is not a BackOff */
+    incident_points ends;                    /* the Killings, and a crash before them */
     bool has_killing;
 };
 
 static struct exits take_exits(struct estimator *estimator, int64_t until_s)
 {
-    const struct import_list *points = &estimator->history->exits;
+    const incident_points *points = &estimator->history->exits;
     struct exits exits = {.first = NULL};
     for (; estimator->exit_index < points->count; estimator->exit_index += 1) {
-        const struct incident_point *point = points->items[estimator->exit_index];
+        struct incident_point *point = points->items[estimator->exit_index];
         if (point->time_s > until_s) {
             break;
         }
         exits.first = exits.first == NULL ? point : exits.first;
         exits.last = point;
-        exits.last_exact = point->record->what == INCIDENT_BACK_OFF ? exits.last_exact : point;
-        bool is_killing = point->record->what == INCIDENT_PROBE_KILLED;
+        exits.last_exact = point->record->type == INCIDENT_BACK_OFF ? exits.last_exact : point;
+        bool is_killing = point->record->type == INCIDENT_PROBE_KILLED;
         exits.has_killing = exits.has_killing || is_killing;
         if (is_killing || (point == exits.first && !incident_is_late(point))) {
-            import_append(estimator->incident->job, &exits.ends,
-                          points->items[estimator->exit_index]);
+            *IMPORT_APPEND(estimator->incident->job, exits.ends) = point;
         }
     }
     return exits;
 }
 
-/* The folded exit that reaches into the time; a Killing says more than a BackOff. NULL: none. */
+/* Returns the repeated exit that overlaps the time, or NULL. A Killing is preferred, since it says more than a BackOff. */
 static const struct incident_record *find_loop(const struct incident_history *history,
                                                int64_t from_s, int64_t until_s)
 {
@@ -187,76 +183,76 @@ static const struct incident_record *find_loop(const struct incident_history *hi
     for (size_t index = 0; index < history->loops.count; index += 1) {
         const struct incident_record *loop = history->loops.items[index];
         if (loop->first_s < until_s && loop->last_s > from_s &&
-            (found == NULL || loop->what == INCIDENT_PROBE_KILLED)) {
+            (found == NULL || loop->type == INCIDENT_PROBE_KILLED)) {
             found = loop;
         }
     }
     return found;
 }
 
-/* The number of starts is known. They follow the first exit, unless that one was seen late. */
-static struct stretch narrow_counted(const struct estimator *estimator, struct stretch stretch,
-                                     struct exits exits)
+/* Narrows an interval whose number of starts is known. They follow the first exit, unless that was reported late. */
+static struct interval narrow_counted(const struct estimator *estimator, struct interval interval,
+                                      struct exits exits)
 {
-    struct stretch narrow = stretch;
+    struct interval narrow = interval;
     if (exits.last_exact != NULL &&
-        (exits.last_exact != exits.first || exits.last_exact->record->is_of_pods)) {
-        stretch.to = narrow.to = (struct anchor){exits.last_exact->time_s, false};
+        (exits.last_exact != exits.first || exits.last_exact->record->is_from_status)) {
+        interval.to = narrow.to = (struct anchor){exits.last_exact->time_s, false};
     }
     if (exits.first == NULL || incident_is_late(exits.first) ||
         exits.first->time_s >= narrow.to.time_s) {
-        return stretch;
+        return interval;
     }
     narrow.from = (struct anchor){exits.first->time_s, false};
-    bool is_exact = exits.first->record->what != INCIDENT_BACK_OFF;
-    return is_exact || fits(narrow, estimator->restart_index) ? narrow : stretch;
+    bool is_exact = exits.first->record->type != INCIDENT_BACK_OFF;
+    return is_exact || fits(narrow, estimator->restart_index) ? narrow : interval;
 }
 
-/* Of the stretch, the part up to one of the ends, or behind the last one. It has the starts that the Killings within
- * it demand, as far as there are any left. */
-static struct stretch take_part(struct stretch *rest, const struct import_list *ends, size_t index)
+/* Cuts off the part of `rest` up to one of the ends, or after the last one. The part gets the starts that its Killings
+ * require, as far as any are left. */
+static struct interval take_part(struct interval *rest, const incident_points *ends, size_t index)
 {
-    struct stretch part = {.from = rest->from, .to = rest->to};
+    struct interval part = {.from = rest->from, .to = rest->to};
     if (index < ends->count) {
         const struct incident_point *end = ends->items[index];
-        int64_t count = (index > 0) + (end->hidden_count > 0 ? end->hidden_count : 0);
+        int64_t count = (index > 0) + import_max(end->hidden_count, 0);
         part.to = rest->from = (struct anchor){end->time_s, false};
-        part.start_count = count < rest->start_count ? count : rest->start_count;
+        part.start_count = import_min(count, rest->start_count);
         rest->start_count -= part.start_count;
     }
     return part;
 }
 
-/* Crashes follow a Killing, but its own start comes first. Gives what is left of the stretch. */
-static struct stretch start_after_pause(struct estimator *estimator, struct stretch stretch)
+/* Adds the start that follows a Killing, which precedes any crashes. Returns the rest of the interval. */
+static struct interval start_after_pause(struct estimator *estimator, struct interval interval)
 {
-    struct stretch rest = stretch;
-    rest.from = (struct anchor){stretch.from.time_s + estimator->pause_s, true};
+    struct interval rest = interval;
+    rest.from = (struct anchor){interval.from.time_s + estimator->pause_s, true};
     rest.start_count -= 1;
-    if (estimator->pause_s < 0 || rest.start_count < 0 || room_of(rest) < 0) {
-        return stretch;
+    if (estimator->pause_s < 0 || rest.start_count < 0 || wait_room_of(rest) < 0) {
+        return interval;
     }
-    mark_estimated(estimator, INCIDENT_STARTED, "Started", rest.from.time_s);
+    add_estimated(estimator, INCIDENT_STARTED, "Started", rest.from.time_s);
     estimator->restart_index += 1;
     return rest;
 }
 
-/* The number of starts is known. Those that follow no Killing follow crashes, and lie where there is most time. */
-static void spread_around(struct estimator *estimator, struct stretch stretch,
-                          const struct import_list *ends)
+/* Spreads a known number of starts around Killings. The other starts follow crashes, and go into the longest part. */
+static void spread_around(struct estimator *estimator, struct interval interval,
+                          const incident_points *ends)
 {
-    struct stretch rest = stretch;
+    struct interval rest = interval;
     size_t longest = 0;
     int64_t longest_s = 0;
     for (size_t index = 0; index <= ends->count; index += 1) {
-        struct stretch part = take_part(&rest, ends, index);
+        struct interval part = take_part(&rest, ends, index);
         if (part.to.time_s - part.from.time_s > longest_s) {
             longest = index;
             longest_s = part.to.time_s - part.from.time_s;
         }
     }
     for (size_t index = 0; index <= ends->count; index += 1) {
-        struct stretch part = take_part(&stretch, ends, index);
+        struct interval part = take_part(&interval, ends, index);
         part.start_count += index == longest ? rest.start_count : 0;
         const struct incident_record *loop =
             find_loop(estimator->history, part.from.time_s, part.to.time_s);
@@ -265,7 +261,7 @@ static void spread_around(struct estimator *estimator, struct stretch stretch,
     }
 }
 
-/* With those that are hidden before the first start behind it. */
+/* Counts the starts during the loop, including the hidden ones before the first start after it. */
 static int64_t starts_within(const struct incident_history *history,
                              const struct incident_record *loop)
 {
@@ -273,7 +269,7 @@ static int64_t starts_within(const struct incident_history *history,
     for (size_t index = 0; index < history->starts.count; index += 1) {
         const struct incident_point *start = history->starts.items[index];
         if (start->time_s >= loop->first_s) {
-            count += start->hidden_count > 0 ? start->hidden_count : 0;
+            count += import_max(start->hidden_count, 0);
             if (start->time_s >= loop->last_s) {
                 break;
             }
@@ -283,144 +279,142 @@ static int64_t starts_within(const struct incident_history *history,
     return count;
 }
 
-/* When the last run of the stretch ends, if each takes as long as those before. */
-static int64_t usual_end_of(const struct estimator *estimator, struct stretch stretch)
+/* Returns when the last run of the interval ends if each run takes as long as the earlier ones. */
+static int64_t usual_end_of(const struct estimator *estimator, struct interval interval)
 {
-    return stretch.from.time_s + waits_of(stretch, estimator->restart_index) +
-           run_count(stretch) * estimator->run_s;
+    return interval.from.time_s + total_wait_of(interval, estimator->restart_index) +
+           run_count(interval) * estimator->run_s;
 }
 
-static int64_t wait_behind(const struct estimator *estimator, struct stretch stretch)
+static int64_t wait_after(const struct estimator *estimator, struct interval interval)
 {
-    return wait_of(estimator->restart_index + wait_count(stretch));
+    return wait_of(estimator->restart_index + wait_count(interval));
 }
 
-/* The stretch ends with the last BackOff. Gives it up to the crash, which was at most one wait earlier. */
-static struct stretch end_at_crash(const struct estimator *estimator, struct stretch stretch)
+/* Shortens an interval that ends with the last BackOff, so that it ends with the crash, at most one wait earlier. */
+static struct interval end_at_crash(const struct estimator *estimator, struct interval interval)
 {
-    struct stretch fewer = stretch;
+    struct interval fewer = interval;
     fewer.start_count -= 1;
-    if (stretch.start_count > 0 &&
-        usual_end_of(estimator, fewer) + wait_behind(estimator, fewer) >= stretch.to.time_s) {
-        stretch = fewer;
+    if (interval.start_count > 0 &&
+        usual_end_of(estimator, fewer) + wait_after(estimator, fewer) >= interval.to.time_s) {
+        interval = fewer;
     }
-    int64_t earliest_s = stretch.to.time_s - wait_behind(estimator, stretch);
-    int64_t crash_s = usual_end_of(estimator, stretch);
-    crash_s = crash_s > earliest_s ? crash_s : earliest_s;
-    if (run_count(stretch) > 0 && crash_s < stretch.to.time_s) {
-        stretch.to.time_s = crash_s;
+    int64_t earliest_s = interval.to.time_s - wait_after(estimator, interval);
+    int64_t crash_s = import_max(usual_end_of(estimator, interval), earliest_s);
+    if (run_count(interval) > 0 && crash_s < interval.to.time_s) {
+        interval.to.time_s = crash_s;
     }
-    return stretch;
+    return interval;
 }
 
-/* The number of starts is not known, but exits went on. */
-static struct stretch narrow_looping(struct estimator *estimator, struct stretch stretch,
-                                     const struct incident_record *loop, struct exits exits)
+/* Narrows an interval with repeated exits whose number of starts is unknown, and estimates that number. */
+static struct interval narrow_looping(struct estimator *estimator, struct interval interval,
+                                      const struct incident_record *loop, struct exits exits)
 {
-    if (loop->first_s > stretch.from.time_s) {
-        stretch.from = (struct anchor){loop->first_s, false};
+    if (loop->first_s > interval.from.time_s) {
+        interval.from = (struct anchor){loop->first_s, false};
     }
-    if (loop->last_s < stretch.to.time_s) {
-        stretch.to = (struct anchor){loop->last_s, false};
+    if (loop->last_s < interval.to.time_s) {
+        interval.to = (struct anchor){loop->last_s, false};
     }
-    if (exits.last_exact != NULL && exits.last_exact->record->is_of_pods &&
-        exits.last_exact->time_s < stretch.to.time_s &&
-        exits.last_exact->time_s >= stretch.from.time_s) {
-        stretch.to = (struct anchor){exits.last_exact->time_s, false};
-        if (stretch.from.is_start) {
-            return stretch; /* the status tells the start of that run, too */
+    if (exits.last_exact != NULL && exits.last_exact->record->is_from_status &&
+        exits.last_exact->time_s < interval.to.time_s &&
+        exits.last_exact->time_s >= interval.from.time_s) {
+        interval.to = (struct anchor){exits.last_exact->time_s, false};
+        if (interval.from.is_start) {
+            return interval; /* The status also has the start of that run. */
         }
     }
     int64_t count_max = loop->count - 1 - starts_within(estimator->history, loop);
-    count_max = count_max < estimator->spare_count ? count_max : estimator->spare_count;
-    count_max = count_max < 0 ? 0 : count_max;
-    stretch.start_count = loop->what == INCIDENT_PROBE_KILLED
-                              ? count_max
-                              : most_that_fit(stretch, estimator->restart_index, count_max);
-    if (loop->what == INCIDENT_BACK_OFF && !stretch.to.is_start &&
-        stretch.to.time_s == loop->last_s) {
-        stretch = estimator->run_s < 0 ? stretch : end_at_crash(estimator, stretch);
-        if (run_count(stretch) > 0) {
-            mark_estimated(estimator, INCIDENT_EXITED, "exited", stretch.to.time_s);
+    count_max = import_max(0, import_min(count_max, estimator->spare_count));
+    interval.start_count = loop->type == INCIDENT_PROBE_KILLED
+                               ? count_max
+                               : most_that_fit(interval, estimator->restart_index, count_max);
+    if (loop->type == INCIDENT_BACK_OFF && !interval.to.is_start &&
+        interval.to.time_s == loop->last_s) {
+        interval = estimator->run_s < 0 ? interval : end_at_crash(estimator, interval);
+        if (run_count(interval) > 0) {
+            add_estimated(estimator, INCIDENT_EXITED, "exited", interval.to.time_s);
         }
     }
-    estimator->spare_count -= stretch.start_count;
-    return stretch;
+    estimator->spare_count -= interval.start_count;
+    return interval;
 }
 
-/* The first exit behind a start. A BackOff amid folded Killings follows one of those that are hidden. */
-static void learn_from_exit(struct estimator *estimator, struct stretch stretch,
+/* Learns from the first exit after a start. A BackOff among repeated Killings follows a hidden one of them. */
+static void learn_from_exit(struct estimator *estimator, struct interval interval,
                             const struct incident_point *first, const struct incident_record *loop)
 {
-    if (stretch.start_count == 0) {
-        estimator->run_s = first->time_s - stretch.from.time_s;
+    if (interval.start_count == 0) {
+        estimator->run_s = first->time_s - interval.from.time_s;
     }
-    if (first->record->what == INCIDENT_BACK_OFF && loop != NULL &&
-        loop->what == INCIDENT_PROBE_KILLED && loop->count > 2 && loop->first_s < first->time_s &&
+    if (first->record->type == INCIDENT_BACK_OFF && loop != NULL &&
+        loop->type == INCIDENT_PROBE_KILLED && loop->count > 2 && loop->first_s < first->time_s &&
         first->time_s < loop->last_s) {
-        mark_estimated(estimator, INCIDENT_PROBE_KILLED, loop->reason, first->time_s);
+        add_estimated(estimator, INCIDENT_PROBE_KILLED, loop->reason, first->time_s);
     }
 }
 
-/* A BackOff shows that the restart without a wait is over. If the stretch has a start to spare, that was it. */
-static struct stretch pass_first_restart(struct estimator *estimator, struct stretch stretch,
-                                         struct exits exits)
+/* A BackOff shows that the restart without a wait is over. If the interval has a start to spare, that was it. */
+static struct interval pass_first_restart(struct estimator *estimator, struct interval interval,
+                                          struct exits exits)
 {
-    const bool is_back_off = exits.first->record->what == INCIDENT_BACK_OFF;
-    if (!is_back_off && stretch.start_count == 0 &&
-        exits.first->time_s - stretch.from.time_s > CALM_RUN_S) {
+    const bool is_back_off = exits.first->record->type == INCIDENT_BACK_OFF;
+    if (!is_back_off && interval.start_count == 0 &&
+        exits.first->time_s - interval.from.time_s > STABLE_RUN_S) {
         estimator->restart_index = -1;
     }
     if (!is_back_off || estimator->restart_index >= 0) {
-        return stretch;
+        return interval;
     }
     estimator->restart_index = 0;
-    if (stretch.start_count > 0 && !exits.has_killing) {
-        stretch.from.time_s += (exits.first->time_s - stretch.from.time_s) / 2;
-        stretch.start_count -= 1;
-        mark_estimated(estimator, INCIDENT_EXITED, "exited", stretch.from.time_s);
-        mark_estimated(estimator, INCIDENT_STARTED, "Started", stretch.from.time_s);
+    if (interval.start_count > 0 && !exits.has_killing) {
+        interval.from.time_s += (exits.first->time_s - interval.from.time_s) / 2;
+        interval.start_count -= 1;
+        add_estimated(estimator, INCIDENT_EXITED, "exited", interval.from.time_s);
+        add_estimated(estimator, INCIDENT_STARTED, "Started", interval.from.time_s);
     }
-    return stretch;
+    return interval;
 }
 
-/* NULL stands for the time before the first start, and for that behind the last. */
+/* Estimates what lies between two known starts. NULL stands for the time before the first start or after the last. */
 static void fill(struct estimator *estimator, const struct incident_point *from,
                  const struct incident_point *to)
 {
-    struct stretch stretch = {
+    struct interval interval = {
         .from = {from == NULL ? 0 : from->time_s, true},
         .to = {to == NULL ? INT64_MAX : to->time_s, true},
-        .start_count = to == NULL || to->hidden_count < 0 ? 0 : to->hidden_count,
+        .start_count = to == NULL ? 0 : import_max(to->hidden_count, 0),
     };
-    struct exits exits = take_exits(estimator, stretch.to.time_s);
+    struct exits exits = take_exits(estimator, interval.to.time_s);
     const struct incident_record *loop =
-        find_loop(estimator->history, stretch.from.time_s, stretch.to.time_s);
+        find_loop(estimator->history, interval.from.time_s, interval.to.time_s);
     const struct incident_record *cause = to == NULL ? loop : to->record;
-    if (stretch.to.time_s < estimator->incident->since_s) {
-        estimator->restart_index += stretch.start_count + (from != NULL);
+    if (interval.to.time_s < estimator->incident->since_s) {
+        estimator->restart_index += interval.start_count + (from != NULL);
         return;
     }
     if (from != NULL && exits.first != NULL && !incident_is_late(exits.first)) {
-        stretch = pass_first_restart(estimator, stretch, exits);
-        learn_from_exit(estimator, stretch, exits.first, loop);
+        interval = pass_first_restart(estimator, interval, exits);
+        learn_from_exit(estimator, interval, exits.first, loop);
     }
     if (loop != NULL && (to == NULL || to->hidden_count < 0)) {
-        stretch = narrow_looping(estimator, stretch, loop, exits);
+        interval = narrow_looping(estimator, interval, loop, exits);
         cause = loop;
     } else if (from != NULL && to != NULL && exits.has_killing) {
-        if (incident_afford(estimator->incident, cause, stretch.start_count)) {
-            spread_around(estimator, stretch, &exits.ends);
+        if (incident_charge(estimator->incident, cause, interval.start_count)) {
+            spread_around(estimator, interval, &exits.ends);
         }
         return;
     } else if (from != NULL && to != NULL) {
-        stretch = narrow_counted(estimator, stretch, exits);
+        interval = narrow_counted(estimator, interval, exits);
     } else {
         return;
     }
-    if (incident_afford(estimator->incident, cause, stretch.start_count)) {
-        spread(estimator, stretch, loop);
-        estimator->restart_index += !stretch.to.is_start;
+    if (incident_charge(estimator->incident, cause, interval.start_count)) {
+        spread(estimator, interval, loop);
+        estimator->restart_index += !interval.to.is_start;
     }
 }
 
@@ -428,25 +422,25 @@ static void fill(struct estimator *estimator, const struct incident_point *from,
 
 static int compare_points(const void *left_item, const void *right_item)
 {
-    const struct incident_point *left = *(void *const *)left_item;
-    const struct incident_point *right = *(void *const *)right_item;
+    const struct incident_point *left = *(struct incident_point *const *)left_item;
+    const struct incident_point *right = *(struct incident_point *const *)right_item;
     int order = import_order(left->time_s, right->time_s);
     order = order != 0 ? order : import_order(left->hidden_count, right->hidden_count);
-    order = order != 0 ? order : import_order(left->record->what, right->record->what);
+    order = order != 0 ? order : import_order(left->record->type, right->record->type);
     return order != 0 ? order
                       : import_order((int64_t)left->record->line, (int64_t)right->record->line);
 }
 
-/* The starts that the status of a pod tells are its last ones, so the hidden ones lie before them. */
-static void place_hidden(const struct import_list *starts)
+/* The starts in the status of a pod are its last ones, so the hidden ones lie before them. */
+static void place_hidden(const incident_points *starts)
 {
     for (size_t index = starts->count; index > 2; index -= 1) {
-        struct incident_point *later = starts->items[index - 1],
-                              *earlier = starts->items[index - 2];
-        if (earlier->record->is_of_pods && later->hidden_count > 0) {
+        struct incident_point *later = starts->items[index - 1];
+        struct incident_point *earlier = starts->items[index - 2];
+        if (earlier->record->is_from_status && later->hidden_count > 0) {
             earlier->hidden_count = later->hidden_count - 1;
             later->hidden_count = 0;
-        } else if (earlier->record->is_of_pods && later->record->is_of_pods) {
+        } else if (earlier->record->is_from_status && later->record->is_from_status) {
             later->hidden_count = 0;
         }
     }
@@ -459,23 +453,22 @@ static int64_t spare_count_of(const struct incident_history *history)
     }
     int64_t count = history->pod->facts->restart_count + 1;
     for (size_t index = 0; index < history->starts.count; index += 1) {
-        const struct incident_point *start = history->starts.items[index];
-        count -= 1 + (start->hidden_count > 0 ? start->hidden_count : 0);
+        count -= 1 + import_max(history->starts.items[index]->hidden_count, 0);
     }
     return count;
 }
 
-/* The shortest time from a Killing to the next start that is known. With a BackOff the times differ: -1. */
+/* Returns the shortest time from a Killing to the next known start. Returns -1 with a BackOff, whose waits vary. */
 static int64_t pause_of(const struct incident_history *history)
 {
     int64_t pause_s = -1;
     size_t next = 0;
     for (size_t index = 0; index < history->exits.count; index += 1) {
         const struct incident_point *point = history->exits.items[index];
-        if (point->record->what == INCIDENT_BACK_OFF) {
+        if (point->record->type == INCIDENT_BACK_OFF) {
             return -1;
         }
-        for (; point->record->what == INCIDENT_PROBE_KILLED && next < history->starts.count;
+        for (; point->record->type == INCIDENT_PROBE_KILLED && next < history->starts.count;
              next += 1) {
             const struct incident_point *start = history->starts.items[next];
             int64_t gap_s = start->time_s - point->time_s;
@@ -489,25 +482,25 @@ static int64_t pause_of(const struct incident_history *history)
 }
 
 /* Returns true if the earliest start that is known is the first of its pod, and so not a restart. */
-static bool begins_with_birth(const struct incident_history *history)
+static bool begins_with_first_start(const struct incident_history *history)
 {
     if (history->starts.count == 0 || history->pod->born_s == 0) {
         return false;
     }
     const struct incident_point *start = history->starts.items[0];
     const struct incident_point *exit = history->exits.count == 0 ? NULL : history->exits.items[0];
-    return start->time_s - history->pod->born_s < CALM_RUN_S &&
+    return start->time_s - history->pod->born_s < STABLE_RUN_S &&
            (exit == NULL || exit->time_s >= start->time_s);
 }
 
-void incident_mark_restarts(struct incident *incident, struct incident_history *history)
+void incident_add_restarts(struct incident *incident, struct incident_history *history)
 {
-    import_sort(&history->starts, compare_points);
-    import_sort(&history->exits, compare_points);
+    import_sort(history->starts.items, history->starts.count, compare_points);
+    import_sort(history->exits.items, history->exits.count, compare_points);
     place_hidden(&history->starts);
     struct estimator estimator = {.incident = incident,
                                   .history = history,
-                                  .restart_index = begins_with_birth(history) ? -1 : 0,
+                                  .restart_index = begins_with_first_start(history) ? -1 : 0,
                                   .spare_count = spare_count_of(history),
                                   .pause_s = pause_of(history),
                                   .run_s = -1};
@@ -517,11 +510,10 @@ void incident_mark_restarts(struct incident *incident, struct incident_history *
         const struct incident_point *start = history->starts.items[index];
         RP_ASSERT(start != NULL);
         fill(&estimator, before, start);
-        incident_mark(incident, (struct incident_step){.time_s = start->time_s,
-                                                       .what = INCIDENT_STARTED,
-                                                       .reason = start->record->reason,
-                                                       .object = history->pod,
-                                                       .is_of_pods = start->record->is_of_pods});
+        const struct incident_step step = {start->time_s, INCIDENT_STARTED, start->record->reason,
+                                           history->pod,
+                                           .is_from_status = start->record->is_from_status};
+        incident_add_if_within(incident, step);
         before = start;
     }
     fill(&estimator, before, NULL);

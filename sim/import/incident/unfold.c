@@ -1,5 +1,5 @@
-/* Kubernetes folds an event that repeats into a count, a first and a last time. --watch prints each version of it,
- * and so tells the times between, too. */
+/* Unfolds records into steps. Kubernetes aggregates a repeated event into a count, a first and a last time. --watch
+ * prints each version of the event, and so also gives the times in between. */
 #include "sim/import/incident/unfold.h"
 
 #include <inttypes.h>
@@ -7,24 +7,24 @@
 #define SPAN_MAX_H    24
 #define STEPS_MAX     20000
 #define UNFOLDED_MAX  1000000
-#define SAME_MOMENT_S 2 /* an event and the status of its pod differ by so much */
+#define SAME_MOMENT_S 2 /* the most that an event and the status of its pod differ */
 
 static struct import_place place_of(const struct incident *incident,
                                     const struct incident_record *record)
 {
-    return (struct import_place){record->is_of_pods ? incident->pods_file : incident->events_file,
-                                 record->line};
+    return (struct import_place){
+        record->is_from_status ? incident->pods_file : incident->job->input_name, record->line};
 }
 
 static bool fail_too_long(struct incident *incident)
 {
-    return import_fail(incident->job, (struct import_place){incident->events_file, 0},
-                       "the scenario would have more than %d events; take a part with --since, "
-                       "--until or --select",
-                       STEPS_MAX);
+    return IMPORT_REFUSE(incident->job,
+                         "the scenario would have more than %d events; take a part with --since, "
+                         "--until or --select",
+                         STEPS_MAX);
 }
 
-void incident_mark(struct incident *incident, struct incident_step step)
+void incident_add_if_within(struct incident *incident, struct incident_step step)
 {
     if (step.time_s >= incident->since_s && step.time_s <= incident->until_s &&
         (incident->steps.count < STEPS_MAX || fail_too_long(incident))) {
@@ -32,7 +32,7 @@ void incident_mark(struct incident *incident, struct incident_step step)
     }
 }
 
-bool incident_afford(struct incident *incident, const struct incident_record *record, int64_t count)
+bool incident_charge(struct incident *incident, const struct incident_record *record, int64_t count)
 {
     incident->unfolded_count += count;
     return incident->unfolded_count <= UNFOLDED_MAX ||
@@ -44,16 +44,17 @@ bool incident_afford(struct incident *incident, const struct incident_record *re
 /* ---- The time that the incident takes -------------------------------------------------------- */
 
 struct span {
-    const struct incident_record *earliest; /* of the events; NULL: none */
+    const struct incident_record *earliest; /* the earliest event, or NULL */
     int64_t last_s;
 };
 
 static bool is_replayed(const struct incident_object *object, const struct incident_record *record)
 {
-    return record->what != INCIDENT_UNKNOWN &&
-           (object->member == NULL || incident_is_of_node(object, record));
+    return record->type != INCIDENT_UNKNOWN &&
+           (object->member == NULL || incident_concerns_node(object, record));
 }
 
+/* Extends the span to the records of the object. */
 static void widen(const struct incident *incident, const struct incident_object *object,
                   struct span *span)
 {
@@ -69,27 +70,12 @@ static void widen(const struct incident *incident, const struct incident_object 
         if (record->last_s < incident->since_s || record->first_s > incident->until_s) {
             continue;
         }
-        if (!record->is_of_pods &&
+        if (!record->is_from_status &&
             (span->earliest == NULL || record->first_s < span->earliest->first_s)) {
             span->earliest = record;
         }
-        span->last_s = record->last_s > span->last_s ? record->last_s : span->last_s;
+        span->last_s = import_max(span->last_s, record->last_s);
     }
-}
-
-static struct span find_span(const struct incident *incident)
-{
-    struct span span = {NULL, 0};
-    for (size_t index = 0; index < incident->members.count; index += 1) {
-        const struct incident_member *member = incident->members.items[index];
-        for (size_t rank = 0; rank < member->pods.count; rank += 1) {
-            widen(incident, member->pods.items[rank], &span);
-        }
-    }
-    for (size_t index = 0; index < incident->machines.count; index += 1) {
-        widen(incident, incident->machines.items[index], &span);
-    }
-    return span;
 }
 
 static bool set_window(struct incident *incident)
@@ -97,23 +83,25 @@ static bool set_window(struct incident *incident)
     struct import_job *job = incident->job;
     incident->since_s = job->options->since_unix_s;
     incident->until_s = job->options->until_unix_s == 0 ? INT64_MAX : job->options->until_unix_s;
-    struct span span = find_span(incident);
+    struct span span = {NULL, 0};
+    for (size_t index = 0; index < incident->pods.count; index += 1) {
+        widen(incident, incident->pods.items[index], &span);
+    }
+    for (size_t index = 0; index < incident->hosts.count; index += 1) {
+        widen(incident, incident->hosts.items[index], &span);
+    }
     if (span.earliest == NULL) {
         bool is_narrowed = incident->since_s != 0 || incident->until_s != INT64_MAX;
-        return import_fail(
-            job, (struct import_place){incident->events_file, 0},
-            "nothing happens to the nodes of %s%s",
-            ((struct incident_member *)incident->members.items[0])->workload->base.name,
-            is_narrowed ? " between --since and --until"
-                        : "; --select and --container choose others");
+        return IMPORT_REFUSE(job, "nothing happens to the nodes of %s%s",
+                             incident->workloads.items[0]->base.name,
+                             is_narrowed ? " between --since and --until"
+                                         : "; --select and --container choose others");
     }
-    /* The file of pods tells of times long ago. Of those, the crash that the first event follows belongs here. */
-    int64_t first_s = span.earliest->first_s, since_s = first_s - INCIDENT_BACK_OFF_MAX_S;
-    incident->since_s = since_s > incident->since_s ? since_s : incident->since_s;
-    incident->until_s = span.last_s < incident->until_s ? span.last_s : incident->until_s;
-    int64_t span_s =
-        incident->until_s - (first_s > incident->since_s ? first_s : incident->since_s);
-    if (span_s > INT64_C(3600) * SPAN_MAX_H) {
+    /* The status of pods has times from long ago. Only the crash that precedes the first event belongs here. */
+    const int64_t first_s = span.earliest->first_s;
+    incident->since_s = import_max(incident->since_s, first_s - INCIDENT_BACK_OFF_MAX_S);
+    incident->until_s = import_min(incident->until_s, span.last_s);
+    if (incident->until_s - import_max(first_s, incident->since_s) > INT64_C(3600) * SPAN_MAX_H) {
         return import_fail(job, place_of(incident, span.earliest),
                            "%s at %s is more than %d hours before the last event; the last hour is "
                            "--since %s",
@@ -125,19 +113,13 @@ static bool set_window(struct incident *incident)
 
 /* ---- Records --------------------------------------------------------------------------------- */
 
-/* A record, or what it adds to the version before it. */
-struct stretch {
-    const struct incident_record *record;
-    int64_t from_s, added_count; /* behind `from_s`, up to the record's last time */
-};
-
 static int compare_records(const void *left_item, const void *right_item)
 {
-    const struct incident_record *left = *(void *const *)left_item;
-    const struct incident_record *right = *(void *const *)right_item;
+    const struct incident_record *left = *(struct incident_record *const *)left_item;
+    const struct incident_record *right = *(struct incident_record *const *)right_item;
     int order = import_order(left->first_s, right->first_s);
-    order = order != 0 ? order : import_order(left->what, right->what);
-    order = order != 0 ? order : import_order(left->is_of_pods, right->is_of_pods);
+    order = order != 0 ? order : import_order(left->type, right->type);
+    order = order != 0 ? order : import_order(left->is_from_status, right->is_from_status);
     order = order != 0 ? order : (left->series > right->series) - (left->series < right->series);
     order = order != 0 ? order : import_order(left->count, right->count);
     return order != 0 ? order : import_order((int64_t)left->line, (int64_t)right->line);
@@ -146,105 +128,85 @@ static int compare_records(const void *left_item, const void *right_item)
 static bool is_version_of(const struct incident_record *record,
                           const struct incident_record *before)
 {
-    return before != NULL && before->first_s == record->first_s && before->what == record->what &&
-           before->is_of_pods == record->is_of_pods && before->series == record->series;
+    return before != NULL && before->first_s == record->first_s && before->type == record->type &&
+           before->is_from_status == record->is_from_status && before->series == record->series;
 }
 
 static struct incident_step step_of(const struct incident_object *object,
                                     const struct incident_record *record, int64_t time_s)
 {
-    return (struct incident_step){.time_s = time_s,
-                                  .what = record->what,
-                                  .reason = record->reason,
-                                  .object = object,
-                                  .is_of_pods = record->is_of_pods};
+    return (struct incident_step){time_s, record->type, record->reason, object,
+                                  .is_from_status = record->is_from_status};
 }
 
-static void add_point(struct incident *incident, struct import_list *points,
+/* Adds an occurrence whose time is known. Starts get their steps later, from incident_add_restarts. */
+static void add_known(struct incident *incident, struct incident_history *history,
                       struct incident_point point)
 {
-    if (points->count < STEPS_MAX || fail_too_long(incident)) {
-        struct incident_point *copy = import_allocate(incident->job, sizeof *copy);
-        *copy = point;
-        import_append(incident->job, points, copy);
+    const enum incident_type type = point.record->type;
+    incident_points *points = type == INCIDENT_STARTED ? &history->starts : &history->exits;
+    if ((type == INCIDENT_STARTED || incident_is_exit(type)) &&
+        (points->count < STEPS_MAX || fail_too_long(incident))) {
+        *IMPORT_APPEND(incident->job, *points) = IMPORT_COPY(incident->job, point);
+    }
+    if (type != INCIDENT_STARTED) {
+        struct incident_step step = step_of(history->pod, point.record, point.time_s);
+        step.is_late = incident_is_late(&point);
+        incident_add_if_within(incident, step);
     }
 }
 
-static void mark_known(struct incident *incident, struct incident_history *history,
-                       struct incident_point point)
+/* Returns the period of the probe that causes events of this type, or 1 if no probe does. */
+static int64_t period_of(const struct incident_object *object, enum incident_type type)
 {
-    enum incident_what what = point.record->what;
-    if (what == INCIDENT_STARTED) {
-        add_point(incident, &history->starts, point);
-        return;
-    }
-    if (incident_is_exit(what)) {
-        add_point(incident, &history->exits, point);
-    }
-    struct incident_step step = step_of(history->pod, point.record, point.time_s);
-    step.is_late = incident_is_late(&point);
-    incident_mark(incident, step);
-}
-
-static int64_t period_of(const struct incident_object *object, enum incident_what what)
-{
-    if (what != INCIDENT_NOT_READY && what != INCIDENT_NOT_ALIVE) {
+    if (type != INCIDENT_NOT_READY && type != INCIDENT_NOT_ALIVE) {
         return 1;
     }
     const struct incident_facts *facts = object->member->workload->facts;
     int64_t period_s = facts == NULL                ? 0
-                       : what == INCIDENT_NOT_READY ? facts->readiness_period_s
+                       : type == INCIDENT_NOT_READY ? facts->readiness_period_s
                                                     : facts->liveness_period_s;
     return period_s > 0 ? period_s : INCIDENT_PROBE_PERIOD_S;
 }
 
-/* Evenly, and on the beat of the probe when there is room for that. */
-static void mark_between(struct incident *incident, const struct incident_object *object,
-                         struct stretch stretch)
+/* Adds the `count` occurrences that lie after `from_s`, up to the record's last time. All but the last are spread evenly,
+ * and at multiples of the probe's period if there is room for that. */
+static void add_repetitions(struct incident *incident, struct incident_history *history,
+                            const struct incident_record *record, int64_t from_s, int64_t count)
 {
-    const struct incident_record *record = stretch.record;
-    int64_t span_s = record->last_s - stretch.from_s, period_s = period_of(object, record->what);
-    period_s = span_s / period_s >= stretch.added_count ? period_s : 1;
-    if (record->last_s < incident->since_s ||
-        !incident_afford(incident, record, stretch.added_count)) {
+    const int64_t span_s = record->last_s - from_s;
+    if (count == 0 || span_s < 0) {
         return;
     }
-    for (int64_t index = 1; index < stretch.added_count; index += 1) {
-        int64_t beats = span_s / period_s * index / stretch.added_count;
-        struct incident_step step = step_of(object, record, stretch.from_s + beats * period_s);
-        step.is_estimated = true;
-        incident_mark(incident, step);
+    /* restarts.c estimates starts and exits. A retried deletion, or a repeated reason for waiting, is nothing new. */
+    const bool is_spread = record->type != INCIDENT_CONTEXT && record->type != INCIDENT_STARTED &&
+                           !incident_is_exit(record->type) &&
+                           (record->type != INCIDENT_STOPPED || history->pod->uid[0] == '\0');
+    if (is_spread && record->last_s >= incident->since_s &&
+        incident_charge(incident, record, count)) {
+        int64_t period_s = period_of(history->pod, record->type);
+        period_s = span_s / period_s >= count ? period_s : 1;
+        for (int64_t index = 1; index < count; index += 1) {
+            const int64_t periods = span_s / period_s * index / count;
+            struct incident_step step = step_of(history->pod, record, from_s + periods * period_s);
+            step.is_estimated = true;
+            incident_add_if_within(incident, step);
+        }
     }
+    add_known(incident, history, (struct incident_point){record->last_s, count - 1, record});
 }
 
-static void unfold_stretch(struct incident *incident, struct incident_history *history,
-                           struct stretch stretch)
+/* Returns true if a record from the pod's status only repeats one of its events. */
+static bool is_reported_by_event(const struct incident_object *pod,
+                                 const struct incident_record *fact)
 {
-    const struct incident_record *record = stretch.record;
-    if (stretch.added_count == 0 || record->last_s < stretch.from_s) {
-        return;
-    }
-    /* A deletion that is tried again is no new one, and neither is a reason for waiting. */
-    bool is_repeated = record->what != INCIDENT_TOLD && record->what != INCIDENT_STARTED &&
-                       !incident_is_exit(record->what) &&
-                       (record->what != INCIDENT_STOPPED || history->pod->uid[0] == '\0');
-    if (is_repeated) {
-        mark_between(incident, history->pod, stretch);
-    }
-    mark_known(incident, history,
-               (struct incident_point){record->last_s, stretch.added_count - 1, record});
-}
-
-/* The status of a pod repeats what its events say. `records` are sorted. */
-static bool is_told_by_event(const struct import_list *records, const struct incident_object *pod,
-                             const struct incident_record *fact)
-{
-    if (!fact->is_of_pods || (fact->what != INCIDENT_STARTED && fact->what != INCIDENT_SCHEDULED)) {
+    if (!fact->is_from_status ||
+        (fact->type != INCIDENT_STARTED && fact->type != INCIDENT_SCHEDULED)) {
         return false;
     }
-    for (size_t index = 0; index < records->count && index < STEPS_MAX; index += 1) {
-        const struct incident_record *event = records->items[index];
-        if (!event->is_of_pods && event->what == fact->what && is_replayed(pod, event) &&
+    for (size_t index = 0; index < pod->records.count && index < STEPS_MAX; index += 1) {
+        const struct incident_record *event = pod->records.items[index];
+        if (!event->is_from_status && event->type == fact->type && is_replayed(pod, event) &&
             (imaxabs(event->first_s - fact->first_s) <= SAME_MOMENT_S ||
              imaxabs(event->last_s - fact->first_s) <= SAME_MOMENT_S)) {
             return true;
@@ -253,14 +215,15 @@ static bool is_told_by_event(const struct import_list *records, const struct inc
     return false;
 }
 
+/* A later version of a repeated exit replaces the earlier one. */
 static void note_loop(struct incident *incident, struct incident_history *history,
                       struct incident_record *record, bool is_version)
 {
-    struct import_list *loops = &history->loops;
-    if (incident_is_exit(record->what) && record->count > 1) {
+    incident_records *loops = &history->loops;
+    if (incident_is_exit(record->type) && record->count > 1) {
         loops->count -=
             is_version && loops->count > 0 && is_version_of(record, loops->items[loops->count - 1]);
-        import_append(incident->job, loops, record);
+        *IMPORT_APPEND(incident->job, *loops) = record;
     }
 }
 
@@ -268,37 +231,37 @@ static void unfold_object(struct incident *incident, struct incident_object *obj
 {
     struct incident_history history = {.pod = object};
     const struct incident_record *before = NULL;
-    import_sort(&object->records, compare_records);
+    import_sort(object->records.items, object->records.count, compare_records);
     for (size_t index = 0; index < object->records.count && !import_has_failed(incident->job);
          index += 1) {
         struct incident_record *record = object->records.items[index];
         bool is_version = is_version_of(record, before);
-        if (!is_replayed(object, record) ||
-            (!is_version && is_told_by_event(&object->records, object, record))) {
+        if (!is_replayed(object, record) || (!is_version && is_reported_by_event(object, record))) {
             continue;
         }
-        struct stretch stretch = {record, record->first_s, record->count - 1};
         if (is_version) {
-            stretch = (struct stretch){record, before->last_s, record->count - before->count};
+            add_repetitions(incident, &history, record, before->last_s,
+                            record->count - before->count);
         } else {
-            mark_known(incident, &history, (struct incident_point){record->first_s, -1, record});
+            add_known(incident, &history, (struct incident_point){record->first_s, -1, record});
+            add_repetitions(incident, &history, record, record->first_s, record->count - 1);
         }
-        unfold_stretch(incident, &history, stretch);
         note_loop(incident, &history, record, is_version);
         before = record;
     }
-    incident_mark_restarts(incident, &history);
+    incident_add_restarts(incident, &history);
 }
 
-/* What happens to a machine happens to the pods on it. */
-static void pass_on(struct incident *incident, const struct incident_object *pod, size_t step_count)
+/* The events of a host also affect the pods on it. The first `step_count` steps are those of hosts. */
+static void copy_host_steps(struct incident *incident, const struct incident_object *pod,
+                            size_t step_count)
 {
     for (size_t index = 0; index < step_count; index += 1) {
-        struct incident_step step = *(struct incident_step *)incident->steps.items[index];
-        if (step.object->name == pod->machine && step.what != INCIDENT_TOLD &&
+        struct incident_step step = *incident->steps.items[index];
+        if (step.object->name == pod->host && step.type != INCIDENT_CONTEXT &&
             step.time_s >= pod->born_s) {
             step.object = pod;
-            incident_mark(incident, step);
+            incident_add_if_within(incident, step);
         }
     }
 }
@@ -308,17 +271,14 @@ bool incident_unfold(struct incident *incident)
     if (!set_window(incident)) {
         return false;
     }
-    for (size_t index = 0; index < incident->machines.count; index += 1) {
-        unfold_object(incident, incident->machines.items[index]);
+    for (size_t index = 0; index < incident->hosts.count; index += 1) {
+        unfold_object(incident, incident->hosts.items[index]);
     }
-    size_t of_machines = incident->steps.count;
-    for (size_t index = 0; index < incident->members.count; index += 1) {
-        const struct incident_member *member = incident->members.items[index];
-        for (size_t rank = 0; rank < member->pods.count && !import_has_failed(incident->job);
-             rank += 1) {
-            unfold_object(incident, member->pods.items[rank]);
-            pass_on(incident, member->pods.items[rank], of_machines);
-        }
+    const size_t host_step_count = incident->steps.count;
+    for (size_t index = 0; index < incident->pods.count && !import_has_failed(incident->job);
+         index += 1) {
+        unfold_object(incident, incident->pods.items[index]);
+        copy_host_steps(incident, incident->pods.items[index], host_step_count);
     }
     return !import_has_failed(incident->job);
 }

@@ -1,5 +1,5 @@
-/* Between incident_unfold.c, which makes steps of records, and incident_restarts.c, which estimates the starts and
- * exits of a container that no record has a time for. */
+/* The interface between unfold.c, which turns records into steps, and restarts.c, which estimates the starts and exits
+ * of a container for which no record has a time. */
 #ifndef REPLISIM_SIM_IMPORT_INCIDENT_UNFOLD_H
 #define REPLISIM_SIM_IMPORT_INCIDENT_UNFOLD_H
 
@@ -8,28 +8,31 @@
 /* A start or an exit whose time is known. */
 struct incident_point {
     int64_t time_s;
-    int64_t hidden_count; /* of its kind, between the one before and this; -1: not known */
+    int64_t
+        hidden_count; /* the occurrences between the previous point and this one; -1 if unknown */
     const struct incident_record *record;
 };
+typedef SIM_ARRAY(struct incident_point *) incident_points;
 
+/* Returns true for a repeated BackOff, which may come long after the crash. */
 static inline bool incident_is_late(const struct incident_point *point)
 {
-    return point->record->what == INCIDENT_BACK_OFF && point->hidden_count > 0;
+    return point->record->type == INCIDENT_BACK_OFF && point->hidden_count > 0;
 }
 
-/* Of the node's container in one pod. */
+/* What is known about the node's container in one pod. */
 struct incident_history {
     const struct incident_object *pod;
-    struct import_list starts, exits; /* points */
-    struct import_list loops;         /* records of exits that are folded */
+    incident_points starts, exits;
+    incident_records loops; /* the records of exits that were repeated */
 };
 
-/* A step, if the time lies within the incident. The job fails when there are too many. */
-void incident_mark(struct incident *incident, struct incident_step step);
-/* Takes so many repetitions from what one import may work through. False: the job has failed. */
-bool incident_afford(struct incident *incident, const struct incident_record *record,
+/* Adds the step if its time lies within the incident. Fails the job if there are too many steps. */
+void incident_add_if_within(struct incident *incident, struct incident_step step);
+/* Counts repetitions of the record against the limit of one import. Returns false after failing the job. */
+bool incident_charge(struct incident *incident, const struct incident_record *record,
                      int64_t count);
-/* Marks all starts, and the exits that are estimated. */
-void incident_mark_restarts(struct incident *incident, struct incident_history *history);
+/* Adds steps for all starts, and for the exits that are estimated. */
+void incident_add_restarts(struct incident *incident, struct incident_history *history);
 
 #endif

@@ -1,20 +1,16 @@
+/* Navigates and validates the fields of a document, and marks those that are used. */
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "sim/import/manifest/manifest.h"
 
-#define PODS_MAX          2000 /* the limit of scenarios */
+#define PODS_MAX          2000 /* the most pods that a scenario may have */
 #define SURGE_PERCENT_MAX 999
-
-static struct import_job *job_of(const struct manifest_field *field)
-{
-    return field->document->job;
-}
 
 void manifest_refuse(const struct manifest_field *field, const char *cause)
 {
     const struct manifest_document *document = field->document;
-    const struct manifest_field *keyed = field;
+    const struct manifest_field *keyed = field; /* the nearest field whose key is in the file */
     while (keyed->parent != NULL && (keyed->key == NULL || keyed->value == NULL)) {
         keyed = keyed->parent;
     }
@@ -29,39 +25,39 @@ void manifest_refuse(const struct manifest_field *field, const char *cause)
                       field->path, cause);
 }
 
-/* ---- Places ---------------------------------------------------------------------------------- */
-
-static const struct manifest_field *keep(struct manifest_field field)
-{
-    struct manifest_field *copy = import_allocate(field.document->job, sizeof *copy);
-    *copy = field;
-    copy->value = json_is_null(field.value) ? NULL : field.value;
-    return copy;
-}
+/* ---- Navigation ------------------------------------------------------------------------------ */
 
 const struct manifest_field *manifest_root(struct manifest_document *document)
 {
-    return keep((struct manifest_field){document, NULL, NULL, "", document->item.value});
+    const struct manifest_field root = {document, NULL, NULL, "", document->item.value};
+    return IMPORT_COPY(document->job, root);
+}
+
+static const struct manifest_field *new_child(const struct manifest_field *parent, const char *key,
+                                              const char *path, json_t *value)
+{
+    const struct manifest_field child = {parent->document, parent, key, path,
+                                         json_is_null(value) ? NULL : value};
+    return IMPORT_COPY(parent->document->job, child);
 }
 
 const struct manifest_field *manifest_member(const struct manifest_field *object, const char *key)
 {
-    struct import_job *job = job_of(object);
+    struct import_job *job = object->document->job;
     if (object->value != NULL && !json_is_object(object->value)) {
         manifest_refuse(object, "is no mapping");
     }
     const char *name = import_name(job, key);
     const char *path =
         object->parent == NULL ? name : import_format(job, "%s.%s", object->path, name);
-    return keep((struct manifest_field){object->document, object, name, path,
-                                        json_object_get(object->value, key)});
+    return new_child(object, name, path, json_object_get(object->value, key));
 }
 
 const struct manifest_field *manifest_at(const struct manifest_field *from, const char *path)
 {
     while (*path != '\0') {
-        int length = (int)strcspn(path, ".");
-        from = manifest_member(from, import_format(job_of(from), "%.*s", length, path));
+        const size_t length = strcspn(path, ".");
+        from = manifest_member(from, import_prefix(from->document->job, path, length));
         path += length + (path[length] == '.');
     }
     return from;
@@ -77,14 +73,12 @@ size_t manifest_length(const struct manifest_field *list)
 
 const struct manifest_field *manifest_element(const struct manifest_field *list, size_t index)
 {
-    struct import_job *job = job_of(list);
+    struct import_job *job = list->document->job;
     json_t *value = json_array_get(list->value, index);
-    const char *name = import_text(value, "name");
-    name = *name == '\0' ? import_text(value, "metadata.name") : name;
-    const char *path = *name == '\0'
-                           ? import_format(job, "%s[%zu]", list->path, index)
-                           : import_format(job, "%s[%s]", list->path, import_name(job, name));
-    return keep((struct manifest_field){list->document, list, NULL, path, value});
+    const char *name = import_name_at(job, value, "name");
+    name = *name == '\0' ? import_name_at(job, value, "metadata.name") : name;
+    name = *name == '\0' ? import_format(job, "%zu", index) : name;
+    return new_child(list, NULL, import_format(job, "%s[%s]", list->path, name), value);
 }
 
 const struct manifest_field *manifest_find(const struct manifest_field *list, const json_t *value)
@@ -102,68 +96,78 @@ enum manifest_mark manifest_mark_of(const struct manifest_field *field)
 {
     const enum manifest_mark *mark =
         rp_table_get(&field->document->marks, rp_view_text(field->path));
-    return mark == NULL ? MANIFEST_UNTOUCHED : *mark;
+    return mark == NULL ? MANIFEST_UNUSED : *mark;
 }
 
-void manifest_take(const struct manifest_field *field)
+void manifest_use(const struct manifest_field *field)
 {
-    if (field->value == NULL) {
-        return;
-    }
-    for (enum manifest_mark mark = MANIFEST_TAKEN; field != NULL && manifest_mark_of(field) < mark;
-         field = field->parent, mark = MANIFEST_OPENED) {
-        enum manifest_mark *kept = import_allocate(job_of(field), sizeof *kept);
-        *kept = mark;
-        import_put(&field->document->marks, rp_view_text(field->path), kept);
+    struct manifest_document *document = field->document;
+    enum manifest_mark mark = field->value == NULL ? MANIFEST_UNUSED : MANIFEST_USED;
+    for (; field != NULL && manifest_mark_of(field) < mark; field = field->parent) {
+        sim_table_put(&document->marks, rp_view_text(field->path),
+                      IMPORT_COPY(document->job, mark));
+        mark = MANIFEST_PARTLY_USED;
     }
 }
 
 /* ---- Values ---------------------------------------------------------------------------------- */
 
-int64_t manifest_number(const struct manifest_field *field, int64_t missing)
+static void put_value(const struct manifest_field *field, import_texts *pairs, const char *lua)
 {
-    json_int_t number = json_integer_value(field->value);
-    if (field->value == NULL) {
-        return missing;
+    manifest_use(field);
+    if (pairs != NULL) {
+        import_lua_put(field->document->job, pairs, field->key, lua);
     }
-    if (!json_is_integer(field->value) || number < 0 || number > INT32_MAX) {
+}
+
+int64_t manifest_number(const struct manifest_field *field, int64_t missing, import_texts *pairs)
+{
+    const int64_t number = json_integer_value(field->value);
+    if (json_is_integer(field->value) && number >= 0 && number <= INT32_MAX) {
+        put_value(field, pairs, import_format(field->document->job, "%" PRId64, number));
+        return number;
+    }
+    if (field->value != NULL) {
         manifest_refuse(field, "is no whole number from 0 to 2147483647");
-        return missing;
     }
-    manifest_take(field);
-    return number;
+    return missing;
 }
 
-const char *manifest_lua_number(const struct manifest_field *field)
+int64_t manifest_amount(const struct manifest_field *field, import_texts *pairs)
 {
-    int64_t number = manifest_number(field, -1);
-    return number < 0 ? NULL : import_format(job_of(field), "%" PRId64, number);
-}
-
-const char *manifest_lua_amount(const struct manifest_field *field)
-{
+    struct import_job *job = field->document->job;
     const char *text = json_string_value(field->value);
     if (text == NULL) {
-        int64_t count = manifest_number(field, -1);
-        return count < 0
-                   ? NULL
-                   : import_format(job_of(field), "%" PRId64, count < PODS_MAX ? count : PODS_MAX);
+        const int64_t count = import_min(manifest_number(field, -1, NULL), PODS_MAX);
+        put_value(field, pairs, count < 0 ? NULL : import_format(job, "%" PRId64, count));
+        return count;
     }
-    size_t length = strspn(text, "0123456789");
+    size_t length = strspn(text, IMPORT_DIGITS);
     long percent = length == 0 || length > 3 ? -1 : strtol(text, NULL, 10);
     const long percent_max = strcmp(field->key, "maxSurge") == 0 ? SURGE_PERCENT_MAX : 100;
     if (percent < 0 || percent > percent_max || strcmp(text + length, "%") != 0) {
         manifest_refuse(field,
-                        import_format(job_of(field),
-                                      "is neither a number nor a percentage from 0%% to %ld%%",
+                        import_format(job, "is neither a number nor a percentage from 0%% to %ld%%",
                                       percent_max));
-        return NULL;
     }
-    manifest_take(field);
-    return import_format(job_of(field), "\"%ld%%\"", percent);
+    put_value(field, pairs, import_format(job, "\"%ld%%\"", percent));
+    return percent;
 }
 
-/* In the largest unit that it is a whole number of. */
+bool manifest_choice(const struct manifest_field *field, const char *first, const char *second,
+                     import_texts *pairs)
+{
+    struct import_job *job = field->document->job;
+    const char *word = json_string_value(field->value);
+    if (word != NULL && (strcmp(word, first) == 0 || strcmp(word, second) == 0)) {
+        put_value(field, pairs, import_lua_string(job, word));
+    } else if (field->value != NULL && (word == NULL || *word != '\0')) {
+        manifest_refuse(field, import_format(job, "is neither %s nor %s", first, second));
+    }
+    return word != NULL && strcmp(word, second) == 0;
+}
+
+/* Uses the largest unit that divides the size. */
 static const char *size_text(struct import_job *job, uint64_t size_bytes)
 {
     static const struct {
@@ -180,38 +184,18 @@ static const char *size_text(struct import_job *job, uint64_t size_bytes)
                          units[index].name);
 }
 
-const char *manifest_lua_size(const struct manifest_field *field)
+const char *manifest_size(const struct manifest_field *field)
 {
-    struct import_job *job = job_of(field);
-    if (field->value == NULL) {
-        return NULL;
-    }
+    struct import_job *job = field->document->job;
     const char *text = json_is_number(field->value)
                            ? import_format(job, "%.0f", json_number_value(field->value))
                            : json_string_value(field->value);
     uint64_t size_bytes = 0;
-    if (text == NULL || !import_parse_quantity(text, &size_bytes)) {
+    if (field->value != NULL && (text == NULL || !import_parse_quantity(text, &size_bytes))) {
         manifest_refuse(field, "is no quantity of Kubernetes below 8Ei, such as 10Gi or 500M");
-        return NULL;
-    }
-    if (size_bytes == 1 && strchr(text, 'm') != NULL) {
+    } else if (size_bytes == 1 && strchr(text, 'm') != NULL) {
         manifest_refuse(field, "is no more than a byte: m means thousandths, M millions");
     }
-    manifest_take(field);
+    manifest_use(field);
     return size_bytes == 0 ? NULL : size_text(job, size_bytes);
-}
-
-const char *manifest_lua_word(const struct manifest_field *field, const char *first,
-                              const char *second)
-{
-    const char *word = json_string_value(field->value);
-    if (field->value == NULL || (word != NULL && *word == '\0')) {
-        return NULL;
-    }
-    if (word == NULL || (strcmp(word, first) != 0 && strcmp(word, second) != 0)) {
-        manifest_refuse(field, import_format(job_of(field), "is neither %s nor %s", first, second));
-        return NULL;
-    }
-    manifest_take(field);
-    return import_lua_string(job_of(field), word);
 }

@@ -4,22 +4,17 @@
 
 #define OBJECTS_SHOWN_MAX 200
 
-/* Keys and kinds that cannot change the verdict. Each name stands between spaces. */
+/* These keys and kinds cannot change the verdict. */
 static const char HARMLESS_KEYS[] =
-    " metadata labels annotations creationTimestamp status ports imagePullPolicy imagePullSecrets "
+    "metadata labels annotations creationTimestamp status ports imagePullPolicy imagePullSecrets "
     "securityContext serviceAccount serviceAccountName automountServiceAccountToken "
     "enableServiceLinks terminationMessagePath terminationMessagePolicy dnsPolicy restartPolicy "
     "schedulerName revisionHistoryLimit serviceName volumes volumeMounts volumeMode "
     "storageClassName type clusterIPs ipFamilies ipFamilyPolicy internalTrafficPolicy "
-    "sessionAffinity whenDeleted persistentVolumeClaimRetentionPolicy ";
+    "sessionAffinity whenDeleted persistentVolumeClaimRetentionPolicy";
 static const char HARMLESS_KINDS[] =
-    " Namespace Service Ingress ConfigMap Secret ServiceAccount Role RoleBinding ClusterRole "
-    "ClusterRoleBinding ServiceMonitor PodMonitor PrometheusRule ";
-
-static bool is_listed(struct import_job *job, const char *names, const char *name)
-{
-    return strstr(names, import_format(job, " %s ", name)) != NULL;
-}
+    "Namespace Service Ingress ConfigMap Secret ServiceAccount Role RoleBinding ClusterRole "
+    "ClusterRoleBinding ServiceMonitor PodMonitor PrometheusRule";
 
 static bool is_empty(const json_t *value)
 {
@@ -28,100 +23,75 @@ static bool is_empty(const json_t *value)
            (json_is_string(value) && json_string_length(value) == 0);
 }
 
-/* One pass over one document. */
-struct listing {
-    enum import_section section; /* IMPORT_LEFT_OUT or IMPORT_DETAIL */
-    bool has_title;
-};
-
-struct level {
-    struct import_list names;  /* of the children of which nothing was imported */
-    struct import_list opened; /* the children of which a part was imported */
-};
-
 static enum import_section section_of(const struct manifest_field *field)
 {
-    for (; field != NULL; field = field->parent) {
-        if (field->key != NULL && is_listed(field->document->job, HARMLESS_KEYS, field->key)) {
-            return IMPORT_DETAIL;
-        }
+    while (field != NULL && (field->key == NULL || !import_is_among(field->key, HARMLESS_KEYS))) {
+        field = field->parent;
     }
-    return IMPORT_LEFT_OUT;
+    return field != NULL ? IMPORT_DETAIL : IMPORT_IGNORED;
 }
 
-static void sort_child(const struct listing *listing, struct level *level,
-                       const struct manifest_field *child)
-{
-    struct import_job *job = child->document->job;
-    const enum manifest_mark mark = manifest_mark_of(child);
-    if (mark == MANIFEST_OPENED) {
-        struct manifest_field *copy = import_allocate(job, sizeof *copy);
-        *copy = *child;
-        import_append(job, &level->opened, copy);
-    } else if (mark == MANIFEST_UNTOUCHED && !is_empty(child->value) &&
-               section_of(child) == listing->section) {
-        const char *element = child->path + strlen(child->parent->path);
-        import_append_text(job, &level->names, child->key != NULL ? child->key : element);
-    }
-}
-
-static void list_fields(struct listing *listing, const struct manifest_field *field)
+/* Notes the unused children of the field on one line, and then descends into those that are partly used. */
+static void list_fields(const struct manifest_field *field, enum import_section section,
+                        bool *has_title)
 {
     const struct manifest_document *document = field->document;
     struct import_job *job = document->job;
-    struct level level = {{NULL, 0, 0}, {NULL, 0, 0}};
-    for (void *pair = json_object_iter(field->value);
-         pair != NULL && import_check_memory(job, document->item.place);
-         pair = json_object_iter_next(field->value, pair)) {
-        sort_child(listing, &level, manifest_member(field, json_object_iter_key(pair)));
-    }
-    for (size_t index = 0;
-         index < json_array_size(field->value) && import_check_memory(job, document->item.place);
+    import_texts unused = {0};
+    SIM_ARRAY(const struct manifest_field *) partly_used = {0};
+    const size_t count = json_object_size(field->value) + json_array_size(field->value);
+    void *pair = json_object_iter(field->value);
+    for (size_t index = 0; index < count && import_check_memory(job, document->item.place);
          index += 1) {
-        sort_child(listing, &level, manifest_element(field, index));
+        const struct manifest_field *child =
+            pair != NULL ? manifest_member(field, json_object_iter_key(pair))
+                         : manifest_element(field, index);
+        const enum manifest_mark mark = manifest_mark_of(child);
+        if (mark == MANIFEST_PARTLY_USED) {
+            *IMPORT_APPEND(job, partly_used) = child;
+        } else if (mark == MANIFEST_UNUSED && !is_empty(child->value) &&
+                   section_of(child) == section) {
+            *IMPORT_APPEND(job, unused) =
+                pair != NULL ? child->key : child->path + strlen(field->path);
+        }
+        pair = json_object_iter_next(field->value, pair);
     }
-    if (level.names.count > 0 && !listing->has_title) {
-        import_note(job, listing->section, "of %s %s", document->kind, document->name);
-        listing->has_title = true;
+    if (unused.count > 0) {
+        if (!*has_title) {
+            import_note(job, section, "of %s %s", document->kind, document->name);
+        }
+        *has_title = true;
+        import_note(job, section, "  %s%s%s", field->path, field->parent == NULL ? "" : ": ",
+                    import_join(job, &unused, SIZE_MAX));
     }
-    if (level.names.count > 0) {
-        import_note(job, listing->section, "  %s%s%s", field->path,
-                    field->parent == NULL ? "" : ": ", import_join(job, &level.names, SIZE_MAX));
-    }
-    for (size_t index = 0; index < level.opened.count; index += 1) {
-        list_fields(listing, level.opened.items[index]);
+    for (size_t index = 0; index < partly_used.count; index += 1) {
+        list_fields(partly_used.items[index], section, has_title);
     }
 }
 
-static void list_section(const struct manifests *manifests, enum import_section section)
+void manifest_list_ignored(const struct manifests *manifests, enum import_section section)
 {
     static const char *const identity[] = {"apiVersion", "kind", "metadata.name",
                                            "metadata.namespace"};
     struct import_job *job = manifests->job;
-    struct import_list objects = {NULL, 0, 0};
+    import_texts objects = {0};
     for (size_t index = 0; index < manifests->documents.count; index += 1) {
         struct manifest_document *document = manifests->documents.items[index];
         if (rp_table_count(&document->marks) > 0) {
             const struct manifest_field *root = manifest_root(document);
             for (size_t row = 0; row < IMPORT_ROWS(identity); row += 1) {
-                manifest_take(manifest_at(root, identity[row]));
+                manifest_use(manifest_at(root, identity[row]));
             }
-            list_fields(&(struct listing){section, false}, root);
+            list_fields(root, section, &(bool){false});
         } else if (!import_is_source_used(job, document->kind, document->name) &&
-                   is_listed(job, HARMLESS_KINDS, document->kind) == (section == IMPORT_DETAIL)) {
-            import_append(job, &objects,
-                          import_format(job, "%s/%s%s", document->kind, document->name,
-                                        document->is_replaced ? " (a later one replaces it)" : ""));
+                   import_is_among(document->kind, HARMLESS_KINDS) == (section == IMPORT_DETAIL)) {
+            const char *remark = document->is_replaced ? " (a later one replaces it)" : "";
+            *IMPORT_APPEND(job, objects) =
+                import_format(job, "%s/%s%s", document->kind, document->name, remark);
         }
     }
     if (objects.count > 0) {
         import_note(job, section, "whole objects: %s",
                     import_join(job, &objects, OBJECTS_SHOWN_MAX));
     }
-}
-
-void manifest_list_ignored(const struct manifests *manifests)
-{
-    list_section(manifests, IMPORT_LEFT_OUT);
-    list_section(manifests, IMPORT_DETAIL);
 }

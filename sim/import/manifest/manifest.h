@@ -1,93 +1,101 @@
-/* Manifests on their way to a scenario. Each field that is imported is marked as taken, and all others are listed as
- * left out. So a field that nobody thought of is in the list, too. */
+/* The model of a cluster that Kubernetes manifests describe. manifest_read and manifest_complete build it, and
+ * rollout.c writes a scenario from it. Writing does not change the model.
+ *
+ * Each field that is read is marked as used, and all others are listed as ignored. That list therefore includes fields
+ * that the importer does not know. */
 #ifndef REPLISIM_SIM_IMPORT_MANIFEST_MANIFEST_H
 #define REPLISIM_SIM_IMPORT_MANIFEST_MANIFEST_H
 
+#include "sim/import/read/items.h"
 #include "sim/import/workload/scenario.h"
-#include "sim/import/workload/setup.h"
 
-/* One object of Kubernetes. Texts have passed import_name. */
+/* One Kubernetes object. Its texts have passed import_name. */
 struct manifest_document {
     struct import_job *job;
     const char *kind, *name, *namespace_name;
-    struct import_item item; /* owns its values; they are NULL of a kind that is not imported */
-    struct rp_table marks;   /* by path: what is taken, and what holds something that is */
-    bool is_replaced;        /* by a later one of its name */
+    struct import_item item; /* has only a place if the kind is not imported */
+    struct rp_table marks;   /* maps the path of a field to its enum manifest_mark */
+    bool is_replaced;        /* a later object has the same kind, namespace and name */
 };
 
-/* A place in a document; it has a value or not. It lives as long as the job. */
+/* A position in a document, with or without a value. */
 struct manifest_field {
     struct manifest_document *document;
-    const struct manifest_field *parent; /* NULL: it is the document */
-    const char *key;                     /* NULL: it is an element of a list */
-    const char *path;                    /* as people read it: spec.containers[db].env */
-    json_t *value;                       /* borrowed; NULL: it is missing or null */
+    const struct manifest_field *parent; /* NULL for the root */
+    const char *key;                     /* NULL for the root and for an element of a list */
+    const char *path;                    /* such as "spec.containers[db].env" */
+    json_t *value;                       /* NULL if the field is missing or null */
 };
 
+/* A StatefulSet or a Deployment. */
 struct manifest_controller {
     struct import_workload base;
+    struct import_job *job;
     struct manifest_document *document;
-    const json_t *pod, *container; /* its template, and the node in it */
-    int64_t replicas;
-    int64_t turn_s; /* what one pod may take to go and come back, as far as its fields say */
-    bool is_on_delete;
-    bool is_held;              /* `paused` or `partition` keeps a rollout from replacing any pod */
-    struct import_list fields; /* of c:statefulset or c:deployment, each "key = value" in Lua */
+    const struct manifest_field *spec, *pod_spec, *container;
     struct import_setup *setup;
-    enum import_role *roles; /* by ordinal; then that of new pods */
+    struct import_node new_pod; /* has the role of pods that are added later */
+    import_texts node_ids;
+    int64_t replicas;
+    int64_t replacement_s; /* how long replacing one pod may take, according to its fields */
+    bool is_on_delete;
+    bool is_held;       /* `paused` or `partition` keeps a rollout from replacing any pod */
+    import_texts pairs; /* the arguments of c:statefulset or c:deployment, each "key = value" */
 };
 
 struct manifests {
     struct import_job *job;
-    const char *file_names;
-    struct import_list documents;
-    struct rp_table by_name;        /* the documents */
-    struct import_list controllers; /* at last only those that are imported */
-    bool has_own_writer;            /* writer-1 has no controller */
+    SIM_ARRAY(struct manifest_document *) documents;
+    struct rp_table by_name;                             /* the documents of imported kinds */
+    SIM_ARRAY(struct manifest_controller *) controllers; /* the selected controllers */
+    struct import_cluster cluster;
 };
 
-/* ---- manifest_fields.c: a field that is wrong fails the job, and then counts as missing ---- */
+/* Reads the files and the cluster's controllers. Both functions return false if the job has failed. */
+bool manifest_read(struct manifests *manifests, const struct import_file *files, size_t count);
+/* Gives roles and ids to the pods, combines the setups, and notes what was ignored. */
+bool manifest_complete(struct manifests *manifests);
+
+/* ---- field.c: an invalid field fails the job, and then counts as missing --------------------- */
 
 const struct manifest_field *manifest_root(struct manifest_document *document);
-/* `path`: keys with dots between them. */
+/* The path is a list of keys joined by dots. */
 const struct manifest_field *manifest_at(const struct manifest_field *from, const char *path);
 const struct manifest_field *manifest_member(const struct manifest_field *object, const char *key);
 const struct manifest_field *manifest_element(const struct manifest_field *list, size_t index);
-/* The element that is this value. */
+/* Returns the element that is this value, or else a missing one. */
 const struct manifest_field *manifest_find(const struct manifest_field *list, const json_t *value);
 size_t manifest_length(const struct manifest_field *list);
-
-enum manifest_mark { MANIFEST_UNTOUCHED, MANIFEST_OPENED, MANIFEST_TAKEN };
-void manifest_take(const struct manifest_field *field);
-enum manifest_mark manifest_mark_of(const struct manifest_field *field);
 void manifest_refuse(const struct manifest_field *field, const char *cause);
 
-/* These take the field. */
-int64_t manifest_number(const struct manifest_field *field, int64_t missing);
-/* And these give it as Lua, or NULL when it is missing. */
-const char *manifest_lua_number(const struct manifest_field *field);
-const char *manifest_lua_amount(const struct manifest_field *field); /* 2 or "25%" */
-const char *manifest_lua_size(const struct manifest_field *field);
-const char *manifest_lua_word(const struct manifest_field *field, const char *first,
-                              const char *second);
+enum manifest_mark { MANIFEST_UNUSED, MANIFEST_PARTLY_USED, MANIFEST_USED };
+enum manifest_mark manifest_mark_of(const struct manifest_field *field);
+void manifest_use(const struct manifest_field *field);
 
-/* ---- The others ---- */
+/* These use the field and return its value. If it is present, they add "key = value" to `pairs`, which may be NULL. */
+int64_t manifest_number(const struct manifest_field *field, int64_t missing, import_texts *pairs);
+/* Reads a number of pods, or a percentage such as "25%". Returns the number in either, or -1 if it is missing. */
+int64_t manifest_amount(const struct manifest_field *field, import_texts *pairs);
+/* Reads one of two words, and returns true for the second. */
+bool manifest_choice(const struct manifest_field *field, const char *first, const char *second,
+                     import_texts *pairs);
+/* Uses a quantity and returns it as Lua, or NULL if it is missing or zero. */
+const char *manifest_size(const struct manifest_field *field);
 
-/* The fields of the pod template. */
-void manifest_import_pod(const struct manifests *manifests, struct manifest_controller *controller);
-void manifest_import_volume(const struct manifests *manifests,
-                            struct manifest_controller *controller);
-/* Imports the disruption budgets and the Services that select its pods. */
-void manifest_import_related(const struct manifests *manifests,
-                             struct manifest_controller *controller);
-/* Does a selector with matchLabels and matchExpressions select the controller's pods? */
+/* ---- The parts of reading, each in the file of its name -------------------------------------- */
+
+void manifest_read_controller(struct manifest_controller *controller);
+void manifest_read_volume(const struct manifests *manifests,
+                          struct manifest_controller *controller);
+void manifest_read_pod(struct manifest_controller *controller);
+/* Reads the disruption budgets and the Services that select the controller's pods. */
+void manifest_read_related(const struct manifests *manifests,
+                           struct manifest_controller *controller);
+void manifest_list_ignored(const struct manifests *manifests, enum import_section section);
+/* Returns true if a selector with matchLabels and matchExpressions selects the controller's pods. */
 bool manifest_selects(const json_t *selector, const struct manifest_controller *controller);
-/* Has the document that kind, and is it in the controller's namespace? */
+/* Returns true if the document has this kind and is in the controller's namespace. */
 bool manifest_is_near(const struct manifest_document *document, const char *kind,
                       const struct manifest_controller *controller);
-/* False: the job has failed. */
-bool manifest_give_roles(struct manifests *manifests);
-void manifest_list_ignored(const struct manifests *manifests);
-void manifest_write(const struct manifests *manifests);
 
 #endif

@@ -1,224 +1,107 @@
-/* Reads the documents, chooses the controllers, and takes the fields that they have themselves. */
+/* Reads the documents, chooses the controllers of the cluster, and gives their pods roles and ids. */
 #include "sim/import/manifest/manifest.h"
 
-#include "sim/base/alloc.h"
-
-#define NAME_BYTES_MAX 63
-#define START_S        60 /* for a pod to start and catch up, beside what its fields say */
+#define NAME_BYTES_MAX  63
+#define FILES_SHOWN_MAX 3
+#define NODES_SHOWN_MAX 6
 
 /* ---- Documents ------------------------------------------------------------------------------- */
 
-static bool is_imported(const char *kind)
-{
-    static const char *const kinds[] = {"StatefulSet", "Deployment", "Service",
-                                        "PodDisruptionBudget", "PersistentVolumeClaim"};
-    bool is_among = false;
-    for (size_t index = 0; index < IMPORT_ROWS(kinds); index += 1) {
-        is_among = is_among || strcmp(kind, kinds[index]) == 0;
-    }
-    return is_among;
-}
-
-/* A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster. */
-static bool is_unsupported_workload(const char *kind, const json_t *value)
-{
-    return !is_imported(kind) && strcmp(kind, "ReplicaSet") != 0 && strcmp(kind, "Job") != 0 &&
-           import_has_node_image(import_get(value, "spec.template"));
-}
-
-static bool take_document(void *context, const struct import_item *item)
+static void add_document(void *context, const struct import_item *item)
 {
     struct manifests *manifests = context;
     struct import_job *job = manifests->job;
-    if (*import_text(item->value, "kind") == '\0') {
-        return import_fail(job, item->place,
-                           "this is no manifest: it has no `kind`. Of a chart and its values, "
-                           "`helm template` prints the manifests");
-    }
-    struct manifest_document *document = import_allocate(job, sizeof *document);
-    *document = (struct manifest_document){
+    const struct manifest_document read = {
         .job = job,
-        .kind = import_name(job, import_text(item->value, "kind")),
-        .name = import_name(job, import_text(item->value, "metadata.name")),
-        .namespace_name = import_name(job, import_text(item->value, "metadata.namespace")),
+        .kind = import_name_at(job, item->value, "kind"),
+        .name = import_name_at(job, item->value, "metadata.name"),
+        .namespace_name = import_name_at(job, item->value, "metadata.namespace"),
         .item = {.place = item->place},
+        .marks = import_new_table(job),
     };
-    rp_table_init(&document->marks, sim_libc_alloc());
-    import_append(job, &manifests->documents, document);
-    if (is_unsupported_workload(document->kind, item->value)) {
-        import_note(job, IMPORT_WARNING,
-                    "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
-                    document->kind, document->name);
-    }
-    if (!import_keep_source(job, item) && is_imported(document->kind)) {
-        document->item.value = json_incref(item->value);
-        document->item.lines = json_incref(item->lines);
+    struct manifest_document *document = IMPORT_COPY(job, read);
+    *IMPORT_APPEND(job, manifests->documents) = document;
+    if (*read.kind == '\0') {
+        (void)import_fail(job, item->place,
+                          "this is no manifest: it has no `kind`. Of a chart and its values, "
+                          "`helm template` prints the manifests");
+    } else if (import_is_among(
+                   read.kind,
+                   "StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim")) {
+        document->item.value = import_keep(job, json_incref(item->value));
+        document->item.lines = import_keep(job, json_incref(item->lines));
         job->kept_bytes += item->memory_bytes;
-        struct rp_view key = rp_view_text(import_format(job, "%s\n%s\n%s", document->kind,
-                                                        document->namespace_name, document->name));
+        const struct rp_view key = rp_view_text(
+            import_format(job, "%s\n%s\n%s", read.kind, read.namespace_name, read.name));
         struct manifest_document *earlier = rp_table_get(&manifests->by_name, key);
         if (earlier != NULL) {
             earlier->is_replaced = true;
         }
-        import_put(&manifests->by_name, key, document);
+        sim_table_put(&manifests->by_name, key, document);
+    } else if (!import_is_among(read.kind, "ReplicaSet Job") &&
+               import_has_node_image(import_get(item->value, "spec.template"))) {
+        /* A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster. */
+        import_note(job, IMPORT_WARNING,
+                    "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
+                    read.kind, read.name);
     }
-    return true;
-}
-
-static bool read_files(struct manifests *manifests, const struct import_file *files, size_t count)
-{
-    const struct import_taker taker = {manifests, take_document, NULL};
-    struct import_list names = {NULL, 0, 0};
-    for (size_t index = 0; index < count; index += 1) {
-        import_append_text(manifests->job, &names, import_name(manifests->job, files[index].name));
-        if (!import_read_items(manifests->job, &files[index], &taker)) {
-            return false;
-        }
-    }
-    manifests->file_names = import_join(manifests->job, &names, 3);
-    return true;
-}
-
-static void clear_documents(struct manifests *manifests)
-{
-    for (size_t index = 0; index < manifests->documents.count; index += 1) {
-        struct manifest_document *document = manifests->documents.items[index];
-        json_decref(document->item.value);
-        json_decref(document->item.lines);
-        rp_table_clear(&document->marks);
-    }
-    rp_table_clear(&manifests->by_name);
+    (void)import_keep_source(job, item->value);
 }
 
 /* ---- Controllers ----------------------------------------------------------------------------- */
 
-static void add_controller(struct manifests *manifests, struct manifest_document *document)
+static struct import_workload *new_controller(struct manifest_document *document)
 {
-    struct import_job *job = manifests->job;
-    const json_t *value = document->item.value;
-    struct manifest_controller *controller = import_allocate(job, sizeof *controller);
-    controller->document = document;
-    controller->pod = import_get(value, "spec.template");
-    controller->base = (struct import_workload){
-        .name = document->name,
-        .namespace_name = document->namespace_name,
-        .kind = strcmp(document->kind, "StatefulSet") == 0 ? IMPORT_STATEFULSET : IMPORT_DEPLOYMENT,
-        .has_selected_label =
-            import_has_selected_label(job, import_get(value, "metadata.labels")) ||
-            import_has_selected_label(job, import_get(controller->pod, "metadata.labels")),
-        .has_node_image = import_has_node_image(controller->pod),
+    struct import_job *job = document->job;
+    const json_t *value = document->item.value, *pod = import_get(value, "spec.template");
+    const struct manifest_controller controller = {
+        .base.name = document->name,
+        .base.namespace_name = document->namespace_name,
+        .base.kind =
+            strcmp(document->kind, "Deployment") == 0 ? IMPORT_DEPLOYMENT : IMPORT_STATEFULSET,
+        .base.has_selected_label =
+            import_has_selected_label(job, value) || import_has_selected_label(job, pod),
+        .base.has_node_image = import_has_node_image(pod),
+        .job = job,
+        .document = document,
     };
-    import_append(job, &manifests->controllers, controller);
+    return IMPORT_COPY(job, controller);
 }
 
-static bool find_controllers(struct manifests *manifests)
+/* Each result is the `base` of a controller. Fails the job if there is none. */
+static import_workloads find_controllers(const struct manifests *manifests)
 {
+    import_workloads workloads = {0};
     bool has_events = false, has_pods = false;
     for (size_t index = 0; index < manifests->documents.count; index += 1) {
         struct manifest_document *document = manifests->documents.items[index];
         has_events = has_events || strcmp(document->kind, "Event") == 0;
         has_pods = has_pods || strcmp(document->kind, "Pod") == 0;
-        if (!document->is_replaced && (strcmp(document->kind, "StatefulSet") == 0 ||
-                                       strcmp(document->kind, "Deployment") == 0)) {
-            add_controller(manifests, document);
+        if (!document->is_replaced && import_is_among(document->kind, "StatefulSet Deployment")) {
+            *IMPORT_APPEND(manifests->job, workloads) = new_controller(document);
         }
     }
-    if (manifests->controllers.count == 0) {
-        return import_fail(
-            manifests->job, (struct import_place){manifests->file_names, 0},
-            "has no StatefulSet and no Deployment%s",
+    if (workloads.count == 0) {
+        (void)IMPORT_REFUSE(
+            manifests->job, "has no StatefulSet and no Deployment%s",
             has_events ? "; its events are read with --events"
             : has_pods ? "; its pods are read with --pods, beside the --events of an incident"
                        : "");
     }
-    return import_select(manifests->job, &manifests->controllers, manifests->file_names);
-}
-
-static bool is_zero(const char *amount)
-{
-    return amount != NULL && (strcmp(amount, "0") == 0 || strcmp(amount, "\"0%\"") == 0);
-}
-
-static const char *import_rolling_update(const struct manifest_field *field, bool is_of_set)
-{
-    struct import_job *job = field->document->job;
-    const struct manifest_field *unavailable = manifest_at(field, "maxUnavailable");
-    const char *surge = is_of_set ? NULL : manifest_lua_amount(manifest_at(field, "maxSurge"));
-    if (is_zero(manifest_lua_amount(unavailable)) && (is_of_set || is_zero(surge))) {
-        manifest_refuse(unavailable, is_of_set ? "cannot be 0" : "cannot be 0 when maxSurge is 0");
-    }
-    struct import_list pairs = {NULL, 0, 0};
-    import_lua_put(job, &pairs, "maxSurge", surge);
-    import_lua_put(job, &pairs, "maxUnavailable", manifest_lua_amount(unavailable));
-    import_lua_put(job, &pairs, "partition",
-                   is_of_set ? manifest_lua_number(manifest_at(field, "partition")) : NULL);
-    return pairs.count == 0 && field->value != NULL ? "{}" : import_lua_table(job, &pairs);
-}
-
-static void import_strategy(struct manifest_controller *controller,
-                            const struct manifest_field *spec)
-{
-    struct import_job *job = controller->document->job;
-    bool is_of_set = controller->base.kind == IMPORT_STATEFULSET;
-    const struct manifest_field *strategy =
-        manifest_at(spec, is_of_set ? "updateStrategy" : "strategy");
-    const char *type = manifest_lua_word(manifest_at(strategy, "type"), "RollingUpdate",
-                                         is_of_set ? "OnDelete" : "Recreate");
-    bool is_rolling = type == NULL || strcmp(type, "\"RollingUpdate\"") == 0;
-    struct import_list pairs = {NULL, 0, 0};
-    import_lua_put(job, &pairs, "type", type);
-    if (is_rolling) {
-        import_lua_put(job, &pairs, "rollingUpdate",
-                       import_rolling_update(manifest_at(strategy, "rollingUpdate"), is_of_set));
-    }
-    controller->is_on_delete = is_of_set && !is_rolling;
-    if (is_of_set && is_rolling) {
-        controller->is_held = manifest_number(manifest_at(strategy, "rollingUpdate.partition"),
-                                              0) >= controller->replicas;
-    } else if (!is_of_set) {
-        const struct manifest_field *paused = manifest_at(spec, "paused");
-        controller->is_held = json_is_true(paused->value) || controller->replicas == 0;
-        manifest_take(paused);
-    }
-    import_lua_put(job, &controller->fields, strategy->key, import_lua_table(job, &pairs));
-}
-
-static void import_own_fields(struct manifest_controller *controller,
-                              const struct manifest_field *spec)
-{
-    struct import_job *job = controller->document->job;
-    struct import_list *fields = &controller->fields, retention = {NULL, 0, 0};
-    const struct manifest_field *min_ready = manifest_at(spec, "minReadySeconds");
-    manifest_take(manifest_at(spec, "selector"));
-    import_strategy(controller, spec);
-    import_lua_put(job, fields, min_ready->key, manifest_lua_number(min_ready));
-    controller->turn_s = START_S + manifest_number(min_ready, 0);
-    if (controller->base.kind == IMPORT_DEPLOYMENT) {
-        const struct manifest_field *deadline = manifest_at(spec, "progressDeadlineSeconds");
-        import_lua_put(job, fields, deadline->key, manifest_lua_number(deadline));
-        return;
-    }
-    const struct manifest_field *policy = manifest_at(spec, "podManagementPolicy");
-    const struct manifest_field *scaled =
-        manifest_at(spec, "persistentVolumeClaimRetentionPolicy.whenScaled");
-    import_lua_put(job, fields, policy->key, manifest_lua_word(policy, "OrderedReady", "Parallel"));
-    import_lua_put(job, &retention, scaled->key, manifest_lua_word(scaled, "Retain", "Delete"));
-    import_lua_put(job, fields, scaled->parent->key, import_lua_table(job, &retention));
+    return workloads;
 }
 
 static void check_name(const struct manifests *manifests,
                        const struct manifest_controller *controller)
 {
-    static const char signs[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
-    const struct manifest_field *field =
-        manifest_at(manifest_root(controller->document), "metadata.name");
-    size_t length = strspn(controller->base.name, signs);
+    static const char valid[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
+    const struct manifest_field *field = manifest_at(controller->spec->parent, "metadata.name");
+    size_t length = strspn(controller->base.name, valid);
     if (length == 0 || length > NAME_BYTES_MAX || controller->base.name[length] != '\0') {
         manifest_refuse(field, "is no name of 1 to 63 letters, digits, - and .");
     }
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
-        const struct manifest_controller *other = manifests->controllers.items[index];
-        if (other->base.name == controller->base.name) {
+        if (manifests->controllers.items[index]->base.name == controller->base.name) {
             manifest_refuse(field, "is that of another controller, too");
         }
     }
@@ -226,85 +109,149 @@ static void check_name(const struct manifests *manifests,
 
 static void refuse_containers(struct import_job *job, const struct manifest_field *containers)
 {
-    struct import_list names = {NULL, 0, 0};
+    import_texts names = {0};
     for (size_t index = 0; index < manifest_length(containers); index += 1) {
-        import_append_text(
-            job, &names,
-            import_name(job, import_text(json_array_get(containers->value, index), "name")));
+        const json_t *container = json_array_get(containers->value, index);
+        *IMPORT_APPEND(job, names) = import_name_at(job, container, "name");
     }
     manifest_refuse(containers,
                     job->options->container == NULL || names.count == 0
                         ? "has no container"
                         : import_format(job, "has not the container of --container, but: %s",
-                                        import_join(job, &names, 10)));
+                                        import_join(job, &names, IMPORT_NAMES_SHOWN_MAX)));
 }
 
-static void import_controller(struct manifests *manifests, struct manifest_controller *controller,
-                              int64_t *pod_count)
+static void add_controller(struct manifests *manifests, struct manifest_controller *controller,
+                           int64_t *pod_count)
 {
     struct import_job *job = manifests->job;
-    const struct manifest_field *spec = manifest_at(manifest_root(controller->document), "spec");
-    const struct manifest_field *replicas = manifest_at(spec, "replicas");
-    const struct manifest_field *containers = manifest_at(spec, "template.spec.containers");
+    const struct import_place place = controller->document->item.place;
+    controller->spec = manifest_at(manifest_root(controller->document), "spec");
+    const struct manifest_field *replicas = manifest_at(controller->spec, "replicas");
+    controller->pod_spec = manifest_at(controller->spec, "template.spec");
+    const struct manifest_field *containers = manifest_at(controller->pod_spec, "containers");
+    const json_t *pod = controller->pod_spec->parent->value;
+    const json_t *container = import_main_container(job, pod, controller->base.name);
     check_name(manifests, controller);
-    controller->replicas = manifest_number(replicas, 1);
+    controller->replicas = manifest_number(replicas, 1, NULL);
     *pod_count += controller->replicas;
     if (*pod_count > IMPORT_NODES_MAX || manifests->controllers.count >= IMPORT_NODES_MAX) {
         manifest_refuse(replicas, import_format(job, "makes more than %d pods", IMPORT_NODES_MAX));
     }
-    controller->container = import_main_container(job, controller->pod, controller->base.name);
-    if (controller->container == NULL) {
+    if (container == NULL) {
         refuse_containers(job, containers);
     }
     if (!import_has_failed(job)) {
-        controller->setup =
-            import_read_setup(job, &controller->base, controller->pod, controller->container,
-                              controller->document->item.place);
-        import_own_fields(controller, spec);
-        manifest_import_volume(manifests, controller);
-        manifest_import_pod(manifests, controller);
-        manifest_import_related(manifests, controller);
-        import_append(job, &manifests->controllers, controller);
+        controller->container = manifest_find(containers, container);
+        controller->setup = setup_read(job, &controller->base, pod, container, place);
+        manifest_read_controller(controller);
+        manifest_read_volume(manifests, controller);
+        manifest_read_pod(controller);
+        manifest_read_related(manifests, controller);
+        *IMPORT_APPEND(job, manifests->controllers) = controller;
+        (void)import_check_memory(job, place);
     }
 }
 
-static bool import_controllers(struct manifests *manifests)
+bool manifest_read(struct manifests *manifests, const struct import_file *files, size_t count)
 {
-    const struct import_list all = manifests->controllers;
-    int64_t pod_count = 0;
-    bool has_step = false;
-    manifests->controllers = (struct import_list){NULL, 0, 0};
-    for (size_t index = 0; index < all.count && !import_has_failed(manifests->job); index += 1) {
-        struct manifest_controller *controller = all.items[index];
-        if (controller->base.is_selected) {
-            import_controller(manifests, controller, &pod_count);
-            (void)import_check_memory(manifests->job, controller->document->item.place);
-            has_step = has_step || (controller->replicas > 0 && !controller->is_held);
+    struct import_job *job = manifests->job;
+    import_texts names = {0};
+    manifests->by_name = import_new_table(job);
+    for (size_t index = 0; index < count; index += 1) {
+        *IMPORT_APPEND(job, names) = import_name(job, files[index].name);
+        if (!import_read_items(job, &files[index],
+                               (struct import_consumer){manifests, add_document, NULL})) {
+            return false;
         }
     }
-    if (pod_count == 0) {
-        return import_fail(manifests->job, (struct import_place){manifests->file_names, 0},
-                           "has no pods: `replicas` is 0");
+    job->input_name = import_join(job, &names, FILES_SHOWN_MAX);
+    const import_workloads workloads = find_controllers(manifests);
+    int64_t pod_count = 0;
+    (void)import_select(job, &workloads);
+    for (size_t index = 0; index < workloads.count && !import_has_failed(job); index += 1) {
+        if (workloads.items[index]->is_selected) {
+            add_controller(manifests, (struct manifest_controller *)workloads.items[index],
+                           &pod_count);
+        }
     }
-    if (!has_step) {
-        return import_fail(manifests->job, (struct import_place){manifests->file_names, 0},
-                           "a rollout would replace no pod, because of `partition` or `paused`");
-    }
-    return !import_has_failed(manifests->job);
+    return pod_count == 0 ? IMPORT_REFUSE(job, "has no pods: `replicas` is 0")
+                          : !import_has_failed(job);
 }
 
-bool import_manifests(const struct import_file *files, size_t file_count,
-                      const struct import_options *options, struct import_result *result_out)
+/* ---- Nodes ----------------------------------------------------------------------------------- */
+
+/* Adds the controller's pods to `nodes`, and the names that --role may match to `names`. */
+static void add_nodes(struct manifest_controller *controller, import_nodes *nodes,
+                      import_texts *names)
 {
-    struct import_job job;
-    import_job_begin(&job, options, result_out);
-    struct manifests manifests = {.job = &job};
-    rp_table_init(&manifests.by_name, sim_libc_alloc());
-    if (read_files(&manifests, files, file_count) && find_controllers(&manifests) &&
-        import_controllers(&manifests) && manifest_give_roles(&manifests)) {
-        manifest_list_ignored(&manifests);
-        manifest_write(&manifests);
+    struct import_job *job = controller->job;
+    struct import_setup *setup = controller->setup;
+    const char *name = controller->base.name;
+    const enum import_role role = import_choose_role(
+        job, name, name, setup->role, import_role_by_pod(setup->pod, setup->container));
+    controller->new_pod = (struct import_node){.workload = &controller->base, .role = role};
+    *IMPORT_APPEND(job, *nodes) = &controller->new_pod;
+    *IMPORT_APPEND(job, *names) = name;
+    for (int ordinal = 0; ordinal < controller->replicas; ordinal += 1) {
+        struct import_node *node = IMPORT_COPY(job, controller->new_pod);
+        node->name = import_format(job, "%s-%d", name, ordinal);
+        node->is_simulated = node->is_initial = true;
+        if (controller->base.kind == IMPORT_STATEFULSET) {
+            node->role = import_choose_role(job, node->name, name, role, role);
+            *IMPORT_APPEND(job, *names) = node->name;
+        }
+        *IMPORT_APPEND(job, setup->nodes) = node;
+        *IMPORT_APPEND(job, *nodes) = node;
     }
-    clear_documents(&manifests);
-    return import_job_end(&job);
+}
+
+static void assign_ids(struct manifest_controller *controller, size_t *counts)
+{
+    struct import_job *job = controller->job;
+    const struct import_setup *setup = controller->setup;
+    import_texts *ids = &controller->node_ids;
+    for (size_t index = 0; index < setup->nodes.count; index += 1) {
+        import_assign_id(job, setup->nodes.items[index], counts);
+        *IMPORT_APPEND(job, *ids) = setup->nodes.items[index]->id;
+    }
+    import_note(job, IMPORT_SIMULATED, "%s %s, %s%s%s", controller->document->kind,
+                controller->base.name, import_count(job, ids->count, "pod"),
+                ids->count > 0 ? ": " : "", import_join(job, ids, NODES_SHOWN_MAX));
+    if (controller->is_held && ids->count > 0) {
+        setup_note(setup, IMPORT_WARNING,
+                   "the rollout replaces no pod, because of `partition` or `paused`.");
+    }
+    /* All pods have one template, so a node id that does not contain the pod's name is not unique. */
+    if (ids->count > 1 && !setup->is_standalone &&
+        setup_text(setup, "ARC_CLUSTER_NODE_ID", NULL) != NULL) {
+        setup_note(setup, IMPORT_SEVERE,
+                   "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would take "
+                   "them for one node. The simulation gives each its own id.");
+    }
+}
+
+bool manifest_complete(struct manifests *manifests)
+{
+    struct import_job *job = manifests->job;
+    struct import_cluster *cluster = &manifests->cluster;
+    import_nodes nodes = {0};
+    import_texts names = {0};
+    for (size_t index = 0; index < manifests->controllers.count; index += 1) {
+        add_nodes(manifests->controllers.items[index], &nodes, &names);
+    }
+    if (!import_complete_roles(job, &nodes)) {
+        cluster->node_counts[IMPORT_WRITER] = 1;
+        import_note(job, IMPORT_ASSUMED,
+                    "no pod is a writer, so writer-1 is added, without a controller (--role)");
+    }
+    (void)import_check_roles(job, &names);
+    manifest_list_ignored(manifests, IMPORT_IGNORED);
+    manifest_list_ignored(manifests, IMPORT_DETAIL);
+    for (size_t index = 0; index < manifests->controllers.count; index += 1) {
+        assign_ids(manifests->controllers.items[index], cluster->node_counts);
+        *IMPORT_APPEND(job, cluster->setups) = manifests->controllers.items[index]->setup;
+    }
+    import_combine_setups(job, cluster);
+    return !import_has_failed(job);
 }

@@ -3,17 +3,9 @@
 #include <errno.h>
 
 #include "protocol/wire/json.h"
+#include "sim/import/value.h"
 
 #define AHEAD_BYTES (IMPORT_CHUNK_BYTES / 4)
-
-struct import_input *import_input_new(struct import_job *job, const struct import_file *file)
-{
-    struct import_input *input = import_allocate(job, sizeof *input);
-    input->job = job;
-    input->stream = file->stream;
-    input->place = (struct import_place){import_name(job, file->name), 1};
-    return input;
-}
 
 static void read_chunk(struct import_input *input)
 {
@@ -35,34 +27,30 @@ static void read_chunk(struct import_input *input)
     input->bytes[input->end] = '\0';
 }
 
+/* Refills the buffer, and skips byte-order marks, which concatenated files also have in the middle. */
 static void fill(struct import_input *input)
 {
-    if (input->end - input->at < AHEAD_BYTES && !input->is_drained) {
-        read_chunk(input);
-    }
-}
-
-/* Files that were joined have marks in their middle. */
-static void skip_marks(struct import_input *input)
-{
-    fill(input);
-    while (input->bytes[input->at] == '\xEF' &&
-           strncmp(input->bytes + input->at, "\xEF\xBB\xBF", 3) == 0) {
-        input->at += 3;
-        fill(input);
+    for (;; input->at += 3) {
+        if (input->end - input->at < AHEAD_BYTES && !input->is_drained) {
+            read_chunk(input);
+        }
+        if (input->bytes[input->at] != '\xEF' ||
+            strncmp(input->bytes + input->at, "\xEF\xBB\xBF", 3) != 0) {
+            return;
+        }
     }
 }
 
 int import_input_peek(struct import_input *input)
 {
-    skip_marks(input);
+    fill(input);
     if (input->at == input->end) {
         return IMPORT_END;
     }
     const uint8_t *at = (const uint8_t *)input->bytes + input->at;
-    if (*at >= 0x80 && input->sign_rest_bytes == 0) {
-        input->sign_rest_bytes = rp_utf8_length(at, (const uint8_t *)input->bytes + input->end);
-        return input->sign_rest_bytes == 0 ? '?' : *at;
+    if (*at >= 0x80 && input->pending_bytes == 0) {
+        input->pending_bytes = rp_utf8_length(at, (const uint8_t *)input->bytes + input->end);
+        return input->pending_bytes == 0 ? '?' : *at;
     }
     return *at == '\r' ? '\n' : *at;
 }
@@ -77,22 +65,19 @@ static int take_byte(struct import_input *input)
         input->place.line += 1;
         input->at += strncmp(input->bytes + input->at, "\r\n", 2) == 0;
     }
-    input->sign_rest_bytes -= input->sign_rest_bytes > 0;
+    input->pending_bytes -= input->pending_bytes > 0;
     input->at += 1;
     return byte;
-}
-
-static bool is_ahead(struct import_input *input, const char *text)
-{
-    return strncmp(import_input_ahead(input), text, strlen(text)) == 0;
 }
 
 /* The last line of a log may lack its line end, so the closing marker is sought at every byte. */
 static void skip_dumped_logs(struct import_input *input)
 {
-    while (import_input_peek(input) == '=' && is_ahead(input, "==== START logs for ")) {
+    while (import_input_peek(input) == '=' &&
+           import_begins(import_input_ahead(input), "==== START logs for ")) {
         input->has_dumped_logs = true;
-        while (!is_ahead(input, "==== END logs for ") && take_byte(input) != IMPORT_END) {
+        while (!import_begins(import_input_ahead(input), "==== END logs for ") &&
+               take_byte(input) != IMPORT_END) {
         }
         for (int byte = 0; byte != '\n' && byte != IMPORT_END;) {
             byte = take_byte(input);
@@ -111,7 +96,7 @@ int import_input_take(struct import_input *input)
 
 const char *import_input_ahead(struct import_input *input)
 {
-    skip_marks(input);
+    fill(input);
     return input->bytes + input->at;
 }
 
@@ -123,7 +108,7 @@ bool import_input_is_json(struct import_input *input)
     if (*first != '{') {
         return *first == '[';
     }
-    /* A mapping of YAML and a template of Helm begin with a brace, too. */
+    /* A YAML mapping and a Helm template can also begin with a brace. */
     char second = first[1 + strspn(first + 1, blanks)];
     return second == '"' || second == '}' || second == '\0';
 }

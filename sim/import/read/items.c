@@ -1,10 +1,14 @@
 #include "sim/import/read/items.h"
 
-#include "protocol/base/panic.h"
-#include "sim/import/value.h"
+#include <stdlib.h>
 
-#define LINE_KEY_BYTES 96
-#define VALUE_BYTES    256 /* what Jansson takes for a value and its line, at most */
+#define LINE_KEY_BYTES (sizeof(uintptr_t) + 64)
+#define VALUE_BYTES    256 /* the most that a value and its line number take in memory */
+
+#define OBJECT_COMMANDS                                                                            \
+    "use `kubectl get statefulsets,deployments,pdb,services,configmaps -o yaml` for a rollout, "   \
+    "or `kubectl get events -o json` with --events and `kubectl get pods -o json` with --pods "    \
+    "for an incident"
 
 static bool is_message(const char *line)
 {
@@ -17,11 +21,11 @@ static bool is_message(const char *line)
             return true;
         }
     }
-    /* A line of its log begins with the level and the day, as in "E0314 ". */
-    return strspn(line, "IWEF") == 1 && strspn(line + 1, "0123456789") == 4 && line[5] == ' ';
+    /* A line of kubectl's log begins with the level and the day, as in "E0314 ". */
+    return strspn(line, "IWEF") == 1 && strspn(line + 1, IMPORT_DIGITS) == 4 && line[5] == ' ';
 }
 
-/* What a terminal shows beside the objects is easily saved with them. NULL: the text does not begin with that. */
+/* Returns advice if the text begins with terminal output that was saved along with the objects, or else NULL. */
 static const char *find_stray_line(const char *text, size_t *line_out)
 {
     for (*line_out = 1; *text == ' ' || *text == '\r' || *text == '\n'; text += 1) {
@@ -55,15 +59,8 @@ static bool is_yaml(const char *text)
            has_line(text, "regarding:");
 }
 
-#define OBJECT_COMMANDS                                                                            \
-    "use `kubectl get statefulsets,deployments,pdb,services,configmaps -o yaml` for a rollout, "   \
-    "or "                                                                                          \
-    "`kubectl get events -o json` with --events and `kubectl get pods -o json` with --pods for "   \
-    "an "                                                                                          \
-    "incident"
-
-/* Recognizes the output of kubectl that is meant for people. Returns NULL for any other text. */
-static const char *find_other_format(const char *text, const struct import_taker *taker)
+/* Recognizes the output of kubectl that is meant for people. Returns advice, or NULL for any other text. */
+static const char *find_other_format(const char *text, bool is_incident)
 {
     if (has_line(text, "Name:  ") &&
         (has_line(text, "Namespace:  ") || has_line(text, "Labels:  "))) {
@@ -71,7 +68,7 @@ static const char *find_other_format(const char *text, const struct import_taker
                "fields; " OBJECT_COMMANDS;
     }
     if (import_has_table_row(text)) {
-        return taker->source != NULL ? NULL : "this is a table of events; read it with --events";
+        return is_incident ? NULL : "this is a table of events; read it with --events";
     }
     if (has_line(text, "NAME  ") || has_line(text, "NAMESPACE  ") ||
         has_line(text, "LAST SEEN  ")) {
@@ -80,55 +77,54 @@ static const char *find_other_format(const char *text, const struct import_taker
     return NULL;
 }
 
-enum format { FORMAT_YAML, FORMAT_JSON, FORMAT_TABLE, FORMAT_OTHER };
-
-/* Fails the job for FORMAT_OTHER. */
-static enum format find_format(struct import_input *input, const struct import_taker *taker)
+/* A stray message is reported only after an error, since it may parse as a harmless YAML key. */
+static void read_yaml(struct import_reader *reader)
 {
-    if (import_input_is_json(input)) {
-        return FORMAT_JSON;
+    struct import_place place = reader->place;
+    const char *stray = find_stray_line(import_input_ahead(reader->input), &place.line);
+    import_read_yaml(reader);
+    if (stray != NULL && import_has_failed(reader->job)) {
+        reader->job->result->error[0] = '\0';
+        (void)import_fail(reader->job, place, "%s", stray);
+        reader->input->has_dumped_logs = false; /* The stray line is the error to report. */
     }
-    const char *text = import_input_ahead(input);
-    if (is_yaml(text)) {
-        return FORMAT_YAML;
-    }
-    const char *other = find_other_format(text, taker);
-    if (other != NULL) {
-        (void)import_fail(input->job, (struct import_place){input->place.file, 0}, "%s", other);
-        return FORMAT_OTHER;
-    }
-    bool is_log = taker->source != NULL && (has_line(text, "{") || strstr(text, "{\"") != NULL);
-    return import_has_table_row(text) ? FORMAT_TABLE : is_log ? FORMAT_JSON : FORMAT_YAML;
 }
 
 bool import_read_items(struct import_job *job, const struct import_file *file,
-                       const struct import_taker *taker)
+                       struct import_consumer consumer)
 {
-    struct import_input *input = import_input_new(job, file);
-    struct import_place place = input->place;
-    const char *stray = find_stray_line(import_input_ahead(input), &place.line);
-    const enum format format = find_format(input, taker);
-    bool is_read = (format == FORMAT_YAML && import_read_yaml(input, taker)) ||
-                   (format == FORMAT_JSON && import_read_json(input, taker)) ||
-                   (format == FORMAT_TABLE && import_read_table(input, taker));
-    /* A message may pass for a key of YAML, and do no harm. */
-    if (stray != NULL && format == FORMAT_YAML && import_has_failed(job)) {
-        job->result->error[0] = '\0';
-        return import_fail(job, place, "%s", stray);
+    const struct import_place whole = {import_name(job, file->name), 0};
+    struct import_input input = {.job = job, .stream = file->stream, .place = {whole.file, 1}};
+    struct import_reader reader = {
+        .job = job, .consumer = consumer, .input = &input, .place = input.place};
+    const bool is_json = import_input_is_json(&input), is_incident = consumer.source != NULL;
+    const char *text = import_input_ahead(&input);
+    const bool is_other = !is_json && !is_yaml(text);
+    const char *advice = is_other ? find_other_format(text, is_incident) : NULL;
+    const bool is_log =
+        is_other && is_incident && (has_line(text, "{") || strstr(text, "{\"") != NULL);
+    if (advice != NULL) {
+        (void)import_fail(job, whole, "%s", advice);
+    } else if (is_other && import_has_table_row(text)) {
+        import_read_table(&reader);
+    } else if (is_json || is_log) {
+        import_read_json(&reader);
+    } else {
+        read_yaml(&reader);
     }
-    if (input->has_dumped_logs && taker->source == NULL) {
+    if (input.has_dumped_logs && !is_incident) {
         job->result->error[0] = '\0';
-        return import_fail(job, (struct import_place){place.file, 0},
+        return import_fail(job, whole,
                            "this is the output of `kubectl cluster-info dump`, which has no "
                            "StatefulSets; read its incident with --events, or " OBJECT_COMMANDS);
     }
-    return is_read && !import_has_failed(job);
+    return !import_has_failed(job);
 }
 
-void import_skip(const struct import_taker *taker, size_t line)
+void import_skip(struct import_source *source, size_t line)
 {
-    if (taker->source->skipped_count++ == 0) {
-        taker->source->first_skipped_line = line;
+    if (source->skipped_count++ == 0) {
+        source->first_skipped_line = line;
     }
 }
 
@@ -140,81 +136,81 @@ static bool is_list_kind(const char *kind)
     return length >= 4 && strcmp(kind + length - 4, "List") == 0;
 }
 
-/* Returns false if the item still has no kind. Events and pods are known by their fields, since their lists may be too
- * long to be held back. */
-static bool find_kind(json_t *item, const json_t *head)
+/* Gives the kind of a typed list to an item without one. Returns false if the item must wait for that. Events and pods
+ * are known by their fields, since their lists may be too long to be held back. */
+static bool find_kind(json_t *item, const json_t *list)
 {
-    const char *kind = import_text(head, "kind");
+    const char *kind = import_text(list, "kind");
     size_t length = is_list_kind(kind) ? strlen(kind) - 4 : 0;
-    if (!json_is_object(item) || *import_text(item, "kind") != '\0') {
+    if (!json_is_object(item) || !import_text_is(item, "kind", "")) {
         return true;
     }
     if (length == 0) {
-        return import_get(item, "involvedObject") != NULL ||
-               import_get(item, "regarding") != NULL || import_get(item, "spec.containers") != NULL;
+        return import_has(item, "involvedObject") || import_has(item, "regarding") ||
+               import_has(item, "spec.containers");
     }
-    RP_ASSERT(json_object_set_new(item, "kind", json_stringn_nocheck(kind, length)) == 0);
-    if (import_get(item, "apiVersion") == NULL && import_get(head, "apiVersion") != NULL) {
-        RP_ASSERT(json_object_set(item, "apiVersion", import_get(head, "apiVersion")) == 0);
+    (void)json_object_set_new(item, "kind", json_stringn_nocheck(kind, length));
+    if (!import_has(item, "apiVersion") && import_has(list, "apiVersion")) {
+        (void)json_object_set(item, "apiVersion", import_get(list, "apiVersion"));
     }
     return true;
 }
 
-bool import_deliver(struct import_job *job, const struct import_taker *taker,
-                    const struct import_item *item)
+static void consume(struct import_reader *reader, const struct import_item *item,
+                    const json_t *list)
 {
-    if (!json_is_object(item->value)) {
-        return import_fail(job, item->place,
-                           "this is not a Kubernetes object; kubectl prints those with -o json or "
-                           "-o yaml");
-    }
     const json_t *elements = json_object_get(item->value, "items");
-    if (elements == NULL || !is_list_kind(import_text(item->value, "kind"))) {
-        return taker->take(taker->context, item) && import_check_memory(job, item->place);
+    if (import_has_failed(reader->job)) {
+        return;
     }
-    /* The readers take the outermost list apart. This one is empty, an alias, or inside another. */
-    for (size_t index = 0; index < json_array_size(elements); index += 1) {
-        struct import_item element = *item;
-        element.value = json_array_get(elements, index);
-        element.memory_bytes /= json_array_size(elements);
-        (void)find_kind(element.value, item->value);
-        if (!import_deliver(job, taker, &element)) {
-            return false;
+    (void)find_kind(item->value, list);
+    if (!json_is_object(item->value)) {
+        (void)import_fail(reader->job, item->place,
+                          "this is not a Kubernetes object; kubectl prints those with -o json or "
+                          "-o yaml");
+    } else if (elements == NULL || !is_list_kind(import_text(item->value, "kind"))) {
+        reader->consumer.consume(reader->consumer.context, item);
+        (void)import_check_memory(reader->job, item->place);
+    } else {
+        /* The readers take the outermost list apart. This one is empty, an alias, or inside another. */
+        for (size_t index = 0; index < json_array_size(elements); index += 1) {
+            struct import_item element = *item;
+            element.value = json_array_get(elements, index);
+            element.memory_bytes /= json_array_size(elements);
+            consume(reader, &element, item->value);
         }
     }
-    return true;
 }
 
-bool import_deliver_element(struct import_job *job, const struct import_taker *taker,
-                            struct import_typed_list *list, const struct import_item *item)
+bool import_deliver(struct import_reader *reader, json_t *value)
 {
-    if (find_kind(item->value, list->head) || list->head == NULL) {
-        return import_deliver(job, taker, item);
+    const struct import_item item = {value, reader->lines, reader->place,
+                                     reader->size.text_bytes +
+                                         reader->size.value_count * VALUE_BYTES};
+    if (reader->list == NULL || find_kind(value, reader->list)) {
+        consume(reader, &item, NULL);
+    } else {
+        *SIM_APPEND(reader->held) = item;
+        json_incref(item.value);
+        json_incref(item.lines);
+        reader->job->kept_bytes += item.memory_bytes;
     }
-    struct import_item *copy = import_allocate(job, sizeof *copy);
-    *copy = *item;
-    json_incref(copy->value);
-    json_incref(copy->lines);
-    job->kept_bytes += copy->memory_bytes;
-    import_append(job, &list->held, copy);
-    return import_check_memory(job, item->place);
+    return import_check_memory(reader->job, item.place);
 }
 
-bool import_end_list(struct import_job *job, const struct import_taker *taker,
-                     struct import_typed_list *list)
+bool import_end_list(struct import_reader *reader)
 {
-    for (size_t index = 0; index < list->held.count; index += 1) {
-        struct import_item *item = list->held.items[index];
-        job->kept_bytes -= item->memory_bytes;
-        if (!import_has_failed(job)) {
-            (void)find_kind(item->value, list->head);
-            (void)import_deliver(job, taker, item);
-        }
+    for (size_t index = 0; index < reader->held.count; index += 1) {
+        const struct import_item *item = &reader->held.items[index];
+        reader->job->kept_bytes -= item->memory_bytes;
+        consume(reader, item, reader->list);
         json_decref(item->value);
         json_decref(item->lines);
     }
-    *list = (struct import_typed_list){.head = NULL};
-    return !import_has_failed(job);
+    free(reader->held.items);
+    memset(&reader->held, 0, sizeof reader->held);
+    reader->list = NULL;
+    return !import_has_failed(reader->job);
 }
 
 /* ---- Values ---------------------------------------------------------------------------------- */
@@ -225,30 +221,28 @@ json_t *import_number(double number)
     return is_whole ? json_integer((json_int_t)number) : json_real(number);
 }
 
-size_t import_item_memory(size_t text_bytes, size_t value_count)
+/* Jansson's values have no room for a line number, so it is looked up by address. No order depends on addresses. */
+static size_t line_key(const json_t *object, const char *key, char key_out[LINE_KEY_BYTES])
 {
-    return text_bytes + value_count * VALUE_BYTES;
-}
-
-/* Jansson's values have no room for a line. Their addresses only find it, and decide no order. */
-static void line_key(const json_t *object, const char *key, char key_out[LINE_KEY_BYTES])
-{
-    (void)snprintf(key_out, LINE_KEY_BYTES, "%p %.64s", (const void *)object, key);
+    const uintptr_t address = (uintptr_t)object;
+    const size_t length = strnlen(key, LINE_KEY_BYTES - sizeof address);
+    memcpy(key_out, &address, sizeof address);
+    memcpy(key_out + sizeof address, key, length);
+    return sizeof address + length;
 }
 
 void import_note_line(json_t *lines, const json_t *object, const char *key, size_t line)
 {
     char name[LINE_KEY_BYTES];
-    line_key(object, key, name);
-    RP_ASSERT(json_object_set_new_nocheck(lines, name, json_integer((json_int_t)line)) == 0);
+    const size_t length = line_key(object, key, name);
+    (void)json_object_setn_new_nocheck(lines, name, length, json_integer((json_int_t)line));
 }
 
 struct import_place import_item_place(const struct import_item *item, const json_t *object,
                                       const char *key)
 {
     char name[LINE_KEY_BYTES];
-    line_key(object, key, name);
-    const json_t *line = json_object_get(item->lines, name);
+    const json_t *line = json_object_getn(item->lines, name, line_key(object, key, name));
     return line == NULL ? item->place
                         : (struct import_place){item->place.file, (size_t)json_integer_value(line)};
 }

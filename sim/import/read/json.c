@@ -1,31 +1,20 @@
-/* Jansson reads whole values only. So the outermost object and its `items` are taken apart here, and Jansson gets what
- * is in them. */
+/* Reads JSON. Jansson parses only whole values, so this file splits the outermost object and its `items`, and passes
+ * their members to Jansson one at a time. */
 #include <stdlib.h>
 
-#include "protocol/base/panic.h"
 #include "sim/import/read/items.h"
-#include "sim/import/value.h"
 
 struct reader {
+    struct import_reader *items;
     struct import_input *input;
-    const struct import_taker *taker;
-    struct import_typed_list list;
-    struct import_place item_place;
-    size_t text_bytes, value_count; /* of the item so far */
-    bool is_word;                   /* the value is a number, true, false or null */
-    bool is_cut;                    /* the file ended within it */
+    bool is_word;      /* the current value is a number, true, false or null */
+    bool is_truncated; /* the file ended within the current value */
 };
 
 static void begin_item(struct reader *reader)
 {
-    reader->item_place = reader->input->place;
-    reader->text_bytes = reader->value_count = 0;
-}
-
-static bool is_too_large(const struct reader *reader)
-{
-    return reader->text_bytes > IMPORT_ITEM_BYTES_MAX ||
-           reader->value_count > IMPORT_ITEM_VALUES_MAX;
+    reader->items->place = reader->input->place;
+    reader->items->size = (struct import_size){0, 0};
 }
 
 static bool is_blank(int byte)
@@ -33,7 +22,7 @@ static bool is_blank(int byte)
     return byte == ' ' || byte == '\n' || byte == '\t';
 }
 
-static int next_sign(struct reader *reader)
+static int peek_token(struct reader *reader)
 {
     while (is_blank(import_input_peek(reader->input))) {
         (void)import_input_take(reader->input);
@@ -41,32 +30,32 @@ static int next_sign(struct reader *reader)
     return import_input_peek(reader->input);
 }
 
-static bool accept(struct reader *reader, int sign)
+static bool accept(struct reader *reader, int token)
 {
-    return next_sign(reader) == sign && import_input_take(reader->input) == sign;
+    return peek_token(reader) == token && import_input_take(reader->input) == token;
 }
 
-static bool fail_syntax(struct reader *reader, const char *cause, int cause_length)
+static bool fail_syntax(struct reader *reader, const char *cause)
 {
-    struct import_job *job = reader->input->job;
-    if (is_too_large(reader)) {
-        return import_fail(job, reader->item_place, IMPORT_ITEM_TOO_LARGE);
+    struct import_job *job = reader->items->job;
+    if (import_is_too_large(reader->items->size)) {
+        return import_fail(job, reader->items->place, IMPORT_ITEM_TOO_LARGE);
     }
-    if (reader->is_cut) {
+    if (reader->is_truncated) {
         return import_fail(job, reader->input->place,
                            "the file ends in the middle of its JSON: it was cut off");
     }
-    return import_fail(job, reader->input->place, "not valid JSON: %.*s", cause_length, cause);
+    return import_fail(job, reader->input->place, "not valid JSON: %s", cause);
 }
 
 static bool fail_expected(struct reader *reader, const char *cause)
 {
-    reader->is_cut = next_sign(reader) == IMPORT_END;
-    return fail_syntax(reader, cause, (int)strlen(cause));
+    reader->is_truncated = peek_token(reader) == IMPORT_END;
+    return fail_syntax(reader, cause);
 }
 
-/* One byte a call, since Jansson would not give back what it has read ahead. It looks behind a word for its end, so
- * there the text ends for it. */
+/* Feeds Jansson one byte per call, because it does not return what it has read ahead. Jansson looks past a word to find
+ * its end, so the text ends there. */
 static size_t feed(void *buffer, size_t room_bytes, void *context)
 {
     struct reader *reader = context;
@@ -78,11 +67,11 @@ static size_t feed(void *buffer, size_t room_bytes, void *context)
         }
     }
     int byte = import_input_take(reader->input);
-    reader->is_cut = byte == IMPORT_END;
-    reader->text_bytes += 1;
-    reader->value_count += byte == ',' || byte == '{' || byte == '[';
+    reader->is_truncated = byte == IMPORT_END;
+    reader->items->size.text_bytes += 1;
+    reader->items->size.value_count += byte == ',' || byte == '{' || byte == '[';
     *(char *)buffer = (char)byte;
-    return reader->is_cut || is_too_large(reader) ? 0 : 1;
+    return reader->is_truncated || import_is_too_large(reader->items->size) ? 0 : 1;
 }
 
 /* Jansson reads all numbers as reals, so that none is too large. This restores the whole ones. */
@@ -91,61 +80,58 @@ static void restore_integers(json_t *value)
     for (size_t index = 0; index < json_array_size(value); index += 1) {
         json_t *element = json_array_get(value, index);
         restore_integers(element);
-        RP_ASSERT(!json_is_real(element) ||
-                  json_array_set_new(value, index, import_number(json_real_value(element))) == 0);
+        if (json_is_real(element)) {
+            (void)json_array_set_new(value, index, import_number(json_real_value(element)));
+        }
     }
     for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
         json_t *member = json_object_iter_value(at);
         restore_integers(member);
-        RP_ASSERT(!json_is_real(member) ||
-                  json_object_iter_set_new(value, at, import_number(json_real_value(member))) == 0);
+        if (json_is_real(member)) {
+            (void)json_object_iter_set_new(value, at, import_number(json_real_value(member)));
+        }
     }
 }
 
-/* The caller's. NULL: the job has failed. */
+/* Returns a value that the caller owns, or NULL after failing the job. */
 static json_t *read_value(struct reader *reader)
 {
-    int first = next_sign(reader);
+    int first = peek_token(reader);
     reader->is_word = first != '{' && first != '[' && first != '"';
-    reader->value_count += 1;
+    reader->items->size.value_count += 1;
     json_error_t error;
     json_t *value = json_load_callback(feed, reader,
                                        JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL |
                                            JSON_DECODE_INT_AS_REAL,
                                        &error);
     if (value == NULL) {
-        /* What follows is a piece of the file, which may be a secret. */
-        const char *near = strstr(error.text, " near ");
-        size_t length = near == NULL ? strlen(error.text) : (size_t)(near - error.text);
-        (void)fail_syntax(reader, error.text, (int)length);
+        /* The rest of the message quotes the file, which may hold a secret. */
+        char *quotation = strstr(error.text, " near ");
+        *(quotation != NULL ? quotation : strchr(error.text, '\0')) = '\0';
+        (void)fail_syntax(reader, error.text);
     }
     return value;
 }
 
 static bool deliver(struct reader *reader, json_t *value)
 {
-    const struct import_item item = {
-        .value = value,
-        .place = reader->item_place,
-        .memory_bytes = import_item_memory(reader->text_bytes, reader->value_count),
-    };
     restore_integers(value);
-    return import_deliver_element(reader->input->job, reader->taker, &reader->list, &item);
+    return import_deliver(reader->items, value);
 }
 
-/* Behind the opening bracket. */
+/* Reads a list whose opening bracket has been consumed. */
 static bool read_list(struct reader *reader)
 {
     if (accept(reader, ']')) {
         return true;
     }
     do {
-        (void)next_sign(reader);
+        (void)peek_token(reader);
         begin_item(reader);
         json_t *value = read_value(reader);
-        bool is_taken = value != NULL && deliver(reader, value);
+        bool is_delivered = value != NULL && deliver(reader, value);
         json_decref(value);
-        if (!is_taken) {
+        if (!is_delivered) {
             return false;
         }
     } while (accept(reader, ','));
@@ -161,26 +147,25 @@ static bool read_member_value(struct reader *reader, json_t *object, const char 
     if (strcmp(key, "items") == 0) {
         *is_list_out = true;
         if (accept(reader, '[')) {
-            reader->list.head = object;
+            reader->items->list = object;
             return read_list(reader);
         }
-        if (next_sign(reader) != 'n') {
+        if (peek_token(reader) != 'n') {
             return fail_expected(reader, "the list of `items` expected");
         }
     }
     json_t *value = read_value(reader);
-    RP_ASSERT(value == NULL || json_object_set_new(object, key, value) == 0);
-    return value != NULL;
+    return value != NULL && json_object_set_new_nocheck(object, key, value) == 0;
 }
 
-/* Behind the opening brace. */
+/* Reads an object whose opening brace has been consumed. */
 static bool read_members(struct reader *reader, json_t *object, bool *is_list_out)
 {
     if (accept(reader, '}')) {
         return true;
     }
     do {
-        if (next_sign(reader) != '"') {
+        if (peek_token(reader) != '"') {
             return fail_expected(reader, "a key in quotation marks expected");
         }
         json_t *key = read_value(reader);
@@ -204,10 +189,9 @@ static bool read_outermost(struct reader *reader)
         return fail_expected(reader, "'{' or the end of the file expected");
     }
     json_t *object = json_object();
-    RP_ASSERT(object != NULL);
     bool is_list = false;
     bool is_read = read_members(reader, object, &is_list) && (is_list || deliver(reader, object));
-    is_read = import_end_list(reader->input->job, reader->taker, &reader->list) && is_read;
+    is_read = import_end_list(reader->items) && is_read;
     json_decref(object);
     return is_read;
 }
@@ -224,8 +208,7 @@ static bool skip_log_text(struct reader *reader)
             return false;
         }
     }
-    char *line = strndup(text, strcspn(text, "\r\n"));
-    RP_ASSERT(line != NULL);
+    char *line = sim_copy_view(rp_view_make(text, strcspn(text, "\r\n")));
     const bool has_event =
         strstr(line, "\"involvedObject\"") != NULL || strstr(line, "\"regarding\"") != NULL;
     const char *brace = strstr(line, "{\"");
@@ -238,7 +221,7 @@ static bool skip_log_text(struct reader *reader)
         return false;
     }
     if (!has_event) {
-        import_skip(reader->taker, input->place.line);
+        import_skip(reader->items->consumer.source, input->place.line);
     }
     for (size_t count = 0; !has_event || count < prefix_bytes; count += 1) {
         int byte = import_input_take(input);
@@ -249,13 +232,11 @@ static bool skip_log_text(struct reader *reader)
     return true;
 }
 
-bool import_read_json(struct import_input *input, const struct import_taker *taker)
+void import_read_json(struct import_reader *items)
 {
-    struct reader reader = {.input = input, .taker = taker};
-    while (next_sign(&reader) != IMPORT_END) {
-        if ((taker->source == NULL || !skip_log_text(&reader)) && !read_outermost(&reader)) {
-            return false;
-        }
+    struct reader reader = {.items = items, .input = items->input};
+    for (bool is_valid = true; is_valid && peek_token(&reader) != IMPORT_END;) {
+        is_valid =
+            (items->consumer.source != NULL && skip_log_text(&reader)) || read_outermost(&reader);
     }
-    return true;
 }

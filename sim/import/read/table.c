@@ -1,5 +1,5 @@
-/* The tables of `kubectl get events` and `kubectl events` become events. A row is recognized by its words, since the
- * header may be missing and kubectl does not keep the columns aligned:
+/* Converts the tables of `kubectl get events` and `kubectl events` to events. A row is recognized by its words, since
+ * the header may be missing and kubectl does not keep the columns aligned:
  *
  *   [NAMESPACE] AGE [(xCOUNT over AGE)] TYPE REASON KIND/NAME [SUBOBJECT SOURCE] MESSAGE [AGE COUNT NAME]
  *
@@ -8,16 +8,15 @@
 #include <strings.h>
 
 #include "sim/import/read/items.h"
-#include "sim/import/value.h"
 
 #define LINE_BYTES    4096
 #define KIND_BYTES    64
 #define BLANKS        " \t"
 #define DEFAULT_NOW_S INT64_C(946728000) /* 2000-01-01T12:00:00Z */
-#define LATENCY_S     2 /* from an event to its name, and from the first row to the last */
+#define LATENCY_S     2 /* the most that naming an event, or printing a table, may take */
 
 struct age {
-    int64_t rounded_s; /* -1: unknown */
+    int64_t rounded_s; /* -1 if unknown */
     int64_t unit_s;
 };
 
@@ -26,9 +25,12 @@ struct row {
     const char *namespace_name, *reason, *object, *rest;
     struct age first, last;
     int64_t count;
-    int64_t created_s;            /* from the event's name in `-o wide`; 0: unknown */
-    int64_t tie_index, tie_count; /* among the rows that have the same age */
+    int64_t created_s; /* from the event's name in `-o wide`; 0 if unknown */
+    int64_t tie_index,
+        *tie_count; /* the position among the rows that have the same age, and their number */
 };
+
+typedef SIM_ARRAY(struct row *) row_array;
 
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
@@ -47,11 +49,11 @@ static bool parse_age(const char *text, struct age *age_out)
     static const int64_t units_s[] = {1, 60, 3600, 86400, INT64_C(365) * 86400};
     bool is_unknown = strcmp(text, "<unknown>") == 0;
     *age_out = (struct age){is_unknown ? -1 : 0, 1};
-    if (is_unknown || strcmp(text, "<invalid>") == 0) { /* the latter lies in the future */
+    if (is_unknown || strcmp(text, "<invalid>") == 0) { /* "<invalid>" is a time in the future. */
         return true;
     }
     do {
-        size_t digits = strspn(text, "0123456789");
+        size_t digits = strspn(text, IMPORT_DIGITS);
         const char *unit = text[digits] == '\0' ? NULL : strchr(units, text[digits]);
         if (digits == 0 || digits > 4 || unit == NULL) {
             return false;
@@ -66,7 +68,7 @@ static bool parse_age(const char *text, struct age *age_out)
 
 static bool parse_count(const char *text, int64_t *count_out)
 {
-    size_t digits = strspn(text, "0123456789");
+    size_t digits = strspn(text, IMPORT_DIGITS);
     *count_out = strtol(text, NULL, 10);
     return digits > 0 && digits <= 9 && text[digits] == '\0';
 }
@@ -161,94 +163,81 @@ static void read_line(struct import_input *input, char line[LINE_BYTES])
     line[length] = '\0';
 }
 
-static bool read_rows(struct import_input *input, const struct import_taker *taker,
-                      struct import_list *rows)
+static row_array read_rows(struct import_reader *reader)
 {
-    struct import_job *job = input->job;
-    while (import_input_peek(input) != IMPORT_END) {
+    struct import_job *job = reader->job;
+    row_array rows = {0};
+    while (import_check_memory(job, reader->place) &&
+           import_input_peek(reader->input) != IMPORT_END) {
         char line[LINE_BYTES];
         struct row row;
-        const struct import_place place = input->place;
-        read_line(input, line);
+        reader->place = reader->input->place;
+        read_line(reader->input, line);
         bool is_data = line[strspn(line, BLANKS)] != '\0' && strstr(line, "LAST SEEN") == NULL;
         if (parse_row(line, &row) && row.last.rounded_s >= 0) {
-            row.line = place.line;
+            row.line = reader->place.line;
             row.namespace_name = import_name(job, row.namespace_name);
             row.reason = import_name(job, row.reason);
             row.object = import_name(job, row.object);
             row.rest = import_format(job, "%s", row.rest);
-            import_append(job, rows, memcpy(import_allocate(job, sizeof row), &row, sizeof row));
+            *IMPORT_APPEND(job, rows) = IMPORT_COPY(job, row);
         } else if (is_data) {
-            import_skip(taker, place.line);
-        }
-        if (!import_check_memory(job, place)) {
-            return false;
+            import_skip(reader->consumer.source, reader->place.line);
         }
     }
-    return true;
+    return rows;
 }
 
 /* ---- Times ----------------------------------------------------------------------------------- */
 
 /* --watch prints each new event with the age 0s, so a whole restart seems to take no time. */
-static bool check_not_watched(struct import_input *input, const struct import_list *rows)
+static void refuse_watch(struct import_reader *reader, const row_array *rows)
 {
     bool has_end = false;
     for (size_t index = 0; index < rows->count; index += 1) {
         const struct row *row = rows->items[index];
         if (row->last.rounded_s == 0 && has_end && strcmp(row->reason, "Started") == 0) {
-            return import_fail(input->job, (struct import_place){input->place.file, row->line},
-                               "this table was printed with --watch, which gives each new event "
-                               "the age 0s; use kubectl get events --watch -o json");
+            (void)import_fail(reader->job, (struct import_place){reader->place.file, row->line},
+                              "this table was printed with --watch, which gives each new event "
+                              "the age 0s; use kubectl get events --watch -o json");
         }
-        has_end |= row->last.rounded_s == 0 &&
-                   (strcmp(row->reason, "Killing") == 0 || strcmp(row->reason, "Scheduled") == 0);
+        has_end |= row->last.rounded_s == 0 && import_is_among(row->reason, "Killing Scheduled");
     }
-    return true;
 }
 
 /* Returns when the table was printed, if the names of the events agree on that with their ages. Returns 0 otherwise. */
-static int64_t now_by_names(const struct import_list *rows)
+static int64_t now_by_names(const row_array *rows)
 {
     int64_t earliest_s = 0, latest_s = INT64_MAX;
     for (size_t index = 0; index < rows->count; index += 1) {
         const struct row *row = rows->items[index];
-        int64_t now_s = row->created_s + row->first.rounded_s;
-        int64_t end_s = now_s + row->first.unit_s + LATENCY_S;
-        earliest_s = row->created_s != 0 && now_s > earliest_s ? now_s : earliest_s;
-        latest_s = row->created_s != 0 && end_s < latest_s ? end_s : latest_s;
+        const int64_t now_s = row->created_s + row->first.rounded_s;
+        if (row->created_s != 0) {
+            earliest_s = import_max(earliest_s, now_s);
+            latest_s = import_min(latest_s, now_s + row->first.unit_s + LATENCY_S);
+        }
     }
     return earliest_s <= latest_s ? earliest_s : 0;
 }
 
 /* Numbers the rows that have the same age. A table that is sorted by time orders all of them; any other table orders
  * only those of one object. */
-static void number_ties(struct import_job *job, const struct import_list *rows)
+static void number_ties(struct import_job *job, const row_array *rows)
 {
     bool is_sorted = true, is_grouped = true;
-    struct rp_table counts;
-    rp_table_init(&counts, job->names.alloc);
+    struct rp_table counts = import_new_table(job);
     for (size_t index = 1; index < rows->count; index += 1) {
         const struct row *before = rows->items[index - 1], *row = rows->items[index];
         is_sorted = is_sorted && row->last.rounded_s <= before->last.rounded_s;
         is_grouped = is_grouped && strcmp(before->object, row->object) <= 0;
     }
-    for (size_t pass = 0; pass < 2; pass += 1) {
-        for (size_t index = 0; index < rows->count; index += 1) {
-            struct row *row = rows->items[index];
-            struct rp_view key =
-                rp_view_text(import_format(job, "%lld %s", (long long)row->last.rounded_s,
-                                           is_sorted && !is_grouped ? "" : row->object));
-            int64_t *count = rp_table_get(&counts, key);
-            if (count == NULL) {
-                count = import_allocate(job, sizeof *count);
-                import_put(&counts, key, count);
-            }
-            row->tie_index = pass == 0 ? (*count)++ : row->tie_index;
-            row->tie_count = *count;
-        }
+    for (size_t index = 0; index < rows->count; index += 1) {
+        struct row *row = rows->items[index];
+        const char *key = import_format(job, "%lld %s", (long long)row->last.rounded_s,
+                                        is_sorted && !is_grouped ? "" : row->object);
+        row->tie_count = import_record(job, &counts, rp_view_text(key), sizeof *row->tie_count);
+        row->tie_index = (*row->tie_count)++;
     }
-    rp_table_clear(&counts);
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
@@ -258,20 +247,21 @@ static const char *kind_of(struct import_job *job, const char *object)
     return strncasecmp(object, "pod/", 4) == 0 ? "Pod"
            : strncasecmp(object, "node/", 5) == 0
                ? "Node"
-               : import_format(job, "%.*s", (int)strcspn(object, "/"), object);
+               : import_prefix(job, object, strcspn(object, "/"));
 }
 
-/* Rows of one age are spread evenly over the time that it stands for. */
+/* Rows of one age are spread evenly over the interval that the age stands for. Returns NULL for invalid UTF-8. */
 static json_t *event_of(struct import_job *job, const struct row *row, int64_t now_s, bool is_named)
 {
-    int64_t last_s = now_s - row->last.rounded_s -
-                     row->last.unit_s * (row->tie_count - row->tie_index) / (row->tie_count + 1);
+    const int64_t parts = *row->tie_count + 1;
+    int64_t last_s =
+        now_s - row->last.rounded_s - row->last.unit_s * (*row->tie_count - row->tie_index) / parts;
     int64_t first_s = row->first.rounded_s == row->last.rounded_s
-                          ? last_s - (row->count > 1 ? row->last.unit_s / (row->tie_count + 1) : 0)
+                          ? last_s - (row->count > 1 ? row->last.unit_s / parts : 0)
                           : now_s - row->first.rounded_s - row->first.unit_s / 2;
     if (is_named && row->created_s != 0) {
         first_s = row->created_s;
-        last_s = row->count <= 1 || last_s < first_s ? first_s : last_s;
+        last_s = row->count <= 1 ? first_s : import_max(first_s, last_s);
     }
     const char *kubelet = strstr(row->rest, "kubelet, ");
     const char *host = kubelet == NULL ? "" : kubelet + strlen("kubelet, ");
@@ -286,29 +276,25 @@ static json_t *event_of(struct import_job *job, const struct row *row, int64_t n
         import_time_text(job, first_s), "lastTimestamp", import_time_text(job, last_s));
 }
 
-bool import_read_table(struct import_input *input, const struct import_taker *taker)
+void import_read_table(struct import_reader *reader)
 {
-    struct import_job *job = input->job;
-    struct import_list rows = {NULL, 0, 0};
-    if (!read_rows(input, taker, &rows) || !check_not_watched(input, &rows)) {
-        return false;
-    }
+    struct import_job *job = reader->job;
+    struct import_source *source = reader->consumer.source;
+    const row_array rows = read_rows(reader);
     const int64_t named_s = now_by_names(&rows), given_s = job->options->now_unix_s;
-    const int64_t now_s = named_s != 0 ? named_s : given_s != 0 ? given_s : DEFAULT_NOW_S;
-    taker->source->table =
-        (struct import_table){.now_s = now_s, .is_dated = named_s != 0 || given_s != 0};
+    source->printed_s = named_s != 0 ? named_s : given_s != 0 ? given_s : DEFAULT_NOW_S;
+    source->is_dated = named_s != 0 || given_s != 0;
+    refuse_watch(reader, &rows);
     number_ties(job, &rows);
     for (size_t index = 0; index < rows.count && !import_has_failed(job); index += 1) {
         const struct row *row = rows.items[index];
-        const struct import_item item = {.value = event_of(job, row, now_s, named_s != 0),
-                                         .place = {input->place.file, row->line}};
-        taker->source->table.has_coarse_times |= named_s == 0 && row->last.unit_s > 1;
-        if (item.value == NULL) {
-            (void)import_fail(job, item.place, "the row is not UTF-8");
-        } else {
-            (void)import_deliver(job, taker, &item);
+        json_t *event = event_of(job, row, source->printed_s, named_s != 0);
+        source->has_coarse_times |= named_s == 0 && row->last.unit_s > 1;
+        reader->place.line = row->line;
+        if (event == NULL) {
+            (void)import_fail(job, reader->place, "the row is not UTF-8");
         }
-        json_decref(item.value);
+        (void)import_deliver(reader, event);
+        json_decref(event);
     }
-    return !import_has_failed(job);
 }

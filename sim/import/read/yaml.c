@@ -1,32 +1,25 @@
-/* The events of libyaml become Jansson's values, as Kubernetes makes JSON of YAML. An alias shares the value of its
- * anchor, but counts against the limits as if it were written out. Of two equal keys the later one counts. */
+/* Converts YAML to JSON values as Kubernetes does. An alias shares the value of its anchor, but counts against the
+ * limits as if it were expanded. If a key occurs twice, the later one wins. */
 #include <stdlib.h>
 #include <yaml.h>
 
-#include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
 #include "sim/import/read/items.h"
 
-#define DEPTH_MAX 100
-
-struct size {
-    size_t text_bytes, value_count;
-};
+#define DEPTH_MAX     100
+#define RESOLVED_TAGS YAML_INT_TAG " " YAML_FLOAT_TAG " " YAML_BOOL_TAG " " YAML_NULL_TAG
 
 struct reader {
+    struct import_reader *items;
     struct import_input *input;
-    const struct import_taker *taker;
     yaml_parser_t parser;
-    yaml_event_t event; /* owned; the one that is being read */
-    json_t *anchors;    /* owned; of the document, by name: [value, bytes, values, height] */
-    json_t *lines;      /* owned; of the item */
-    struct size item, anchored; /* of the item so far; of the values that anchors keep */
-    struct import_typed_list list;
-    struct import_place item_place;
-    size_t fed_line;    /* that the parser gets next */
-    size_t fed_bytes;   /* since the item began */
-    size_t deepest;     /* level that was reached within the value that is being read */
-    size_t braces_line; /* the last one with "{{"; 0: none */
+    yaml_event_t event;          /* owned; the current event */
+    json_t *anchors;             /* owned; maps a name to [value, bytes, values, height] */
+    struct import_size anchored; /* the size of all anchored values of the document */
+    size_t fed_line;             /* the line that the parser gets next */
+    size_t fed_bytes;            /* the bytes fed since the item began */
+    size_t deepest;              /* the deepest level within the current value */
+    size_t braces_line;          /* the last line with "{{", or 0 */
     int last_byte;
     bool is_list, has_content, has_comment;
 };
@@ -36,7 +29,7 @@ static struct import_place here(const struct reader *reader)
     return (struct import_place){reader->input->place.file, reader->event.start_mark.line + 1};
 }
 
-/* A line a call, so that `braces_line` is not far ahead of the parser. */
+/* Feeds one line per call, so that `braces_line` is not far ahead of the parser. */
 static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t *length_out)
 {
     struct reader *reader = context;
@@ -62,16 +55,16 @@ static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t 
     *length_out = length;
     reader->fed_bytes += length;
     return reader->fed_bytes <= IMPORT_ITEM_BYTES_MAX ||
-           import_fail(reader->input->job, reader->item_place, IMPORT_ITEM_TOO_LARGE);
+           import_fail(reader->items->job, reader->items->place, IMPORT_ITEM_TOO_LARGE);
 }
 
 static bool fail_syntax(struct reader *reader, struct import_place place, const char *cause)
 {
     if (reader->braces_line != 0 && reader->braces_line + 1 >= place.line) {
         place.line = reader->braces_line < place.line ? reader->braces_line : place.line;
-        return import_fail(reader->input->job, place, IMPORT_HELM_ADVICE);
+        return import_fail(reader->items->job, place, IMPORT_HELM_ADVICE);
     }
-    return import_fail(reader->input->job, place, "not valid YAML: %s", cause);
+    return import_fail(reader->items->job, place, "not valid YAML: %s", cause);
 }
 
 static bool advance(struct reader *reader)
@@ -80,11 +73,13 @@ static bool advance(struct reader *reader)
     if (yaml_parser_parse(&reader->parser, &reader->event)) {
         return true;
     }
-    RP_ASSERT(reader->parser.error != YAML_MEMORY_ERROR);
+    if (reader->parser.error == YAML_MEMORY_ERROR) {
+        sim_out_of_memory();
+    }
     struct import_place place = reader->input->place;
     if (reader->parser.error == YAML_READER_ERROR) {
         place.line -= reader->last_byte == '\n';
-        return import_fail(reader->input->job, place, "no text of JSON or YAML: %s",
+        return import_fail(reader->items->job, place, "no text of JSON or YAML: %s",
                            reader->parser.problem);
     }
     place.line = reader->parser.problem_mark.line + 1;
@@ -93,41 +88,32 @@ static bool advance(struct reader *reader)
 
 static void begin_item(struct reader *reader)
 {
-    json_decref(reader->lines);
-    reader->lines = json_object();
-    RP_ASSERT(reader->lines != NULL);
-    reader->item = (struct size){0, 0};
+    json_decref(reader->items->lines);
+    reader->items->lines = json_object();
+    reader->items->size = (struct import_size){0, 0};
     reader->fed_bytes = 0;
-    reader->item_place = here(reader);
+    reader->items->place = here(reader);
 }
 
-static bool grow(struct reader *reader, struct size *size, struct size more)
+/* Adds to a size, and fails the job if it exceeds the limits of an item. */
+static bool grow(struct reader *reader, struct import_size *size, size_t bytes, size_t values)
 {
-    size->text_bytes += more.text_bytes;
-    size->value_count += more.value_count;
-    return (size->text_bytes <= IMPORT_ITEM_BYTES_MAX &&
-            size->value_count <= IMPORT_ITEM_VALUES_MAX) ||
-           import_fail(reader->input->job, reader->item_place,
+    size->text_bytes += bytes;
+    size->value_count += values;
+    return !import_is_too_large(*size) ||
+           import_fail(reader->items->job, reader->items->place,
                        IMPORT_ITEM_TOO_LARGE ", with its aliases written out");
 }
 
+/* Records the depth of nesting, and fails the job if it exceeds the limit. */
 static bool reach(struct reader *reader, size_t depth)
 {
     reader->deepest = depth > reader->deepest ? depth : reader->deepest;
-    return depth <= DEPTH_MAX || import_fail(reader->input->job, here(reader),
+    return depth <= DEPTH_MAX || import_fail(reader->items->job, here(reader),
                                              "nested more than %d levels deep", DEPTH_MAX);
 }
 
-/* ---- Values: each is the caller's, and NULL when the job has failed -------------------------- */
-
-/* Each word of `words` has a blank on both sides. */
-static bool is_one_of(const char *text, const char *words)
-{
-    char word[8];
-    return strchr(text, ' ') == NULL &&
-           snprintf(word, sizeof word, " %s ", text) < (int)sizeof word &&
-           strstr(words, word) != NULL;
-}
+/* ---- Values: the caller owns each result, which is NULL if the job has failed ---------------- */
 
 /* Returns NULL if the text is not a number. Underscores are ignored after the first character. */
 static json_t *plain_number(const char *text)
@@ -148,46 +134,38 @@ static json_t *plain_number(const char *text)
     }
     double number = strtod(digits, &end);
     bool is_decimal = *end == '\0' && strspn(digits, "+-.0123456789eE") == length;
-    return is_decimal ? import_number(number) : NULL; /* which is NULL for infinity */
+    return is_decimal ? import_number(number) : NULL; /* Infinity gives NULL too. */
 }
 
 /* Follows YAML 1.1 as far as kubectl does: dates and numbers such as 1:30 stay strings. */
 static json_t *plain_scalar(const char *text)
 {
-    if (*text == '\0' || is_one_of(text, " ~ null Null NULL ")) {
+    if (*text == '\0' || import_is_among(text, "~ null Null NULL")) {
         return json_null();
     }
-    if (is_one_of(text, " y Y yes Yes YES on On ON true True TRUE ")) {
+    if (import_is_among(text, "y Y yes Yes YES on On ON true True TRUE")) {
         return json_true();
     }
-    if (is_one_of(text, " n N no No NO off Off OFF false False FALSE ")) {
+    if (import_is_among(text, "n N no No NO off Off OFF false False FALSE")) {
         return json_false();
     }
     json_t *number = plain_number(text);
     return number != NULL ? number : json_string_nocheck(text);
 }
 
-static bool is_resolved_tag(const char *tag)
-{
-    return strcmp(tag, YAML_INT_TAG) == 0 || strcmp(tag, YAML_FLOAT_TAG) == 0 ||
-           strcmp(tag, YAML_BOOL_TAG) == 0 || strcmp(tag, YAML_NULL_TAG) == 0;
-}
-
 static json_t *read_scalar(struct reader *reader)
 {
     const char *text = (const char *)reader->event.data.scalar.value;
     const char *tag = (const char *)reader->event.data.scalar.tag;
-    if (!grow(reader, &reader->item, (struct size){reader->event.data.scalar.length, 0})) {
+    if (!grow(reader, &reader->items->size, reader->event.data.scalar.length, 0)) {
         return NULL;
     }
     bool is_plain = tag == NULL ? reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE
-                                : is_resolved_tag(tag);
-    json_t *value = is_plain ? plain_scalar(text) : json_string_nocheck(text);
-    RP_ASSERT(value != NULL);
-    return value;
+                                : import_is_among(tag, RESOLVED_TAGS);
+    return is_plain ? plain_scalar(text) : json_string_nocheck(text);
 }
 
-static size_t anchor_figure(const json_t *anchor, size_t index)
+static size_t anchor_number(const json_t *anchor, size_t index)
 {
     return (size_t)json_integer_value(json_array_get(anchor, index));
 }
@@ -200,55 +178,33 @@ static json_t *read_alias(struct reader *reader, size_t depth)
         (void)fail_syntax(reader, here(reader), "an alias without a finished anchor before it");
         return NULL;
     }
-    struct size size = {anchor_figure(anchor, 1), anchor_figure(anchor, 2)};
     bool fits =
-        grow(reader, &reader->item, size) && reach(reader, depth + anchor_figure(anchor, 3));
+        grow(reader, &reader->items->size, anchor_number(anchor, 1), anchor_number(anchor, 2)) &&
+        reach(reader, depth + anchor_number(anchor, 3));
     return fits ? json_incref(json_array_get(anchor, 0)) : NULL;
 }
 
 static json_t *read_value(struct reader *reader, size_t depth);
 
+/* Reads the elements of a sequence into `array`. If that is NULL, it delivers each element as an item instead. */
 static bool read_elements(struct reader *reader, json_t *array, size_t depth)
 {
-    while (advance(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
+    bool is_read = true;
+    reader->is_list |= array == NULL;
+    while (is_read && advance(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
+        if (array == NULL) {
+            begin_item(reader);
+        }
         json_t *element = read_value(reader, depth + 1);
-        if (element == NULL) {
-            return false;
-        }
-        RP_ASSERT(json_array_append_new(array, element) == 0);
+        is_read = element != NULL && (array == NULL ? import_deliver(reader->items, element)
+                                                    : json_array_append(array, element) == 0);
+        json_decref(element);
     }
-    return reader->event.type == YAML_SEQUENCE_END_EVENT;
+    return is_read && reader->event.type == YAML_SEQUENCE_END_EVENT;
 }
 
-static bool deliver(struct reader *reader, json_t *value)
-{
-    const struct import_item item = {
-        .value = value,
-        .lines = reader->lines,
-        .place = reader->item_place,
-        .memory_bytes = import_item_memory(reader->item.text_bytes, reader->item.value_count),
-    };
-    return import_deliver_element(reader->input->job, reader->taker, &reader->list, &item);
-}
-
-/* A sequence whose elements are items. */
-static bool read_list(struct reader *reader)
-{
-    while (advance(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
-        begin_item(reader);
-        json_t *value = read_value(reader, 1);
-        bool is_taken = value != NULL && deliver(reader, value);
-        json_decref(value);
-        if (!is_taken) {
-            return false;
-        }
-    }
-    reader->is_list = true;
-    return reader->event.type == YAML_SEQUENCE_END_EVENT;
-}
-
-/* In kubectl, `<<` overrides the keys that stand before it, though YAML says otherwise. Of several merged mappings the
- * first one counts. */
+/* In kubectl, `<<` overrides the keys that precede it, though YAML says otherwise. Among several merged mappings, the
+ * first one wins. */
 static bool merge(struct reader *reader, json_t *object, json_t *source)
 {
     size_t count = json_is_array(source) ? json_array_size(source) : 1;
@@ -257,7 +213,7 @@ static bool merge(struct reader *reader, json_t *object, json_t *source)
         if (!json_is_object(mapping)) {
             return fail_syntax(reader, here(reader), "`<<` merges mappings only");
         }
-        RP_ASSERT(json_object_update(object, mapping) == 0);
+        (void)json_object_update(object, mapping);
     }
     return true;
 }
@@ -266,22 +222,19 @@ static bool read_member(struct reader *reader, json_t *object, const char *key, 
 {
     const bool is_merge = reader->event.type == YAML_SCALAR_EVENT && strcmp(key, "<<") == 0 &&
                           reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
-    import_note_line(reader->lines, object, key, here(reader).line);
-    if (!grow(reader, &reader->item, (struct size){strlen(key), 0}) || !advance(reader)) {
+    import_note_line(reader->items->lines, object, key, here(reader).line);
+    if (!grow(reader, &reader->items->size, strlen(key), 0) || !advance(reader)) {
         return false;
     }
     if (depth == 0 && strcmp(key, "items") == 0 &&
         reader->event.type == YAML_SEQUENCE_START_EVENT) {
-        reader->list.head = object;
-        return read_list(reader);
+        reader->items->list = object;
+        return read_elements(reader, NULL, 0);
     }
     json_t *value = read_value(reader, depth + 1);
-    bool is_read = value != NULL;
-    if (is_read && is_merge) {
-        is_read = merge(reader, object, value);
-    } else if (is_read) {
-        RP_ASSERT(json_object_set_nocheck(object, key, value) == 0);
-    }
+    const bool is_read =
+        value != NULL && (is_merge ? merge(reader, object, value)
+                                   : json_object_set_nocheck(object, key, value) == 0);
     json_decref(value);
     return is_read;
 }
@@ -309,8 +262,7 @@ static bool read_members(struct reader *reader, json_t *object, size_t depth)
         if (text == NULL) {
             return fail_syntax(reader, here(reader), "a key that is no text");
         }
-        char *key = strdup(text);
-        RP_ASSERT(key != NULL);
+        char *key = sim_copy_text(text);
         bool is_read = read_member(reader, object, key, depth);
         free(key);
         if (!is_read) {
@@ -330,11 +282,10 @@ static json_t *read_content(struct reader *reader, size_t depth)
     }
     bool is_mapping = reader->event.type == YAML_MAPPING_START_EVENT;
     json_t *value = is_mapping ? json_object() : json_array();
-    RP_ASSERT(value != NULL);
     bool is_read =
         is_mapping ? read_members(reader, value, depth) : read_elements(reader, value, depth);
     if (depth == 0) {
-        is_read = import_end_list(reader->input->job, reader->taker, &reader->list) && is_read;
+        is_read = import_end_list(reader->items) && is_read;
     }
     if (is_read) {
         return value;
@@ -355,19 +306,17 @@ static const char *anchor_name(const yaml_event_t *event)
 
 static json_t *read_anchored(struct reader *reader, size_t depth)
 {
-    char *name = strdup(anchor_name(&reader->event));
-    RP_ASSERT(name != NULL);
-    const struct size before = reader->item;
+    char *name = sim_copy_text(anchor_name(&reader->event));
+    const struct import_size before = reader->items->size;
     size_t deepest = reader->deepest;
     reader->deepest = depth;
     json_t *value = read_content(reader, depth);
-    struct size size = {reader->item.text_bytes - before.text_bytes + strlen(name),
-                        reader->item.value_count - before.value_count + 1};
-    if (value != NULL && grow(reader, &reader->anchored, size)) {
-        json_t *anchor =
-            json_pack("[OIII]", value, (json_int_t)size.text_bytes, (json_int_t)size.value_count,
-                      (json_int_t)(reader->deepest - depth));
-        RP_ASSERT(json_object_set_new_nocheck(reader->anchors, name, anchor) == 0);
+    const size_t bytes = reader->items->size.text_bytes - before.text_bytes + strlen(name);
+    const size_t values = reader->items->size.value_count - before.value_count + 1;
+    const json_int_t height = (json_int_t)(reader->deepest - depth);
+    if (value != NULL && grow(reader, &reader->anchored, bytes, values)) {
+        json_t *anchor = json_pack("[OIII]", value, (json_int_t)bytes, (json_int_t)values, height);
+        (void)json_object_set_new_nocheck(reader->anchors, name, anchor);
     } else {
         json_decref(value);
         value = NULL;
@@ -379,10 +328,10 @@ static json_t *read_anchored(struct reader *reader, size_t depth)
 
 static json_t *read_value(struct reader *reader, size_t depth)
 {
-    if (!reach(reader, depth) || !grow(reader, &reader->item, (struct size){0, 1})) {
+    if (!reach(reader, depth) || !grow(reader, &reader->items->size, 0, 1)) {
         return NULL;
     }
-    /* Nothing follows the outermost value that could name it. */
+    /* No alias can refer to the outermost value, so its anchor is ignored. */
     bool is_anchored = depth > 0 && anchor_name(&reader->event) != NULL;
     return is_anchored ? read_anchored(reader, depth) : read_content(reader, depth);
 }
@@ -392,7 +341,7 @@ static json_t *read_value(struct reader *reader, size_t depth)
 static bool read_document(struct reader *reader)
 {
     (void)json_object_clear(reader->anchors);
-    reader->anchored = (struct size){0, 0};
+    reader->anchored = (struct import_size){0, 0};
     reader->is_list = false;
     if (!advance(reader)) {
         return false;
@@ -400,47 +349,38 @@ static bool read_document(struct reader *reader)
     begin_item(reader);
     if (reader->event.type == YAML_SEQUENCE_START_EVENT) {
         reader->has_content = true;
-        return read_list(reader);
+        return read_elements(reader, NULL, 0);
     }
     json_t *value = read_value(reader, 0);
-    bool is_empty = json_is_null(value); /* Helm prints such documents */
-    bool is_read = value != NULL && (is_empty || reader->is_list || deliver(reader, value));
+    bool is_empty = json_is_null(value); /* Helm prints empty documents. */
+    bool is_read =
+        value != NULL && (is_empty || reader->is_list || import_deliver(reader->items, value));
     reader->has_content = reader->has_content || !is_empty;
     json_decref(value);
     return is_read;
 }
 
-static bool read_documents(struct reader *reader)
-{
-    while (advance(reader) && reader->event.type != YAML_STREAM_END_EVENT) {
-        if (reader->event.type == YAML_DOCUMENT_START_EVENT && !read_document(reader)) {
-            return false;
-        }
-    }
-    const struct import_place file = {reader->input->place.file, 0};
-    /* kubectl accepts a manifest that is commented out. */
-    const bool is_commented_out = reader->taker->source == NULL && reader->has_comment;
-    return reader->has_content || is_commented_out ||
-           import_fail(reader->input->job, file, "the file is empty");
-}
-
-bool import_read_yaml(struct import_input *input, const struct import_taker *taker)
+void import_read_yaml(struct import_reader *items)
 {
     struct reader reader = {
-        .input = input,
-        .taker = taker,
-        .anchors = json_object(),
-        .item_place = input->place,
-        .fed_line = input->place.line,
-    };
-    RP_ASSERT(reader.anchors != NULL);
-    RP_ASSERT(yaml_parser_initialize(&reader.parser));
+        .items = items, .input = items->input, .anchors = json_object(), .fed_line = 1};
+    if (!yaml_parser_initialize(&reader.parser)) {
+        sim_out_of_memory();
+    }
     yaml_parser_set_input(&reader.parser, feed, &reader);
     yaml_parser_set_encoding(&reader.parser, YAML_UTF8_ENCODING);
-    bool is_read = read_documents(&reader);
+    while (advance(&reader) && reader.event.type != YAML_STREAM_END_EVENT) {
+        if (reader.event.type == YAML_DOCUMENT_START_EVENT && !read_document(&reader)) {
+            break;
+        }
+    }
+    /* kubectl accepts a manifest that is commented out. */
+    if (!reader.has_content && !(items->consumer.source == NULL && reader.has_comment)) {
+        (void)import_fail(items->job, (struct import_place){items->place.file, 0},
+                          "the file is empty");
+    }
     yaml_event_delete(&reader.event);
     yaml_parser_delete(&reader.parser);
     json_decref(reader.anchors);
-    json_decref(reader.lines);
-    return is_read;
+    json_decref(items->lines);
 }

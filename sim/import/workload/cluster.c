@@ -1,45 +1,43 @@
-/* Writes what the setups of all workloads have in common as keys of `cluster`, and the rest as exceptions. */
+/* Combines the setups of all workloads. What they have in common becomes keys of `cluster`, and the rest exceptions. */
 #include "protocol/base/quantity.h"
 #include "protocol/config.h"
 #include "sim/import/workload/scenario.h"
-#include "sim/import/workload/setup.h"
 
 #define IDS_SHOWN_MAX 6
-
-void import_add_node(struct import_setup *setup, const char *id, const char *pod_name,
-                     enum import_role role)
-{
-    struct import_node *node = import_allocate(setup->container.job, sizeof *node);
-    *node = (struct import_node){id, pod_name, role};
-    import_append(setup->container.job, &setup->nodes, node);
-}
+#define SEPARATORS    ", \t\n" /* between the addresses of ARC_CLUSTER_SEEDS */
 
 static bool is_clustered_arc(const struct import_setup *setup)
 {
-    return setup->program == IMPORT_ARC && !setup->is_standalone && setup->container.pod != NULL;
+    return setup->program == IMPORT_ARC && !setup->is_standalone && setup->pod != NULL;
+}
+
+/* Adds `["id"] = lua` for each node of the setup. */
+static void put_exceptions(const struct import_setup *setup, import_texts *pairs, const char *lua)
+{
+    for (size_t index = 0; index < setup->nodes.count; index += 1) {
+        const char *key = import_format(setup->job, "[\"%s\"]", setup->nodes.items[index]->id);
+        import_lua_put(setup->job, pairs, key, lua);
+    }
 }
 
 /* ---- Configuration --------------------------------------------------------------------------- */
 
 static const char *lua_pair(struct import_job *job, const struct import_setting *setting)
 {
-    const struct rp_view key = rp_view_text(setting->key);
     const char *value = import_lua_string(job, import_name(job, setting->text));
     bool is_on = false;
-    if (rp_config_key_find(key)->kind == RP_CONFIG_BOOL &&
+    if (rp_config_key_find(rp_view_text(setting->key))->kind == RP_CONFIG_BOOL &&
         rp_quantity_flag(rp_view_text(setting->text), &is_on) == 0) {
         value = is_on ? "true" : "false";
     }
-    return strchr(setting->key, '.') == NULL
-               ? import_format(job, "%s = %s", setting->key, value)
-               : import_format(job, "[\"%s\"] = %s", setting->key, value);
+    return import_format(job, strchr(setting->key, '.') == NULL ? "%s = %s" : "[\"%s\"] = %s",
+                         setting->key, value);
 }
 
-static bool is_common(const struct import_list *setups, const struct import_setting *setting)
+static bool is_common(const import_setups *setups, const struct import_setting *setting)
 {
     for (size_t index = 0; index < setups->count; index += 1) {
-        const struct import_setting *other =
-            import_setting(setups->items[index], setting->variable);
+        const struct import_setting *other = setup_get(setups->items[index], setting->variable);
         if (other == NULL || other->key == NULL || other->is_variable != setting->is_variable ||
             strcmp(other->text, setting->text) != 0) {
             return false;
@@ -48,315 +46,266 @@ static bool is_common(const struct import_list *setups, const struct import_sett
     return true;
 }
 
-static void write_configs(struct import_job *job, const struct import_list *setups,
-                          struct import_list *keys, struct import_list *prelude)
+static void put_configs(struct import_job *job, struct import_cluster *cluster)
 {
-    struct import_list of_file = {NULL, 0, 0}, of_variables = {NULL, 0, 0},
-                       exceptions = {NULL, 0, 0};
-    for (size_t index = 0; index < setups->count; index += 1) {
-        struct import_setup *setup = setups->items[index];
-        struct import_list own = {NULL, 0, 0}, all = {NULL, 0, 0};
+    import_texts file = {0}, variables = {0}, exceptions = {0};
+    for (size_t index = 0; index < cluster->setups.count; index += 1) {
+        struct import_setup *setup = cluster->setups.items[index];
+        import_texts own = {0}, all = {0};
         for (size_t row = 0; row < setup->settings.count; row += 1) {
-            const struct import_setting *setting = setup->settings.items[row];
+            const struct import_setting *setting = &setup->settings.items[row];
             if (setting->key == NULL || setting->text[0] == '\0') {
                 continue;
             }
-            import_append_text(job, &all, lua_pair(job, setting));
-            if (!is_common(setups, setting)) {
-                import_append_text(job, &own, lua_pair(job, setting));
+            const char *pair = lua_pair(job, setting);
+            import_texts *common = setting->is_variable ? &variables : &file;
+            *IMPORT_APPEND(job, all) = pair;
+            if (!is_common(&cluster->setups, setting)) {
+                *IMPORT_APPEND(job, own) = pair;
             } else if (index == 0) {
-                import_append_text(job, setting->is_variable ? &of_variables : &of_file,
-                                   lua_pair(job, setting));
+                *IMPORT_APPEND(job, *common) = pair;
             }
         }
         if (all.count > 0) {
-            import_container_note(&setup->container, IMPORT_SIMULATED, "%s",
-                                  import_join(job, &all, SIZE_MAX));
+            setup_note(setup, IMPORT_SIMULATED, "%s", import_join(job, &all, SIZE_MAX));
         }
-        if (own.count == 0) {
-            continue;
-        }
-        setup->lua_config = import_format(job, "configs[%s]",
-                                          import_lua_string(job, setup->container.workload->name));
-        import_lua_put(job, prelude, setup->lua_config, import_lua_table(job, &own));
-        for (size_t node = 0; node < setup->nodes.count; node += 1) {
-            const char *id = ((struct import_node *)setup->nodes.items[node])->id;
-            import_lua_put(job, &exceptions, import_format(job, "[\"%s\"]", id), setup->lua_config);
+        if (own.count > 0) {
+            setup->lua_config =
+                import_format(job, "configs[%s]", import_lua_string(job, setup->workload->name));
+            import_lua_put(job, &cluster->configs, setup->lua_config,
+                           import_lua_table(job, &own, NULL));
+            put_exceptions(setup, &exceptions, setup->lua_config);
         }
     }
-    import_lua_put(job, keys, "config", import_lua_table(job, &of_file));
-    import_lua_put(job, keys, "env", import_lua_table(job, &of_variables));
-    import_lua_put(job, keys, "configs", import_lua_table(job, &exceptions));
+    import_lua_put(job, &cluster->keys, "config", import_lua_table(job, &file, NULL));
+    import_lua_put(job, &cluster->keys, "env", import_lua_table(job, &variables, NULL));
+    import_lua_put(job, &cluster->keys, "configs", import_lua_table(job, &exceptions, NULL));
 }
 
-/* Pods that disagree on one of these keys reject each other. */
-static void refuse_disagreement(struct import_job *job, const struct import_list *setups)
+/* Pods that disagree on this key reject each other. An unset key is not compared if `unset` is NULL. */
+static void refuse_disagreement(const import_setups *setups, const char *variable,
+                                const char *unset)
 {
-    static const struct {
-        const char *variable, *unset; /* an unset key is not compared if `unset` is NULL */
-    } KEYS[] = {{"ARC_CLUSTER_CLUSTER_NAME", "arc-cluster"},
-                {"ARC_CLUSTER_TLS_ENABLED", "false"},
-                {"ARC_CLUSTER_SHARED_SECRET", NULL}};
-    for (size_t row = 0; row < IMPORT_ROWS(KEYS); row += 1) {
-        const struct import_setup *first = NULL;
-        const char *first_text = NULL;
-        for (size_t index = 0; index < setups->count; index += 1) {
-            const struct import_setup *setup = setups->items[index];
-            const bool has_default = import_setting(setup, KEYS[row].variable) == NULL &&
-                                     !setup->container.has_unread_source;
-            const char *text = import_setting_text(setup, KEYS[row].variable,
-                                                   has_default ? KEYS[row].unset : NULL);
-            if (text == NULL || !is_clustered_arc(setup)) {
-                continue;
-            }
-            if (first != NULL && strcmp(text, first_text) != 0) {
-                (void)import_fail(job, setup->container.place,
-                                  "%s and %s differ in %s, so they do not form one cluster; choose "
-                                  "the workloads of one with --select",
-                                  first->container.workload->name, setup->container.workload->name,
-                                  KEYS[row].variable);
-            }
-            first = setup;
-            first_text = text;
-        }
-    }
-}
-
-/* ---- Releases -------------------------------------------------------------------------------- */
-
-static void write_releases(struct import_job *job, const struct import_list *setups,
-                           struct import_list *keys)
-{
-    const enum rp_release release = ((struct import_setup *)setups->items[0])->release;
-    struct import_list exceptions = {NULL, 0, 0};
-    import_lua_put(job, keys, "release", import_lua_string(job, rp_release_name(release)));
-    import_note(job, IMPORT_SIMULATED, "release %s%s", rp_release_name(release),
-                release == RP_RELEASE_CURRENT ? " (replisim's own implementation)" : "");
+    const char *other_name = NULL, *other_text = NULL;
     for (size_t index = 0; index < setups->count; index += 1) {
         const struct import_setup *setup = setups->items[index];
-        const char *name = rp_release_name(setup->release);
-        for (size_t node = 0; setup->release != release && node < setup->nodes.count; node += 1) {
-            const char *id = ((struct import_node *)setup->nodes.items[node])->id;
-            import_lua_put(job, &exceptions, import_format(job, "[\"%s\"]", id),
-                           import_lua_string(job, name));
+        const char *text = setup_text(setup, variable, setup_lacks(setup, variable) ? unset : NULL);
+        if (text == NULL || !is_clustered_arc(setup)) {
+            continue;
         }
-        if (setup->release != release) {
-            import_container_note(&setup->container, IMPORT_WARNING,
-                                  "the pods run the release %s, unlike the others.", name);
+        if (other_text != NULL && strcmp(text, other_text) != 0) {
+            (void)import_fail(setup->job, setup->place,
+                              "%s and %s differ in %s, so they do not form one cluster; choose "
+                              "the workloads of one with --select",
+                              other_name, setup->workload->name, variable);
         }
+        other_name = setup->workload->name;
+        other_text = text;
     }
-    import_lua_put(job, keys, "releases", import_lua_table(job, &exceptions));
 }
 
-/* ---- Seeds and bootstrap --------------------------------------------------------------------- */
-
-/* Returns true if the first label of an address in the comma-separated list is `name`. */
-static bool lists_host(const char *seeds, const char *name)
+static void put_releases(struct import_job *job, struct import_cluster *cluster)
 {
-    while (*(seeds += strspn(seeds, ", \t\n")) != '\0') {
-        if (strcspn(seeds, ".:, \t\n") == strlen(name) && import_begins(seeds, name)) {
-            return true;
+    const enum rp_release release = cluster->setups.items[0]->release;
+    import_texts exceptions = {0};
+    import_lua_put(job, &cluster->keys, "release",
+                   import_lua_string(job, rp_release_name(release)));
+    import_note(job, IMPORT_SIMULATED, "release %s%s", rp_release_name(release),
+                release == RP_RELEASE_CURRENT ? " (replisim's own implementation)" : "");
+    for (size_t index = 0; index < cluster->setups.count; index += 1) {
+        const struct import_setup *setup = cluster->setups.items[index];
+        const char *name = rp_release_name(setup->release);
+        if (setup->release != release) {
+            put_exceptions(setup, &exceptions, import_lua_string(job, name));
+            setup_note(setup, IMPORT_WARNING, "the pods run the release %s, unlike the others.",
+                       name);
         }
-        seeds += strcspn(seeds, ",");
     }
-    return false;
+    import_lua_put(job, &cluster->keys, "releases", import_lua_table(job, &exceptions, NULL));
 }
 
-/* An address names a pod, or a Service that selects it. */
+/* ---- Seed addresses and bootstrap ------------------------------------------------------------ */
+
+struct choice {
+    import_texts ids;
+    bool has_replaceable; /* one node is a pod of a Deployment, whose successor has another id */
+};
+
+static void choose(struct import_job *job, struct choice *choice, const struct import_node *node)
+{
+    *IMPORT_APPEND(job, choice->ids) = node->id;
+    choice->has_replaceable |= node->workload->kind != IMPORT_STATEFULSET;
+}
+
+/* Returns true if the first DNS label of the address is `name`. */
+static bool has_label(const char *address, const char *name)
+{
+    return strcspn(address, ".:" SEPARATORS) == strlen(name) && import_begins(address, name);
+}
+
+static bool names_service(const char *address, const struct import_setup *setup)
+{
+    bool is_named = false;
+    for (size_t index = 0; index < setup->services.count; index += 1) {
+        is_named = is_named || has_label(address, setup->services.items[index]);
+    }
+    return is_named;
+}
+
+/* The address names a pod of the setup. Returns true if it has another Service or another port than that pod. */
+static bool is_misaddressed(const char *address, const struct import_setup *setup)
+{
+    const char *domain = address + strcspn(address, ".:" SEPARATORS),
+               *port = address + strcspn(address, ":,");
+    const char *own_port = strrchr(setup_text(setup, "ARC_CLUSTER_COORDINATOR_ADDR", ":9100"), ':');
+    const bool has_service =
+        setup->services.count == 0 || (*domain == '.' && names_service(domain + 1, setup));
+    const bool has_port = own_port == NULL || (strcspn(port, SEPARATORS) == strlen(own_port) &&
+                                               import_begins(port, own_port));
+    const bool is_known = strcspn(address, IMPORT_MARK_UNKNOWN) >= strcspn(address, ",");
+    return is_known && !(has_service && has_port);
+}
+
+/* Returns true if an address in the list names the pod, or a Service that selects it. Warns about a wrong address. */
 static bool is_seed(const char *seeds, const struct import_setup *setup,
                     const struct import_node *node)
 {
-    bool is_listed = lists_host(seeds, node->pod_name);
-    for (size_t index = 0; index < setup->services.count; index += 1) {
-        is_listed = is_listed || lists_host(seeds, setup->services.items[index]);
+    bool is_listed = false;
+    for (; *(seeds += strspn(seeds, SEPARATORS)) != '\0'; seeds += strcspn(seeds, ",")) {
+        is_listed = is_listed || has_label(seeds, node->name) || names_service(seeds, setup);
+        if (has_label(seeds, node->name) && is_misaddressed(seeds, setup)) {
+            import_note(setup->job, IMPORT_SEVERE,
+                        "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a "
+                        "pod that restarts cannot join through it. The simulation assumes "
+                        "that this is fixed.");
+            return true;
+        }
     }
     return is_listed;
 }
 
-/* Returns true if the address names a pod of the workload, but under another Service or with another port. */
-static bool is_misaddressed(const char *address, const struct import_setup *setup)
-{
-    const size_t label = strcspn(address, ".:, \t\n");
-    bool names_pod = false, has_service = setup->services.count == 0;
-    for (size_t row = 0; row < setup->nodes.count; row += 1) {
-        const char *name = ((const struct import_node *)setup->nodes.items[row])->pod_name;
-        names_pod = names_pod || (strlen(name) == label && import_begins(address, name));
-    }
-    for (size_t row = 0; address[label] == '.' && row < setup->services.count; row += 1) {
-        const char *name = setup->services.items[row];
-        has_service = has_service || (strcspn(address + label + 1, ".:, \t\n") == strlen(name) &&
-                                      import_begins(address + label + 1, name));
-    }
-    const char *port = address + strcspn(address, ":,");
-    const char *own =
-        strrchr(import_setting_text(setup, "ARC_CLUSTER_COORDINATOR_ADDR", ":9100"), ':');
-    const bool has_port =
-        own == NULL || (strcspn(port, ", \t\n") == strlen(own) && import_begins(port, own));
-    const bool is_known = strcspn(address, IMPORT_MARK_UNKNOWN) >= strcspn(address, ",");
-    return names_pod && is_known && !(has_service && has_port);
-}
-
-static void check_seeds(struct import_job *job, const struct import_list *setups, const char *seeds)
-{
-    for (; *(seeds += strspn(seeds, ", \t\n")) != '\0'; seeds += strcspn(seeds, ",")) {
-        for (size_t index = 0; index < setups->count; index += 1) {
-            if (is_misaddressed(seeds, setups->items[index])) {
-                import_note(job, IMPORT_FIRST_WARNING,
-                            "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a "
-                            "pod that restarts cannot join through it. The simulation assumes "
-                            "that this is fixed.");
-                return;
-            }
-        }
-    }
-}
-
-struct chosen {
-    struct import_list ids;
-    bool has_replaceable; /* one is a pod of a Deployment, whose successor has another id */
-};
-
-static void choose(struct chosen *chosen, const struct import_setup *setup,
-                   const struct import_node *node)
-{
-    import_append_text(setup->container.job, &chosen->ids, node->id);
-    chosen->has_replaceable |= setup->container.workload->kind != IMPORT_STATEFULSET;
-}
-
 /* Chooses all writers if `seeds` is NULL. */
-static struct chosen choose_seeds(const struct import_list *setups, const char *seeds)
+static struct choice choose_seeds(const import_setups *setups, const char *seeds)
 {
-    struct chosen chosen = {{NULL, 0, 0}, false};
+    struct choice choice = {0};
     for (size_t index = 0; index < setups->count; index += 1) {
         const struct import_setup *setup = setups->items[index];
         for (size_t row = 0; row < setup->nodes.count; row += 1) {
             const struct import_node *node = setup->nodes.items[row];
             if (seeds == NULL ? node->role == IMPORT_WRITER : is_seed(seeds, setup, node)) {
-                choose(&chosen, setup, node);
+                choose(setup->job, &choice, node);
             }
         }
     }
-    return chosen;
+    return choice;
 }
 
-static void write_seeds(struct import_job *job, const struct import_list *setups, bool has_arc,
-                        struct import_list *keys)
+static void put_seeds(struct import_job *job, struct import_cluster *cluster)
 {
-    struct import_list lists = {NULL, 0, 0};
-    bool has_toml_list = false;
-    for (size_t index = 0; index < setups->count; index += 1) {
-        has_toml_list =
-            has_toml_list || import_is_misread(setups->items[index], "ARC_CLUSTER_SEEDS");
-        const struct import_setting *seeds =
-            import_setting(setups->items[index], "ARC_CLUSTER_SEEDS");
-        if (seeds != NULL && !seeds->is_in_command &&
+    import_texts lists = {0};
+    bool has_arc = false, has_toml_list = false;
+    for (size_t index = 0; index < cluster->setups.count; index += 1) {
+        const struct import_setup *setup = cluster->setups.items[index];
+        const struct import_setting *seeds = setup_find(setup, "ARC_CLUSTER_SEEDS");
+        has_arc |= is_clustered_arc(setup);
+        has_toml_list |= seeds != NULL && seeds->warning != NULL; /* Arc reads it as empty. */
+        if (seeds != NULL && *seeds->text != '\0' && !seeds->is_in_command &&
             !import_begins(seeds->text, IMPORT_MARK_UNKNOWN) &&
             (lists.count == 0 || strcmp(lists.items[lists.count - 1], seeds->text) != 0)) {
-            import_append_text(job, &lists, seeds->text);
+            *IMPORT_APPEND(job, lists) = seeds->text;
         }
     }
-    struct chosen chosen = choose_seeds(setups, import_join(job, &lists, SIZE_MAX));
-    check_seeds(job, setups, import_join(job, &lists, SIZE_MAX));
-    if (chosen.ids.count > 0) {
-        import_note(job, lists.count > 1 ? IMPORT_ASSUMED : IMPORT_SIMULATED, "%s: %s",
-                    lists.count > 1 ? "every pod has the seed addresses of all workloads"
-                                    : "seed addresses",
-                    import_join(job, &chosen.ids, IDS_SHOWN_MAX));
+    struct choice choice = choose_seeds(&cluster->setups, import_join(job, &lists, SIZE_MAX));
+    const char *ids = import_join(job, &choice.ids, IDS_SHOWN_MAX);
+    if (choice.ids.count > 0 && lists.count > 1) {
+        import_note(job, IMPORT_ASSUMED, "every pod has the seed addresses of all workloads: %s",
+                    ids);
+    } else if (choice.ids.count > 0) {
+        import_note(job, IMPORT_SIMULATED, "seed addresses: %s", ids);
     } else if (lists.count > 0) {
         import_note(job, IMPORT_WARNING,
                     "ARC_CLUSTER_SEEDS names no pod and no Service of the input. All writers are "
                     "assumed to be the seeds.");
-        chosen = choose_seeds(setups, NULL);
+        choice = choose_seeds(&cluster->setups, NULL);
     } else if (has_toml_list) {
-        import_lua_put(job, keys, "seeds", "{}");
+        import_lua_put(job, &cluster->keys, "seeds", "{}");
     } else if (has_arc) {
         import_note(job, IMPORT_ASSUMED,
                     "all writers are the seeds, since ARC_CLUSTER_SEEDS is unset, or set where it "
                     "cannot be read, such as in a shell command");
-        chosen = choose_seeds(setups, NULL);
+        choice = choose_seeds(&cluster->setups, NULL);
     }
-    if (chosen.has_replaceable) {
+    if (choice.has_replaceable) {
         import_note(job, IMPORT_ASSUMED,
                     "a starting pod may ask any pod to let it join, since the seeds belong to a "
                     "Deployment");
     } else {
-        import_lua_put(job, keys, "seeds", import_lua_strings(job, &chosen.ids));
+        import_lua_put(job, &cluster->keys, "seeds", import_lua_strings(job, &choice.ids));
     }
 }
 
-static void write_bootstrap(struct import_job *job, const struct import_list *setups,
-                            struct import_list *keys)
+static void put_bootstrap(struct import_job *job, struct import_cluster *cluster)
 {
     static const char variable[] = "ARC_CLUSTER_RAFT_BOOTSTRAP";
-    struct chosen chosen = {{NULL, 0, 0}, false};
+    struct choice choice = {0};
     const struct import_node *founder = NULL;
-    for (size_t index = 0; index < setups->count; index += 1) {
-        const struct import_setup *setup = setups->items[index];
-        const bool is_known = import_setting_text(setup, variable, NULL) != NULL &&
-                              !import_setting(setup, variable)->is_in_command;
+    for (size_t index = 0; index < cluster->setups.count; index += 1) {
+        const struct import_setup *setup = cluster->setups.items[index];
+        const bool is_known =
+            setup_text(setup, variable, NULL) != NULL && !setup_get(setup, variable)->is_in_command;
         for (size_t row = 0; row < setup->nodes.count; row += 1) {
             const struct import_node *node = setup->nodes.items[row];
-            if (is_known && import_is_on(setup, variable)) {
-                choose(&chosen, setup, node);
+            if (is_known && setup_is_on(setup, variable)) {
+                choose(job, &choice, node);
             } else if (!is_known && founder == NULL && node->role == IMPORT_WRITER &&
-                       is_clustered_arc(setup) &&
-                       setup->container.workload->kind == IMPORT_STATEFULSET) {
+                       is_clustered_arc(setup) && setup->workload->kind == IMPORT_STATEFULSET) {
                 founder = node;
             }
         }
     }
-    if (chosen.ids.count > 0) {
+    if (choice.ids.count > 0) {
         import_note(job, IMPORT_SIMULATED, "raft_bootstrap at every start: %s",
-                    import_join(job, &chosen.ids, IDS_SHOWN_MAX));
+                    import_join(job, &choice.ids, IDS_SHOWN_MAX));
     } else if (founder != NULL) {
-        import_append_text(job, &chosen.ids, founder->id);
-        import_note(
-            job, IMPORT_ASSUMED,
-            "%s (ordinal 0) is the founder and has raft_bootstrap at every start, since %s is "
-            "unset, or set where it cannot be read, such as in a shell command",
-            founder->pod_name, variable);
+        choose(job, &choice, founder);
+        import_note(job, IMPORT_ASSUMED,
+                    "%s (ordinal 0) is the founder and has raft_bootstrap at every start, since %s "
+                    "is unset, or set where it cannot be read, such as in a shell command",
+                    founder->name, variable);
     }
-    if (chosen.has_replaceable) {
-        import_note(
-            job, IMPORT_WARNING,
-            "Every new pod of a Deployment has raft_bootstrap, and may form a cluster of its "
-            "own. The simulation lets it join instead.");
+    if (choice.has_replaceable) {
+        import_note(job, IMPORT_WARNING,
+                    "Every new pod of a Deployment has raft_bootstrap, and may form a cluster of "
+                    "its own. The simulation lets it join instead.");
     }
-    import_lua_put(job, keys, "bootstrap", import_lua_strings(job, &chosen.ids));
+    import_lua_put(job, &cluster->keys, "bootstrap", import_lua_strings(job, &choice.ids));
 }
 
-/* Returns true for "arc-0.arc:9100" and "$(POD_NAME):9100", but not for an IP address or an unknown value. */
-static bool names_host(const struct import_setting *address)
-{
-    return strpbrk(address->text, IMPORT_MARK_POD "abcdefghijklmnopqrstuvwxyz") != NULL;
-}
-
-/* The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. */
-static bool advertises_names(const struct import_list *setups)
+/* The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. Returns true if all pods advertise such
+ * a name, as in "arc-0.arc:9100" or "$(POD_NAME):9100". */
+static bool advertises_names(const import_setups *setups)
 {
     for (size_t index = 0; index < setups->count; index += 1) {
         const struct import_setup *setup = setups->items[index];
-        const struct import_setting *address = import_setting(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
-        if (setup->container.workload->kind != IMPORT_STATEFULSET || address == NULL ||
-            !names_host(address)) {
+        const struct import_setting *address = setup_get(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
+        if (setup->workload->kind != IMPORT_STATEFULSET || address == NULL ||
+            strpbrk(address->text, IMPORT_MARK_POD "abcdefghijklmnopqrstuvwxyz") == NULL) {
             return false;
         }
     }
     return true;
 }
 
-void import_write_setups(struct import_job *job, const struct import_list *setups,
-                         struct import_declaration *declaration)
+void import_combine_setups(struct import_job *job, struct import_cluster *cluster)
 {
-    struct import_list *keys = &declaration->cluster_keys;
-    bool has_arc = false;
-    for (size_t index = 0; index < setups->count; index += 1) {
-        has_arc = has_arc || is_clustered_arc(setups->items[index]);
-    }
-    refuse_disagreement(job, setups);
-    write_releases(job, setups, keys);
-    write_configs(job, setups, keys, &declaration->configs);
-    write_seeds(job, setups, has_arc, keys);
-    write_bootstrap(job, setups, keys);
-    import_lua_put(job, keys, "advertise", advertises_names(setups) ? "\"name\"" : NULL);
+    RP_ASSERT(cluster->setups.count > 0);
+    refuse_disagreement(&cluster->setups, "ARC_CLUSTER_CLUSTER_NAME", "arc-cluster");
+    refuse_disagreement(&cluster->setups, "ARC_CLUSTER_TLS_ENABLED", "false");
+    refuse_disagreement(&cluster->setups, "ARC_CLUSTER_SHARED_SECRET", NULL);
+    put_releases(job, cluster);
+    put_configs(job, cluster);
+    put_seeds(job, cluster);
+    put_bootstrap(job, cluster);
+    import_lua_put(job, &cluster->keys, "advertise",
+                   advertises_names(&cluster->setups) ? "\"name\"" : NULL);
 }

@@ -4,7 +4,7 @@
 
 #include "sim/import/workload/setup.h"
 
-/* The routes that Arc serves without a token. */
+/* Arc serves these routes, each of which is simulated by `path`. */
 static const struct {
     const char *pattern, *path, *warning;
 } ARC_ROUTES[] = {
@@ -30,8 +30,7 @@ static const char *word_at(struct import_job *job, const json_t *command, size_t
 static const char *requested_path(struct import_job *job, const json_t *probe)
 {
     const json_t *command = import_get(probe, "exec.command");
-    const char *path =
-        import_get(probe, "httpGet") == NULL ? NULL : import_text(probe, "httpGet.path");
+    const char *path = import_has(probe, "httpGet") ? import_text(probe, "httpGet.path") : NULL;
     for (size_t index = 0; path == NULL && index < json_array_size(command); index += 1) {
         const char *word = word_at(job, command, index);
         const char *host = strstr(word, "://");
@@ -39,69 +38,57 @@ static const char *requested_path(struct import_job *job, const json_t *probe)
         host = host != NULL ? host : strstr(word, "127.0.0.1:");
         path = host == NULL ? NULL : host + strcspn(host, "/ ");
     }
-    if (path == NULL) {
-        return NULL;
-    }
-    return import_clean_path(job, "",
-                             import_format(job, "%.*s", (int)strcspn(path, "? \n\"';|&)"), path));
+    return path == NULL
+               ? NULL
+               : import_clean_path(job, "", import_prefix(job, path, strcspn(path, "? \n\"';|&)")));
 }
 
-/* Returns the number of the port that `httpGet` requests, or 0 if it is unknown. */
-static json_int_t requested_port(const struct import_setup *setup, const json_t *probe)
-{
-    const json_t *port = import_get(probe, "httpGet.port");
-    if (json_is_string(port)) {
-        const json_t *ports = import_get(setup->container.spec, "ports");
-        port = import_get(import_named(ports, json_string_value(port)), "containerPort");
-    }
-    return json_integer_value(port);
-}
-
-/* No answer of Arc's waits for catch-up, so no probe of Arc becomes /readyz. */
+/* None of Arc's routes waits for catch-up, so no probe of Arc becomes /readyz. */
 static const char *arc_path(const struct import_setup *setup, const char *name, const json_t *probe,
                             const char *path)
 {
-    const struct import_container *container = &setup->container;
-    if (path == NULL && import_get(probe, "grpc") == NULL) {
-        import_container_note(container, IMPORT_ASSUMED,
-                              "the %s succeeds while the process runs, like /health", name);
+    if (path == NULL && !import_has(probe, "grpc")) {
+        setup_note(setup, IMPORT_ASSUMED, "the %s succeeds while the process runs, like /health",
+                   name);
         return "/health";
     }
-    const json_int_t port = requested_port(setup, probe);
-    const bool is_port_set = import_setting(setup, "ARC_SERVER_PORT") != NULL;
-    const long own_port =
-        strtol(import_setting_text(setup, "ARC_SERVER_PORT", is_port_set ? "0" : "8000"), NULL, 10);
-    if (port != 0 && own_port != 0 && port != own_port && !container->has_unread_source) {
-        import_container_note(container, IMPORT_WARNING,
-                              "the %s does not use Arc's HTTP port. The simulation assumes that it "
-                              "reaches Arc.",
-                              name);
+    const json_t *given = import_get(probe, "httpGet.port");
+    const json_t *named = import_find(import_get(setup->container, "ports"), "name",
+                                      import_text(probe, "httpGet.port"));
+    const json_int_t port =
+        json_integer_value(json_is_string(given) ? import_get(named, "containerPort") : given);
+    const long own_port = setup_lacks(setup, "ARC_SERVER_PORT")
+                              ? 8000
+                              : strtol(setup_text(setup, "ARC_SERVER_PORT", "0"), NULL, 10);
+    if (port != 0 && own_port != 0 && port != own_port && !setup->has_unread_source) {
+        setup_note(setup, IMPORT_WARNING,
+                   "the %s does not use Arc's HTTP port. The simulation assumes that it "
+                   "reaches Arc.",
+                   name);
     }
     for (size_t row = 0; path != NULL && row < IMPORT_ROWS(ARC_ROUTES); row += 1) {
         if (fnmatch(ARC_ROUTES[row].pattern, path, 0) != 0) {
             continue;
         }
         if (ARC_ROUTES[row].warning != NULL) {
-            import_container_note(container, IMPORT_WARNING, "the %s %s. It is simulated as %s.",
-                                  name, ARC_ROUTES[row].warning, ARC_ROUTES[row].path);
+            setup_note(setup, IMPORT_WARNING, "the %s %s. It is simulated as %s.", name,
+                       ARC_ROUTES[row].warning, ARC_ROUTES[row].path);
         }
         return ARC_ROUTES[row].path;
     }
     const char *meant = strcmp(name, "readinessProbe") == 0 ? "/ready" : "/health";
-    import_container_note(
-        container, IMPORT_FIRST_WARNING,
-        "the %s would always fail, because Arc does not serve what it requests. It "
-        "is simulated as %s.",
-        name, meant);
+    setup_note(setup, IMPORT_SEVERE,
+               "the %s would always fail, because Arc does not serve what it requests. It "
+               "is simulated as %s.",
+               name, meant);
     return meant;
 }
 
-const char *import_probe_path(const struct import_setup *setup, const char *probe_name)
+const char *setup_probe_path(const struct import_setup *setup, const char *probe_name)
 {
-    static const char *const simulated[] = {"/readyz", "/healthz", "/ready", "/health"};
-    const json_t *probe = import_get(setup->container.spec, probe_name);
-    const char *path = requested_path(setup->container.job, probe);
-    if (setup->container.pod == NULL) {
+    const json_t *probe = import_get(setup->container, probe_name);
+    const char *path = requested_path(setup->job, probe);
+    if (setup->pod == NULL) {
         return setup->release == RP_RELEASE_CURRENT ? "/readyz" : "/ready";
     }
     if (setup->program == IMPORT_ARC) {
@@ -109,23 +96,21 @@ const char *import_probe_path(const struct import_setup *setup, const char *prob
     }
     const bool is_readiness = strcmp(probe_name, "readinessProbe") == 0;
     const bool has_query = strchr(import_text(probe, "httpGet.path"), '?') != NULL;
-    for (size_t row = 0; path != NULL && !has_query && row < IMPORT_ROWS(simulated); row += 1) {
-        if (strcmp(path, simulated[row]) == 0) {
-            return !is_readiness && strcmp(path, "/health") == 0 ? "/healthz" : simulated[row];
-        }
+    if (path != NULL && !has_query && import_is_among(path, "/readyz /healthz /ready /health")) {
+        return !is_readiness && strcmp(path, "/health") == 0 ? "/healthz" : path;
     }
-    const bool needs_ready = import_get(probe, "tcpSocket") == NULL &&
+    const bool needs_ready = !import_has(probe, "tcpSocket") &&
                              (is_readiness || (path != NULL && strstr(path, "ready") != NULL));
-    import_container_note(&setup->container, IMPORT_ASSUMED, "the %s succeeds %s", probe_name,
-                          needs_ready ? "once the node has caught up, like /readyz"
-                                      : "while the process runs, like /healthz");
+    setup_note(setup, IMPORT_ASSUMED, "the %s succeeds %s", probe_name,
+               needs_ready ? "once the node has caught up, like /readyz"
+                           : "while the process runs, like /healthz");
     return needs_ready ? "/readyz" : "/healthz";
 }
 
 /* Parses "5" or "5s". Returns -1 for anything else. */
 static int64_t seconds_of(const char *text)
 {
-    const size_t length = strspn(text, "0123456789");
+    const size_t length = strspn(text, IMPORT_DIGITS);
     const char *rest = text + length + (text[length] == 's');
     return length == 0 || length > 6 || rest[strspn(rest, "; \n")] != '\0' ? -1
                                                                            : strtol(text, NULL, 10);

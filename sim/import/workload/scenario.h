@@ -1,31 +1,44 @@
-/* Pieces of the Lua that an import writes. Texts live as long as the job. */
+/* Writes the parts that all imported scenarios share, and Lua literals. */
 #ifndef REPLISIM_SIM_IMPORT_WORKLOAD_SCENARIO_H
 #define REPLISIM_SIM_IMPORT_WORKLOAD_SCENARIO_H
 
-#include "sim/import/workload/workload.h"
+#include "sim/import/workload/setup.h"
 
-/* A string literal, with its quotation marks, of a text that has passed import_name. */
+/* Users edit these scenarios, so unlike sim/base/literal.h these functions keep UTF-8 and write "1m30s". */
+
+/* Returns a quoted string. The text must have passed import_name. */
 const char *import_lua_string(struct import_job *job, const char *text);
-/* 1h2m3.5s, without quotation marks. */
+/* Returns a duration such as 1h2m3.5s, without quotation marks. */
 const char *import_lua_duration(struct import_job *job, int64_t duration_ms);
 /* Adds "key = value", unless the value is NULL. */
-void import_lua_put(struct import_job *job, struct import_list *pairs, const char *key,
-                    const char *lua);
-/* These return "{ a = 1, b = 2 }" and "{ "a", "b" }", or NULL for an empty list. */
-const char *import_lua_table(struct import_job *job, const struct import_list *pairs);
-const char *import_lua_strings(struct import_job *job, const struct import_list *texts);
+void import_lua_put(struct import_job *job, import_texts *pairs, const char *key, const char *lua);
+/* Returns "{ a = 1, b = 2 }", or `empty` if there are no pairs. */
+const char *import_lua_table(struct import_job *job, const import_texts *pairs, const char *empty);
+/* Returns "{ "a", "b" }", or NULL if there are no texts. */
+const char *import_lua_strings(struct import_job *job, const import_texts *texts);
 
-struct import_declaration {
-    const char *subject, *sort; /* they make its name */
-    const char *about;
+/* The cluster with which a scenario begins. */
+struct import_cluster {
+    import_setups setups;
     size_t node_counts[IMPORT_ROLE_COUNT];
-    struct import_list cluster_keys; /* further keys of `cluster`, each "key = value" */
-    struct import_list configs;      /* assignments to the local table `configs` */
-    const char *params_more;         /* further parameters, each after a comma */
-    int64_t span_s;                  /* about how long the story takes */
+    import_texts keys;    /* further keys of `cluster`, each "key = value" */
+    import_texts configs; /* assignments to the local table `configs` */
 };
+
+/* Derives `keys` and `configs` from the setups: release, configuration, seeds and bootstrap. Adds notes, and fails the
+ * job if the workloads would reject each other. */
+void import_combine_setups(struct import_job *job, struct import_cluster *cluster);
+
+struct import_heading {
+    const char *application, *purpose; /* the two parts of the scenario's name */
+    const char *about;
+    const char *more_params; /* each parameter follows a comma */
+    int64_t span_s;          /* roughly how long the scenario takes */
+};
+
 /* Writes everything from `return {` to the warnings and the first files at the beginning of `run`. */
-void import_lua_begin(struct import_job *job, const struct import_declaration *declaration);
-void import_lua_end(struct import_job *job);
+void import_begin_scenario(struct import_job *job, const struct import_cluster *cluster,
+                           const struct import_heading *heading);
+#define IMPORT_SCENARIO_END "  end,\n}\n"
 
 #endif

@@ -1,102 +1,119 @@
-/* The setup of a workload's pods: the release of their image and their configuration, read as that program reads
- * it. Manifests and incidents share this. Only switches and numbers reach the scenario, never a text.
+/* A setup describes what runs in the pods of a workload: the release of their image, and their configuration, read as
+ * that program reads it. Manifests and incidents share this. Only switches and numbers reach the scenario, never a text.
  *
- * Call import_keep_source for every object of the input, import_read_setup for each workload, import_add_node for each
- * of its nodes, and then import_write_setups, before import_write_notes. */
+ * Call import_keep_source for every object of the input and setup_read for each workload, fill in the `nodes` of each
+ * setup, and then call import_combine_setups. */
 #ifndef REPLISIM_SIM_IMPORT_WORKLOAD_SETUP_H
 #define REPLISIM_SIM_IMPORT_WORKLOAD_SETUP_H
 
 #include "protocol/release.h"
-#include "sim/import/workload/container.h"
+#include "sim/import/workload/workload.h"
+
+/* These marks occur within a value. They stand for the parts that the input does not spell out. */
+#define IMPORT_MARK_POD     "\001" /* the name or index of the pod */
+#define IMPORT_MARK_UNKNOWN "\002" /* a non-empty text that only the cluster knows */
+#define IMPORT_MARK_SECRET  "\003" /* nothing; the value comes from a Secret and must not be shown */
 
 enum import_program { IMPORT_OTHER_PROGRAM, IMPORT_ARC, IMPORT_REPLISIM };
 
 /* The effective value of one key. */
 struct import_setting {
     const char *variable; /* the key spelled as a variable, even if a file sets it */
-    const char
-        *key; /* the name in protocol/config.h; NULL if the simulation does not use the value */
-    const char *text;    /* may be a secret, and may contain the marks of container.h */
-    const char *warning; /* NULL unless Arc reads another value than the one that was written */
-    bool is_variable;    /* the value overrides any file */
-    bool is_in_command;  /* a shell command sets it, so `text` is a guess */
-};
-
-struct import_node {
-    const char *id, *pod_name;
-    enum import_role role;
+    const char *key;      /* the name in protocol/config.h; NULL if it is not simulated */
+    const char *text;     /* may be a secret, and may contain marks */
+    const char *warning;  /* NULL unless Arc reads another value than the one that was written */
+    bool is_variable;     /* the value overrides any file */
+    bool is_in_command;   /* a shell command sets it, so `text` is a guess */
 };
 
 struct import_setup {
-    struct import_container container;
+    struct import_job *job;
+    const struct import_workload *workload;
+    const json_t *pod, *container; /* a pod or pod template, and the container that is the node */
+    struct import_place place;
+    bool has_unread_source; /* the configuration may hold more than the input shows */
     enum import_program program;
     enum rp_release release;
-    struct import_list settings; /* of struct import_setting */
-    bool is_standalone;          /* clustering is off */
-    enum import_role role;       /* from the configuration, or IMPORT_NO_ROLE */
-    struct import_list nodes;    /* of struct import_node */
-    struct import_list
-        services; /* names of the Services that select the pods; the caller fills it */
-    /* Set by import_write_setups: Lua for the `config` of a new pod, or NULL if the cluster's is enough. */
-    const char *lua_config;
+    SIM_ARRAY(struct import_setting) settings;
+    import_texts ignored;   /* the names of settings that are not simulated */
+    bool is_standalone;     /* clustering is off */
+    enum import_role role;  /* the role in the configuration, or IMPORT_NO_ROLE */
+    import_nodes nodes;     /* the nodes that run at the beginning, in the order of ordinals */
+    import_texts services;  /* the names of the Services that select the pods */
+    const char *lua_config; /* the `config` of a new pod; NULL if the cluster's is enough */
 };
+typedef SIM_ARRAY(struct import_setup *) import_setups;
 
-/* ---- image.c ---- */
+/* ---- container.c: resolves a container's environment and files as the kubelet does ----------- */
+
+/* Rates how likely a container of this name is to be the node. A sidecar has a negative score. */
+int import_container_score(const struct import_job *job, const char *name, const char *workload);
+/* Returns the container that is the node, or NULL if the pod has no container or lacks that of --container. */
+json_t *import_main_container(const struct import_job *job, const json_t *pod,
+                              const char *workload);
+/* Keeps the data of a ConfigMap or Secret, replacing an earlier one of its name. Returns false for other kinds. */
+bool import_keep_source(struct import_job *job, const json_t *object);
+/* Returns true if a container has referred to the object. */
+bool import_is_source_used(struct import_job *job, const char *kind, const char *name);
+/* Joins a path to a directory unless it is absolute, and resolves ".", ".." and repeated slashes. */
+const char *import_clean_path(struct import_job *job, const char *directory, const char *path);
+/* Returns an object that maps the variables of `envFrom` and `env` to their texts, with $(NAME) expanded. */
+json_t *setup_variables(struct import_setup *setup);
+/* Returns true if a key of the object begins with ARC_. */
+bool import_has_arc_variable(json_t *data);
+/* Returns `command` and `args`, joined into one text for searching. */
+const char *setup_command(const struct import_setup *setup);
+/* Returns the entry of `volumeMounts` that holds an absolute path, or NULL. */
+json_t *setup_mount(const struct import_setup *setup, const char *path);
+/* Returns the text of a mounted file, which may be IMPORT_MARK_UNKNOWN, or NULL if no mount provides the file. */
+const char *setup_file(const struct import_setup *setup, const char *path);
+/* Returns the entry of `volumes` or of `claims` (volumeClaimTemplates; may be NULL) that holds the node's files, and its
+ * entry of `volumeMounts`. Both are NULL if the container mounts no such volume. */
+json_t *setup_files_volume(const struct import_setup *setup, const json_t *claims,
+                           json_t **mount_out);
+
+/* ---- image.c --------------------------------------------------------------------------------- */
 
 enum import_program import_program_of(const char *image);
 /* Returns true if a container of the pod or pod template has the image of Arc or of replisim. */
 bool import_has_node_image(const json_t *pod);
 /* Sets `program` and `release` from the image and --release. Fails the job for an Arc without peer replication. */
-void import_read_image(struct import_setup *setup, bool has_arc_settings);
+void setup_read_image(struct import_setup *setup, bool has_arc_settings);
 
-/* ---- setup.c ---- */
+/* ---- setup.c --------------------------------------------------------------------------------- */
 
-/* `pod` is a pod or a pod template. If it is NULL, the configuration is unknown and the simulator's defaults apply;
- * `container` is then NULL or has only an image. Both are borrowed for as long as the setup is used. Fails the job for
- * shared storage. Never returns NULL. */
-struct import_setup *import_read_setup(struct import_job *job,
-                                       const struct import_workload *workload, const json_t *pod,
-                                       const json_t *container, struct import_place place);
-/* Returns NULL if the key is unset. */
-const struct import_setting *import_setting(const struct import_setup *setup, const char *variable);
+/* If `pod` is NULL, the configuration is unknown and the simulator's defaults apply; `container` is then NULL or has
+ * only an image. Both must live as long as the job. Returns a setup even if it fails the job. */
+struct import_setup *setup_read(struct import_job *job, const struct import_workload *workload,
+                                const json_t *pod, const json_t *container,
+                                struct import_place place);
+/* Adds a note that begins with the name of the workload. */
+void setup_note(const struct import_setup *setup, enum import_section section, const char *format,
+                ...) IMPORT_PRINTF(3);
+/* These return NULL if the key is unset. For setup_get, an empty value counts as unset too. */
+struct import_setting *setup_find(const struct import_setup *setup, const char *variable);
+const struct import_setting *setup_get(const struct import_setup *setup, const char *variable);
 /* Returns the text of the key, or `unset` if it is unset or not fully known. */
-const char *import_setting_text(const struct import_setup *setup, const char *variable,
-                                const char *unset);
+const char *setup_text(const struct import_setup *setup, const char *variable, const char *unset);
+/* Returns true if the key is unset, and no source that the input lacks could set it. */
+bool setup_lacks(const struct import_setup *setup, const char *variable);
 /* A switch that is unset or unknown is neither on nor off. */
-bool import_is_on(const struct import_setup *setup, const char *variable);
-bool import_is_off(const struct import_setup *setup, const char *variable);
-/* Returns true if Arc reads another value than the one that was written. */
-bool import_is_misread(const struct import_setup *setup, const char *variable);
+bool setup_is_on(const struct import_setup *setup, const char *variable);
+bool setup_is_off(const struct import_setup *setup, const char *variable);
 /* Returns the absolute form of a path that the program's configuration names. */
-const char *import_setup_path(const struct import_setup *setup, const char *path);
+const char *setup_path(const struct import_setup *setup, const char *path);
 /* Returns the directory in which Arc stores its files. */
-const char *import_files_path(const struct import_setup *setup);
-/* Returns false if the program is not Arc, or the input does not show the directory. */
-bool import_knows_files_path(const struct import_setup *setup);
-/* As import_data_volume, but if the directory is known, it is the volume that is mounted at that directory. */
-json_t *import_files_volume(const struct import_setup *setup, const json_t *claims,
-                            json_t **mount_out);
+const char *setup_files_path(const struct import_setup *setup);
+/* Returns false if the program is not Arc, or the input does not show that directory. */
+bool setup_knows_files_path(const struct import_setup *setup);
 
-/* ---- setup_checks.c ---- */
+/* ---- checks.c and probe.c -------------------------------------------------------------------- */
 
 /* Refuses shared storage, and warns if the program would not start or would not join a cluster. */
-void import_check_setup(const struct import_setup *setup);
-
-/* ---- probe.c ---- */
-
+void setup_check(const struct import_setup *setup);
 /* Returns the `path` that simulates a probe of the container, such as "readinessProbe", without quotation marks. */
-const char *import_probe_path(const struct import_setup *setup, const char *probe_name);
+const char *setup_probe_path(const struct import_setup *setup, const char *probe_name);
 /* Returns how many seconds the container's preStop hook sleeps, or -1 if it has none or does something else. */
 int64_t import_pre_stop_s(struct import_job *job, const json_t *container);
-
-/* ---- setup_write.c ---- */
-
-/* Adds a node with which the run begins, in the order of ordinals. The texts are borrowed for the job. */
-void import_add_node(struct import_setup *setup, const char *id, const char *pod_name,
-                     enum import_role role);
-/* Fills `cluster_keys` and `configs` of the declaration: release, configuration, seeds and bootstrap. Adds notes. */
-struct import_declaration;
-void import_write_setups(struct import_job *job, const struct import_list *setups,
-                         struct import_declaration *declaration);
 
 #endif

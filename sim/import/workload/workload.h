@@ -1,9 +1,10 @@
-/* What incidents and manifests have in common: which controllers are the cluster, which role their pods have, which
- * container of a pod is the node, and which volume holds its files. */
+/* Decides which controllers form the cluster, and which roles their pods have. Incidents and manifests share this. */
 #ifndef REPLISIM_SIM_IMPORT_WORKLOAD_WORKLOAD_H
 #define REPLISIM_SIM_IMPORT_WORKLOAD_WORKLOAD_H
 
 #include "sim/import/value.h"
+
+#define IMPORT_NAMES_SHOWN_MAX 10
 
 enum import_role {
     IMPORT_NO_ROLE,
@@ -12,9 +13,10 @@ enum import_role {
     IMPORT_READER,
     IMPORT_ROLE_COUNT
 };
+/* The first kind is the most likely to store files. */
 enum import_kind { IMPORT_STATEFULSET, IMPORT_DEPLOYMENT, IMPORT_OTHER_KIND };
 
-/* The pods of one controller. Texts have passed import_name. */
+/* A workload is the set of pods of one controller. Its texts have passed import_name. */
 struct import_workload {
     const char *name, *namespace_name;
     enum import_kind kind;
@@ -22,37 +24,45 @@ struct import_workload {
     bool has_node_image; /* its pods run Arc or replisim */
     bool is_selected;
 };
+typedef SIM_ARRAY(struct import_workload *) import_workloads;
 
-/* Has one of the labels the value that --select asks for? */
-bool import_has_selected_label(const struct import_job *job, const json_t *labels);
-/* Sets `is_selected` of each, and notes the others as left out. False: none is, or it takes --select to know. */
-bool import_select(struct import_job *job, const struct import_list *workloads, const char *file);
-/* The name without the role in it: "arc" of "arc-reader", and "cluster" of "reader". */
+/* The name of a pod, and the node that simulates the pods of this name. */
+struct import_node {
+    const char *name, *id;
+    const struct import_workload *workload;
+    enum import_role role;
+    bool is_simulated; /* the node occurs in the scenario */
+    bool is_initial;   /* the node runs when the scenario begins */
+};
+typedef SIM_ARRAY(struct import_node *) import_nodes;
+
+/* Returns true if the object has a label that --select LABEL=VALUE asks for. */
+bool import_has_selected_label(const struct import_job *job, const json_t *object);
+/* Sets `is_selected` of the cluster's workloads, and notes the others as ignored. Fails the job and returns false if the
+ * choice is empty or ambiguous. */
+bool import_select(struct import_job *job, const import_workloads *workloads);
+/* Returns true if the namespaces of two objects may be the same one. */
+bool import_share_namespace(const char *left, const char *right);
+/* Returns the name without its role: "arc" for "arc-reader", and "cluster" for "reader". */
 const char *import_application(struct import_job *job, const char *name);
 
 const char *import_role_name(enum import_role role);
-/* By the last --role that matches the name. */
-enum import_role import_role_by_option(const struct import_job *job, const char *name);
-/* False: a --role matches none of the names, and the job has failed. */
-bool import_check_roles(struct import_job *job, const struct import_list *names, const char *file);
-/* By a word of the name. */
-enum import_role import_role_by_name(const char *name);
-/* By the environment of the container, or the labels of its pod. */
+/* Returns the role that the container's environment or the pod's labels name. */
 enum import_role import_role_by_pod(const json_t *pod, const json_t *container);
+/* Returns the first role that one of these gives: --role for the pod, --role for the workload, `first`, `second`, and a
+ * word in the workload's name. */
+enum import_role import_choose_role(const struct import_job *job, const char *pod_name,
+                                    const char *workload_name, enum import_role first,
+                                    enum import_role second);
+/* Gives a role to each node that has none. Returns true if a writer runs when the scenario begins. */
+bool import_complete_roles(struct import_job *job, const import_nodes *nodes);
+/* Fails the job and returns false if a --role matches none of the names. */
+bool import_check_roles(struct import_job *job, const import_texts *names);
+/* Counts one more node of its role, and gives it the id that the simulator will give it. */
+void import_assign_id(struct import_job *job, struct import_node *node,
+                      size_t counts[IMPORT_ROLE_COUNT]);
 
-/* The number in a rule of --replicas, if the rule is for that name; else 0. */
+/* Returns the number in a rule of --replicas if the rule applies to the name, or else 0. */
 int64_t import_replicas_by_rule(const char *rule, const char *name);
-
-/* How likely a container of this name is the node; below 0 it is a sidecar. */
-int import_container_score(const struct import_job *job, const char *name, const char *workload);
-/* `pod` is a pod or a template. NULL: it has no container, or not that of --container. */
-json_t *import_main_container(const struct import_job *job, const json_t *pod,
-                              const char *workload);
-/* The entry of `volumes` or of `claims` (volumeClaimTemplates; may be NULL) with the files, and where the container
- * mounts it. NULL: it mounts none that it could write to. */
-json_t *import_data_volume(const json_t *pod, const json_t *container, const json_t *claims,
-                           json_t **mount_out);
-/* Returns the entry of `claims` or of `volumes` that a mount refers to, or NULL. */
-json_t *import_mounted_volume(const json_t *pod, const json_t *claims, const json_t *mount);
 
 #endif
