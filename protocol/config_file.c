@@ -18,7 +18,7 @@ struct reading {
     size_t seen_count;
 };
 
-/* ---- Which key is meant -------------------------------------------------------------------------- */
+/* ---- Key lookup ---------------------------------------------------------------------------------- */
 
 static bool begins_with(const char *text, const char *beginning)
 {

@@ -148,7 +148,7 @@ struct rp_store_request {
  * that begin with a dot out of lists.
  *
  * The three file_ calls are for releases that stage in plain files beside the final ones (trait
- * `staging`, sink.h): such a file is a final object of its own from the moment it is opened, seen
+ * `staging`, node_staging.h): such a file is a final object of its own from the moment it is opened, seen
  * by stat, list and read_open, counted as space, kept over lives. Nothing of it is ever synced. */
 struct rp_store_port {
     void *state;

@@ -10,7 +10,7 @@
 static const struct {
     int last;
     enum rp_release release;
-    const char *note; /* follows "Arc VERSION "; NULL if the model is of this version */
+    const char *note; /* printed after "Arc VERSION "; NULL if this version is modelled exactly */
 } VERSIONS[] = {
     {VERSION(26, 5, 0), NO_RELEASE, "has no peer replication, which came with 26.05.1"},
     {VERSION(26, 9, 1), RP_RELEASE_ARC,

@@ -5,8 +5,8 @@
  * except where the case matters: "m" is a minute and never "M", which is a million; in
  * rates "b" is a bit and "B" a byte. Arithmetic is exact: "0.1s" is 100 ms.
  *
- * Common errors: RP_ERR_SYNTAX (no such quantity), RP_ERR_TYPE (negative where that means nothing, out
- * of range, or no whole number of the smallest unit). */
+ * Common errors: RP_ERR_SYNTAX (the text is not a quantity of this kind), RP_ERR_TYPE (negative where that is not
+ * allowed, out of range, or not a whole number of the smallest unit). */
 #ifndef REPLISIM_PROTOCOL_BASE_QUANTITY_H
 #define REPLISIM_PROTOCOL_BASE_QUANTITY_H
 

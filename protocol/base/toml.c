@@ -11,7 +11,7 @@
 #define NUMBER_BYTES 32
 #define END          (-1)
 
-/* ---- Signs ------------------------------------------------------------------------------------- */
+/* ---- Characters -------------------------------------------------------------------------------- */
 
 static int sign_at(const struct rp_toml *toml, size_t ahead)
 {
@@ -524,7 +524,7 @@ int rp_toml_read(struct rp_view text, const struct rp_alloc *alloc, rp_toml_take
     return error;
 }
 
-/* ---- Life -------------------------------------------------------------------------------------- */
+/* ---- Creation and reading ---------------------------------------------------------------------- */
 
 int rp_toml_init(struct rp_toml *toml, const struct rp_alloc *alloc, struct rp_view text)
 {

@@ -83,7 +83,8 @@ static int precheck_files(const struct rp_command *command, const struct rp_trai
     return 0;
 }
 
-/* A repeated registration leaves a merge unchanged: its sender only missed the answer. */
+/* Starts a merge if the operation replaces files. A repeated registration does not get here and leaves its merge
+ * unchanged, because its sender only missed the answer. */
 static int begin_merge(struct change *change, const struct rp_command_operation *operation)
 {
     struct rp_view path = operation->entry->path;
@@ -243,7 +244,8 @@ static int delete_merged(struct change *change, struct rp_view output, struct rp
     return error;
 }
 
-/* Makes a merge current. The output comes first, so that whoever waited for a source waits for it instead. */
+/* Makes a merge current. The output's callback comes first, so that whatever waited for a source waits for the
+ * output. */
 static int put_in_force(struct change *change, struct rp_view output, struct rp_view reason)
 {
     const struct rp_file_entry *entry = find_file(change->next, output);

@@ -1,12 +1,12 @@
 /* Merges in a state of the manifest (behaviour.md 12.2, trait merges).
  *
- * The output of a compaction is registered for a number of files, and waits. Each of them then names it as
- * the file that replaces it, in one command or in several, and stays what it is. When all have done so,
- * they are deleted and the output is in force, all at once. So at every index of the log the files in
- * force hold each row once.
+ * A compaction registers its output with the number of its sources, and the output waits. Each source then names
+ * the output as its replacement, in one command or in several, and is otherwise unchanged. When all have done so,
+ * the sources are deleted and the output becomes current in one step. So at every index of the log, the current
+ * files hold each row once.
  *
- * Registering or deleting one of them meanwhile takes it out of the merge, which cannot come into force
- * then; its compactor takes it back, and nothing has happened.
+ * Registering or deleting a source meanwhile takes it out of the merge, which then cannot complete. The compactor
+ * withdraws the output, and the merge has no effect.
  *
  * rp_state.merging has an entry for each output that waits (its size is the number of files that it
  * replaces) and for each file that has named one (its origin is the path of that output). */

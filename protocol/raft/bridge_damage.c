@@ -1,7 +1,7 @@
 /* A stored snapshot that is damaged must not spread (behaviour.md 15.7).
  *
- * libraft reads a snapshot from the disk each time that it sends one, and whoever gets it gives up its log for it before
- * it looks inside. So a leader compares what was read with what it has stored, and replaces what differs. */
+ * libraft reads a snapshot from the disk each time that it sends one, and the receiver discards its log before it
+ * validates the snapshot. So a leader compares what was read with what it has stored, and replaces what differs. */
 #include "protocol/base/digest.h"
 #include "protocol/raft/bridge_internal.h"
 
@@ -40,7 +40,7 @@ bool rp_bridge_may_send_snapshot(struct rp_bridge *bridge, const struct raft_buf
 static void on_entry_applied(struct raft_barrier *request, int status)
 {
     struct rp_bridge *bridge = request->data;
-    (void)status; /* if no snapshot comes of it, the next try to send the old one asks again */
+    (void)status; /* If no snapshot results, the next attempt to send the old one retries. */
     bridge->stored.is_entry_pending = false;
 }
 

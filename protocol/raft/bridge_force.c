@@ -66,7 +66,7 @@ static int write_state(struct rp_manifest *manifest, const struct rp_stored_log 
     if (error != 0) {
         return error;
     }
-    /* A command that is refused moves the index, and changes nothing else. */
+    /* Apply an empty command. The manifest refuses it, which advances the index and changes nothing else. */
     if (rp_manifest_apply(manifest, index, 0, rp_view_text("")) == RP_ERR_NOMEM ||
         rp_manifest_snapshot(manifest, &state) != 0) {
         return RP_ERR_NOMEM;
@@ -95,8 +95,8 @@ static int make_state(const struct rp_bridge *bridge, const struct rp_stored_log
     return error;
 }
 
-/* Up to ten members get different histories by their position in the list. The time decides the rest, since a
- * restored volume brings its position back. */
+/* Up to ten members get different histories by their position in the list. The time also contributes, since a restored
+ * volume has the same position again. */
 static uint64_t choose_history(const struct rp_bridge *bridge,
                                const struct raft_configuration *members)
 {
@@ -110,7 +110,7 @@ static uint64_t choose_history(const struct rp_bridge *bridge,
            drawn % (RP_BRANCH_COUNT / PLACE_COUNT) * PLACE_COUNT + place % PLACE_COUNT;
 }
 
-/* ---- Storing it ------------------------------------------------------------------------------ */
+/* ---- Storing the snapshot -------------------------------------------------------------------- */
 
 static void forget_snapshot(struct rp_bridge *bridge)
 {

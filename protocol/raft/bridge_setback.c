@@ -1,8 +1,8 @@
 /* Handles members whose log has gone back, as on a volume that was restored from a snapshot (behaviour.md 15.6).
  *
- * A leader never lowers what it believes a member to have. libraft takes the member's refusals for late ones, and sends
- * it nothing more. Only the next leadership asks anew, so this one ends. In Arc's releases the leader adds the member
- * again instead, if it can. */
+ * A leader never lowers a member's match index. libraft treats the member's refusals as outdated, and sends it nothing
+ * more. Only a new leader probes the member's log again, so this leader steps down. In Arc's releases the leader adds
+ * the member again instead, if it can. */
 #include "protocol/raft/bridge_internal.h"
 
 /* Only one member is watched at a time, because ending the leadership helps all of them. */
@@ -18,7 +18,8 @@ static void suspect(struct rp_bridge *bridge, uint64_t raft_id, rp_time_ns patie
     }
 }
 
-/* A hand-over costs no election time-out, but there may be nobody to take over, and it may fail. */
+/* Tries a leadership transfer first, which avoids an election timeout. It may fail or find no successor; then the
+ * leader steps down. */
 static void end_leadership(struct rp_bridge *bridge)
 {
     struct bridge_setback *setback = &bridge->setback;

@@ -5,7 +5,7 @@
  *  1 A write that failed is forgotten: the member says later that it has the entry.
  *    An io never reports a failed write. It tries again (sim/consensus/raft_disk.c), or the process ends.
  *  2 A follower lowers its commit index when the leader's request ends before it, and applies entries again after a
- *    restart. So no request speaks of a commit index beyond its own end.
+ *    restart. So no request names a commit index beyond its own end.
  *  3 A change of the members gets a wrong index unless it is the first new entry of its request, and members that are
  *    given up are replaced by those that were last known to be committed, not by those before. So each change begins a
  *    request of its own, and the one before it is committed first.
@@ -14,7 +14,7 @@
  *  5 The first write after an idle moment waits for the next heartbeat. So heartbeats may follow each other quickly;
  *    the io's tick still says how often they are sent.
  *  6 A snapshot that was lost on its way is waited for 30 s. So it is sent again after two election time-outs.
- *  7 32 entries at most are on their way to a follower, which makes a burst slow over a distant link. So more may be.
+ *  7 At most 32 entries are in flight to a follower, which slows a burst on a distant link. So the limit is raised.
  *  8 A leader that stores a snapshot while it reads one to send it names the term of the older one, and the follower
  *    never accepts an entry after it. So the term comes from the log.
  *  9 A snapshot taken between two changes of the members that were committed at once holds the members of before. So
@@ -363,7 +363,7 @@ static struct raft_server *own_seat_without_vote(const struct raft *raft)
     return NULL;
 }
 
-/* A request for a vote changes no members, so the seat is the same afterwards. */
+/* A vote request does not change the configuration, so `seat` stays valid across the call into the library. */
 static void receive_candidacy(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft *raft = guards->raft;

@@ -388,7 +388,8 @@ static void write_entries(struct walk *walk, const struct raft_append_entries *r
     }
 }
 
-/* The library wants one batch of memory for all entries; it gets all that follows, lengths included. */
+/* The library wants one block of memory for all entries. It gets a copy of the rest of the message, lengths
+ * included. */
 static void read_entries(struct walk *walk, struct raft_append_entries *request)
 {
     uint64_t count = walk_count(walk, 0, UINT32_MAX);

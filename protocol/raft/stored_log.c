@@ -87,7 +87,8 @@ int rp_stored_log_replay(const struct rp_stored_log *log, struct rp_manifest *ma
         if (entry->type == RAFT_COMMAND && log->start_index + at > snapshot_index) {
             int outcome = rp_manifest_apply(manifest, log->start_index + at, entry->term,
                                             rp_view_make(entry->buf.base, entry->buf.len));
-            error = outcome == RP_ERR_NOMEM ? outcome : 0; /* all members refuse alike */
+            /* A refused command is not an error: every member refuses it. */
+            error = outcome == RP_ERR_NOMEM ? outcome : 0;
         }
     }
     return error;

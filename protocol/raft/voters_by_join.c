@@ -3,7 +3,8 @@
  * silence, and no vote moves from one node to another. */
 #include "protocol/raft/voters_internal.h"
 
-/* hashicorp/raft resends the log to a member that has lost it, and libraft does so only to a new member. */
+/* Removes a member that has lost its log, and adds it again. hashicorp/raft would resend the log to such a member, but
+ * libraft does so only to a new one. */
 bool rp_members_renew(struct rp_members *members, uint64_t raft_id)
 {
     const struct raft_server *server = members_server(members, raft_id);

@@ -28,8 +28,8 @@ void rp_progress_free(struct rp_progress *progress);
  * next process reads the file again. */
 void rp_progress_add(struct rp_progress *progress, const struct rp_file_entry *entry,
                      const struct rp_store_stat *stat);
-/* Returns true if an earlier process has hashed this very file. It does so only once, because a caller that asks
- * again has doubts and should read the file. */
+/* Returns true if an earlier process has hashed this very file. It returns true only once, because a caller that asks
+ * again suspects damage and should read the file. */
 bool rp_progress_take(struct rp_progress *progress, const struct rp_file_entry *entry,
                       const struct rp_store_stat *stat);
 /* Returns how many files the note would list. */

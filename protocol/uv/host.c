@@ -25,7 +25,7 @@
 
 #define ADDRESS_BYTES (REAL_HOST_BYTES + 16)
 #define ORDER_NS      RP_NS_PER_S /* signals this close together count as one */
-/* A new node that met Arc has this long to get into a cluster through another seed address. */
+/* A new node whose seed turns out to be Arc has this long to join a cluster through another seed address. */
 #define OTHER_SEEDS_NS RP_NS_PER_S
 #define SIGNAL_COUNT   3
 
@@ -45,13 +45,13 @@ struct host {
     struct real_lag *lag;
     struct real_refusals refusals;
     struct real_milestones milestones;
-    struct rp_observer observer; /* the node's observer, which feeds the last three */
+    struct rp_observer observer; /* the node's observer, which feeds the three members above */
     struct rp_entry_pool *pool;
     struct rp_node *node;
     struct real_control *control; /* NULL if there is no control address */
     struct rp_ports ports;
     struct rp_ports node_ports; /* the same ports, as the caller has wrapped them */
-    bool is_surrounded;         /* `opened` was called */
+    bool is_surrounded;         /* the hook `opened` was called */
     struct real_random_pool random;
     struct rp_timer end; /* ends the run from the loop, outside the node */
     bool is_stopping, is_closed;
@@ -129,7 +129,7 @@ static int name_node(struct host *host)
     return rp_config_set_text(&host->config, rp_view_text("node_id"), rp_view_text(text), note);
 }
 
-/* ---- Ends -------------------------------------------------------------------------------------- */
+/* ---- Shutdown ---------------------------------------------------------------------------------- */
 
 /* Closes everything that was opened. The clock comes first, because a freed node does not disarm its timers. The
  * loop then runs empty. */

@@ -1,6 +1,6 @@
-/* Sixteen bytes of a text, looked at together. These are the vector types of gcc and clang, which use the
- * machine's vector instructions where it has some. Comparing lanes with a number gives lanes that are all ones
- * where the comparison holds. Lanes are signed: bytes beyond ASCII are below every control byte. */
+/* Processes sixteen bytes of a text at once. These are the vector types of gcc and clang, which use the CPU's vector
+ * instructions if it has any. Comparing lanes with a number gives lanes that are all ones where the comparison holds.
+ * Lanes are signed: bytes beyond ASCII are below every control byte. */
 #ifndef REPLISIM_PROTOCOL_WIRE_LANES_H
 #define REPLISIM_PROTOCOL_WIRE_LANES_H
 

@@ -83,7 +83,7 @@ void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX])
 /* Everything that is derived from the key is kept here, and none of it on the stack. */
 struct rp_hmac {
     const struct rp_alloc *alloc; /* borrowed */
-    SHA256_CTX inner, outer;      /* after the block of the padded key */
+    SHA256_CTX inner, outer;      /* the states after hashing the padded key */
     SHA256_CTX running;
 };
 

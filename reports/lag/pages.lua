@@ -36,7 +36,7 @@ local function put_worst_run(page, report, scenario, output)
     else
       page:put("<p>It replicated no file. ")
     end
-    if scenario.seeds >= report.seeds_min then -- the rule of three
+    if scenario.seeds >= report.seeds_min then -- the statistical "rule of three"
       page:put("A new run is worse in at most %.2g %% of cases. ", 300 / scenario.seeds)
     end
     page:put("</p>\n")

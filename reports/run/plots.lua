@@ -4,7 +4,7 @@ local gnuplot = require "reports.run.gnuplot"
 
 local plots = {}
 
--- Heights are in letters: of a plot without its lanes, and of one lane.
+-- Each pair has the height of a plot without its lanes, and that of one lane, in character heights.
 local HEIGHTS = {
   staleness = { wide = { 28.5, 2.15 }, narrow = { 28, 3.2 } },
   stages = { wide = { 8.4, 3.2 }, narrow = { 10, 3.9 } },

@@ -21,7 +21,7 @@ struct sim_flood_spec {
     enum sim_flood_kind kind;
     size_t connection_max;  /* above 0 */
     uint64_t rate_per_s;    /* 1 to SIM_FLOOD_RATE_MAX */
-    rp_time_ns duration_ns; /* 0: until it is stopped or the scenario ends */
+    rp_time_ns duration_ns; /* 0 means until it is stopped or the scenario ends */
 };
 
 /* Starts a flood and dials its first connection at once. Errors: RP_ERR_INVALID (the attacker has no address left). */

@@ -41,7 +41,7 @@ const char *sim_measure_about(enum sim_measure measure);
 struct sim_limit {
     enum sim_measure measure;
     double amount;                   /* in the unit of the measure */
-    char text[SIM_LIMIT_TEXT_BYTES]; /* the amount as the user wrote it; "": there is no limit */
+    char text[SIM_LIMIT_TEXT_BYTES]; /* the amount as the user wrote it; "" if there is no limit */
 };
 
 /* Parses the name in "NAME=VALUE". Returns the value, or NULL with the cause in `note_out`. */

@@ -10,7 +10,7 @@ static bool is_hex(uint8_t byte)
     return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'f');
 }
 
-/* Length of what may stand as it is at `at`; 0: its first byte is escaped. */
+/* Returns the length of the character at `at` if it needs no escape, or 0 if its first byte must be escaped. */
 static size_t plain_length(const uint8_t *at, const uint8_t *end)
 {
     if (*at >= 0x20 && *at < 0x7F && *at != '\\') {

@@ -165,7 +165,7 @@ const char *sim_text_skip(const char *at, const char *end)
     return behind;
 }
 
-/* ---- Between them ---------------------------------------------------------------------------- */
+/* ---- Code outside strings and comments ------------------------------------------------------- */
 
 enum sign { SIGN_PLAIN, SIGN_SPACE, SIGN_INVISIBLE, SIGN_QUOTE, SIGN_OTHER };
 
@@ -289,7 +289,7 @@ void sim_text_clear(struct sim_text *text)
     *text = (struct sim_text){.bytes = NULL};
 }
 
-/* ---- What Lua does not take ------------------------------------------------------------------ */
+/* ---- Characters that Lua rejects ------------------------------------------------------------- */
 
 /* Finds the first character outside strings and comments that Lua does not accept. */
 static bool find_odd(struct rp_view text, const char **at_out, size_t *length_out,

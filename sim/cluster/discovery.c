@@ -112,7 +112,8 @@ static bool is_listed(const char *ids, const struct sim_pod *pod)
     return false;
 }
 
-/* A voter on an empty volume counts, but the founder would vote only in its own cluster. */
+/* Returns true if a pod other than the founder runs with this raft id. A voter on an empty volume counts, but the
+ * founder would vote only in its own cluster. */
 static bool is_running(const struct sim_pod *founder, uint64_t raft_id)
 {
     const struct sim_world *world = founder->world;

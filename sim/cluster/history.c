@@ -6,7 +6,7 @@
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
-/* ---- Orders ---------------------------------------------------------------------------------- */
+/* ---- Forcing a new cluster ------------------------------------------------------------------- */
 
 static bool has_log(const struct sim_pod *pod)
 {
@@ -96,7 +96,7 @@ static void on_leader(struct sim_pod *pod, const struct rp_observation *seen)
     pod->is_restored = pod->is_restored && seen->value == 0;
 }
 
-/* The manifest has the whole snapshot before the node hears of its first file. */
+/* A node restores the whole snapshot into its manifest before it reports the snapshot's first file. */
 static void on_index(struct sim_pod *pod, uint64_t index)
 {
     if (rp_history_of(index) > pod->world->history) {

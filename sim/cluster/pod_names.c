@@ -150,7 +150,7 @@ static bool went_by(const struct sim_pod *pod, struct rp_view name)
     return sim_pod_went_by(pod, name).length_bytes != 0;
 }
 
-/* Copies of one volume differ only by their addresses. */
+/* Returns true if the record describes this pod. Pods on copies of one volume differ only by their addresses. */
 static bool is_recorded(const struct sim_pod *pod, const struct rp_node_record *record)
 {
     return record != NULL &&

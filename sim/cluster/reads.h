@@ -1,6 +1,6 @@
 /* Decides which files on its disk a query on a node reads.
  *
- * Older releases list their folders and read every file. `current` follows its manifest: it reads the current files,
+ * Arc's releases list their folders and read every file. `current` follows its manifest: it reads the current files,
  * and copies that stand in for a merged file that has not arrived yet (rp_manifest_stands_in_for). An old copy under
  * a reused name counts only as such a stand-in. */
 #ifndef REPLISIM_SIM_CLUSTER_READS_H

@@ -48,7 +48,7 @@ struct sim_pod_keeper {
 /* The consensus connections between a pod and one process of a peer. Peers share slots by site. */
 struct sim_raft_connection {
     uint64_t session;           /* the peer process's session; 0 if the slot is free */
-    const struct sim_pod *peer; /* NULL: the sender is not a pod of this cluster */
+    const struct sim_pod *peer; /* NULL if the sender is not a pod of this cluster */
     rp_time_ns inbound_until_ns, outbound_until_ns; /* when each connection closes */
 };
 #define SIM_RAFT_CONNECTION_MAX 16
@@ -85,7 +85,7 @@ struct sim_pod {
     struct sim_store *store;        /* the volume */
     struct sim_raft_folder *folder; /* the raft folder on that volume */
     uint64_t ideal_raft_id;
-    uint64_t member_id;                    /* its raft id at the last start; 0: it never started */
+    uint64_t member_id; /* its raft id at the last start; 0 if it never started */
     struct sim_volume_snapshot *snapshots; /* owned; newest first */
     bool is_restored;                      /* restored from a snapshot, and no leader met since */
     uint32_t forced_generation;            /* forced at the next start; 0 for a normal start */
@@ -100,11 +100,12 @@ struct sim_pod {
     bool is_frozen, is_kill_at_event;
     bool is_stopped; /* the node's stop completed; the pod ends it from an event */
     bool is_deaf;    /* consensus receives nothing more (RP_STALLED_PORT_BLOCKED) */
-    rp_time_ns frozen_since_ns,
-        frozen_ns;           /* by its own clock: this freeze, and earlier ones; hashing counts */
+    /* When the current freeze began, and the sum of earlier ones, by the pod's own clock. Hashing counts as a
+     * freeze. */
+    rp_time_ns frozen_since_ns, frozen_ns;
     rp_time_ns hashed_at_ns; /* when hashing ends, while hash_event is pending */
     sim_event hash_event;
-    uint64_t stop_at_event; /* 0: never */
+    uint64_t stop_at_event; /* 0 means never */
     sim_event life_event;   /* the pending end of grace, end of pause, or boot */
     sim_event grace_event, boot_event, thaw_event, chosen_event, crash_event;
     rp_time_ns grace_ns; /* the grace period of the current stop */
@@ -117,7 +118,7 @@ struct sim_pod {
     struct sim_endpoint *endpoint;
     struct fault_hostile *hostile; /* between endpoint and node */
     struct sim_port_watch *watch;  /* wraps the node's ports */
-    struct rp_entry_pool *pool;    /* owned; NULL: it shares the world's */
+    struct rp_entry_pool *pool;    /* owned; NULL if it shares the world's pool */
     struct sim_consensus_raft *raft;
     struct sim_consensus_ideal *ideal;
     struct rp_node *node;

@@ -94,7 +94,7 @@ static bool takes(struct raft_disk *disk, struct raft_disk_op *op)
     return false;
 }
 
-/* A sync that has yet to begin makes this write durable, too: libraft writes together what has waited. */
+/* A sync that has not begun yet makes this write durable too, because libraft batches the writes that are waiting. */
 static rp_time_ns sync_time(struct raft_disk *disk, rp_time_ns now_ns, rp_time_ns start_ns)
 {
     if (disk->sync_ns.high == 0 || disk->sync_begins_ns > now_ns) {

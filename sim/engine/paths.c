@@ -35,7 +35,8 @@ const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number)
     return paths->last;
 }
 
-/* A node keeps a path in one place while it works on it, and a comparison costs less than a search. */
+/* Guesses by the address of the text first. A node keeps a path at one address while it works on it, and a comparison
+ * costs less than a search. */
 const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text)
 {
     uint64_t mixed = (uintptr_t)text.bytes * UINT64_C(0x9e3779b97f4a7c15);

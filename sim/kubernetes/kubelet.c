@@ -246,7 +246,7 @@ static void release(struct kube_pod *pod)
         return;
     }
     if (pod->is_running && pod->node->state == SIM_POD_STOPPING) {
-        return; /* it must be started once more first */
+        return; /* the container must restart before it is released */
     }
     pod->is_released = true;
     sim_pod_keep(pod->node, NULL);

@@ -62,7 +62,7 @@ struct sim_pod_template {
     rp_time_ns grace_ns, pre_stop_ns, toleration_ns;
     uint64_t size_limit_bytes; /* the emptyDir's sizeLimit, or 0 */
     bool has_anti_affinity;
-    rp_time_ns crash_after_ns; /* RP_TIME_NEVER: its containers do not crash */
+    rp_time_ns crash_after_ns; /* RP_TIME_NEVER if its containers do not crash */
 };
 
 struct sim_disruption_budget {
@@ -157,7 +157,7 @@ const struct sim_kube_event *sim_controller_events(const struct sim_controller *
 
 struct sim_kube_pod_status {
     const char *name, *state;    /* the state is the STATUS of `kubectl get pods` */
-    struct sim_machine *machine; /* NULL: not scheduled */
+    struct sim_machine *machine; /* NULL if it is not scheduled */
     bool is_ready;
     uint32_t restart_count;
 };
@@ -180,7 +180,7 @@ void sim_kube_pod_evict(struct sim_pod *node, const char *reason, rp_time_ns gra
 
 /* ---- Machines --------------------------------------------------------------------------------- */
 
-/* NULL if unknown. */
+/* Returns NULL for an unknown name. */
 struct sim_machine *sim_machine_find(struct sim_kubernetes *kube, const char *name);
 struct sim_machine *sim_machine_add(struct sim_kubernetes *kube,
                                     const char *name); /* returns the Node if it exists */

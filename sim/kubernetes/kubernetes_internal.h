@@ -46,7 +46,7 @@ struct kube_revision {
     struct kube_revision *next; /* the next newer revision */
     struct sim_pod_template template;
     struct rp_config config; /* owned when the template points to it */
-    uint32_t desired_count;  /* Deployment */
+    uint32_t desired_count;  /* Deployment: the pods that this revision should have */
     uint32_t total_max;      /* Deployment: replicas plus surge when the count was last set */
 };
 
@@ -91,7 +91,7 @@ struct sim_controller {
 };
 
 struct kube_probe {
-    rp_time_ns due_ns;                     /* RP_TIME_NEVER: it does not run */
+    rp_time_ns due_ns;                     /* RP_TIME_NEVER if the probe does not run */
     uint32_t success_count, failure_count; /* consecutive results */
 };
 
@@ -101,7 +101,7 @@ struct kube_pod {
     struct kube_member *member;
     struct kube_revision *revision;
     struct sim_pod *node;
-    struct sim_machine *machine; /* NULL: not scheduled */
+    struct sim_machine *machine; /* NULL if it is not scheduled */
     char name[SIM_KUBE_NAME_BYTES];
 
     /* The pod's state in the API. */

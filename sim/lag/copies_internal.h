@@ -93,7 +93,7 @@ struct sim_lag_copies {
     size_t slow_count;
 };
 
-/* Convert to seconds. A moment counts from the scenario's beginning. */
+/* These functions convert to seconds. A moment counts from the scenario's beginning. */
 double lag_seconds(rp_time_ns span_ns);
 double lag_moment(const struct sim_lag_copies *copies, rp_time_ns time_ns);
 /* Compares copies by commit time, node, path and version number. */

@@ -1,6 +1,6 @@
-/* A line is bandwidth that flows share as TCP connections do: each that has something to send gets the same part of
- * the rate, so one that sends little is not held up by one that sends much. Loads of one flow pass in
- * the order in which they were added, and all together never pass faster than the rate.
+/* A `sim_line` is a link whose bandwidth flows share as TCP connections do: each busy flow gets the same part of the
+ * rate, so one that sends little is not held up by one that sends much. Loads of one flow pass in the order in which
+ * they were added, and all together never pass faster than the rate.
  *
  * This is exact processor sharing. `served_ns` is the work that every busy flow has been given since the
  * line was made, counted in nanoseconds at the full rate; the first load of a flow has passed when it
@@ -31,7 +31,7 @@ struct sim_flow {
 struct sim_line {
     struct sim_event_queue *queue; /* borrowed */
     uint64_t number;               /* identifies its events */
-    uint64_t bytes_per_s;          /* 0: everything passes at once */
+    uint64_t bytes_per_s;          /* 0 means unlimited */
     rp_time_ns now_ns;             /* when served_ns was last updated */
     uint64_t served_ns;
     uint32_t flow_count; /* busy flows */

@@ -1,4 +1,4 @@
-/* The hash port of simulated nodes: always the SHA-256 of what was fed, mostly without computing it.
+/* The hash port of simulated nodes. It always returns the SHA-256 of its input, but rarely has to compute it.
  *
  * A hash tracks its chunks. While they are one body from its beginning and in order, it
  * needs no bytes: the digest is that of (body, length), which body.h computes once. At the first

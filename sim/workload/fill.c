@@ -154,8 +154,8 @@ static int put_files(struct sim_fill *fill, char note_out[160])
     return 0;
 }
 
-/* A node looks at each file that is registered. When its disk answers at once it does so for a whole batch, before the
- * next node pushes it out of the CPU cache. */
+/* A node checks its disk for each registered file. With an instant disk it checks a whole batch at once, before the
+ * next node evicts the batch from the CPU cache. */
 static void set_disks_instant(struct sim_world *world, bool is_instant)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {

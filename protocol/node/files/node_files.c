@@ -22,8 +22,8 @@ static const struct {
     {NODE_USE_FETCH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
     {NODE_USE_PUBLISH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
 
-    /* Different local bytes are newer than the manifest's. The same bytes may be published, since a crash may have
-     * damaged the local copy. */
+    /* If the local bytes differ from the manifest's, they are newer. Identical bytes may be published again, since a
+     * crash may have damaged the local copy. */
     {NODE_USE_PUBLISH, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_PUBLISH, NODE_FILE_IS_NEWER, NODE_FILE_NEVER},
 
@@ -41,15 +41,15 @@ static const struct {
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_PULLED, NODE_FILE_LATER},
-    /* A file that was never deleted may be the only copy of its rows. */
+    /* A file that the manifest has never listed as deleted may be the only copy of its rows. */
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNHEARD_OF, NODE_FILE_NEVER},
 
     /* Another file took the name of the output. */
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
 
-    /* Until manifest, list and completion files are known, the file may be explained by any of them.
-     * The rows of an output are those of its sources. */
+    /* Wait until the manifest, the list and the completion files are known, since any of them may account for the file.
+     * A compaction output only repeats the rows of its sources. */
     {NODE_USE_REGISTER, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
     {NODE_USE_REGISTER, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_REGISTER, NODE_FILE_IS_OUTPUT, NODE_FILE_LATER},

@@ -5,7 +5,7 @@
  * they touch a file, and node_files.c lists what each of them has to wait for, and why.
  *
  * The removal of a deleted copy that is under way is cancelled when a new version of the file
- * is about to be published (node_delete_cancel). Older releases remove deleted copies, and sources of
+ * is about to be published (node_delete_cancel). Arc's releases remove deleted copies, and sources of
  * a compaction, without asking. */
 #ifndef REPLISIM_PROTOCOL_NODE_FILES_NODE_FILES_H
 #define REPLISIM_PROTOCOL_NODE_FILES_NODE_FILES_H

@@ -7,7 +7,7 @@
 
 /* Notes of flushes (behaviour.md 2).
  *
- * However a process ends, the next one has to register what was flushed. It finds new files by looking at its disk
+ * The next process must register all flushed files, even after a crash. It finds new files by looking at its disk
  * (node_recovery.c). But for a path with a history, it could not tell an unregistered version from an old
  * copy. So before such a version gets its name, a note says what it is. The next process compares it with the
  * disk, and hands what is there to the registrar.
@@ -51,8 +51,8 @@ struct node_flush_notes {
 /* ---- Notes of this process ------------------------------------------------------------------------ */
 
 /* A note is needed if the manifest knows the path, or may still learn of it, since that does not show which version
- * is on the disk. It is also needed if the path does not reveal whose rows the file has, or if a signed request
- * brought the file. */
+ * is on the disk. It is also needed if the path does not name the file's database and measurement, or if a signed
+ * request brought the file. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
 {
     struct rp_partition partition;
@@ -109,7 +109,8 @@ static void forget_noted(struct node_flush_notes *notes, struct noted_flush *not
 
 static void tidy(struct node_flush_notes *notes);
 
-/* A note that is needed again has been rewritten meanwhile. */
+/* Continues after a note was removed. If the note is needed again, it has been rewritten meanwhile, and stays
+ * listed. */
 static void on_tidied(void *owner, int error)
 {
     struct node_flush_notes *notes = owner;

@@ -16,10 +16,11 @@
  *
  *   wait -> list -> for each such file: open, hash, register -> done
  *
- * This is sure only if no deletion was forgotten since the snapshot on this disk was made: copies of what was
- * deleted before that are gone. Where one was, or an older release kept the log, an unknown file may be
+ * This is safe only if no deletion was forgotten since the snapshot on this disk was made: copies of what was
+ * deleted before that are gone. If one was forgotten, or an older release kept the log, an unknown file may be
  * the copy of a deleted one. It stays as it is, and a note says up to which stamp files are left alone after later
- * starts, too. Stamps come from clocks that may be wrong, so the note can at worst keep a file from being registered. */
+ * starts, too. Stamps come from clocks that may be wrong, so the note can at worst keep a file from being
+ * registered. */
 
 #define NOTE_NAME      "recovery:unknown"
 #define NOTE_BYTES_MAX 64
@@ -42,9 +43,9 @@ struct node_recovery {
     struct node_note note;
     struct rp_timer retry_timer;
     struct node_consensus_call index_call;
-    uint64_t known_index;   /* of the snapshot at the start, or 0 */
+    uint64_t known_index;   /* the index of the snapshot at the start, or 0 */
     uint64_t barrier_index; /* the index to reach if catch-up does not ensure one */
-    int64_t left_unix_ns;   /* files up to this stamp stay as they are */
+    int64_t left_unix_ns;   /* files up to this timestamp are not recovered */
     struct rp_buffer cursor;
     struct rp_arena arena; /* holds the list of files */
     struct left_file *first, **end;
@@ -166,7 +167,7 @@ static void read_more(struct node_recovery *recovery)
                left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
 }
 
-/* The stat follows the open, so the file that is read either has this stamp or is gone. */
+/* The stat follows the open, so the file that is read either has this timestamp or is gone. */
 static void on_stated(void *owner, int error)
 {
     struct node_recovery *recovery = owner;

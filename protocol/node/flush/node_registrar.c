@@ -3,7 +3,7 @@
 
 /* Connects the registrar, which gets stored files into the manifest, to the node's ports (behaviour.md 2). */
 
-/* ---- What is to be registered ----------------------------------------------------------------- */
+/* ---- Queueing files --------------------------------------------------------------------------- */
 
 static struct rp_registrar_event event_of(const struct rp_node *node,
                                           enum rp_registrar_event_kind kind)
@@ -56,7 +56,7 @@ bool node_registrar_has_room(const struct rp_node *node, size_t coming_count)
            rp_registrar_has_room(node->flushes->registrar, coming_count);
 }
 
-/* ---- What the registrar wants ------------------------------------------------------------------- */
+/* ---- Actions of the registrar ------------------------------------------------------------------- */
 
 /* A file that has waited longer than this is checked on the disk first. If something else has removed it meanwhile,
  * its registration would name a file that nobody has. */
@@ -309,7 +309,7 @@ struct rp_registrar_counters node_registrar_counters(const struct rp_node *node)
     return rp_registrar_counters(node->flushes->registrar);
 }
 
-/* ---- Making and freeing -------------------------------------------------------------------- */
+/* ---- Creation and shutdown ----------------------------------------------------------------- */
 
 int node_registrar_init(struct rp_node *node)
 {

@@ -224,7 +224,7 @@ static void record_and_admit(struct node_inbound *inbound, const struct rp_join_
     rp_node_propose(node, &join->proposal, rp_buffer_view(&node->command));
 }
 
-/* Names the leader. A leader names itself, so that the next join can be signed for it. */
+/* Redirects the joining node to the leader. A leader names itself, so that the next join can be signed for it. */
 static void redirect(struct node_inbound *inbound, struct rp_view nonce,
                      const struct rp_consensus_status *status)
 {
@@ -290,7 +290,7 @@ static bool refuse_probe(struct node_inbound *inbound, const struct rp_join_requ
     return is_probe;
 }
 
-/* wire.md 5: seeds of older releases reveal a wrong cluster name before authentication. */
+/* wire.md 5: seeds of Arc's releases reveal a wrong cluster name before authentication. */
 static bool refuse_name(struct node_inbound *inbound, const struct rp_join_request *request)
 {
     struct rp_node *node = node_inbound_node(inbound);

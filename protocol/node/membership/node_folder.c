@@ -62,7 +62,8 @@ bool node_folder_is_on_hold(struct rp_node *node)
     return node_folder_hold(node) != RP_HOLD_NONE && !node_consensus_status(node).has_contact;
 }
 
-/* A final verdict counts until its repetition is overdue, since a node that has become the leader asks no more. */
+/* A final verdict counts until its repetition is overdue, because a node that has become the leader stops asking its
+ * seeds. */
 bool node_folder_is_in_doubt(struct rp_node *node)
 {
     if (!node_folder_is_checked(node) || node->phase == NODE_STANDALONE) {
@@ -118,7 +119,7 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
                                                                        : RP_FOLDER_ACCEPTED;
     }
     if (!shares_history(node, request->raft_id, &claim)) {
-        /* A lone node may be a seed that has lost its volume, so it prevails only over another lone node. */
+        /* A lone node may be a seed that has lost its volume, so it takes precedence only over another lone node. */
         const bool prevails =
             status->has_contact ||
             (claim.raft_ids[0] == 0 && rp_folder_check_id(folder) > claim.cluster_id);

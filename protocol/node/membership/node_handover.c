@@ -37,8 +37,8 @@ struct node_handover {
     size_t file_count, unsafe_count;
     size_t stated_count;    /* files that were compared with the disk */
     uint64_t listed_index;  /* the manifest's index when `files` was made */
-    uint64_t barrier_index; /* 0 until the leader has named one */
-    bool is_list_final;     /* nothing was left to register by then */
+    uint64_t barrier_index; /* 0 until the leader has answered the barrier */
+    bool is_list_final;     /* no flush was left to register when `files` was made */
     bool is_stating;        /* the result of `disk_call` belongs to this list */
     bool has_found_damage;  /* a peer found damage, so only verified copies count */
     bool is_over;
@@ -48,11 +48,12 @@ struct node_handover {
     struct node_call disk_call;
 
     /* The current round. */
-    struct rp_heartbeat question;                 /* its `verify` is `named` */
+    struct rp_heartbeat question;                 /* its member `verify` points to `named` */
     struct rp_lacking_file named[RP_LACKING_MAX]; /* borrows the paths of `files` */
     uint64_t born_sequence;                       /* peers before this one were asked */
     size_t asked_count, open_count;
-    size_t taker_count, former_taker_count; /* peers that take files over: now, last round */
+    /* The number of peers that take files over, in this round and in the previous one. */
+    size_t taker_count, former_taker_count;
 };
 
 /* ---- The local files ------------------------------------------------------------------------------ */
@@ -195,7 +196,7 @@ static uint64_t rank_holder(const struct node_handover *handover, const struct l
     return ((rp_table_hash(file->entry->path) + period * GOLDEN_RATIO) ^ peer) * GOLDEN_RATIO;
 }
 
-/* An older build cannot verify, so its copy counts as much as two unverified ones. */
+/* Records a peer that has the file. An older build cannot verify, so its copy counts as much as two unverified ones. */
 static void add_holder(struct node_handover *handover, struct local_file *file, uint64_t peer,
                        bool can_verify)
 {
@@ -465,7 +466,8 @@ void node_handover_begin(struct rp_node *node)
 bool node_handover_is_over(const struct rp_node *node)
 {
     const struct node_handover *handover = node->handover;
-    /* The leave notice goes to peers that were reached, and a node without files has asked none. */
+    /* A leave notice goes only to peers that were reached. A node without files has contacted none, so it waits for its
+     * greetings. */
     bool is_greeting = handover->file_count == 0 && node_greeting_count(node) > 0 &&
                        node_now(node) - handover->began_ns < RP_GREETING_TIMEOUT_NS;
     return handover->is_over ||
@@ -498,7 +500,7 @@ void node_handover_end(struct rp_node *node)
     node_vouch_stop(node);
 }
 
-/* ---- Making and freeing --------------------------------------------------------------------------- */
+/* ---- Creation and shutdown ------------------------------------------------------------------------ */
 
 static int init_part(struct rp_node *node, void *state)
 {

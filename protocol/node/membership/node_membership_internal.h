@@ -1,4 +1,4 @@
-/* Shared by the files of membership, which node_context.h lists. */
+/* Declarations shared by the files of this folder. */
 #ifndef REPLISIM_PROTOCOL_NODE_MEMBERSHIP_NODE_MEMBERSHIP_INTERNAL_H
 #define REPLISIM_PROTOCOL_NODE_MEMBERSHIP_NODE_MEMBERSHIP_INTERNAL_H
 
@@ -27,17 +27,18 @@ struct node_membership {
     rp_time_ns began_ns;
     char asked_nonce[RP_NONCE_HEX];
     bool is_asking;    /* a join is under way */
-    bool has_joined;   /* a leader has confirmed it to this process */
+    bool has_joined;   /* a leader has confirmed the join of this process */
     bool has_proposed; /* this process has proposed its own record */
     uint32_t redirect_count;
-    bool guards_joins; /* rp_node_guard_joins */
+    bool guards_joins; /* set by rp_node_guard_joins */
     unsigned probe_step;
     /* node_folder.c */
     struct rp_folder_check folder;
     /* node_health.c */
     struct rp_timer health_timer;
     bool has_new_peer;
-    /* Whether a peer has answered our heartbeat since the last health check, and whether one has sent us its own. */
+    /* Whether a peer has answered our heartbeat since the last health check, and whether a peer has sent us a
+     * heartbeat. */
     bool is_dial_answered, is_dialled;
     /* The first peer since then that closed on our heartbeat without an answer, by its order of joining (0 if none
      * did), and whether a second peer did so too. */
@@ -53,9 +54,9 @@ struct node_membership {
     uint64_t unstored_index;
     bool was_unwritable; /* at the last check */
     /* node_registry.c */
-    bool has_unregistered;     /* records of the node table that the registry has no room for */
-    bool has_new_unregistered; /* since the last work */
-    bool tells_departures;     /* since the last health check, until all are reported */
+    bool has_unregistered;     /* the node table has records that do not fit into the registry */
+    bool has_new_unregistered; /* such records arrived since the last node_registry_run */
+    bool tells_departures;     /* as leader, this node still has departures to record in the log */
     uint64_t removal_term;     /* our term as leader at the last health check, or 0 */
     struct membership_proposal removal;
     struct membership_proposal departure;
@@ -66,9 +67,9 @@ struct node_membership {
     /* aliases: node_registry.c */
     char alias_text[RP_ALIAS_BYTES_MAX];
     uint64_t held_raft_id; /* our raft id, once it is recorded under our name; else 0 */
-    bool is_name_held;     /* true at the last check, and no record has come since */
+    bool is_name_held;     /* the name was ours at the last check; a new record resets this */
     /* node_leave.c */
-    size_t leave_count; /* notices on their way */
+    size_t leave_count; /* leave notices in transit */
 };
 
 /* Proposes what is in node->command. */
@@ -104,7 +105,7 @@ void node_discovery_again(struct rp_node *node);
 
 /* The second MAC of a join (wire.md 8.7). */
 enum node_join_proof {
-    NODE_JOIN_FOR_US,      /* signed for us, or of a node from which no second MAC is due */
+    NODE_JOIN_FOR_US,      /* signed for this node, or its sender needs no second MAC */
     NODE_JOIN_FOR_ANYBODY, /* signed by a node that did not know its addressee */
     NODE_JOIN_UNPROVEN     /* changed, stripped, or signed for another node */
 };

@@ -152,7 +152,7 @@ static void list_verified(struct rp_node *node, const struct rp_heartbeat *quest
     if (vouch->queue == NULL) {
         vouch->queue = rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof(void *));
     }
-    /* Reading ends soon after the questions do. */
+    /* Stop verifying soon after the peer stops asking. */
     vouch->queue_expiry_ns = now_ns + RP_HEARTBEAT_TIMEOUT_NS + 2 * HANDOVER_PAUSE_MAX_NS;
     ack->is_verifying = ack->has_verified = true;
     ack->has_found_damage = node->damage_found_ns > since_ns;
@@ -231,7 +231,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
     }
 }
 
-/* ---- Making and freeing --------------------------------------------------------------------------- */
+/* ---- Creation and shutdown ------------------------------------------------------------------------ */
 
 void node_vouch_stop(struct rp_node *node)
 {

@@ -43,9 +43,9 @@ struct node_commit {
     struct rp_buffer command; /* while it waits for the log */
     struct node_commit *next; /* while it waits for the log */
     bool is_waiting, is_given_up;
-    bool
-        is_guarded; /* a rewrite in a mixed cluster: it is judged after all earlier commands are applied */
-    bool is_stale; /* it was found stale then, and stays out of the log */
+    /* A rewrite in a mixed cluster is judged after all earlier commands are applied. */
+    bool is_guarded;
+    bool is_stale; /* the guarded rewrite was stale, and stays out of the log */
     node_done_fn *done;
     void *owner;
 };

@@ -30,8 +30,8 @@ struct node_fetch {
 
 void node_fetch_init(struct node_fetch *fetch, struct rp_node *node,
                      const struct node_fetch_owner *vtable, void *owner);
-/* Completes the request with what all requests of a node have in common. An empty `peer_id` is not shown to
- * observers. Its texts, and the path, are borrowed until the end. Errors: as rp_fetch_client_new. */
+/* Fills in the fields that all requests of a node share. An empty `peer_id` is not shown to observers. The request's
+ * texts and the path are borrowed until the fetch ends. Errors: as rp_fetch_client_new. */
 RP_MUST_USE int node_fetch_prepare(struct node_fetch *fetch, struct rp_fetch_request *request,
                                    struct rp_view peer_id);
 /* Starts the fetch by dialling the address. */
@@ -53,9 +53,9 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
  *   set: then the whole body was received and hashed here, and not stored.
  * - BY_NONE: every other known node said that it has no such file. So it is also the answer where no other
  *   node is known. A node that has not joined yet, or whose record was removed, is not asked.
- * - UNTOLD: nobody said that it holds it, and somebody did not answer, or not clearly. Unhealthy peers are
+ * - UNTOLD: no peer confirmed that it holds the file, and some peer gave no clear answer. Unhealthy peers are
  *   not asked: they may hold the file all the same.
- * All of it was true when the peer answered, and may change at once.
+ * Each answer was true when the peer answered, and may change at once.
  *
  * An owner that can tolerate a mistake ignores nodes that are gone: `heard_since_ns`. */
 
@@ -65,15 +65,16 @@ enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
 struct node_ask {
     struct node_fetch fetch;
     const struct rp_file_entry *entry; /* owned reference; NULL while idle */
-    uint64_t born_sequence;            /* peers before it were asked */
-    bool is_doubtful;                  /* one of those may hold the file */
+    uint64_t born_sequence;            /* peers before this one were asked */
+    bool is_doubtful;                  /* one of those peers may hold the file */
     bool is_verifying;                 /* set by the owner */
     bool is_reporting;                 /* only one peer is contacted */
     struct rp_hash *hash;
-    rp_time_ns heard_since_ns; /* unhealthy peers silent since then are ignored; 0: none is */
+    /* Unhealthy peers that have been silent since this time are ignored. With 0, no peer is ignored. */
+    rp_time_ns heard_since_ns;
     void (*answered)(void *owner, enum node_ask_answer answer);
     bool (*may_ask)(void *owner,
-                    const struct rp_peer *peer); /* set by the owner; NULL: all peers */
+                    const struct rp_peer *peer); /* set by the owner; NULL allows all peers */
     void *owner;
 };
 

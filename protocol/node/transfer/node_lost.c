@@ -4,19 +4,19 @@
 
 /* Detects files that no node has (behaviour.md 11).
  *
- * A node that starts is not ready while it lacks a file. When the last copy of one is lost, it would never
- * be, and neither would any node that starts after it. So once nothing else is in the way, the node asks the
- * others for each file that it could not pull. If all of them lack them all, it becomes ready, and names what
- * is missing. Rescans go on looking for it. A node that has caught up asks in the same way for the files that it
- * tracks (readiness.h), so that a lost one does not keep it stale. */
+ * A node that starts is not ready while it lacks a file. If the last copy is lost, neither this node nor any later one
+ * would become ready. So once nothing else is in the way, the node asks the others for each file that it could not
+ * pull. If all of them lack them all, it becomes ready, and names what is missing. Rescans go on looking for it. A node
+ * that has caught up asks in the same way for the files that it tracks (readiness.h), so that a lost one does not keep
+ * it stale. */
 
 struct node_lost {
     struct rp_node *node;
     struct node_ask ask;
-    struct rp_timer timer;              /* the pause after a peer may have a file */
+    struct rp_timer timer;              /* delays the next round, if a peer may still have a file */
     const struct rp_file_entry **files; /* owned references to ask for, or NULL */
     size_t file_count, asked_count;
-    rp_time_ns began_ns; /* since when it reaches its peers, or RP_TIME_NEVER */
+    rp_time_ns began_ns; /* since when the node has reached its peers, or RP_TIME_NEVER */
     struct rp_buffer text;
 };
 

@@ -5,7 +5,7 @@
  *     GET  /health       as /healthz, under Arc's name
  *     GET  /ready        as in Arc: 200 until the node is asked to stop, even during catch-up
  *     GET  /metrics      for Prometheus
- *     GET  /status       the same and the peers, as JSON
+ *     GET  /status       the metrics and the peers, as JSON
  *     POST /flush/PATH   a file that the database produced; signed (control_auth.h)
  *     POST /delete/PATH  deletes a file from the cluster; signed, without a body
  *

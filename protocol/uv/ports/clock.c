@@ -103,8 +103,8 @@ static void make_room(struct real_clock *clock)
 static void on_wake(uv_timer_t *wake);
 static void on_soon(uv_idle_t *soon);
 
-/* The loop's time lags behind the clock and is cut to milliseconds. It has reached a deadline that is rounded up
- * only when the clock has passed it. */
+/* The loop's time lags behind the clock and is truncated to milliseconds. Deadlines are rounded up, so the loop reaches
+ * one only after the clock has passed it. */
 static void schedule(struct real_clock *clock)
 {
     rp_time_ns deadline_ns = clock->count == 0 ? RP_TIME_NEVER : clock->heap[0].deadline_ns;

@@ -27,7 +27,7 @@ struct disk_durable {
     _Atomic uint64_t keys[DURABLE_COUNT];
 };
 
-/* ---- The way to a name ------------------------------------------------------------------------ */
+/* ---- Path resolution -------------------------------------------------------------------------- */
 
 /* Opens a name below the root. Returns -1 and sets errno, as openat does. */
 static int open_beneath(int root_fd, const char *name, int flags)
@@ -282,7 +282,7 @@ int disk_read(int fd, uint64_t offset_bytes, uint8_t *bytes, size_t length_bytes
     return 0;
 }
 
-/* ---- The folder of all ------------------------------------------------------------------------ */
+/* ---- The data folder -------------------------------------------------------------------------- */
 
 /* Removes the new folder on failure, so that the next start does not take it for durable. A parent that we may not read
  * cannot be synced. */

@@ -162,7 +162,7 @@ static int visit_file(struct page *page, struct rp_view folder, struct rp_view p
 {
     char base[256];
     size_t length = path.length_bytes - folder.length_bytes;
-    memcpy(base, path.bytes + folder.length_bytes, length); /* the system gave it: 255 at most */
+    memcpy(base, path.bytes + folder.length_bytes, length); /* a file name has at most 255 bytes */
     base[length] = 0;
     int error = *folder_fd < 0 ? open_listed(page, folder, folder_fd) : 0;
     return error == 0 ? add_item(page, *folder_fd, path, base) : error;

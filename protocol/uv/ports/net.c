@@ -11,7 +11,7 @@
 #include "protocol/uv/ports/net_internal.h"
 
 #define SWEEP_MS      500
-#define LAST_WORDS_MS 2000 /* how long closed connections may deliver at the end */
+#define LAST_WORDS_MS 2000 /* time for closed connections to deliver their bytes at shutdown */
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
@@ -167,7 +167,7 @@ static void free_conn(struct net_conn *conn)
     part_gone(net);
 }
 
-/* ---- What comes from the loop ------------------------------------------------------------------ */
+/* ---- Callbacks of the loop --------------------------------------------------------------------- */
 
 /* Serves the due connections. Those that become due meanwhile wait for the next turn. */
 static void on_soon(uv_idle_t *soon)

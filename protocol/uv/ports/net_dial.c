@@ -139,7 +139,7 @@ void net_dial_sweep(struct net_conn *conn, uint64_t now_ms)
     }
 }
 
-/* ---- The beginning ------------------------------------------------------------------------------ */
+/* ---- Starting a dial ---------------------------------------------------------------------------- */
 
 static void on_resolved(uv_getaddrinfo_t *lookup, int status, struct addrinfo *found)
 {

@@ -82,7 +82,7 @@ struct real_net {
     uint8_t raw[NET_RAW_BYTES]; /* for TLS records, and bytes to discard */
 };
 
-/* ---- net.c: what there is --------------------------------------------------------------------- */
+/* ---- net.c: connections ----------------------------------------------------------------------- */
 
 /* Creates a connection without a handle. It takes `dial`, which is NULL if inbound. Returns NULL without memory. */
 struct net_conn *net_conn_new(struct real_net *net, struct net_dial *dial, enum net_phase phase);
@@ -101,7 +101,7 @@ void net_sweep_on(struct real_net *net);
 /* Logs why a connection failed. `host` is the dialled host, or NULL for an inbound connection. */
 void net_note(struct real_net *net, const char *host, const char *reason);
 
-/* ---- net_socket.c: what the system has ---------------------------------------------------------- */
+/* ---- net_socket.c: sockets and epoll ------------------------------------------------------------ */
 
 /* Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int net_sockets_open(struct real_net *net);

@@ -20,7 +20,7 @@
 #define READS_MAX         8u     /* per turn, so that other connections are served too */
 #define DISCARD_BYTES_MAX RP_FRAME_LENGTH_MAX /* after our close; beyond it the peer is reset */
 
-/* ---- Room for what comes ------------------------------------------------------------------------ */
+/* ---- Receive buffer ----------------------------------------------------------------------------- */
 
 /* Returns the room for received bytes, or 0 if memory is short. */
 static size_t receive_room(struct real_net *net)
@@ -50,7 +50,7 @@ static void deliver(struct net_conn *conn, size_t length_bytes)
     }
 }
 
-/* ---- Ends ------------------------------------------------------------------------------------- */
+/* ---- Failures --------------------------------------------------------------------------------- */
 
 void net_stream_fail(struct net_conn *conn, int error)
 {
@@ -136,7 +136,8 @@ static void drop_bytes(struct net_conn *conn, size_t length_bytes)
     }
 }
 
-/* The first write is sent at once anyway, but a later one would wait until the first is acknowledged. */
+/* Disables Nagle's algorithm at the second write. The first write is sent at once anyway, but a later one would wait
+ * until the first is acknowledged. */
 static void hurry(struct net_conn *conn)
 {
     int on = 1;
@@ -470,7 +471,7 @@ void net_stream_due(struct net_conn *conn)
     end_stream(conn);
 }
 
-/* ---- The orderly end -------------------------------------------------------------------------- */
+/* ---- Graceful close --------------------------------------------------------------------------- */
 
 /* Ends the stream once the kernel has all bytes. Closing with unread bytes would reset the connection, and the peer
  * might lose what it was sent. So input is read until the peer has closed too. */

@@ -729,7 +729,7 @@ static void drop_jobs(struct store_queue *queue)
     }
 }
 
-/* The first of each lane is ready, ended or on a trip; the others have not begun. */
+/* The first job of each lane is ready, ended or on a trip. The others have not begun. */
 static void drop_waiting(struct store_lane *lane)
 {
     struct store_job *job = lane->first == NULL ? NULL : lane->first->lane_next;

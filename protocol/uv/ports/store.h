@@ -1,12 +1,12 @@
-/* The store port of a real process: objects are files below a data folder, under the names of their paths, so that other
- * tools read them in place.
+/* The store port of a real process: objects are files below a data folder, under the names of their paths, so that
+ * other tools read them in place.
  *
  * DATA/.replisim/staging holds what is being written. A file is published by a sync, a rename and a sync of its folder;
  * files that are published at the same time share a trip to libuv's thread pool, and the sync of a common folder. Calls
- * for one name take effect in their order. No symbolic link below DATA is followed, and none is an object.
+ * for one name take effect in their order. No symbolic link below DATA is followed, and a link is not an object.
  *
- * Refused with RP_ERR_INVALID, and absent: names below .replisim, those that are no clean relative path, parts of more
- * than 255 bytes, and a name that another file's folder has ("a" beside "a/b").
+ * Refused with RP_ERR_INVALID, and absent: names below .replisim, those that are not a clean relative path, parts of
+ * more than 255 bytes, and a name that another file's folder has ("a" beside "a/b").
  *
  * `identity` is made of inode, size and times. A file system that uses inodes again could repeat one for a file that is
  * replaced twice within a tick of the system's clock (4 ms at most). */

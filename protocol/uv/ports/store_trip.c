@@ -214,7 +214,8 @@ static int landing_reach(const struct disk *disk, struct store_landing *landing,
     return disk_open_folder_of(disk, name, true, &landing->fd, base_out);
 }
 
-/* Somebody may remove the empty folder just before the file arrives. */
+/* Moves the staged file into its folder. Retries, because the empty folder may be removed just before the file
+ * arrives. */
 static int land(const struct disk *disk, struct store_landing *landing, struct store_job *job)
 {
     int error = ENOENT;

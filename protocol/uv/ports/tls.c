@@ -58,7 +58,7 @@ static int load(SSL_CTX *ssl, const struct real_tls_files *files, char note_out[
     if (SSL_CTX_use_PrivateKey_file(ssl, files->key_file, SSL_FILETYPE_PEM) != 1) {
         return refuse("tls_key_file", files->key_file, note_out);
     }
-    /* OpenSSL has compared the two only if they are of the same type. */
+    /* OpenSSL has compared key and certificate only if they are of the same type. */
     if (SSL_CTX_check_private_key(ssl) != 1) {
         ERR_clear_error();
         (void)snprintf(note_out, 160, "tls_key_file %.100s: the key does not match the certificate",
@@ -169,7 +169,8 @@ void real_tls_context_free(struct real_tls_context *context)
 
 /* ---- Sessions --------------------------------------------------------------------------------- */
 
-/* Certificates omit the final dot of a fully qualified name. An IP address is matched as such, and sent as no SNI. */
+/* Certificates omit the final dot of a fully qualified name. An IP address is matched as such, and is not sent as
+ * SNI. */
 static bool expect_host(SSL *ssl, const char *host)
 {
     char name[256];

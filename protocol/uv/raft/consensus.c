@@ -12,8 +12,8 @@
 #include "protocol/uv/raft/raft_disk.h"
 #include "protocol/uv/raft/raft_transport.h"
 
-/* This allows for a large snapshot on a slow link. A lost one is resent at once, because its target refuses what
- * follows. */
+/* The timeout allows for a large snapshot on a slow link. A lost snapshot is still resent at once, because its target
+ * refuses the entries that follow it. */
 #define SNAPSHOT_TIMEOUT_MS 600000
 #define SPACE_CHECK_MS      1000u
 #define SPACE_WARNING_MS    60000u
@@ -313,7 +313,7 @@ static void on_turn(uv_check_t *turn)
     }
 }
 
-/* ---- Death ------------------------------------------------------------------------------------ */
+/* ---- Shutdown --------------------------------------------------------------------------------- */
 
 static void discard(struct real_consensus *consensus)
 {

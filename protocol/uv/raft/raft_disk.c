@@ -70,7 +70,7 @@ static bool is_damage(int status, const char *text)
     return is_found && strstr(text, " memory") == NULL;
 }
 
-/* Only damage is a reason to give up a log. */
+/* Writes the error and a remedy into the folder's note. It advises removing the log only if the log is damaged. */
 static void explain(struct real_raft_disk *disk, int status)
 {
     const char *text = disk->io.errmsg[0] != '\0' ? disk->io.errmsg : raft_strerror(status);
@@ -352,10 +352,10 @@ bool real_raft_disk_is_reading(const struct real_raft_disk *disk)
     return call != NULL;
 }
 
-/* ---- Term, vote, and the beginning -------------------------------------------------------------- */
+/* ---- Term, vote and start ----------------------------------------------------------------------- */
 
-/* The library writes two files in turns. If a full volume has no room to create the second one, the next try overwrites
- * the first. */
+/* The library alternates between two metadata files. If a full volume has no room to create the second one, the next
+ * try overwrites the first. */
 static int io_set_term(struct raft_io *io, raft_term term)
 {
     struct real_raft_disk *disk = disk_of(io);

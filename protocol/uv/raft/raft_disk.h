@@ -3,11 +3,11 @@
  * What is added to the library:
  *
  * - A write that fails is never reported to it: it would say later that it has the entries. The library's disk tries
- *   most writes again by itself. When it gives one up, the member stands still for good, `failed` is called, and the
+ *   most writes again by itself. When it gives one up, the member makes no more progress, `failed` is called, and the
  *   process must end.
  * - A log that lacks entries that were durable is refused (raft_folder.h).
- * - Commands may have any length. On disk each ends in 1 to 8 bytes that say how many they are, since the library
- *   takes multiples of 8 alone. */
+ * - Commands may have any length. On disk each ends in 1 to 8 bytes of padding that state their own number, since the
+ *   library takes only multiples of 8. */
 #ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_DISK_H
 #define REPLISIM_PROTOCOL_UV_RAFT_RAFT_DISK_H
 

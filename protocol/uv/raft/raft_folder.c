@@ -75,8 +75,8 @@ static bool is_out_of_space(int error)
     return error == ENOSPC || error == EDQUOT;
 }
 
-/* An existing file is overwritten in place, which needs no space. Where it does (copy-on-write), the clock alone
- * keeps sessions in order. */
+/* An existing file is overwritten in place, which needs no free space. If it does need space (copy-on-write), only the
+ * clock keeps session numbers increasing. */
 static int store_member(struct real_raft_folder *folder)
 {
     char text[MEMBER_BYTES];
@@ -300,8 +300,8 @@ int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_in
 
 /* ---- Creation and shutdown -------------------------------------------------------------------- */
 
-/* Peers take nothing from a session below the last that they know. A volume that is restored brings an old one back, so
- * the clock counts too; the stored one covers a clock that was set back. */
+/* Peers reject a session below the last one that they know. A restored volume has an old session, so the clock counts
+ * too. The stored session covers a clock that was set back. */
 static uint64_t session_after(uint64_t stored)
 {
     struct timespec now;

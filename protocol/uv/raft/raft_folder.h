@@ -36,7 +36,7 @@ void real_raft_folder_close(struct real_raft_folder *folder);
 bool real_raft_folder_is_full(const struct real_raft_folder *folder);
 /* Reserves as much of that size as the volume has. Opening the folder releases the space. */
 void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t size_bytes);
-/* Frees the block of `synced` until its next write, as the last resort of a folder without a reserve. */
+/* Frees the disk block of the file `synced` until its next write, as a last resort when the folder has no reserve. */
 void real_raft_folder_lend_block(const struct real_raft_folder *folder);
 
 /* Records that the log is durable up to this index. Errors: RP_ERR_IO. */

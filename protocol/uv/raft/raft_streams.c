@@ -15,7 +15,8 @@ struct raft_stream {
     size_t need_bytes; /* bytes that the current stage needs */
     struct rp_buffer bytes;
     struct real_raft_session session;
-    rp_time_ns heard_ns; /* for an unauthenticated peer: when it connected */
+    /* When bytes last arrived, or when the peer connected if it is still unauthenticated. */
+    rp_time_ns heard_ns;
 };
 
 /* Input is gathered in the library's memory, so that the library can take over a snapshot without a copy. */
@@ -107,7 +108,9 @@ void raft_streams_sweep(struct real_raft_transport *transport)
     }
 }
 
-/* ---- Stages: each takes all that it needs, and begins the next. False: the stream goes. ---------- */
+/* ---- Stages ---------------------------------------------------------------------------------- */
+
+/* Each stage consumes its bytes and enters the next stage. It returns false if the stream must be closed. */
 
 static void enter(struct raft_stream *stream, enum stage stage, size_t need_bytes)
 {

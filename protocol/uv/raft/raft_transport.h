@@ -1,13 +1,14 @@
 /* Consensus messages between real members, over a network port of their own (docs/wire.md, 9).
  *
- * Each member sends on connections that it dials, and receives on inbound ones. So there are two connections between two
- * members, and a third one while a snapshot passes: heartbeats continue meanwhile.
+ * Each member sends on connections that it dials, and receives on inbound ones. So there are two connections between
+ * two members, and a third one while a snapshot passes: heartbeats continue meanwhile.
  *
  *   message -> waits for a session -> signed -> sent          (raft_links.c)
  *   bytes -> greeting, proof -> MAC, number -> `received`     (raft_streams.c)
  *
  * Messages may be lost: those to a member that cannot be reached are dropped, and so is what a slow one does not take.
- * An outsider costs a connection and a few hundred bytes, for five seconds; when there are many, the oldest one goes. */
+ * An unauthenticated peer costs a connection and a few hundred bytes, for five seconds; when there are many, the oldest
+ * one is dropped. */
 #ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_TRANSPORT_H
 #define REPLISIM_PROTOCOL_UV_RAFT_RAFT_TRANSPORT_H
 

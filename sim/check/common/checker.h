@@ -119,10 +119,10 @@ struct check_idle {
     X(process_ends, (pod, is_crash), CHECK_POD, bool is_crash)                                     \
     X(visible, (pod, path, sha256, content, is_by_node), CHECK_POD, struct rp_view path,           \
       struct rp_view sha256, const struct sim_content *content, bool is_by_node)                   \
-    X(published, (pod, path, content), CHECK_FILE) /* follows `visible` if the node did it */      \
+    X(published, (pod, path, content), CHECK_FILE) /* follows `visible` if the node wrote it */    \
     X(vanished, (pod, path), CHECK_POD, struct rp_view path)                                       \
     X(removed, (pod, path, content), CHECK_FILE) /* follows `vanished` if the node did it */       \
-    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* or else this does */       \
+    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* if a fault did it */       \
     X(called, (pod, call, path), CHECK_POD, enum sim_store_call call, struct rp_view path)         \
     X(disk_restored, (pod), CHECK_POD)                                                             \
     X(allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                                  \
@@ -199,7 +199,7 @@ struct check_pull {
     uint64_t peer_changes;              /* changes of the peer registry before this attempt */
     uint32_t mismatch_count;            /* checksum mismatches in this attempt */
     bool is_verified;                   /* the last fetch succeeded */
-    bool is_at_hostile, was_at_hostile; /* the current fetch, or any, asked a hostile peer */
+    bool is_at_hostile, was_at_hostile; /* the current fetch, or any fetch, asked a hostile peer */
     bool is_doubtful;                   /* the disk had a fault during the local check */
     bool is_paused;                     /* the pull awaits its next attempt without a worker */
     bool is_retry;                      /* the pull has resumed after a pause */
@@ -245,8 +245,9 @@ struct check_process {
     struct check_numbered serves; /* the transfers that the node is serving */
     struct sim_dense paths;       /* struct check_path by path number */
     uint64_t owed_count, begun_count, active_count, waiting_count, retry_count;
-    rp_time_ns idle_ns;  /* since when a worker idles despite waiting pulls by check_clock, or 0 */
-    rp_time_ns taken_ns; /* until when no worker was free for a retry, by check_clock */
+    /* Since when a worker has been idle although pulls are waiting, by check_clock, or 0. */
+    rp_time_ns idle_ns;
+    rp_time_ns taken_ns; /* when no worker was last free for a retry, by check_clock */
 };
 
 struct check_pod {

@@ -186,7 +186,8 @@ static bool is_anywhere(const struct check_pod *pod, const struct sim_truth_file
     return false;
 }
 
-/* A stale node waits for absent peers as a new one does, from their end or from its own return to a leader. */
+/* A stale node waits for absent peers as a new node does. The wait counts from the last end of a process, or from the
+ * node's last change of leader if that is later. */
 static rp_time_ns waiting_since(const struct check_pod *pod)
 {
     const struct loss_view *state = pod->process_state[CHECK_CONVERGE];

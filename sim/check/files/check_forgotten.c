@@ -37,7 +37,8 @@ static bool is_in_manifest(struct sim_checks *checks, const struct sim_rows *row
     return false;
 }
 
-/* Its registration was undone, and a reader has no right to make another. The result lists the file as lost. */
+/* Returns true if the version's registration was undone on a reader, which may not register it again. The result lists
+ * the file as lost. */
 static bool is_stranded(const struct check_pod *pod, const struct sim_version *version)
 {
     return version->undoing.cause != SIM_LOSS_NONE && strcmp(pod->config->role, "reader") == 0;

@@ -157,7 +157,8 @@ static void on_step(struct check_pod *pod)
     }
 }
 
-/* Most files are missing now, if any are. The node is in the middle of a step, and cannot be asked yet. */
+/* The end of the walk is when the most files are missing. The node is in the middle of a step, so it is asked before
+ * its next one. */
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;

@@ -10,7 +10,7 @@ static bool is_answering(const struct check_pod *pod)
     return pod->process.is_ready && !pod->process.is_stopping && !pod->process.is_stopped;
 }
 
-/* Returns the pod to blame. Compactors of older releases merge without regard for other nodes, so they are
+/* Returns the pod to blame. Compactors of Arc's releases merge without regard for other nodes, so they are
  * responsible for the result. */
 static struct check_pod *cause_of(struct check_pod *pod, const struct sim_rows *rows)
 {
@@ -40,7 +40,8 @@ static void check_read_once(struct check_pod *pod, struct rp_view path,
     }
 }
 
-/* The scenario has damaged or removed another file with these rows, and the node still counts on that one. */
+/* Returns true if the scenario has damaged or removed another file with these rows, and the node still relies on that
+ * file. */
 static bool were_lost_to_fault(const struct check_pod *pod, struct rp_view path,
                                const struct sim_rows *rows)
 {

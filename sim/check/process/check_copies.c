@@ -43,8 +43,8 @@ static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim
 struct stop {
     rp_time_ns started_ns, began_ns; /* when the process started, and when its stop began */
     rp_time_ns deadline_ns;          /* the handover's deadline, by check_clock */
-    rp_time_ns busy_ns,
-        free_ns; /* when the handover was last seen busy or blocked, and when unhindered */
+    /* The last time when the handover was busy or blocked, and the last time when nothing hindered it. */
+    rp_time_ns busy_ns, free_ns;
     rp_time_ns verified_ns; /* end of the time for verification, by check_clock */
     bool has_used_its_time;
     bool has_given_time;  /* the handover lasted until verified_ns */
@@ -67,7 +67,7 @@ static bool was_leaving(const struct check_pod *other, const struct check_pod *p
            other_stop->began_ns <= own->began_ns;
 }
 
-/* A node that was stopping already may have relied on the copies of this one. */
+/* Marks the stopping nodes that may have relied on the copies of the pod that has ended. */
 static void note_end_of_peer(const struct check_pod *ended)
 {
     for (struct check_pod *pod = ended->checks->pods; pod != NULL; pod = pod->next) {
@@ -79,9 +79,9 @@ static void note_end_of_peer(const struct check_pod *ended)
     }
 }
 
-/* behaviour.md 13.4: a verification cannot foresee later damage, and two holders are believed once the time for
- * verification is over. Only a running process can have vouched: the volume of a peer that left before, or was wiped
- * before its start, is no excuse. */
+/* Returns how far damage to a peer's copy excuses a stopping node (behaviour.md 13.4). A verification cannot foresee
+ * later damage, and two holders are trusted once the time for verification is over. Only a running process can have
+ * vouched for a copy: the volume of a peer that left earlier, or was wiped before its start, does not count. */
 static unsigned weigh_damage(const struct check_pod *other, const struct sim_rows *rows,
                              const struct stop *stop)
 {
@@ -215,7 +215,7 @@ static bool has_waited_idly(const struct check_pod *pod)
            (stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS);
 }
 
-/* Returns true if a successor was there in time, and only the majority that graceful stops have lost keeps it out. */
+/* Returns true if a successor started in time, and cannot join only because graceful stops have lost the majority. */
 static bool is_stranded(struct check_pod *pod)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {

@@ -9,7 +9,8 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/live/calibrate/measure.h"
 
-/* Results are not trusted if other processes used a larger share of the CPU time, or if rounds differ by more. */
+/* Results are not trusted if other processes used more than this share of the CPU time, or if rounds differ by more
+ * than DRIFT_MAX. */
 #define OTHERS_BUSY_MAX 0.1
 #define DRIFT_MAX       0.25
 

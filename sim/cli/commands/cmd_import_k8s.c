@@ -185,7 +185,7 @@ static bool write_scenario(const char *scenario, const char *path)
 {
     if (path == NULL) {
         (void)fputs(scenario, stdout);
-        (void)fflush(stdout); /* before the summary; main sees a failure */
+        (void)fflush(stdout); /* flush before the summary; main reports a write error */
         return true;
     }
     struct atomic_file output;

@@ -1,4 +1,4 @@
-/* replisim report: what many runs say of replication lag, and whether it changed. */
+/* replisim report: summarizes the replication lag of many runs, and compares it with earlier results. */
 #include <stdlib.h>
 #include <string.h>
 

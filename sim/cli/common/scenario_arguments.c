@@ -49,7 +49,7 @@ const char *cli_scenario_locate(const char *word)
     if (!search_is_folder(word)) {
         return cli_scenarios_locate(word);
     }
-    /* `run NAME --out NAME` leaves a folder, which is not the scenario of the next run. */
+    /* `run NAME --out NAME` leaves a folder of that name, which the next run must not take for the scenario. */
     const char *path = only_match(word);
     return search_is_folder(path) ? word : path;
 }

@@ -163,7 +163,7 @@ function view.summary(out, sweep, group_limit)
   for _, group in ipairs(groups) do print_group(out, group) end
   if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db have all", rest) end
   print_losses(out, sweep.lost)
-  if not sweep.explored then print_not_reached(out, sweep) end -- Exploration has no end to reach.
+  if not sweep.explored then print_not_reached(out, sweep) end -- An exploration has no fixed list of seeds.
   if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end
 end
 

@@ -1,4 +1,4 @@
-/* The other side of the suite: it plays a server, and judges how a live node fetches files from it (wire.md).
+/* The server side of the suite: it plays a peer, and judges how a live node fetches files from it (wire.md).
  *
  *   listener                          node under test, which leads its cluster
  *     join, heartbeats ------------>    knows the listener as a node

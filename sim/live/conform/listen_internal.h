@@ -71,7 +71,7 @@ struct listen_link_type {
     void (*connected)(struct listen_link *link); /* only for links that the listener dials */
     void (*received)(struct listen_link *link, struct rp_chunk chunk);
     void (*timed)(struct listen_link *link);
-    /* The node closed it or the dial failed; must close it. */
+    /* Called when the node has closed the link or the dial has failed. It must close the link. */
     void (*ended)(struct listen_link *link);
     void (*clear)(void *state); /* If set, releases what `state` owns. */
 };

@@ -4,8 +4,8 @@
 #include "protocol/wire/probe.h"
 #include "sim/live/conform/session.h"
 
-/* Only Arc 26.09.2 and later sign their answers, and these releases give votes to writers alone. The signature
- * proves the release, so a wrong --release cannot. */
+/* Only Arc 26.09.2 and later sign their answers, and these releases give votes only to writers. The signature proves
+ * the release, whereas --release may be wrong. */
 static bool is_signed(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;

@@ -129,7 +129,7 @@ void session_fetch(struct conform_session *session, struct session_fetch fetch)
     }
     encode(session, &message);
     if (!is_bound && fetch.addressee != NULL) {
-        /* Peers that know no second MAC get it as a key that they ignore. */
+        /* Peers that do not support a second MAC ignore this key. */
         char *member = sim_format("\"bound_hmac\":\"%.*s\",", RP_SHA256_HEX, session->bound_mac);
         session_insert_json(session, member);
         free(member);

@@ -1,7 +1,7 @@
 /* One request to the control address of a node (protocol/uv/control/control.h), and its answer.
  *
- * The server ends the connection after each answer, so a request is a connection: nothing is kept open, no redirect is
- * followed and no proxy asked. */
+ * The server ends the connection after each answer, so each request has its own connection. Redirects are not followed,
+ * and proxies are not used. */
 #ifndef REPLISIM_SIM_LIVE_NODE_CONTROL_CLIENT_H
 #define REPLISIM_SIM_LIVE_NODE_CONTROL_CLIENT_H
 
@@ -16,7 +16,7 @@ struct live_request {
     const char *node; /* "host:port" */
     const char *method, *target;
     const char *authorization; /* NULL if the request is not signed */
-    bool skips_barrier;        /* protocol/uv/control/request.h */
+    bool skips_barrier;        /* see protocol/uv/control/request.h */
     int body_fd;               /* -1 if there is no body */
     uint64_t body_bytes;
     unsigned timeout_s; /* for connecting, and for each send or receive */

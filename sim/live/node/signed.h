@@ -13,7 +13,7 @@ struct live_signed_request {
     int body_fd;                    /* -1 if there is no body */
     uint64_t body_bytes;
     const char *body_sha256;
-    bool skips_barrier; /* protocol/uv/control/request.h */
+    bool skips_barrier; /* see protocol/uv/control/request.h */
     unsigned retry_s;   /* how long to repeat the request while the node answers 503 */
     /* Called before the first retry. */
     void (*on_retry)(const struct live_signed_request *request, const char *reason);

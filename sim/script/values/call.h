@@ -101,7 +101,7 @@ enum script_call_kind {
     SCRIPT_CALL_UNKNOWN
 };
 
-/* The guard is checked before the function of a call runs. The last two include SCRIPT_READS. */
+/* The guard is checked before the function of a call runs. The last two guards include the check of SCRIPT_READS. */
 enum script_guard {
     SCRIPT_UNGUARDED, /* The function checks its receiver itself. */
     SCRIPT_READS,     /* The receiver must be the right kind of object. */

@@ -102,7 +102,7 @@ function explain.run(small, trials)
   local found = { sections = {}, omitted_count = 0, picture = "" }
   found.necessary, found.untried_count = try_each_fault(small, trials)
   local run, seen = trials.witness()
-  -- The witness stops at a loss, when files that are saved later still count as lost.
+  -- The witness stops at the loss, when files that are saved later still count as lost. So use the full run's report.
   if small.failure.is_loss then run = small.last end
   found.reduced = run.has_target and run or nil
   if seen then

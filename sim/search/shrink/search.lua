@@ -123,7 +123,7 @@ function Search:minimize(request)
   end
   self:remove_faults()
   if request.is_faults_only then return end
-  -- This follows the faults, because the restarts of the full final checks can replace one.
+  -- Try this after removing faults, because a restart in the full final checks can stand in for a fault.
   self:try_short_final_checks()
   for _ = 1, ROUNDS_MAX do
     local before = self.tree.text

@@ -99,7 +99,7 @@ function weaken.literal(tree, number)
   return nil
 end
 
---- Moves every c:at from `from_ns` on forward by `shift_ns`.
+--- Moves every c:at from `from_ns` on earlier by `shift_ns`.
 local function shifted(tree, from_ns, shift_ns)
   local edits = {}
   for _, node in ipairs(tree.nodes) do

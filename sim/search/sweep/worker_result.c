@@ -11,7 +11,7 @@
 
 /* ---- Why ------------------------------------------------------------------------------------------- */
 
-/* The line that holds `mark`, without what stands before it when `is_from_mark`. False: there is none. */
+/* Copies the line that holds `mark`. Returns false if there is none. */
 static bool find_line(const char *text, const char *mark, char line_out[SWEEP_NOTE_BYTES])
 {
     const char *found = strstr(text, mark);

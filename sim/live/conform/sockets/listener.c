@@ -46,7 +46,7 @@ struct run {
 
 /* ---- The majority --------------------------------------------------------------------------------- */
 
-/* Errors: RP_ERR_NOMEM; RP_ERR_IO, after a message. */
+/* Errors: RP_ERR_NOMEM, or RP_ERR_IO after printing an error. */
 static int add_member(struct run *run, const struct conform_spec *spec, struct rp_view address,
                       bool is_own)
 {
@@ -103,7 +103,7 @@ static bool is_listed_before(const struct run *run, size_t index)
     return false;
 }
 
-/* Returns false after a message. */
+/* Returns false after printing an error. */
 static bool keeps_majority(const struct run *run)
 {
     size_t voter_count = 0, up_count = 0;
@@ -135,7 +135,7 @@ static bool keeps_majority(const struct run *run)
 }
 
 /* The peer channel reveals the members only to a node that has joined, so the user must name them.
- * Errors: RP_ERR_NOMEM; RP_ERR_IO, after a message. */
+ * Errors: RP_ERR_NOMEM, or RP_ERR_IO after printing an error. */
 static int check_join_is_safe(struct run *run, const struct conform_socket_options *options)
 {
     enum conform_vote vote = CONFORM_VOTE_UNKNOWN;

@@ -20,7 +20,7 @@ struct conform_socket_options {
     bool (*on_message)(const char *format, ...) __attribute__((format(printf, 1, 2)));
 };
 
-/* Errors: RP_ERR_NOMEM; RP_ERR_IO (after a message: it cannot listen, must not join, or the node is not the
+/* Errors: RP_ERR_NOMEM; RP_ERR_IO (after printing an error: it cannot listen, must not join, or the node is not the
  * leader); RP_ERR_NO_LEADER; RP_ERR_CANCELLED (by a signal). The release must accept forwarded commands. */
 RP_MUST_USE int conform_listen_on_socket(const struct conform_spec *spec,
                                          const struct conform_socket_options *options);

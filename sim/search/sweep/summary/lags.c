@@ -27,7 +27,7 @@ static double seconds_of(const json_t *lag, const char *key)
     return json_is_number(value) ? json_number_value(value) : INFINITY;
 }
 
-/* ---- All --------------------------------------------------------------------------------------- */
+/* ---- All runs ---------------------------------------------------------------------------------- */
 
 static int order_of_numbers(const void *left_pointer, const void *right_pointer)
 {

@@ -24,7 +24,7 @@ bool sweep_run_loss(const struct sweep_run *run, struct sweep_run_loss *loss_out
     return loss_out->file_count > 0;
 }
 
-/* ---- All --------------------------------------------------------------------------------------- */
+/* ---- All runs ---------------------------------------------------------------------------------- */
 
 static void clear_loss(struct sweep_loss *loss)
 {
