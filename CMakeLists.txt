@@ -3,15 +3,16 @@ project(replisim VERSION 0.1.0 LANGUAGES C
         DESCRIPTION "Deterministic simulation and protocol testing of peer file replication")
 
 include(GNUInstallDirs)
-# Below the prefix, beside bin: the program finds them from its own place (sim/cli/common/data.c).
+# Data files are installed here, relative to the prefix. The program finds them from its own path
+# (sim/cli/common/data.c).
 set(REPLISIM_DATA share/replisim)
 set(REPLISIM_HELPERS libexec/replisim)
 
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LIBCRYPTO REQUIRED IMPORTED_TARGET libcrypto>=3.0.3)
 pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
-# These are linked in where their archives are there. libraft's interface and Lua's texts differ from system to
-# system, and a run must not; the others are small, and missing on many machines.
+# Link these statically where archives exist. libraft's interface and Lua's messages differ between systems, and a run
+# must not. The other libraries are small, and missing on many hosts.
 set(CMAKE_FIND_LIBRARY_SUFFIXES .a ${CMAKE_FIND_LIBRARY_SUFFIXES})
 pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft>=0.22.1)
 pkg_check_modules(LZ4 REQUIRED IMPORTED_TARGET liblz4) # for libraft's log on disk
@@ -35,7 +36,7 @@ if(REPLISIM_TESTS)
     endif()
 endif()
 
-# Everything that every target shares: the language, the warnings, the include root.
+# All targets share these settings: the language, the warnings and the include root.
 add_library(replisim_options INTERFACE)
 target_include_directories(replisim_options INTERFACE ${CMAKE_SOURCE_DIR})
 target_compile_features(replisim_options INTERFACE c_std_11)
@@ -45,7 +46,7 @@ target_compile_options(replisim_options INTERFACE
     -Wmissing-prototypes -Wvla -Wundef -Wwrite-strings -Wcast-qual -Wformat=2
     -ffp-contract=off -fno-common)
 target_compile_definitions(replisim_options INTERFACE _POSIX_C_SOURCE=200809L)
-# A sweep forks a worker a run: what is bound before the first one is not bound again in each.
+# A sweep forks one worker per run. Binding symbols at startup avoids binding them again in each worker.
 if(UNIX AND NOT APPLE)
     target_link_options(replisim_options INTERFACE -Wl,-z,relro,-z,now)
 endif()
@@ -61,13 +62,13 @@ if(REPLISIM_FUZZ)
     endif()
     target_compile_options(replisim_options INTERFACE
         -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer)
-    # Edges, the depth of the stack and compared strings guide the fuzzer. To trace compared numbers as well takes
-    # half of all time, and most of them are the addresses that the sanitizers check.
+    # Edges, stack depth and string comparisons guide the fuzzer. Tracing integer comparisons too would take half of the
+    # time, and most of them are the sanitizers' address checks.
     set(replisim_guide_options -fsanitize=fuzzer-no-link -fno-sanitize-coverage=trace-cmp,indirect-calls)
     target_link_options(replisim_options INTERFACE -fsanitize=address,undefined)
 endif()
 
-# What is installed names no path of the machine that built it. Debuggers find the sources from the checkout's root.
+# Installed files contain no path of the build host. Debuggers find the sources relative to the checkout's root.
 foreach(kind debug macro)
     list(APPEND replisim_path_options
         -f${kind}-prefix-map=${CMAKE_BINARY_DIR}=build -f${kind}-prefix-map=${CMAKE_SOURCE_DIR}=.)

@@ -3,7 +3,8 @@ replisim_library(replisim_protocol
     DEPENDS PkgConfig::LIBCRYPTO)
 replisim_library(replisim_raft FOLDERS raft DEPENDS replisim_protocol PkgConfig::RAFT)
 
-# The ports of a real process. libuv is linked in where its archive is there: Debian 13 has it under another name.
+# This library has the ports of a real process. libuv is linked statically if its archive exists, which Debian 13 names
+# differently.
 pkg_search_module(UV REQUIRED IMPORTED_TARGET libuv-static>=1.44 libuv>=1.44)
 pkg_check_modules(LIBSSL REQUIRED IMPORTED_TARGET libssl>=3.0.3)
 replisim_library(replisim_uv FOLDERS uv uv/* DEPENDS replisim_raft PkgConfig::UV PkgConfig::LZ4 PkgConfig::LIBSSL)

@@ -1,6 +1,6 @@
 add_library(replisim_testlib INTERFACE)
 target_include_directories(replisim_testlib INTERFACE ${CMAKE_SOURCE_DIR})
-target_include_directories(replisim_testlib SYSTEM INTERFACE ${CMAKE_SOURCE_DIR}/tests/lib/quick) # its check.h
+target_include_directories(replisim_testlib SYSTEM INTERFACE ${CMAKE_SOURCE_DIR}/tests/lib/quick) # for its check.h
 target_link_libraries(replisim_testlib INTERFACE PkgConfig::CHECK PkgConfig::JANSSON replisim_options)
 if(REPLISIM_SANITIZE)
     target_compile_definitions(replisim_testlib INTERFACE IS_SANITIZED)

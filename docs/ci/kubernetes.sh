@@ -16,7 +16,7 @@ start()
     sed -e "s|replisim-sweep|$name|" -e "s|1\.\.8000|$seeds|" "$folder/$1" | kubectl apply -f - >&2 || exit 3
 }
 
-# ended JOB: waits for its end, whichever it is, and prints Complete or Failed. `kubectl wait` knows one of them.
+# ended JOB: waits for the job to end, and prints Complete or Failed. `kubectl wait` can wait for only one of the two.
 ended()
 {
     misses=0
@@ -40,7 +40,7 @@ shards=$(ended "$name")
 start sweep-merge.yaml
 ended "$name-merge" >/dev/null
 
-# The latest pod; one that had to leave its node may be there, too.
+# Use the newest pod. An evicted one may still be listed.
 pod=$(kubectl get pods -l "job-name=$name-merge" --sort-by=.metadata.creationTimestamp \
     -o 'jsonpath={.items[-1:].metadata.name}') && kubectl logs "$pod" || exit 3
 code=$(kubectl get pod "$pod" -o 'jsonpath={.status.containerStatuses[0].state.terminated.exitCode}')

@@ -1,4 +1,4 @@
-# The version of the checkout; a source archive without git has the number alone.
+# Take the version from git. A source archive without git has only the version number.
 execute_process(COMMAND git describe --tags --always --dirty
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR} OUTPUT_VARIABLE revision
     OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
@@ -27,15 +27,15 @@ target_link_libraries(replisim PRIVATE replisim_script replisim_shrink replisim_
     replisim_search replisim_live replisim_import replisim_options PkgConfig::JANSSON)
 install(TARGETS replisim RUNTIME DESTINATION bin)
 
-# Where each shell looks for completions by itself: zsh in the one folder below /usr, in the other below /usr/local.
+# Install completions where each shell finds them. zsh uses different folders below /usr and below /usr/local.
 install(FILES completion/replisim.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME replisim)
 install(FILES completion/replisim.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 foreach(folder vendor-completions site-functions)
     install(FILES completion/_replisim DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/${folder})
 endforeach()
 
-# From the program's place in the build, this is where an installed one has its data.
-# The link is relative, so that a checkout can be moved with its builds.
+# Link the data into the build tree, at the same path relative to the program as in an installation. The link is
+# relative, so that a checkout can be moved with its builds.
 get_filename_component(data ${CMAKE_CURRENT_BINARY_DIR}/../${REPLISIM_DATA} ABSOLUTE)
 get_filename_component(data_parent ${data} DIRECTORY)
 file(MAKE_DIRECTORY ${data_parent})

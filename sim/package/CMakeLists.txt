@@ -1,9 +1,9 @@
-# Packages: `cmake --workflow --preset package` makes a .deb and a tarball in build/package. Built on Debian 12
-# they run there and on later systems: the libraries that they need are compatible upwards.
+# `cmake --workflow --preset package` makes a .deb and a tarball in build/package. Packages built on Debian 12 also run
+# on later systems, because the libraries that they need stay compatible.
 
 set(CPACK_PACKAGE_CONTACT "The replisim maintainers <maintainers@replisim.example>")
 
-# Debian asks for both, compressed. The changelog only names the version: the commits tell the changes.
+# Debian requires both files, compressed. The changelog only names the version; the commits list the changes.
 string(TIMESTAMP date "%a, %d %b %Y %H:%M:%S +0000" UTC)
 configure_file(changelog.in changelog @ONLY)
 foreach(file ${CMAKE_SOURCE_DIR}/docs/replisim.1 ${CMAKE_CURRENT_BINARY_DIR}/changelog)
@@ -14,7 +14,7 @@ add_custom_target(replisim_compressed ALL DEPENDS replisim.1.gz changelog.gz)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/replisim.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
 
-# The manual with the files that it links to.
+# Install the manual and the files that it links to.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} PATTERN replisim.1 EXCLUDE)
 
 if(REPLISIM_FUZZ_INSTALL)
@@ -30,7 +30,7 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_REPLISIM_PROGRAMS ${CMAKE_BINARY_DIR}/sim/cli/replisim ${fuzz_programs})
 set(CPACK_PROJECT_CONFIG_FILE ${CMAKE_CURRENT_SOURCE_DIR}/depends.cmake)
-# For the plots of a report. Without it the report has none, and says so.
+# gnuplot draws the plots of a report. Without it, the report has none and says so.
 set(CPACK_DEBIAN_PACKAGE_RECOMMENDS "gnuplot-nox | gnuplot")
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
 "replisim runs clusters of nodes that replicate files from one another, in one

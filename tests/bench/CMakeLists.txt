@@ -1,5 +1,5 @@
 # replisim_add_bench(NAME SOURCES file... LINK target...): ctest name bench.NAME, label bench.
-# Ratios, not rates: each bench runs its baseline in the same process. Fails in optimised builds only.
+# Each bench checks a ratio to a baseline that runs in the same process. It can fail only in optimised builds.
 function(replisim_add_bench name)
     cmake_parse_arguments(B "" "" "SOURCES;LINK" ${ARGN})
     add_executable(bench_${name} ${B_SOURCES})

@@ -1,5 +1,5 @@
-/* Does the cost grow in step with the files? The rotation of five nodes with 1,000, 10,000 and 100,000
- * files of 100 bytes, in turns: processor time of the whole run, divided by its copies. */
+/* Checks that the cost grows linearly with the number of files. Rotates five nodes with 1,000,
+ * 10,000 and 100,000 files of 100 bytes, alternately, and measures the run's CPU time per copy. */
 #include <stdlib.h>
 
 #include "tests/bench/apart.h"

@@ -1,5 +1,5 @@
-/* Large clusters, whose work grows with the pairs of nodes: processor time of the whole run in units of
- * SHA-256 of 1 GiB, and memory. */
+/* Measures the CPU time and memory of large clusters, whose work grows with the number of node
+ * pairs. The unit of time is one SHA-256 of 1 GiB. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -9,7 +9,7 @@
 
 struct row {
     const char *title, *scenario;
-    const char *size, *trial_size; /* a --set; the second where nothing is judged */
+    const char *size, *trial_size; /* --set values; a trial checks no limits */
     double ratio_max;
     uint64_t memory_bytes_max;
 };

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Our event queue beside those of ns-3 and SimPy, with the same work, in turns: medians of three rounds. Nothing is judged.
+# Compares our event queue with those of ns-3 and SimPy on the same work. Prints medians of three rounds; has no limits.
 # Exit code 77 (skipped) when neither is installed (Debian: g++ libns3-dev, python3-simpy3).
 #
 # usage: other_queues.sh BENCH_QUEUE [PHOLD_NS3]

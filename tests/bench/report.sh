@@ -1,6 +1,7 @@
 #!/bin/sh
-# A report over many runs takes little time and memory, and makes a page that opens. The database is filled by copying one
-# run, with lags of its own for each seed. usage: report.sh PROGRAM [RUNS]
+# Checks that a report over many runs takes little time and memory, and produces a page that opens. The database is
+# filled with copies of one run, with different lags for each seed.
+# usage: report.sh PROGRAM [RUNS]
 set -eu
 program=$1
 runs=${2:-10000}
@@ -24,7 +25,7 @@ return {
 }
 END
 "$program" sweep one.lua --seeds 1..1 --db many.db -q
-# Whatever the run did not have is made up: two windows, five nodes, 60 buckets, 20 pairs, 20 slow copies.
+# Add synthetic data that the run lacks: two windows, five nodes, 60 buckets, 20 pairs, 20 slow copies.
 sqlite3 many.db <<END
 PRAGMA synchronous = OFF;
 PRAGMA journal_mode = OFF;

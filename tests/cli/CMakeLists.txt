@@ -6,8 +6,8 @@ foreach(script IN LISTS scripts)
         ${CMAKE_BINARY_DIR})
     set_tests_properties(${name} PROPERTIES LABELS sim TIMEOUT 300 SKIP_RETURN_CODE 77)
 endforeach()
-# The sanitizers' pass leaves these out: the tests of sim/ and reports/ stand for the first rows, and the others are
-# about files, scripts and words around the program.
+# The sanitizer pass skips these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
+# scripts and docs around the program.
 set_tests_properties(cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report
     cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.kubernetes_page cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
@@ -25,5 +25,5 @@ target_link_options(replisim_planted PRIVATE
     -Wl,--wrap=sim_event_queue_add -Wl,--wrap=sim_trace_note_words
     -Wl,--wrap=sim_pod_pause -Wl,--wrap=sim_body_sha256 -Wl,--wrap=sim_hasher_port)
 
-# Which addresses `replisim conform` may dial.
+# Tests which addresses `replisim conform` may dial.
 replisim_add_test(cli.conform_peer SOURCES test_conform_peer.c LINK replisim_live LABELS unit)

@@ -8,7 +8,7 @@
 # FOLDER holds the .deb and the tarball.
 set -eu
 
-# ---- In a clean system ----
+# ---- Inside a clean system ----
 if [ "${1:-}" = --inside ]; then
     export PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive
     mount -t proc proc /proc
@@ -61,7 +61,7 @@ for suite in "$@"; do
         cp "$packages"/replisim_*.deb "$packages"/replisim-*.tar.gz "$0" "$clean/packages"
         cp /etc/resolv.conf "$clean/etc/resolv.conf"
         echo force-unsafe-io >"$clean/etc/dpkg/dpkg.cfg.d/fast"
-        # What is mounted and started inside ends with it.
+        # The namespaces remove all mounts and processes when the command ends.
         if unshare --mount --pid --fork chroot "$clean" /usr/bin/env -i /bin/sh -ex \
             "/packages/$(basename "$0")" --inside "$way" >"$clean.log" 2>&1; then
             echo "$suite, $way: good"

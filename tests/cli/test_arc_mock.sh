@@ -1,5 +1,5 @@
 #!/bin/sh
-# `replisim node` and `replisim conform` do no harm to an Arc cluster, which arc_mock.py plays.
+# Checks that `replisim node` and `replisim conform` do not damage an Arc cluster, which arc_mock.py mocks.
 # usage: test_arc_mock.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -37,7 +37,7 @@ mock()
     leader=${all%%,*} last=${all##*,}
 }
 
-# expect_events NAME EVENTS: exactly these happened, joined by semicolons.
+# expect_events NAME EVENTS: checks that exactly these events happened. EVENTS is separated by semicolons.
 expect_events()
 {
     events=$(sed 1d "$1.events" | paste -s -d ';' -)

@@ -1,10 +1,10 @@
 #!/bin/sh
-# What runs beside the story and is cut off with it is said once, and never in a result.
+# A concurrent task that is cut off by the end of the scenario causes one hint, which never appears in a result.
 # usage: test_beside.sh PROGRAM SOURCES BUILD
 set -eu
 . "$2/tests/cli/lib.sh"
 
-# story BODY...: a scenario whose story is these lines, from line 4 on.
+# story BODY...: writes a scenario whose `run` function has these lines, starting at line 4.
 story()
 {
     printf '%s\n' 'return { name = "beside", about = "Work beside the story.", closing = "short",' \
@@ -14,7 +14,7 @@ story()
     ! grep -q hint out.txt || fail "a hint in a result"
 }
 
-# cut PATTERN BODY...: passes, and the hint says so.
+# cut PATTERN BODY...: checks that the scenario passes with a hint that matches PATTERN.
 cut()
 {
     pattern=$1
@@ -23,7 +23,7 @@ cut()
     expect 0 "^hint: beside.lua:$pattern" "$1"
 }
 
-# whole BODY...: passes without a hint.
+# whole BODY...: checks that the scenario passes without a hint.
 whole()
 {
     story "$@"

@@ -55,7 +55,7 @@ run list scenarios
 { sed -n 's/^\([^ ][^ ]*\) .*/\1/p' out.txt && ls "$bundled"; } | sort | uniq -d >twice.txt
 [ ! -s twice.txt ] || fail "ambiguous names: $(cat twice.txt)"
 
-# ---- Words that are not found ----
+# ---- Unknown scenario names ----
 for command in run sweep matrix explain shrink diff describe "list scenarios" "describe converges"; do
     # shellcheck disable=SC2086 # one or two words
     run $command pod-rotaton
@@ -80,7 +80,7 @@ run run qqqqqqqq --json
 expect 2 'replisim list scenarios' "an unknown name"
 grep -q '"verdict": *"error"' out.txt || fail "--json prints no result for an unknown name"
 
-# ---- The user's files win ----
+# ---- The user's files override bundled ones ----
 mkdir pod-rotation
 shows pod-rotation run pod-rotation --set files=2
 shows pod_rotation list scenarios pod-rotation

@@ -1,5 +1,6 @@
 #!/bin/sh
-# `replisim calibrate` measures the machine, leaves nothing behind, and its file goes into any scenario with --set.
+# `replisim calibrate` measures the host, leaves no temporary files, and writes a file that --set applies to any
+# scenario.
 # usage: test_calibrate.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -10,7 +11,7 @@ expect_empty()
     [ -z "$(ls -A "$1")" ] || fail "$2 leaves $(ls -A "$1")"
 }
 
-# ---- A file with the figures, and what comes next ----
+# ---- The output file, and the hint on how to use it ----
 mkdir disk
 run calibrate --data disk --out machine.toml
 expect 0 '' calibrate
@@ -20,7 +21,7 @@ for key in hash read write latency sync bandwidth; do
     grep -Eq "^$key = \"[0-9.]+[a-zA-Z]+(/s|\.\.[0-9.]+[mun]?s)\"" machine.toml || fail "no $key: $(cat machine.toml)"
 done
 
-# ---- It goes into a scenario that says nothing of it, or something else ----
+# ---- The file applies whether or not the scenario sets these keys ----
 cat >one.lua <<'LUA'
 return { name = "one", about = "A file is copied.", network = { latency = "1ms", loss = 0 }, params = { files = 1 },
   cluster = { readers = 1 }, closing = "short", run = function(c) c:flush{ files = c.params.files } c:settle() end }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# What shells complete is what the program takes. Each shell that is there completes real lines.
+# Shell completion offers exactly what the program accepts. Each installed shell completes real command lines.
 # usage: test_complete.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -20,7 +20,7 @@ run --complete ""
 for command in $("$program" --help | sed -n '/^commands:/,/^$/s/^  \([-a-z0-9]*\) .*/\1/p'); do
     offers "" -- "$command"
     "$program" --complete "$command" - >options.txt
-    # Every option of a help text is taken by the command: else it would call it unknown.
+    # Each command accepts every option in its help text.
     "$program" "$command" --help | grep -Eo '^  -[-a-z0-9]+' | sort -u | while read -r option; do
         grep -q "^$option	" options.txt || echo "$command has no $option"
     done >missing.txt
@@ -36,7 +36,7 @@ run --complete node --faults ""
 offers node --faults -- :lua
 
 # ---- Shells ----
-# Each line: what is typed, a bar, and the one word that it becomes.
+# Each line has the typed text, a bar, and the expected completion.
 cat >lines.txt <<'LINES'
 replisim sw|sweep
 replisim run --check-d|--check-determinism
@@ -63,7 +63,7 @@ complete_bash()
         while IFS="|" read -r COMP_LINE _; do
             COMP_POINT=${#COMP_LINE}
             _replisim
-            # bash replaces only what is behind the last "=".
+            # bash replaces only the text after the last "=".
             typed=${COMP_LINE##* }
             [[ $typed == *=* ]] && COMPREPLY=("${typed%=*}=${COMPREPLY[0]}" "${COMPREPLY[@]:1}")
             echo "${COMPREPLY[@]}"

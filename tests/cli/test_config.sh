@@ -1,5 +1,5 @@
 #!/bin/sh
-# --config sets keys of every node, over what a scenario says, and is part of what repeats a run.
+# --config sets keys on every node, overrides the scenario, and appears in the command that reproduces a run.
 # usage: test_config.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -44,7 +44,7 @@ expect 0 '' diff
 run describe converges copy.lua --config replication_pull_workers=9
 grep -q 'transfers by 9 ' out.txt || fail "the bound: $(cat out.txt)"
 
-# What explains a failure, and a scenario that shows it, know the key too.
+# `explain` and the scenario that `shrink` writes also use the key.
 # shellcheck disable=SC2086
 run explain copy.lua $off
 expect 0 '' explain
@@ -63,7 +63,7 @@ expect 0 '' "the same keys"
 run sweep copy.lua --seeds 1..2 --config replication_pull_workers=2 --db one.db --resume -q
 expect 2 'belongs to another sweep: its parameters are .*--config replication_pull_workers=1' "other keys"
 
-# ---- Files: as single keys, without those of one node; the later --config counts ----
+# ---- Files work like single keys, except for per-node keys; the last --config wins ----
 printf '\357\273\277[server]\r\nport = 8000\r\n[cluster]\r\nrole = "reader"\r\nshared_secret = "hidden"\r\n' >arc.toml
 printf 'replication_enabled\t= false # off\r\nreplication_pull_workers = 2' >>arc.toml
 run run copy.lua --config arc.toml
@@ -113,7 +113,7 @@ printf 'reconciliation = { schedule = "TZ=Asia/Tokyo 0 3 * * ?" }\n' >zone.toml
 run run copy.lua --config zone.toml
 expect 0 'zone.toml:1: .*ignores the time zone' "a time zone"
 
-# ---- Wrong ones: one line, before anything runs ----
+# ---- Invalid settings give a one-line error before anything runs ----
 while read -r given told; do
     for command in "run copy.lua" "sweep copy.lua $sources/scenarios/clock" "explain copy.lua"; do
         # shellcheck disable=SC2086
@@ -135,7 +135,7 @@ replication_pull_workers replication_pull_workers: is no KEY=VALUE
 =1 =1: is no KEY=VALUE
 WORDS
 
-# ---- --set: keys of `storage` and `network`, and files; the later one counts ----
+# ---- --set: keys of `storage` and `network`, and files; the last one wins ----
 cat >one.lua <<'LUA'
 return { name = "one", about = "A file is copied.", network = { latency = "1ms" }, params = { files = 1 },
   cluster = { readers = 1 }, closing = "short", run = function(c) c:flush{ files = c.params.files } c:settle() end }

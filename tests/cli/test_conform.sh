@@ -1,5 +1,5 @@
 #!/bin/sh
-# The conformance suite against a node of ours in every release, and against a peer that answers everything.
+# Runs the conformance suite against a replisim node in every release, and against a peer that answers every request.
 # usage: test_conform.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -9,20 +9,20 @@ set -eu
 printf 'hidden-secret\n' >secret.txt
 printf 'another-secret\n' >another.txt
 
-# has VERDICT ITEM: in out.txt
+# has VERDICT ITEM: checks that out.txt gives the item this verdict.
 has()
 {
     grep -Eq "^ *[0-9]+  $1 +$2 " out.txt || fail "$2 is not $1: $(cat out.txt)"
 }
 
-# expect_no_items PATTERN NAME: items could only blame the node.
+# expect_no_items PATTERN NAME: expects exit code 2 and no checked items, since they would wrongly blame the node.
 expect_no_items()
 {
     expect 2 "$@"
     [ ! -s out.txt ] || fail "$2: items were checked: $(cat out.txt)"
 }
 
-# ---- A node of ours holds every item, or is known not to ----
+# ---- A replisim node passes every item, except for the known failures ----
 run list releases
 expect 0 '' "the releases"
 releases=$(sed 's/ .*//' out.txt)
@@ -48,7 +48,7 @@ done
 if command -v xmllint >/dev/null 2>&1; then
     xmllint --noout --schema "$sources/tests/data/junit.xsd" ./*.xml 2>lint.txt || fail "JUnit: $(cat lint.txt)"
 fi
-# The last node is of current.
+# The node that started last runs the release `current`.
 run conform "$peers" --secret-file secret.txt --cluster arc-cluster --release arc-26.09 --quick --json
 expect 1 '' "a node of another release"
 grep -q '"verdict": "failed"' out.txt || fail "JSON: $(cat out.txt)"
@@ -64,7 +64,7 @@ until_true 20 "$program" status --node "$control" || fail "the follower is not r
 run conform "$peers" --secret-file secret.txt --listen 127.0.0.1:0 --quick
 expect_no_items "--listen needs the node that leads the cluster: name $leader instead" "a follower"
 
-# ---- Items fire: this peer answers whatever comes ----
+# ---- Items fail against a peer that answers every request ----
 cat >peer.pl <<'END'
 use IO::Socket::INET;
 $SIG{CHLD} = 'IGNORE';
@@ -93,7 +93,7 @@ has skipped fetch-body
 grep -q 'the peer answered with HeartbeatAck' out.txt || fail "what it did is not told: $(cat out.txt)"
 grep -q 'frame-empty: .*<failure type="conform" message="the peer answered' false.xml || fail "JUnit: $(cat false.xml)"
 
-# ---- What is wrong with the command ----
+# ---- Usage errors ----
 run conform --list
 expect 0 '' "the catalogue"
 grep -q 'not in phase2, phase3, arc, arc-26.09: a recorded fetch is served again' out.txt || fail "--list: $(cat out.txt)"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The conformance suite as the server that nodes of ours fetch from, in three releases, and a node that fetches wrongly.
+# Runs the conformance suite as the server that replisim nodes fetch from: in three releases, and with a faulty node.
 # usage: test_conform_listen.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -32,7 +32,7 @@ start()
     peer=$(sed -n 's/.*started: peers \([^,]*\),.*/\1/p' "$release.log")
 }
 
-# check NAME PEER OPTION...: in the background; leaves NAME.txt with the exit code behind it.
+# check NAME PEER OPTION...: runs the suite in the background, and writes its output and exit code to NAME.txt.
 check()
 {
     name=$1
@@ -49,7 +49,7 @@ has()
     grep -Eq "^ *[0-9]+  $2 +$3 " "$1.txt" || fail "$1: $3 is not $2: $(cat "$1.txt")"
 }
 
-# ---- All at once: they mostly wait ----
+# ---- Run all checks concurrently, since they mostly wait ----
 checks=
 start current --config replication_fetch_timeout_ms=5000
 check current "$peer" --junit current.xml
@@ -66,7 +66,7 @@ check false "127.0.0.1:$(sed -n 's/^port //p' port.txt)" --quick --voters none
 # shellcheck disable=SC2086 # several
 wait $checks
 
-# ---- A node of ours holds every item, or is known not to ----
+# ---- A replisim node passes every item, except for the known failures ----
 for release in current arc arc-26.09; do
     grep -q '^exit code 0$' "$release.txt" || fail "$release: $(cat "$release.txt")"
     grep -q ', 0 failed, ' "$release.txt" || fail "$release: $(cat "$release.txt")"
@@ -80,7 +80,7 @@ if command -v xmllint >/dev/null 2>&1; then
     xmllint --noout --schema "$sources/tests/data/junit.xsd" current.xml 2>lint.txt || fail "JUnit: $(cat lint.txt)"
 fi
 
-# ---- Items fire ----
+# ---- Items fail against the faulty node ----
 grep -q '^exit code 1$' false.txt || fail "a node that fetches wrongly: $(cat false.txt)"
 has false held fetch
 for item in answer-more json-key-case json-syntax frame-garbage frame-too-long frame-type ack-size ack-negative \
@@ -89,7 +89,7 @@ for item in answer-more json-key-case json-syntax frame-garbage frame-too-long f
 done
 grep -q 'the node keeps wrong bytes, and serves them to others' false.txt || fail "wrong bytes: $(cat false.txt)"
 
-# ---- What is wrong with the command ----
+# ---- Usage errors ----
 run conform --list --listen 127.0.0.1:0
 expect 0 '' "the catalogue"
 grep -q 'not in phase2, phase3, arc: the time of a body has no limit' out.txt || fail "--list: $(cat out.txt)"

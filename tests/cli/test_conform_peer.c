@@ -1,11 +1,12 @@
-/* sim/live/conform/sockets/peer.c: which addresses the suite may dial. Nothing here dials; names are resolved by the test itself. */
+/* Tests which addresses sim/live/conform/sockets/peer.c lets the suite dial. The test dials
+ * nothing, and resolves names itself. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "sim/live/conform/sockets/peer.h"
 #include "tests/lib/test.h"
 
-/* A name and the addresses that it has here. */
+/* Host names, and the addresses that they resolve to in this test. */
 static const struct name {
     const char *host, *first, *second;
     enum conform_peer_result found;
@@ -45,7 +46,7 @@ static int resolve(const char *host, const char *port, const struct addrinfo *hi
     return EAI_NONAME;
 }
 
-/* One address that is not of this machine is enough to refuse the name, wherever it stands. */
+/* A name is refused if any of its addresses is not a loopback address. */
 TEST(only_loopback_is_found, .end = NAME_COUNT)
 {
     const struct name *name = &NAMES[_i];

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The tables of a scenario: --set reaches all their keys, and values that make no sense are errors with a line.
+# Tests the tables of a scenario: --set can change every key, and an invalid value gives an error with a line number.
 # usage: test_declare.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -12,7 +12,7 @@ scenario()
 }
 
 # ---- --set ----
-# same_run FIELDS OTHER_FIELDS SET...: the first with these --set gives the run of the second, and not its own.
+# same_run FIELDS OTHER_FIELDS SET...: checks that the --set values turn the run of FIELDS into that of OTHER_FIELDS.
 same_run()
 {
     body='c:flush{ files = 2 } c:sleep("5s")
@@ -60,7 +60,7 @@ expect 2 "cluster.tls: 'maybe' is not true or false \(of --set\)" "not a boolean
 run run s.lua --set cluster.files.cuont=1
 expect 2 "did you mean 'count'" "an unknown inner key"
 
-# ---- Values that make no sense ----
+# ---- Invalid values ----
 while IFS='|' read -r fields error; do
     scenario "$fields"
     run run s.lua

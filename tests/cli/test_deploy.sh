@@ -1,6 +1,7 @@
 #!/bin/sh
-# The files of docs/deploy/ can be read by those they are for, and form a cluster: real nodes run the very command of the
-# StatefulSet, on loopback. usage: test_deploy.sh PROGRAM SOURCES
+# Checks that the files in docs/deploy/ are valid and form a cluster: real nodes run the exact command of the
+# StatefulSet, on loopback.
+# usage: test_deploy.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -8,7 +9,7 @@ set -eu
 . "$2/tests/uv/nodes.sh"
 deploy=$sources/docs/deploy
 
-# ---- The unit ----
+# ---- The systemd unit ----
 if command -v systemd-analyze >/dev/null 2>&1; then
     sed "s#/usr/bin/replisim#$program#" "$deploy/replisim.service" >replisim.service
     systemd-analyze verify --man=no ./replisim.service >out.txt 2>&1 || fail "replisim.service: $(cat out.txt)"
@@ -49,7 +50,7 @@ mkdir bin
 ln -s "$program" bin/replisim
 PATH=$PWD/bin:$PATH
 
-# run_pod NUMBER FORMER: as Kubernetes does, with addresses of loopback for names and ports.
+# run_pod NUMBER FORMER: starts a pod as Kubernetes would, with loopback addresses in place of names and ports.
 run_pod()
 {
     read -r peers consensus control <"where-$1"
@@ -66,7 +67,7 @@ are_ready()
     done
 }
 
-# The system gives the ports.
+# The operating system assigns the ports.
 seeds=
 for number in 0 1 2; do
     start "port-$number"
@@ -94,7 +95,7 @@ until_true 20 is_copied || fail "the files are not copied: $(cat replisim-1.log)
 
 expect_voters 3 "$writer"
 
-# Its volume is lost. Nobody is to form a cluster any more.
+# The first pod loses its volume. It must rejoin, and not bootstrap a new cluster.
 kill -KILL "$pid"
 stop "$pid"
 rm -r replisim-0

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Scenarios in the encodings and with the line ends in which people save them run as the clean file does, or are
-# refused with the place and the cause; odd bytes of a scenario come out escaped, the same everywhere.
+# A scenario saved with any common encoding or line ending either runs like the clean file, or is refused with the
+# position and the cause. Invalid bytes in a scenario are escaped in the same way in every output.
 # usage: test_encodings.sh PROGRAM SOURCES BUILD
 set -eu
 . "$2/tests/cli/lib.sh"
@@ -32,7 +32,7 @@ lines]]
 LUA
 printf 'return {\n  more = 5,\n}\n' >clean/_helper.lua
 
-# What a run says, but for the time that it took.
+# Prints the output of a run without its duration.
 told()
 {
     "$program" run here/story.lua --json 2>&1 | sed 's/"wall_seconds":[^,]*//'
@@ -44,7 +44,7 @@ grep -q 'story.lua:18: here' expected.txt || fail "the clean file: $(cat expecte
 run sweep here/story.lua --seeds 1 --jobs 1 --db sweep.db
 expect 1 '' "a sweep of the clean file"
 
-# same_run NAME COMMAND...: both files through a filter give the same run.
+# same_run NAME COMMAND...: filters both files through COMMAND, and checks that the run is unchanged.
 same_run()
 {
     name=$1
@@ -56,7 +56,7 @@ same_run()
     cmp -s told.txt expected.txt || fail "$name: $(head -c 400 told.txt)"
 }
 
-# same NAME COMMAND...: and a sweep knows them again.
+# same NAME COMMAND...: like same_run, and also checks that a resumed sweep recognizes the files.
 same()
 {
     same_run "$@"
@@ -83,7 +83,7 @@ utf16_marked()
     printf "$1"
     iconv -f UTF-8 -t "$2"
 }
-# Spaces of a web page between words, where no string and no comment stands.
+# Inserts spaces as copied from a web page between words, outside strings and comments.
 spaced()
 {
     sed "s/^  run = /$(printf '\302\240')$(printf '\342\200\203')run$(printf '\343\200\200')=$(printf '\342\200\213') /
@@ -102,7 +102,7 @@ echo '-- Another text.' >>here/story.lua
 run sweep here/story.lua --seeds 1 --jobs 1 --db sweep.db --resume
 expect 2 '' "a resumed sweep of another text"
 
-# refused TEXT PATTERN NAME: a printf format; one message tells the place and the cause, from each command.
+# refused TEXT PATTERN NAME: checks that each command prints one error with position and cause. TEXT is a printf format.
 refused()
 {
     # shellcheck disable=SC2059 # the format holds the bytes
@@ -121,7 +121,7 @@ refused 'local gr\303\266\303\237e = 1' '^odd\.lua:1: .*U\+00F6' "a letter that 
 refused 'return {\n na\000me = 1 }' '^odd\.lua:2: .*U\+0000' "a zero byte"
 refused 'return {\n\n \033[1m }' '^odd\.lua:3: .*x1b.*U\+001B' "a control character"
 
-# A wrong value is told with its line in any encoding.
+# An invalid value is reported with its line in any encoding.
 printf 'return { name = "x",\n  network = {\n    latency = "1M" }, run = print }\n' >late.lua
 for encoding in UTF-8 UTF-16LE; do
     utf16 "$encoding" <late.lua >odd.lua
@@ -129,7 +129,7 @@ for encoding in UTF-8 UTF-16LE; do
     expect 2 '^odd\.lua: network\.latency: .*\(line 3\)$' "a wrong value in $encoding"
 done
 
-# Odd bytes within strings.
+# Put invalid and control bytes inside strings.
 cat >odd.lua <<'LUA'
 return { name = "odd", about = "A \27[31m red \xfc.", params = { who = "gr\xfc\xdfe" },
   cluster = { writers = 1, readers = 1 }, run = function(c)
@@ -143,7 +143,7 @@ return { name = "odd", about = "A \27[31m red \xfc.", params = { who = "gr\xfc\x
     c:check(false, "\27[31m \xfc \0 <&>")
   end }
 LUA
-# plain FILE: is UTF-8 without control characters but tabs and line ends.
+# plain FILE: checks that the file is UTF-8 and has no control characters except tabs and line endings.
 plain()
 {
     iconv -f UTF-8 -t UTF-8 "$1" >/dev/null 2>&1 || fail "$1: is no UTF-8: $(cat -v "$1" | head -n 5)"
@@ -182,7 +182,7 @@ for command in describe 'list scenarios'; do
     grep -q 'A \\x1b\[31m red \\xfc\.' out.txt || fail "$command: $(cat -v out.txt)"
 done
 
-# A path that no release can register: JSON carries UTF-8 only.
+# No release can register this path, because JSON carries only UTF-8.
 cat >path.lua <<'LUA'
 return { name = "path", cluster = { writers = 1, readers = 1 }, run = function(c)
   c:flush{ path = "db/gr\xfc/a.parquet" }

@@ -1,10 +1,11 @@
 #!/bin/sh
-# An explanation begins with what concerns the failure, and its page shows that as a picture: whole or not at
-# all, and nothing in it acts. usage: test_explain.sh PROGRAM SOURCES BUILD
+# An explanation begins with the events that concern the failure, and its page draws them. The page is written
+# completely or not at all, and user text in it is escaped.
+# usage: test_explain.sh PROGRAM SOURCES BUILD
 set -eu
 . "$2/tests/cli/lib.sh"
 
-# Older releases go on sending a file that was deleted while its reader was cut off.
+# Arc's releases keep sending a file that was deleted while its reader was partitioned.
 cat >deleted.lua <<'LUA'
 return { name = "deleted", about = "A file is deleted while a reader that fetches it is cut off.",
   closing = "short", params = { release = "arc", readers = 2 },
@@ -40,7 +41,7 @@ if grep -q 's [a-z0-9-]* heartbeat' out.txt; then
     fail "heartbeats: $(cat out.txt)"
 fi
 
-# The page holds all that it needs, the same text, and no mark-up of the scenario's.
+# The page is self-contained, has the same text, and contains no markup from the scenario.
 for part in '<svg' 'cut off from all others' 'network fault' 'sends the file' 'a&lt;b&gt;&amp;&#39;c&#39;.parquet' \
     'necessary faults (' 'repeat: replisim run deleted.lua'; do
     grep -q "$part" cause/index.html || fail "the page lacks $part"
@@ -50,13 +51,13 @@ if grep -Eqi '<script|<b>&|(src|href)=|url\(["a-z]|@import' cause/index.html; th
 fi
 [ "$(find cause -type f | wc -l)" -eq 1 ] || fail "more than a page: $(find cause)"
 
-# The same run gives the same page, into a folder that is there as well.
+# The same run gives the same page, even if the folder already exists.
 cp cause/index.html before.html
 run explain deleted.lua --out cause -q -j 1
 expect 0 '' "once more"
 cmp -s before.html cause/index.html || fail "another page: $(diff before.html cause/index.html | head -n 5)"
 
-# Many nodes: those that do what all do are left out.
+# In a large cluster, nodes that behave like all the others are omitted.
 run explain deleted.lua --set readers=14 --out many -q
 expect 0 '' "fifteen nodes"
 grep -q '>reader-2</text>' many/index.html || fail "the reader that is cut off is not drawn"
@@ -65,7 +66,7 @@ if grep -q '>reader-9</text>' many/index.html; then
 fi
 grep -Eq 'and 1[0-9] nodes that have no part in it' many/index.html || fail "no word of the nodes left out"
 
-# How all nodes came up, before the story began, says nothing of a restart.
+# The initial start of the nodes, before the scenario began, must not appear as a restart.
 cat >restart.lua <<'LUA'
 return { name = "restart", about = "A node restarts while a file is registered.", closing = "short",
   cluster = { readers = 2, release = "phase2" },
@@ -114,7 +115,7 @@ for names in true false; do
     grep -q 'asks the leader to register' drain/index.html || fail "names=$names: the lost message is not drawn"
 done
 
-# A message that was lost and sent again, so that its file arrived, is no cause.
+# A lost message is not listed as a cause if it was resent and its file arrived.
 sed 's/c:check(there.*/c:check(c:node("writer-1"):up(), "it is down") break end/; s/c:rotate.*/c:node("writer-1"):kill()/' drain.lua >mended.lua
 run explain mended.lua --set release=current --out mended -q
 expect 0 '' "a file that arrived after all"
@@ -149,11 +150,11 @@ run explain breaks.lua -q
 expect 0 '' "a path with a line break"
 grep -Fq 'reader-1 has the file: db/cpu/a\x0a# b.parquet' out.txt || fail "the path is split: $(cat out.txt)"
 
-# Without a page the next command makes one.
+# Without a page, the suggested next command creates one.
 run explain deleted.lua -q
 grep -q '^next: replisim explain deleted.lua --seed 1 --out cause$' out.txt || fail "no next command: $(cat out.txt)"
 
-# Whole or not at all.
+# The page is written completely or not at all.
 : >file
 run explain deleted.lua --out file
 expect 2 'file' "a page where a file is"

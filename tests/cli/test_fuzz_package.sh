@@ -1,6 +1,7 @@
 #!/bin/sh
-# The packages bring every fuzz target, and each runs with no tool and no checkout. Builds the presets package and
-# fuzz in the checkout. usage: test_fuzz_package.sh PROGRAM SOURCES BUILD
+# Checks that the packages contain every fuzz target, and that each runs without tools or a checkout. Builds the presets
+# `package` and `fuzz` in the checkout.
+# usage: test_fuzz_package.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"

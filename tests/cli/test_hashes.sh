@@ -1,5 +1,5 @@
 #!/bin/sh
-# Hashes of a simulated run are those of the bytes that nodes feed, and run --check-hashes notices if they are not.
+# A simulated run computes hashes from the bytes that nodes feed in, and `run --check-hashes` detects any that differ.
 # usage: test_hashes.sh PROGRAM SOURCES BUILD
 . "$2/tests/cli/lib.sh"
 planted=$3/tests/cli/replisim_planted
@@ -14,7 +14,7 @@ return { name = "one", about = "A reader fetches one file.", closing = "short",
   end }
 LUA
 
-# run_planted DEFECT ARGUMENT...: as `run`, of the test build.
+# run_planted DEFECT ARGUMENT...: like `run`, but uses the build with planted defects.
 run_planted()
 {
     code=0
@@ -23,7 +23,7 @@ run_planted()
     REPLISIM_PLANT=$defect "$planted" "$@" >"$scratch/out.txt" 2>"$scratch/err.txt" || code=$?
 }
 
-# The option changes nothing of the run.
+# The option does not change the run.
 run run one.lua
 expect 0 'mismatches: 0' "without the option"
 plain=$(grep '^  fingerprint' out.txt)
@@ -32,7 +32,7 @@ expect 0 'mismatches: 0' "--check-hashes"
 grep -q '^  hashes  *2 compared with their bytes, 0 wrong$' out.txt || fail "no count: $(cat out.txt)"
 [ "$(grep '^  fingerprint' out.txt)" = "$plain" ] || fail "another run with --check-hashes"
 
-# Hashes that are wrong for everybody alike pass all checkers.
+# Hashes that are wrong in the same way on every node pass all checkers.
 run_planted digest run one.lua
 expect 0 'mismatches: 0' "wrong hashes, not checked"
 run_planted digest run one.lua --check-hashes
@@ -42,7 +42,7 @@ run_planted digest run one.lua --check-hashes --json
 expect 3 'remembered hashes are wrong' "wrong hashes, as JSON"
 grep -q '"verdict":"error"' out.txt || fail "verdict: $(cat out.txt)"
 
-# A reader that feeds wrong bytes gets a wrong hash, though each of its chunks is of the right body.
+# A reader that feeds wrong bytes gets a wrong hash, though each of its chunks comes from the right file.
 for defect in gap repeat; do
     run_planted "$defect" run one.lua
     grep -q 'mismatches: 1' err.txt || fail "$defect: no mismatch: $(cat out.txt err.txt)"

@@ -22,8 +22,8 @@ while IFS= read -r line; do
     esac
 done <shown.txt
 
-# Pods that the StatefulSet still wants were down until the end, and not stopped for good. Without a peer that
-# stays, they first use their whole grace period.
+# Pods that the StatefulSet still wants count as down until the end, not as retired. With no peer left running, they
+# first use their whole grace period.
 run run full_stop.lua --json
 grep -Eq '"reader-2":\{[^}]*"down":(559|560)\.' out.txt || fail "time down: $(grep -o '"reader-2":{[^}]*}' out.txt)"
 

@@ -1,6 +1,7 @@
 #!/bin/sh
-# The figures of replication lag mean what a reader takes from them, and agree with the event trace of the same run,
-# from which lag/trace.awk computes them again. usage: test_lag.sh PROGRAM SOURCES BUILD
+# Checks the metrics of replication lag against their definitions, and against the event trace of the same run, from
+# which lag/trace.awk recomputes them.
+# usage: test_lag.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -8,13 +9,14 @@ here=$sources/tests/cli/lag
 LC_ALL=C
 export LC_ALL
 
-# figures RESULTS: what a report says of them, without names and lost files.
+# figures RESULTS: prints the metrics of their report, without names and lost files.
 figures()
 {
     "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 | grep -Ev ',(run\.)?lost,'
 }
 
-# story NAME SCENARIO [OPTION...]: runs it; leaves the folder NAME and trace.jsonl. A report of the trace says the same.
+# story NAME SCENARIO [OPTION...]: runs the scenario into the folder NAME and trace.jsonl, and checks that a report of
+# the trace agrees.
 story()
 {
     name=$1
@@ -26,13 +28,13 @@ story()
         fail "$name: a report of the trace says otherwise: $(head -n 6 difference.txt)"
 }
 
-# lag KEY: its value in `lag_seconds` of the last story.
+# lag KEY: prints the value of KEY in `lag_seconds` of the last run.
 lag()
 {
     sed 's/.*"lag_seconds":{\([^}]*\)}.*/\1/' "$name/result.json" | tr , '\n' | sed -n "s/^\"$1\"://p"
 }
 
-# has KEY=VALUE...: so it stands there.
+# has KEY=VALUE...: checks these values in `lag_seconds` of the last run.
 has()
 {
     for pair in "$@"; do
@@ -40,7 +42,7 @@ has()
     done
 }
 
-# The last story has the copies of its trace and no others, each once; so has it the refills.
+# Checks that the last run lists exactly the copies and refills of its trace, each once.
 agrees()
 {
     awk -f "$here/trace.awk" trace.jsonl | sort >expected.txt
@@ -56,7 +58,7 @@ agrees()
         if (rest > 1e-8 || rest < -1e-8) exit 1 }' "$name/lag.csv" || fail "$name: stages do not add up"
 }
 
-# Quantiles are nearest rank over lag.csv, and what is missing comes last.
+# Checks that quantiles are the nearest rank over lag.csv, with missing copies sorted last.
 ranks()
 {
     awk -F , '$7 == "arrived" || $7 == "after_story" { print $4 }' "$name/lag.csv" | sort -n >lags.txt
@@ -70,7 +72,7 @@ ranks()
     done
 }
 
-# Among them files that rot, vanish, or were never synced, and come back late or not at all.
+# These scenarios include files that are corrupted, vanish or were never synced, and come back late or never.
 for scenario in rotation/rolling rotation/scale_down catchup/query_gate catchup/origin_absent fetch/reset_in_the_middle \
     storage/lying_sync storage/scrub_finds_rot storage/reconcile_dry_run storage/reconcile_act; do
     story "$(basename $scenario)" "$sources/scenarios/$scenario.lua"
@@ -78,7 +80,7 @@ for scenario in rotation/rolling rotation/scale_down catchup/query_gate catchup/
     ranks
     has missing=0 unbounded=0
 done
-# Nodes that others take the place of, with their disks or without; and two clusters, which owe each other nothing.
+# These scenarios replace nodes, with or without their disks, and run two clusters that share no files.
 for scenario in nemesis/turnover incidents/two_clusters_one_address; do
     story "$(basename $scenario)" "$sources/scenarios/$scenario.lua"
     agrees
@@ -109,7 +111,7 @@ for words in 'max 60.* s; 24 copies, 2 only after the story$' 'behind .* 1 of 3 
     grep -q "$words" out.txt || fail "the summary lacks $words: $(cat out.txt)"
 done
 
-# The check itself finds a copy that ended otherwise.
+# The check itself must detect a copy with a different outcome.
 sed '2s/,arrived,/,missing,/' late/lag.csv >other.csv
 cp other.csv late/lag.csv
 name=late

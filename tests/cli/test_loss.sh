@@ -1,12 +1,12 @@
 #!/bin/sh
-# A file that is lost is named wherever a run is told of, and fails the run where it may not be.
+# Every output about a run names its lost files, and a loss fails the run where losses are not allowed.
 # usage: test_loss.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 
-# The reader is down, so only the writer has the file. Its path holds what HTML and XML do not take as it is.
-# scenario FILE NAME EXPECT GRACE: with which the volume is lost, or nil.
+# The reader is down, so only the writer has the file. Its path holds characters that HTML and XML must escape.
+# scenario FILE NAME EXPECT GRACE: GRACE is the grace period of the pod that loses its volume, or nil.
 scenario()
 {
     cat >"$1" <<LUA
@@ -59,7 +59,7 @@ lacks out.txt 'lost|no recovery.*copy' "nothing is named where nothing was lost"
 has kept/result.json '"lost":\{"count":0,"bytes":0,"files":\[\]\}' "nothing lost"
 lacks kept/index.html 'Lost files' "nothing lost"
 
-# ---- As a failure ----
+# ---- A loss fails the run ----
 run run lost.lua --no-loss
 expect 1 '' "--no-loss"
 has out.txt 'scenario-check.* at expect/lost-volume' "--no-loss"
@@ -118,7 +118,7 @@ for value in -1 1.5 '"many"' '{}' 1e30; do
     [ "$(wc -l <err.txt)" -eq 1 ] || fail "lost = $value: more than one line: $(cat err.txt)"
 done
 
-# ---- Its cause ----
+# ---- The cause of a loss ----
 run explain lost.lua -q
 expect 2 '--no-loss makes that one' "explain of a run that passes"
 run explain lost.lua --no-loss -q --out cause
@@ -130,7 +130,7 @@ has out.txt 'repeat: replisim run lost.lua --seed 1 --no-loss' explain
 has cause/index.html '<h1>1 file is lost</h1>' "the page of explain"
 has cause/index.html '^<p class="soft">db/cpu/.*: writer-1 was killed and lost its volume' "the page of explain"
 has cause/index.html 'class="violated"[^>]*>db.cpu.*is lost: writer-1' "the page of explain"
-# Of several lost files the first is explained throughout, although other faults lose another file in the same way.
+# If several files are lost, only the first is explained, although other faults lose another in the same way.
 cat >several.lua <<'LUA'
 return { name = "several", closing = "short", cluster = { writers = 3, readers = 2 }, run = function(c)
     for _, pair in ipairs{ { "writer-2", "second" }, { "writer-3", "first" } } do
@@ -147,7 +147,7 @@ expect 0 '' "explain of several lost files"
 has several/index.html 'The file is <code>db/cpu/first.parquet' "the diagram of several lost files"
 has out.txt 'c.net:isolate."writer-3' "the fault that loses the first file"
 lacks several/index.html 'second.parquet' "the page of several lost files"
-# Who had the file, and how it went: nothing else.
+# The explanation shows only which nodes had the file, and how each copy was lost.
 cat >copies.lua <<'LUA'
 return { name = "copies", about = "All who have a file lose it, each in another way.", closing = "short",
   cluster = { writers = 1, readers = 3 }, run = function(c)

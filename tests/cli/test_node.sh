@@ -1,5 +1,5 @@
 #!/bin/sh
-# Three real processes on loopback replicate Parquet files, with the commands that users have for it.
+# Three real processes on loopback replicate Parquet files, driven by the public commands.
 # usage: test_node.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -47,7 +47,7 @@ start_as_seed()
 start_as_seed alone ''
 start_as_seed renamed ",$deaf" --config advertise_addr=renamed.invalid:9100
 
-# ---- The log says how a node came into the cluster ----
+# ---- The log shows how a node joined the cluster ----
 # logs NAME TEXT
 logs()
 {
@@ -82,7 +82,7 @@ grep -q "writer (writer) at $seed, healthy\$" out.txt || fail "the writer is no 
 run status --node "$reader" --json
 grep -q "\"copies\":$count," out.txt || fail "the lag is not told: $(cat out.txt)"
 
-# ---- What is wrong with a file is told, and two files never get one path ----
+# ---- Invalid files are reported, and two files never get the same path ----
 mkdir host-1 host-2
 cp "$1" host-1/part-0.parquet
 cp "$2" host-2/part-0.parquet
@@ -106,7 +106,7 @@ until_true 10 test -s port.txt || fail "nobody listens"
 run flush --node "127.0.0.1:$(cat port.txt)" "$1"
 expect 3 'of no use' "a refusal right behind 100 Continue"
 
-# ---- Only who has the secret gives files ----
+# ---- A flush needs the secret ----
 export ARC_CLUSTER_SHARED_SECRET=another
 run flush --node "$writer" "$1"
 expect 3 'not signed with the secret of this cluster' "another secret"
@@ -140,7 +140,7 @@ expect 3 'give them to a writer' "a file for a reader"
 count=$((count + 1))
 until_true 20 has_all reader-2 || fail "the last file does not arrive"
 
-# ---- A stop, and a start with what is there. Two signals at a time are one order to stop ----
+# ---- Stop, and restart on the same data. Two simultaneous signals count as one stop request ----
 export ARC_CLUSTER_SHARED_SECRET=hidden-secret
 kill -STOP "$reader_pid"
 kill -TERM "$reader_pid"
@@ -154,7 +154,7 @@ start reader-1 --role reader --seeds "$seed"
 until_true 20 "$program" status --node "$control" || fail "not ready after a restart: $(cat reader-1.log)"
 has_all reader-1 || fail "files went with the restart"
 
-# ---- Who finds no cluster says why ----
+# ---- A node that finds no cluster logs why ----
 until_true 10 logs lonely "no member of the cluster yet: $deaf: connection refused\"" ||
     fail "a wrong seed is not told: $(cat lonely.log)"
 until_true 10 logs renamed "no member of the cluster yet: $deaf: connection refused\"" ||
@@ -162,7 +162,7 @@ until_true 10 logs renamed "no member of the cluster yet: $deaf: connection refu
 until_true 10 logs alone "no member of the cluster yet: [0-9.:]*: is this node itself" ||
     fail "a node that is its only seed does not say so: $(cat alone.log)"
 
-# ---- A second order to stop ends a node at once that still hands over a file ----
+# ---- A second stop request immediately ends a node that is still handing over a file ----
 kill -STOP "$pid" "$reader_2_pid"
 run flush --node "$writer" --measurement last "$1"
 expect 0 '' "a file that nobody fetches"

@@ -41,14 +41,14 @@ until_true 20 "$program" status --node "$reader" || fail "not ready after the dr
 [ "$(grep -c 'fault begins: disk write_error = 1 (drill.lua:5)' reader.log)" -eq 1 ] || fail "no single line for the fault"
 ! grep -q 'disk full' reader.log || fail "the fault of another node was done to this one"
 
-# A misspelt name is nobody's.
+# A drill with a misspelt node name applies to no node, and logs a warning.
 ! grep -q 'the drill does nothing here' reader.log || fail "the drill is for this node: $(cat reader.log)"
 sed '/another/d; s/"reader"/"raeder"/' drill.lua >misspelt.lua
 start lonely --role writer --faults misspelt.lua
 grep -q 'the drill does nothing here: it is for raeder, and this node is lonely' lonely.log ||
     fail "no word of the misspelt name: $(cat lonely.log)"
 
-# ---- What is wrong with a drill is told before the node starts ----
+# ---- An invalid drill is reported before the node starts ----
 sed 's/write_error = 1/lose_unsynced = true/' drill.lua >bad.lua
 run node --data bad --listen 127.0.0.1:0 --faults bad.lua
 expect 2 '^bad.lua:5: n:disk: lose_unsynced: cannot be done to a real disk' "a fault of no real disk"
@@ -56,7 +56,7 @@ run node --data bad --listen 127.0.0.1:0 --faults missing.lua
 expect 2 "missing.lua: cannot read" "a drill that is missing"
 [ ! -e bad ] || fail "a node with a wrong drill has begun"
 
-# The same file is a scenario.
+# The same file also runs as a scenario.
 sed 's/"another"/"reader-2"/; s/"reader"/"reader-1"/' drill.lua >scenario.lua
 run run scenario.lua
 expect 0 '' "the drill as a scenario"

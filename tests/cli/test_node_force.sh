@@ -1,5 +1,5 @@
 #!/bin/sh
-# Real nodes come back from a restored volume, and from a lost majority (docs/node.md).
+# Real nodes recover from a restored volume, and from a lost majority (docs/node.md).
 # usage: test_node_force.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -26,7 +26,7 @@ is_complete()
 {
     "$program" status --node "$(control_of "$1")" >status.txt && grep -q "files  *$2, of which 0 are" status.txt
 }
-# expect_files COUNT NAME...: these nodes are ready, and have so many files.
+# expect_files COUNT NAME...: checks that these nodes are ready and have COUNT files.
 expect_files()
 {
     count=$1
@@ -46,7 +46,7 @@ status_says()
     "$program" status --node "$(control_of "$1")" | grep -q -- "$2"
 }
 
-# ---- What cannot be forced ----
+# ---- Cases in which --force-new-cluster is refused ----
 run node --data nothing --listen 127.0.0.1:0 --force-new-cluster
 expect 2 'nothing/raft: this node has no log' "an empty folder"
 [ ! -e nothing ] || fail "a refused start leaves a folder"
@@ -57,7 +57,7 @@ expect 2 'goes with --force-new-cluster' "a generation alone"
 run node --data nothing --force-new-cluster --generation 11
 expect 2 'generation' "a generation beyond the last"
 
-# ---- A volume is restored, after lives of which its snapshot knows nothing ----
+# ---- A volume is restored from a snapshot that is several restarts old ----
 start writer-1 --role writer
 note_node
 seed=$peers
@@ -81,7 +81,7 @@ mv snapshot reader-1
 revive reader-1
 expect_files 2 reader-1
 
-# ---- The majority is lost: one disk for good, and one that will come back with a longer log ----
+# ---- The majority is lost: one disk permanently, and one that will come back with a longer log ----
 expect_voters 3 "$(control_of writer-1)"
 crash writer-2
 flush_one writer-1 third
@@ -110,14 +110,14 @@ revive writer-1
 expect_files 3 writer-2 writer-1 reader-1
 expect_voters 3 "$(control_of writer-2)"
 
-# ---- The option is left in the manifest ----
+# ---- The option stays in the Kubernetes manifest ----
 crash writer-1
 revive writer-1 --force-new-cluster
 grep -q 'is ignored.*--generation 3' writer-1.log || fail "forced twice: $(cat writer-1.log)"
 flush_one writer-1 fourth
 expect_files 4 writer-1 writer-2 reader-1
 
-# ---- And the majority is lost again ----
+# ---- The majority is lost again ----
 for node in $nodes; do
     crash "$node"
 done
@@ -129,7 +129,7 @@ cp writer-1/raft/0*-* old-log
 revive writer-1 --force-new-cluster --generation 3
 expect_files 4 writer-1
 
-# ---- As if it had died after the new snapshot was stored, and before the old log was removed ----
+# ---- A crash after the new snapshot was stored, and before the old log was removed ----
 crash writer-1
 rm -f writer-1/raft/open-* writer-1/raft/0*-* writer-1/raft/synced
 cp old-log/* writer-1/raft

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Operating real nodes: certificates and their reload, probes beside idle connections, metric names, and causes in the log.
+# Tests operating real nodes: certificate reloads, probes despite idle connections, metric names, and causes in the log.
 # usage: test_node_operations.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh

@@ -1,5 +1,5 @@
 #!/bin/sh
-# What real nodes write with --trace: the whole way of a file, over a kill, in a file that a kill has torn.
+# Tests what real nodes write with --trace: every step of a file, across a kill that truncates the trace.
 # usage: test_node_trace.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -12,7 +12,7 @@ has_seen() # has_seen FILE NAME
     grep -q "\"name\":\"$2\"" "$1"
 }
 
-# Of the first line of that name: the value of KEY.
+# Prints the value of KEY in the first trace line with that name.
 value_of() # value_of FILE NAME KEY
 {
     sed -n "/\"name\":\"$2\"/{s/.*\"$3\":\"\\{0,1\\}\\([^\",}]*\\).*/\\1/p;q;}" "$1"
@@ -38,7 +38,7 @@ for key in path sha256 value stamp_unix_ns; do
     [ "$(value_of writer.jsonl registered $key)" = "$(value_of reader.jsonl registered $key)" ] ||
         fail "the nodes tell of another $key of the registration"
 done
-# Times are those of the wall clock, and of all nodes alike.
+# All nodes use wall-clock times.
 now=$(date +%s)
 for at in "$(value_of writer.jsonl flush-queued time_ns)" "$(value_of reader.jsonl registered stamp_unix_ns)" \
     "$(value_of reader.jsonl published time_ns)"; do
@@ -48,13 +48,13 @@ done
 [ "$(value_of writer.jsonl flush-queued time_ns)" -le "$(value_of reader.jsonl published time_ns)" ] ||
     fail "the copy was there before the file"
 
-# ---- A file has one writer, and one that cannot be written stops no running node ----
+# ---- A trace file has one writer, and an unwritable one does not stop a running node ----
 run node --data other --bootstrap --listen 127.0.0.1:0 --trace reader.jsonl
 expect 2 '--trace reader.jsonl: another process writes it' "a trace of two nodes"
 run node --data other --bootstrap --listen 127.0.0.1:0 --trace missing/other.jsonl
 expect 2 '--trace missing/other.jsonl: No such file' "a trace without a folder"
 
-# ---- A restarted node goes on behind a line that a kill cut ----
+# ---- A restarted node appends after a line that a kill truncated ----
 kill -KILL "$reader_pid"
 stop "$reader_pid"
 printf '{"time_ns":17982465200000' >>reader.jsonl
@@ -65,7 +65,7 @@ stop "$pid"
 tail -n 1 reader.jsonl | grep -q '"name":"stopped"' || fail "a stop in order is not the last line: $(tail -n 2 reader.jsonl)"
 [ "$(grep -vc '^{"time_ns":[0-9]*,"\(name\|mark\)":.*}$' reader.jsonl)" -eq 1 ] || fail "more than one line is torn"
 
-# ---- A full disk: told once, and the node goes on ----
+# ---- A full disk is reported once, and the node keeps running ----
 if [ -c /dev/full ]; then
     start full --role writer --trace /dev/full
     until_true 20 "$program" status --node "$control" || fail "not ready without room for the trace: $(cat full.log)"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Real nodes: a leader whose volume refuses uploads says so, and another node takes over.
+# Real nodes: a leader whose volume refuses uploads reports it, and another node takes over.
 # usage: test_node_unwritable.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh

@@ -1,14 +1,14 @@
 #!/bin/sh
-# The scripts inside the workflows and Kubernetes manifests of docs/ci, run as they stand with good, failing and
-# wrong scenarios; in Kubernetes, where results stay, twice. Containers' folders are folders here, and kubectl is a
-# stand-in.
+# Runs the scripts in the workflows and Kubernetes manifests of docs/ci unchanged, with passing, failing and invalid
+# scenarios. The Kubernetes scripts run twice, because their results persist. Local folders replace the containers'
+# folders, and kubectl is a mock.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 unset JOB_COMPLETION_INDEX REPLISIM_SHARDS GITHUB_ACTIONS GITHUB_STEP_SUMMARY
-shell=$(command -v bash || command -v sh) # what GitHub takes
+shell=$(command -v bash || command -v sh) # the shell that GitHub uses
 
-# script FILE [STEP]: the lines of a workflow's step, or of a manifest's only container.
+# script FILE [STEP]: prints the lines of a workflow's step, or of a manifest's only container.
 script()
 {
     awk -v step="${2:-}" '
@@ -39,7 +39,7 @@ ln -s "$program" bin/replisim
 PATH=$scratch/bin:$PATH
 export PATH
 
-# verdict CODE NAME: of a sweep over one of the sets.
+# verdict CODE NAME: checks the exit code of a sweep over one of the scenario sets.
 verdict()
 {
     case $2 in
@@ -79,7 +79,7 @@ for set in good failing wrong; do
     rm sweep.db
 done
 
-# A pull request is compared with main; the comment is written also when a gate closes.
+# A pull request is compared with main; the comment is written also when a gate fails.
 script docs/running.md compare
 cat >bin/gh <<'END'
 #!/bin/sh
@@ -103,7 +103,7 @@ fi
 
 # ---- Kubernetes ----
 
-# As a container sees it: results, a ConfigMap (files are links there), the scenarios of the image.
+# Maps a container's paths to local ones: results, a ConfigMap (whose files are links), and the image's scenarios.
 container()
 {
     sed -e "s#/usr/share/replisim/#$scratch/image/#g" -e "s# /scenarios# $scratch/configmap#g" \
@@ -112,7 +112,7 @@ container()
 mkdir -p results configmap image
 cp -r set/good image/scenarios
 
-# Does what a cluster would, at once: runs a job that is applied, and tells of it.
+# This mock of kubectl runs an applied job immediately, and reports its status.
 cat >bin/kubectl <<'END'
 #!/bin/sh
 cd "$scratch/cluster"
@@ -172,13 +172,13 @@ for set in good failing wrong; do
     done
 done
 
-# A cluster that no longer answers.
+# The cluster stops answering.
 sed -i 's/^"get job")$/& exit 1/' bin/kubectl
 code=0
 SEEDS=1..1 POLL_SECONDS=0 sh "$sources/docs/ci/kubernetes.sh" silent >out.txt 2>err.txt || code=$?
 [ "$code" -eq 3 ] || fail "a cluster that does not answer: exit code $code"
 
-# Nothing in the ConfigMap: the scenarios of the image. Two nights, the first of them in two sittings.
+# With an empty ConfigMap, the image's scenarios run. Simulate two nights, the first of them in two attempts.
 rm -r configmap
 mkdir configmap
 script docs/ci/nightly.yaml

@@ -1,5 +1,5 @@
 #!/bin/sh
-# replisim report: what runs say of replication lag, in each form, and whether it changed.
+# Tests `replisim report`: the replication lag of runs in each output format, and whether it changed.
 # usage: test_report.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -33,19 +33,19 @@ expect 0 '' "the sweep"
 run sweep one.lua --seeds 13..24 --db b.db -q
 expect 0 '' "another sweep"
 
-# says PATTERN NAME: the last run printed it.
+# says PATTERN NAME: checks that the last command printed PATTERN.
 says()
 {
     grep -Eq -- "$1" out.txt || fail "$2: nothing like '$1' in: $(cat out.txt)"
 }
 
-# ---- The lags of a sweep stand in columns, however long the names are ----
+# ---- The lags of a sweep stay aligned in columns, however long the names are ----
 sed 's/"one"/"a-scenario-with-quite-a-long-name"/' one.lua >long.lua
 run sweep one.lua long.lua --seeds 1
 [ "$(sed -n 's/ p50 .*/|/p' out.txt | awk '{ print length }' | uniq | wc -l)" -eq 1 ] ||
     fail "lags of a sweep are no columns: $(cat out.txt)"
 
-# ---- The summary; its command repeats the worst run ----
+# ---- The summary; its command reproduces the worst run ----
 run report a.db
 expect 0 '' "the summary"
 says '^one   12 seeds, 2,400 copies, none missing$' "the summary"
@@ -58,7 +58,7 @@ expect 0 '' "the worst run again"
 [ "$(sqlite3 :memory: "SELECT json_extract(readfile('out.txt'), '\$.lag_seconds.max')")" = \
     "$(sqlite3 a.db 'SELECT max(lag_max) FROM run')" ] || fail "$(cat command.txt) is not the worst run"
 
-# ---- Pages: offline, the same from the same results, with links that lead somewhere ----
+# ---- Pages work offline, are deterministic, and have no broken links ----
 run report a.db b.db --out pages
 expect 0 '' "pages"
 run report b.db a.db --out again
@@ -80,7 +80,7 @@ if command -v gnuplot >/dev/null 2>&1; then
 fi
 
 
-# ---- Did it change? ----
+# ---- Comparison with --against ----
 run report a.db --against a.db --gate lag.p99=5%
 expect 0 '' "against itself"
 says '^Replication lag: 2 same$' "against itself"
@@ -118,7 +118,7 @@ says 'worst never \(seed 3\)' "a missing copy is infinitely late"
 run report missing.db --out missing
 ! grep -q 'took never' missing/scenario-one.html || fail "a copy that took never"
 
-# ---- By a parameter, of results that set it and of some that did not ----
+# ---- Grouping by a parameter that only some results set ----
 run sweep one.lua --seeds 1..12 --set down=5s --db down.db -q
 run report a.db down.db --by down
 expect 0 '' "by a parameter"
@@ -144,7 +144,7 @@ says '^The first [1-9][0-9]* of 401 tables' "400 tables"
 says '^| p99 |' "400 tables"
 [ "$("$program" report wide.db --by down --markdown | wc -c)" -le 65536 ] || fail "400 tables: too long"
 
-# ---- What if? Whatever was set otherwise is the question, and is named ----
+# ---- Comparisons name the settings that differ ----
 run report a.db down.db workers.db --by down
 says '^one --config replication_pull_workers=1$' "by a parameter, with others set"
 run report down.db --against a.db --gate lag.max=50%
@@ -180,7 +180,7 @@ says '^Scenarios without a counterpart: 1 only behind --against\.$' "a scenario 
 run report two.db --against a.db
 expect 2 'no scenario in common: two here, and one behind --against; sweep two.lua for both' "another scenario"
 
-# ---- Two files whose scenarios have one name are told apart by where they lie ----
+# ---- Two scenarios with the same name are distinguished by their paths ----
 mkdir copy
 cp one.lua copy/one.lua
 long=$(printf '%060d' 0)
@@ -199,7 +199,7 @@ run report a.db copy.db --by down
 says '^one one.lua$' "two files with one name, by a parameter"
 says '^one copy/one.lua$' "two files with one name, by a parameter"
 
-# ---- The answer is one over all scenarios: the latest one may be harmless, and another one not ----
+# ---- The answer covers all scenarios: the slowest may be harmless while another is not ----
 cp two.db ready.db
 sqlite3 ready.db "UPDATE presence SET behind_seconds = 0, ready_stalest_seconds = 0.5"
 cp a.db behind.db
@@ -216,7 +216,7 @@ says '^Now: In 12 of 12 runs a node said that it was ready' "the answer beside a
 run report ready.db behind.db --markdown
 says "$answer" "the answer over all scenarios in Markdown"
 
-# ---- A sweep that was cut short: that stands above all figures, in each form ----
+# ---- Every format reports an interrupted sweep before any metric ----
 cp a.db half.db
 sqlite3 half.db 'UPDATE sweep SET complete = 0'
 for form in '' --markdown; do
@@ -227,7 +227,7 @@ done
 run report a.db --against half.db
 head -n 1 out.txt | grep -q '^Behind --against a sweep has not ended' || fail "an unfinished sweep behind --against: $(head -n 2 out.txt)"
 
-# ---- Limits that need no other results ----
+# ---- Absolute limits, which need no baseline ----
 run report a.db --at-most lag.max=1h --at-most missing=0 --at-most lost=0
 expect 0 '' "limits"
 says '^all limits kept$' "limits"
@@ -241,7 +241,7 @@ says '^\*\*1 of 1 limit exceeded\*\*$' "a limit in Markdown"
 run report a.db --at-most stale.max=5%
 expect 2 '--at-most stale.max=5%: the limit is not a duration' "a limit of 5 %"
 
-# ---- Lost files and failed runs come before lateness, with the command that shows them ----
+# ---- Lost files and failed runs come before lag, with the command that reproduces them ----
 cp a.db trouble.db
 sqlite3 trouble.db "UPDATE run SET lost_files = 3 * (seed = 4) + (seed = 2); UPDATE run SET end = 'fail' WHERE seed = 5;
 UPDATE run SET end = 'crash' WHERE seed = 6"
@@ -275,7 +275,7 @@ run report trouble.db --json
 [ "$(sqlite3 :memory: "SELECT json_extract(readfile('out.txt'), '\$.scenarios[0].troubles.lost.files', '\$.scenarios[0].troubles.failed.seed')")" = \
     '[4,5]' ] || fail "trouble in JSON: $(cat out.txt)"
 
-# ---- Parts of the story; rows by hand, with one copy that is missing ----
+# ---- Parts of the scenario, from handwritten rows with one missing copy ----
 cp a.db parts.db
 sqlite3 parts.db "DELETE FROM lag_part; DELETE FROM stretch; INSERT INTO stretch SELECT id, 0, '', 0, 9 FROM run;
 INSERT INTO stretch SELECT id, 1, 'update', 2, 9 FROM run;
@@ -291,7 +291,7 @@ expect 2 '--window udpate: nothing .* there are: update' "no such window"
 run report a.db --window update
 expect 2 '--window update: the scenarios name no windows \(c:window\)' "no windows at all"
 
-# ---- Forms for other programs ----
+# ---- Machine-readable formats ----
 run report parts.db --openmetrics
 expect 0 '' "OpenMetrics"
 [ "$(tail -n 1 out.txt)" = '# EOF' ] || fail "OpenMetrics: no end"
@@ -326,7 +326,7 @@ says '^\*\*Replication lag: [0-9]+ same\*\*$' "Markdown: the answer first"
 says '^The first [0-9]+ of [0-9]+ rows\.$' "Markdown"
 says '^replisim run ' "Markdown"
 
-# ---- Users' text stays text ----
+# ---- User text is escaped ----
 cp parts.db text.db
 sqlite3 text.db "UPDATE run SET scenario = '=1+1<b>|\`x\`\"' || char(10) || char(27) || '[31m@all'; UPDATE lag_part SET node = '\"<i>\\'"
 run report text.db --out text
@@ -359,7 +359,7 @@ says '^one   12 seeds' "a run that two results have"
 run report .
 expect 0 '' "a folder of the first release"
 
-# ---- What is wrong is told ----
+# ---- Errors ----
 run report
 expect 2 'no results named' "nothing"
 run report a.db nothing.db

@@ -1,6 +1,6 @@
 #!/bin/sh
-# sim/setup.sh with stand-ins for the package manager: it installs what is missing or too old, takes from backports
-# what this Debian has there only, and says what to do when it cannot.
+# Tests sim/setup.sh with a mock package manager. The script installs missing or outdated packages, uses backports where
+# this Debian release needs them, and prints advice when it cannot install.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -9,7 +9,7 @@ if ! command -v dpkg >/dev/null 2>&1; then
     exit 77
 fi
 
-# ---- A system: installed.txt and offered.txt hold "NAME VERSION", backports.txt too when they can be reached ----
+# ---- A mock system: installed.txt, offered.txt and (if reachable) backports.txt hold "NAME VERSION" ----
 mkdir bin
 cat >bin/dpkg-query <<'END'
 #!/bin/sh
@@ -36,7 +36,7 @@ chmod +x bin/*
 PATH=$scratch/bin:$PATH CALLS=$scratch/calls.txt BACKPORTS=$scratch/backports.txt
 export PATH CALLS BACKPORTS
 
-# setup WORD...: what sim/setup.sh does with these packages
+# setup WORD...: runs sim/setup.sh with these packages.
 setup()
 {
     : >calls.txt

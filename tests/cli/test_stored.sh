@@ -12,7 +12,7 @@ stored=$sources/tests/data/stored
 cp "$stored"/* .
 chmod u+w ./*
 
-# ---- The database: its summary is told again, and nothing is run ----
+# ---- The database: its summary is printed again, and nothing runs ----
 cp sweep.db old.db
 run sweep trouble.lua --seeds 1..4 --db sweep.db --json
 expect 2 'has 4 runs already' "a file that is refused"
@@ -30,7 +30,7 @@ expect 0 '' "merged with a new one"
 run merge older.db old.db more.db --force
 expect 0 '' "merged as it was stored"
 if command -v sqlite3 >/dev/null 2>&1; then
-    # Those of then do not say whether they lost files.
+    # Runs stored by that version do not record whether they lost files.
     for file in sweep.db all.db older.db; do
         [ "$(sqlite3 "$file" 'PRAGMA user_version')" = 3 ] || fail "$file: not brought up to date"
         [ "$(sqlite3 "$file" 'SELECT count(*) FROM run WHERE lost_files IS NULL')" = 4 ] || fail "$file: lost_files"

@@ -1,11 +1,11 @@
 #!/bin/sh
-# A script that returns no control is ended, by name; a run that goes on is not. The timer's signals come from here, so
-# that no minute passes.
+# A script that never yields is aborted and named; a run that makes progress is not. The test sends the timer's signals
+# itself, so that it need not wait a minute.
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 
-# story LINE: a scenario that does it
+# story LINE: writes a scenario that runs this line.
 story()
 {
     cat >story.lua <<END
@@ -19,13 +19,13 @@ return {
 END
 }
 
-# look SECONDS [SIGNAL]: runs story.lua, and gives it the timer's signal so often until it ends; before that SIGNAL.
+# look SECONDS [SIGNAL]: runs story.lua, sends SIGNAL, and then sends the timer's signal at this interval until it ends.
 look()
 {
     : >err.txt
     "$program" run story.lua >out.txt 2>>err.txt &
     child=$!
-    until [ -s err.txt ]; do sleep 0.1; done # the story has begun
+    until [ -s err.txt ]; do sleep 0.1; done # the scenario has started
     [ $# -eq 1 ] || kill "-$2" "$child"
     while sleep "$1" && kill -VTALRM "$child" 2>/dev/null; do :; done
     code=0
@@ -38,7 +38,7 @@ expect 2 'replisim: story.lua: the script did not return control for a minute; .
 look 0.2 TERM
 expect 130 '' 'a pattern that runs away, interrupted'
 
-# ends_soon CODE NAME SIGNAL ARGUMENT...: the command ends so within 4 s. SIGNAL, unless it is "-", comes after 0.5 s.
+# ends_soon CODE NAME SIGNAL ARGUMENT...: expects exit code CODE within 4 s. Sends SIGNAL after 0.5 s, unless it is "-".
 ends_soon()
 {
     wanted=$1 name=$2 signal=$3

@@ -1,5 +1,5 @@
 #!/bin/sh
-# replisim report reads traces: of simulated runs, of real nodes, and of files that are no traces or were cut off.
+# `replisim report` reads traces of simulated runs and of real nodes, and handles invalid or truncated files.
 # usage: test_traces.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -9,13 +9,14 @@ set -eu
 LC_ALL=C
 export LC_ALL
 
-# says PATTERN NAME: the last run printed it.
+# says PATTERN NAME: checks that the last command printed PATTERN.
 says()
 {
     grep -Eq -- "$1" out.txt || fail "$2: nothing like '$1' in: $(cat out.txt err.txt)"
 }
 
-# figures RESULTS: what a report says of lag. Only a simulator knows what was lost, and exactly when a node was down.
+# figures RESULTS: prints the report's lag metrics, except for lost files and exact downtime, which only a simulator
+# knows.
 figures()
 {
     "$program" report "$1" --csv | sed 1d | cut -d , -f 2-6 | grep -Ev ',(run\.lost|lost|down|not_ready),'
@@ -38,7 +39,7 @@ return {
 }
 END_OF_LUA
 
-# ---- The same run as real nodes would have traced it: the same figures ----
+# ---- The same run, traced as real nodes would trace it, gives the same metrics ----
 for seed in 1 2 3; do
     run run one.lua --seed $seed -q --out one-$seed --trace $seed.jsonl
     expect 0 '' "a simulated run"
@@ -52,7 +53,7 @@ for traces in 1.jsonl real/night-1; do
 done
 
 # ---- A node that replays its log looks for old versions, and has lost nothing by not finding them ----
-# see MILLISECONDS NAME VERSION INDEX: a line of node n about one file.
+# see MILLISECONDS NAME VERSION INDEX: prints a trace line of node n about one file.
 see()
 {
     printf '{"time_ns":17759232%05d000000,"name":"%s","number":0,"node":"n","path":"db/f","sha256":"%064d",' "$1" "$2" "$3"
@@ -87,7 +88,7 @@ says "worst $("$program" report one-1 | sed -n 's/.* worst \([^ ]* [a-z]*\) .*/\
 run report real/night-1
 says 'Clocks agree within [0-9]* ms' "right clocks"
 
-# The clock fault of a drill changes stamps, and not the times of lines: files are no older for that.
+# A drill's clock fault shifts file timestamps but not the times of trace lines, so files must not look older.
 mkdir stamps
 for file in real/night-1/*.jsonl; do
     sed 's/"stamp_unix_ns":1775923/"stamp_unix_ns":1775922/' "$file" >"stamps/$(basename "$file")"
@@ -95,7 +96,7 @@ done
 grep -q '"stamp_unix_ns":1775922' stamps/writer-1.jsonl || fail "no stamp was changed"
 figures stamps | diff wanted.txt - >difference.txt || fail "wrong stamps: other figures: $(head difference.txt)"
 
-# ---- A folder with a run in each folder, beside simulated ones ----
+# ---- A folder with one run per subfolder, together with simulated runs ----
 run sweep one.lua --seeds 1..3 --db sim.db -q
 run report real sim.db --out pages
 expect 0 '' "side by side"
@@ -107,7 +108,7 @@ grep -q 'Side by side' pages/index.html || fail "the pages do not set them side 
 if command -v gnuplot >/dev/null 2>&1; then
     grep -q '<svg.* aria-label="Staleness of nodes' pages/scenario-real.html || fail "the worst run has no curves: $(cat err.txt)"
 fi
-# The page of one run tells all by itself.
+# The page of a single run is self-contained.
 run report real/night-1 --out alone
 grep -q 'The slowest copies' alone/index.html || fail "the page of one run has no slow copies"
 ! grep -q 'many runs' alone/index.html || fail "one run is called many"
@@ -142,7 +143,7 @@ run report cut
 expect 0 '' "an empty file"
 says 'cut/reader-3.jsonl is empty' "an empty file"
 
-# ---- Names that would act elsewhere; a node without a trace ----
+# ---- Names that need escaping; a node without a trace ----
 mkdir "odd 'names' <b>"
 for file in real/night-1/*.jsonl; do
     sed 's/reader-2/<i>ö "x" \\\\/g; s/"<i>ö "x" \\\\"/"<i>ö \\"x\\" \\\\"/g' "$file" >"odd 'names' <b>/\$(x) $(basename "$file")"
@@ -157,8 +158,8 @@ expect 0 '' "a node without a trace"
 says 'writer-1 ran too, and has no trace here' "a node without a trace"
 says 'Nobody knows how far these clocks are off.*: reader-1, reader-2\.$' "clocks that no fetch compares"
 
-# ---- What is no trace: one error with file and line ----
-# refuses PATTERN NAME: so ends the report of the folder `bad`.
+# ---- An invalid trace gives one error with file and line ----
+# refuses PATTERN NAME: checks that a report of the folder `bad` fails with PATTERN.
 refuses()
 {
     run report bad
@@ -190,7 +191,7 @@ mkdir bad
 cp 1.jsonl 2.jsonl bad
 refuses 'bad/[12].jsonl:1: is of a simulated run' "simulated runs in a folder"
 
-# ---- Memory does not grow with the traces: 120 MB in less than that ----
+# ---- Memory does not grow with the traces: reading 120 MB takes less than 120 MB ----
 if ! is_sanitized; then
     mkdir large
     cp real/night-1/*.jsonl large
@@ -223,7 +224,7 @@ set -- "$sources"/tests/data/parquet/*.parquet
 run flush --node "$writer" --database db --measurement cpu "$@"
 expect 0 '' flush
 until_true 20 has_all reader-2 $# || fail "a reader lacks files"
-# A kill takes along the lines that are not written yet.
+# A kill loses the trace lines that are still buffered.
 until_true 20 has_traced $((2 * $#)) || fail "the traces lack copies"
 kill -KILL "$pid"
 stop "$pid"

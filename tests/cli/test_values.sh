@@ -44,7 +44,7 @@ for timeout in 1M 64Ki -5s 0s 25%; do
     run run values.lua "--timeout=$timeout"
     expect 2 "--timeout $timeout: not a duration such as" "--timeout $timeout"
 done
-# A pod that loses its disk gets a new name, unless told otherwise: said once, and never in a result.
+# By default, a pod that loses its disk gets a new name. The hint about it is printed once, and never in a result.
 cat >replace.lua <<'LUA'
 return { name = "replace", about = "Disks are lost.", cluster = { readers = 3 }, closing = "short",
   run = function(c)
@@ -77,7 +77,7 @@ if ! is_sanitized; then
     expect 0 '' "a sweep with a size"
 fi
 
-# Words that belong to an option, and help in the other order.
+# Arguments that lack their option get a hint, and `help COMMAND` works too.
 run run values.lua release=arc
 expect 2 'did you mean --set release=arc' "a parameter without its option"
 run run values.lua --set release arc

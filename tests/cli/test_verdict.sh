@@ -44,7 +44,7 @@ scenario wrong 'c:warn("x", { frist = true })'
 run run wrong.lua
 expect 2 "wrong.lua:3: .*frist" "a misspelt option of c:warn"
 
-# everywhere PATTERN NAME DATABASE: each form of `report` shows the text.
+# everywhere PATTERN NAME DATABASE: checks that each format of `report` shows the text.
 everywhere()
 {
     for form in '' --markdown --json; do
@@ -207,7 +207,7 @@ sed 's/"note":"violation"/"note":"other"/' older.jsonl >other.jsonl
 run diff other.jsonl check.jsonl
 has out.txt 'at 2\.000000000 s of virtual time$' diff
 
-# ---- Text of users stays text
+# ---- User text is escaped
 
 scenario formula 'c:flush{ path = "=1+1/a.parquet" } c:flush{ path = "\39-2/b.parquet" }
     c:add{ role = "reader", id = "-x" }:pause(1) c:settle("1m")'

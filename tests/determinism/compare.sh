@@ -1,11 +1,11 @@
 #!/bin/sh
-# Two builds of the program ran the same scenarios in the same way: the fingerprints in their test reports agree.
+# Checks that two builds ran the same scenarios identically, by comparing the fingerprints in their test reports.
 #
 # usage: compare.sh REPORT.xml OTHER.xml   as tests/run.sh leaves them: build/check/tests.xml, build/asan/tests.xml
 # Exit code 1 when a run of OTHER has another fingerprint in REPORT or is not there, or when OTHER has none.
 set -eu
 
-# marks REPORT: scenario, seed and fingerprint of each run, as seeds.sh shows them
+# marks REPORT: prints the scenario, seed and fingerprint of each run, in the format of seeds.sh.
 marks()
 {
     sed -n 's/.*fingerprint: \(.* [0-9]* [0-9a-f]\{32\}\).*/\1/p' "$1"

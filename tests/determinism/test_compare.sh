@@ -7,7 +7,7 @@ trap 'rm -rf "$folder"' EXIT INT TERM
 cd "$folder"
 failures=0
 
-# report FILE LETTER...: of scenarios 1, 2, ... whose fingerprints are made of these letters
+# report FILE LETTER...: writes a test report of scenarios 1, 2, ... whose fingerprints consist of these letters.
 report()
 {
     file=$1

@@ -1,11 +1,11 @@
-# Fuzz targets: one pure file each. With REPLISIM_FUZZ they are libFuzzer's; else replay_main.c gives
-# them the files of their corpus, which is what ctest does in every build.
+# Each fuzz target is one pure file. With REPLISIM_FUZZ it links to libFuzzer. Otherwise replay_main.c feeds it the
+# files of its corpus, which ctest does in every build.
 set(fuzz_targets api auth cluster command config fetch_client fetch_server forward frame http json message path
     raft_message snapshot)
 add_custom_target(fuzz_targets)
 
 function(replisim_link_fuzzer target)
-    # Only the libraries guide the fuzzer, and the grammars of the targets that run a whole cluster.
+    # Coverage feedback comes only from the libraries, and from the grammars of the targets that run a whole cluster.
     if(target MATCHES "^(api|cluster|empty)$")
         target_compile_options(fuzz_${target} PRIVATE ${replisim_guide_options})
     endif()
@@ -22,7 +22,7 @@ function(replisim_link_fuzzer target)
     target_compile_definitions(fuzz_${target} PRIVATE
         FUZZ_QUARANTINE_MB="${quarantine_mb}" FUZZ_ENTROPIC="${entropic}")
     target_compile_options(fuzz_${target} PRIVATE ${replisim_path_options})
-    # At a fixed address they are smaller, and no kernel puts them where the sanitizer wants its heap.
+    # Position-dependent programs are smaller, and the kernel never maps them where the sanitizer needs its heap.
     target_link_options(fuzz_${target} PRIVATE -fsanitize=fuzzer -no-pie)
 endfunction()
 

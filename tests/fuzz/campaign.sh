@@ -1,6 +1,6 @@
 #!/bin/sh
-# Fuzzes targets one after the other, each for a span of processor time, and prints a table. Processor time makes the
-# figures hold on a busy machine.
+# Fuzzes targets one after the other, each for a fixed CPU time, and prints a table. Counting CPU time keeps the numbers
+# valid on a busy host.
 #
 # usage: sh tests/fuzz/campaign.sh [--seconds S] [--out DIR] [TARGET...]
 #   --seconds S  of processor time for each target (default: 600)
@@ -54,7 +54,7 @@ build()
         >"$out/build.log" 2>&1 || fail "the build failed; see $out/build.log"
 }
 
-# Sets `ticks` to the processor time that the process has used. Fails when it has ended.
+# Sets `ticks` to the CPU time that the process has used. Fails when it has ended.
 read_ticks()
 {
     { read -r _ _ state _ _ _ _ _ _ _ _ _ _ user system _ <"/proc/$process/stat"; } 2>/dev/null || return 1
@@ -62,7 +62,7 @@ read_ticks()
     [ "$state" != Z ]
 }
 
-# signal_at SECONDS SIGNAL, unless the process ends before.
+# signal_at SECONDS SIGNAL: sends the signal at that CPU time, unless the process ends first.
 signal_at()
 {
     while read_ticks; do
@@ -75,8 +75,8 @@ signal_at()
 }
 
 # run SECONDS LOG PROGRAM ARGUMENT...: sets `code`, `executions` and `rate`.
-# libFuzzer's own limits go by the wall clock. USR1 ends it after the input at hand; where that input hangs, ABRT
-# makes a finding of it.
+# libFuzzer's own limits use the wall clock. USR1 ends it after the current input. If that input hangs, ABRT
+# turns it into a finding.
 run()
 {
     limit=$1

@@ -1,4 +1,4 @@
-/* A target that does nothing: what libFuzzer and the sanitizers cost by themselves. */
+/* An empty target, which measures the overhead of libFuzzer and the sanitizers. */
 #include "tests/fuzz/input.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

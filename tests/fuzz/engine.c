@@ -1,11 +1,11 @@
-/* How libFuzzer and the sanitizers are set for every target. Flags on the command line and ASAN_OPTIONS go before
- * what stands here. */
+/* Default settings of libFuzzer and the sanitizers for every target. Command-line flags and
+ * ASAN_OPTIONS override them. */
 #include <sanitizer/asan_interface.h>
 
 #include "tests/fuzz/input.h"
 
-/* A round of mutants begins with those of whole inputs; the others are shortened, and the last ones simplified too.
- * Each kind comes in a row because libFuzzer mutates a mutant again. */
+/* Each round first mutates whole inputs, then shortened ones, and last ones that are simplified
+ * too. Mutants of one kind are consecutive, because libFuzzer mutates a mutant again. */
 #define ROUND_COUNT      1024u
 #define WHOLE_COUNT      32u
 #define SIMPLIFIED_COUNT 832u
@@ -14,9 +14,10 @@ int LLVMFuzzerInitialize(int *argc, char ***argv);
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t size_max, unsigned seed);
 size_t LLVMFuzzerMutate(uint8_t *data, size_t size, size_t size_max);
 
-/* A target frees everything before it returns, so the quarantine is of the size of a usual execution; a larger
- * one misses the cache at every allocation. An allocation remembers its caller and no more: with less, leaks go untold.
- * To see more of a finding, repeat it with ASAN_OPTIONS=malloc_context_size=30. */
+/* A target frees everything before it returns, so the quarantine is sized for a typical execution.
+ * A larger one causes a cache miss at every allocation. Each allocation records only its caller,
+ * which is the minimum for leak reports. For longer stacks, rerun a finding with
+ * ASAN_OPTIONS=malloc_context_size=30. */
 const char *__asan_default_options(void) // NOLINT(bugprone-reserved-identifier)
 {
     return "quarantine_size_mb=" FUZZ_QUARANTINE_MB ":malloc_context_size=2"
@@ -40,7 +41,7 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     return 0;
 }
 
-/* For targets whose inputs all cost about the same. */
+/* These defaults do nothing, which suits targets whose inputs all cost about the same. */
 // NOLINTBEGIN(readability-non-const-parameter): those that replace them write
 __attribute__((weak)) size_t fuzz_shorten(uint8_t *data, size_t size)
 {

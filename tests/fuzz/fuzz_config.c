@@ -1,5 +1,5 @@
-/* Configuration files (config_file.h, toml.h): any text is read or refused with a cause, in bounded memory; a value that
- * was read means the same when it is written again. */
+/* Fuzzes configuration files (config_file.h, toml.h). Any text is parsed or refused with a cause,
+ * in bounded memory, and a parsed value survives being written and read again. */
 #include "protocol/base/buffer.h"
 #include "protocol/base/toml.h"
 #include "protocol/config_file.h"
@@ -7,7 +7,7 @@
 
 #define WHOLE_BYTES_MAX ((size_t)1 << 24)
 
-/* As a string with every special sign escaped. */
+/* Writes the value as a string with every special character escaped. */
 static void write_value(struct rp_buffer *out, struct rp_view value)
 {
     RP_ASSERT(rp_buffer_append_text(out, "k = \"") == 0);

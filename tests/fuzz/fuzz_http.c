@@ -1,10 +1,11 @@
-/* What strangers can send to the control address (http.h, control_auth.h): a head is judged the same way however it
- * arrives, and no order is taken that was not signed. */
+/* Fuzzes what unauthenticated clients can send to the control address (http.h, control_auth.h). A
+ * request header gets the same result however it is split, and no unsigned request is accepted. */
 #include "protocol/uv/control/control_auth.h"
 #include "protocol/uv/control/http.h"
 #include "tests/fuzz/input.h"
 
-/* Whoever waits for more gets an answer in the end; what is complete stays as it is. */
+/* Checks that the parser eventually stops asking for more bytes, and that a complete result does
+ * not change. */
 static void check_arrival(struct rp_view text, const struct real_http_head *whole,
                           enum real_http_verdict verdict)
 {

@@ -1,5 +1,5 @@
-/* Consensus messages (docs/wire.md, 9): what any bytes say is written and read again alike, and only what was signed
- * verifies. */
+/* Fuzzes consensus messages (docs/wire.md, 9). A decoded message survives being encoded and decoded
+ * again, and only signed messages verify. */
 #include "protocol/raft/message.h"
 #include "tests/fuzz/input.h"
 

@@ -1,5 +1,5 @@
-/* Messages that are signed whole (wire.md 8.9): drawn from the input, and their signed bytes made a second
- * time, plainly. */
+/* Builds fully signed messages (wire.md 8.9) from the fuzz input, and computes their signed bytes
+ * with a second, simple implementation. */
 #ifndef REPLISIM_TESTS_FUZZ_WHOLE_MESSAGE_H
 #define REPLISIM_TESTS_FUZZ_WHOLE_MESSAGE_H
 
@@ -67,7 +67,7 @@ static inline void whole_number(struct rp_buffer *out, int64_t number)
     whole_view(out, rp_view_text(text));
 }
 
-/* Fields that take_whole leaves out are empty: "0:". */
+/* Fields that take_whole omits are empty: "0:". */
 static inline void join_whole(struct rp_buffer *out, const struct rp_auth_tuple *tuple)
 {
     const struct rp_message *message = tuple->message;

@@ -11,11 +11,11 @@ add_test(NAME layering.self_test
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/self_test.sh ${layering} ${CMAKE_C_COMPILER})
 add_test(NAME format COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/format.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(layering.calls layering.symbols PROPERTIES LABELS unit TIMEOUT 600)
-# These read the sources alone: once is enough.
+# These tests read only the sources, so one build is enough to run them.
 set_tests_properties(layering.arrows layering.self_test format PROPERTIES LABELS "unit;source" TIMEOUT 600)
 set_tests_properties(format PROPERTIES SKIP_RETURN_CODE 77)
 
-# Pages that map rules to tests name what is there; and the check fires on a name that is not.
+# Check that the tests named in the docs exist, and that this check fails on an unknown name.
 set(named ${CMAKE_CURRENT_SOURCE_DIR}/named_tests.sh)
 add_test(NAME docs.named_tests
     COMMAND sh ${named} ${CMAKE_SOURCE_DIR} tests/reference-tests.md docs/reference.md docs/testing.md)

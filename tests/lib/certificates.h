@@ -1,4 +1,4 @@
-/* Certificates for tests of TLS, as PEM files: an authority of our own, and who it signs for. */
+/* Creates PEM certificates for TLS tests: a private CA, and certificates that it signs. */
 #ifndef REPLISIM_TESTS_LIB_CERTIFICATES_H
 #define REPLISIM_TESTS_LIB_CERTIFICATES_H
 
@@ -34,8 +34,9 @@ static inline void certificate_extend(X509 *x509, int kind, const char *value)
     X509_EXTENSION_free(extension);
 }
 
-/* FOLDER/NAME.crt and FOLDER/NAME.key. `alternatives`: such as "DNS:localhost,IP:127.0.0.1"; NULL: an authority.
- * `issuer` NULL: signed by itself. */
+/* Writes FOLDER/NAME.crt and FOLDER/NAME.key. `alternatives` is a list such as
+ * "DNS:localhost,IP:127.0.0.1", or NULL for a CA. If `issuer` is NULL, the certificate is
+ * self-signed. */
 static inline struct certificate certificate_make(const char *folder, const char *name,
                                                   const char *alternatives,
                                                   const struct certificate *issuer)

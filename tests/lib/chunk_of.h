@@ -1,4 +1,4 @@
-/* Chunks of bytes that no store or connection gave. */
+/* Makes chunks from bytes that come from neither a store nor a connection. */
 #ifndef REPLISIM_TESTS_LIB_CHUNK_OF_H
 #define REPLISIM_TESTS_LIB_CHUNK_OF_H
 
@@ -10,7 +10,7 @@ static inline struct rp_chunk chunk_in(struct rp_block *block, struct rp_view by
     return rp_chunk_of(block);
 }
 
-/* A chunk of a view, for a call that does not keep it. */
+/* Wraps a view in a chunk, for a call that does not keep it. */
 #define CHUNK_OF(view) chunk_in(&(struct rp_block){0}, (view))
 
 #endif

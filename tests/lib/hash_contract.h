@@ -1,4 +1,4 @@
-/* What ports.h promises of a hash port, for each that there is. */
+/* Checks the contract that ports.h gives for every implementation of the hash port. */
 #ifndef REPLISIM_TESTS_LIB_HASH_CONTRACT_H
 #define REPLISIM_TESTS_LIB_HASH_CONTRACT_H
 
@@ -40,7 +40,7 @@ static inline void check_starts_anew(const struct rp_hash_port *port)
     rp_hash_close(NULL);
 }
 
-/* Two files at a time, one of them given up; what was closed serves another file. */
+/* Hashes two files concurrently and abandons one. A closed hash is reused for another file. */
 static inline void check_keeps_files_apart(const struct rp_hash_port *port)
 {
     struct rp_hash *first = contract_open(port), *second = contract_open(port);
@@ -58,7 +58,7 @@ static inline void check_keeps_files_apart(const struct rp_hash_port *port)
     rp_hash_close(first);
 }
 
-/* The whole chunk, in pieces of each size up to 130 and in two of each split. */
+/* Feeds the chunk in pieces of every size up to 130, and in two pieces at every split point. */
 static inline void check_any_pieces(const struct rp_hash_port *port, struct rp_chunk whole)
 {
     char hex[RP_SHA256_HEX];

@@ -1,4 +1,4 @@
-/* Hashes bytes that no store or connection gave. */
+/* Hashes bytes that come from neither a store nor a connection. */
 #ifndef REPLISIM_TESTS_LIB_HASH_VIEW_H
 #define REPLISIM_TESTS_LIB_HASH_VIEW_H
 

@@ -4,9 +4,9 @@
 
 struct replay {
     const char *family;
-    /* What the family tells of a case. */
+    /* Reads the fields of a case that are specific to this family. */
     void (*read)(const json_t *one_case, struct recorded_fetch *recorded, struct rp_arena *arena);
-    const json_t *(*expect)(const json_t *one_case, const char *generation); /* NULL: none */
+    const json_t *(*expect)(const json_t *one_case, const char *generation); /* may be NULL */
     bool (*matches)(const struct fetched *fetched, const json_t *expect, struct rp_arena *arena);
 };
 

@@ -1,5 +1,6 @@
-/* What the reference's fetch client sent, and how it took each answer (tests/data/vectors, families client_requests and
- * client_acks), for whoever fetches: the machine alone, or a node behind real sockets. */
+/* Replays what Arc's fetch client sent, and how it handled each answer (tests/data/vectors,
+ * families client_requests and client_acks). The fetcher is either the state machine alone or a
+ * node with real sockets. */
 #ifndef REPLISIM_TESTS_LIB_RECORDED_FETCHES_H
 #define REPLISIM_TESTS_LIB_RECORDED_FETCHES_H
 
@@ -10,11 +11,11 @@ struct recorded_fetch {
     enum rp_release release;
     struct rp_fetch_request request; /* without `auth` and `hash` */
     struct rp_view secret;
-    struct rp_view prefix; /* what the hash was fed before: request.is_prefix_hashed */
+    struct rp_view prefix; /* bytes already hashed; see request.is_prefix_hashed */
     int64_t wall_unix_s;
     struct rp_view answer; /* what the server sends before it closes */
-    bool is_silent;        /* it does neither */
-    size_t piece;          /* how many bytes come, or are taken, at a time; 0: all */
+    bool is_silent;        /* the server neither answers nor closes */
+    size_t piece;          /* bytes per read or write; 0 for all at once */
 };
 
 struct fetched {
@@ -29,8 +30,8 @@ struct fetcher {
                   struct fetched *fetched_out);
 };
 
-/* Every case and release, for each of the pieces. Prints what differs, and fails the test then; gives the number of
- * comparisons. */
+/* Replays every case and release with each piece size. Prints any difference and fails the test.
+ * Returns the number of comparisons. */
 size_t recorded_answers_replay(const struct fetcher *fetcher, const size_t *pieces,
                                size_t piece_count);
 size_t recorded_requests_replay(const struct fetcher *fetcher, const size_t *pieces,

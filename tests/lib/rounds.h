@@ -1,4 +1,5 @@
-/* How much a test does. Sanitizers take several times as long, and look at the same code in each round. */
+/* Scales the number of rounds in a test. Sanitizer builds are several times slower, and every round
+ * covers the same code. */
 #ifndef REPLISIM_TESTS_LIB_ROUNDS_H
 #define REPLISIM_TESTS_LIB_ROUNDS_H
 

@@ -1,4 +1,4 @@
-/* A folder of one test's own below $TMPDIR, removed with all that is in it. */
+/* Creates a private folder for a test below $TMPDIR, and removes it with its contents. */
 #ifndef REPLISIM_TESTS_LIB_SCRATCH_H
 #define REPLISIM_TESTS_LIB_SCRATCH_H
 

@@ -5,7 +5,7 @@
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
 
-/* ---- What is recorded of the server ------------------------------------------------------------ */
+/* ---- The recorded state of the server -------------------------------------------------------- */
 
 static void load_manifest(struct transcripts *transcripts, const json_t *list)
 {
@@ -94,7 +94,7 @@ static bool ack_matches(struct transcripts *transcripts, const struct transcript
 
 static bool refusal_matches(const char *refusal, const char *reason)
 {
-    bool is_auth = strcmp(reason, "auth") == 0; /* of several kinds with us */
+    bool is_auth = strcmp(reason, "auth") == 0; /* replisim has several such reasons */
     return refusal != NULL &&
            (is_auth ? strncmp(refusal, "auth", 4) == 0 : strcmp(refusal, reason) == 0);
 }
@@ -126,7 +126,7 @@ static bool result_matches(struct transcripts *transcripts, const struct transcr
            ack_matches(transcripts, call, answer, expect);
 }
 
-/* ---- Differences on purpose ------------------------------------------------------------------- */
+/* ---- Intentional differences ----------------------------------------------------------------- */
 
 bool transcript_names(const json_t *one_case, const char *text)
 {
@@ -230,7 +230,7 @@ static struct rp_view secret_of(struct transcripts *transcripts, const json_t *o
                                      &transcripts->arena);
 }
 
-/* How many of the pieces gave a wrong answer. */
+/* Returns the number of piece sizes that gave a wrong answer. */
 static size_t replay_case(struct transcripts *transcripts, const struct transcript_server *server,
                           struct vectors_tally *tally, struct transcript_call *call,
                           const json_t *expect, const size_t *pieces, size_t piece_count)

@@ -1,5 +1,5 @@
-/* The recorded connections to the fetch server (tests/data/vectors, family transcripts), for whoever answers them: the
- * machine alone, or a node behind real sockets. */
+/* Replays recorded connections to the fetch server (tests/data/vectors, family transcripts). The
+ * server is either the state machine alone or a node with real sockets. */
 #ifndef REPLISIM_TESTS_LIB_TRANSCRIPTS_H
 #define REPLISIM_TESTS_LIB_TRANSCRIPTS_H
 
@@ -14,7 +14,7 @@ struct transcripts {
     struct vectors vectors;
     struct rp_view node_id, cluster;
     int64_t wall_unix_s;
-    /* The manifest as it was recorded; what a release does not admit is included. */
+    /* The recorded file manifest, including entries that a release rejects. */
     struct rp_file_entry entries[TRANSCRIPTS_FILE_MAX];
     size_t entry_count;
     /* The disk, under literal names: the server maps names when it looks. */
@@ -27,19 +27,20 @@ struct transcript_call {
     enum rp_release release;
     const struct rp_traits *traits;
     struct rp_view secret, request;
-    size_t piece; /* how many bytes of the request come at a time; 0: all */
+    size_t piece; /* request bytes per read; 0 for all at once */
 };
 
 struct transcript_answer {
     struct rp_buffer received; /* until the server closed */
-    const char *refusal;       /* rp_serve_refusal_name; NULL: there was no request */
+    const char *refusal;       /* rp_serve_refusal_name, or NULL without a request */
 };
 
 struct transcript_server {
     void *context;
-    /* NULL: it can answer every case. */
+    /* Returns whether the server supports the case. If NULL, it supports all. */
     bool (*can_answer)(const struct transcript_call *call);
-    /* Answers that may be others, besides those of `current`; NULL: none. */
+    /* Returns whether the answer may differ, beyond the intentional differences of `current`. May
+     * be NULL. */
     bool (*differs)(const struct transcript_call *call);
     void (*answer)(void *context, struct transcripts *transcripts,
                    const struct transcript_call *call, struct transcript_answer *answer_out);
@@ -47,12 +48,13 @@ struct transcript_server {
 
 void transcripts_open(struct transcripts *transcripts);
 void transcripts_close(struct transcripts *transcripts);
-/* Is a part of the server left out in this case: "no_raft", "no_fsm", "no_backend"? */
+/* Returns whether the case disables a part of the server: "no_raft", "no_fsm" or "no_backend". */
 bool transcript_has_flag(const json_t *one_case, const char *flag);
-/* Does the request carry this text? */
+/* Returns whether the request contains this text. */
 bool transcript_names(const json_t *one_case, const char *text);
-/* Every case and release, for each of the pieces. Prints what differs; gives the number of comparisons. Fails the test
- * if the answer is another than the recorded one, unless `current` differs on purpose. */
+/* Replays every case and release with each piece size, and returns the number of comparisons.
+ * Prints any difference from the recording and fails the test, unless `current` differs
+ * intentionally. */
 size_t transcripts_replay(struct transcripts *transcripts, const struct transcript_server *server,
                           const size_t *pieces, size_t piece_count);
 

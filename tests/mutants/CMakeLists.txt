@@ -15,7 +15,7 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
     set_tests_properties(mutants.named PROPERTIES LABELS long TIMEOUT 3600)
 endif()
 
-# Without a defect no item fails, and that is told where one should.
+# Without a defect, no item fails, and the script reports an item that was expected to fail.
 foreach(kind conform listen)
     set(check sh ${CMAKE_CURRENT_SOURCE_DIR}/${kind}.sh $<TARGET_FILE:replisim> $<TARGET_FILE:replisim>)
     add_test(NAME mutants.${kind}_none COMMAND ${check})

@@ -1,4 +1,4 @@
-# For check.sh: compares the heads of the patches, which come last, with the files before them.
+# Used by check.sh. Compares the headers of the patches, which are the last arguments, with the files before them.
 
 function unquoted(word) {
     gsub(/`/, "", word)
@@ -31,7 +31,7 @@ FILENAME ~ /^sim\/live\/conform/ {
     }
     next
 }
-# An older release is the planted defect of a scenario that says what that release breaks.
+# A scenario that declares what an Arc release breaks needs no patch: that release acts as its planted defect.
 FILENAME ~ /^scenarios/ {
     item = "scenario " substr(FILENAME, 11, length(FILENAME) - 14)
     if (FNR == 1) { needed[item] = 1 }

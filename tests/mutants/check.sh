@@ -1,5 +1,5 @@
 #!/bin/sh
-# Do the patches beside this file still fit the sources, the scenarios and the manual? Nothing is built.
+# Checks that the patches in this folder still fit the sources, the scenarios and the manual. Builds nothing.
 # usage: check.sh ROOT
 # Prints what is wrong, a line each. Exit codes: 1 something is wrong; 77 git is missing.
 set -eu
@@ -8,7 +8,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 cd "$1"
 found=$(
     for patch in tests/mutants/*.patch; do
-        # Whether this is a checkout, or lies in one, makes no difference.
+        # Ignore any enclosing git repository.
         GIT_DIR=/dev/null/none git apply --check "$patch" 2>/dev/null ||
             echo "$patch: does not apply to the sources any more: plant its defect anew"
     done

@@ -1,5 +1,5 @@
-# What conform.sh and listen.sh share; sourced by them with their arguments, HONEST PLANTED [ITEM...]: two builds of the
-# program, the one that checks and the one of the node, and the items that must fail.
+# Shared code of conform.sh and listen.sh, which source it with their arguments HONEST PLANTED [ITEM...]: the build that
+# checks, the build that runs the node, and the items that must fail.
 # shellcheck shell=sh disable=SC2034 # variables that go out
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -12,7 +12,7 @@ in_order()
     printf '%s\n' "$@" | sort | tr '\n' ' '
 }
 wanted=$(in_order "$@")
-# Only where it matters are the time limits waited for.
+# Wait for the time limits only if an item depends on them.
 case "$*" in
 '' | *deadline-*) quick= ;;
 *) quick=--quick ;;
@@ -24,14 +24,14 @@ set -- "$planted" "$here/../.."
 # shellcheck source=tests/uv/nodes.sh
 . "$here/../uv/nodes.sh"
 
-# begin OPTION...: the node with the defect. All that comes after is done by the other program.
+# begin OPTION...: starts the node with the defect. All later commands use the unpatched program.
 begin()
 {
     start node "$@"
     program=$honest
 }
 
-# judge OPTION...: exactly the wanted items of `replisim conform` fail.
+# judge OPTION...: checks that exactly the wanted items of `replisim conform` fail.
 judge()
 {
     # shellcheck disable=SC2086 # an option or none

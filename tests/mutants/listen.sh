@@ -1,5 +1,5 @@
 #!/bin/sh
-# Do exactly these items of `replisim conform --listen` fail against a node with a planted defect?
+# Checks that exactly these items of `replisim conform --listen` fail against a node with a planted defect.
 # usage: listen.sh HONEST PLANTED [ITEM...]   two builds of the program: the one that checks, and the one of the node
 # shellcheck source=tests/mutants/items.sh
 . "$(dirname "$0")/items.sh"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The bench of planted defects; --help tells how to use it. The work is done in bench/.
+# The bench of planted defects; --help shows how to use it. The work is done in bench/.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=sim/setup.sh

@@ -1,5 +1,5 @@
 #!/bin/sh
-# check.sh finds each kind of rot, in a small tree with one patch.
+# check.sh detects each kind of outdated patch, in a small tree with one patch.
 # usage: test_check.sh CHECK.sh
 set -eu
 check=$1
@@ -11,7 +11,7 @@ catalogue=sim/live/conform/catalogue.c
 puller=sim/live/conform/listen_items.c
 score=tests/mutants/score.tsv
 
-# expect TEXT FILE CHANGE: the check says so after sed has made the change; "": it passes.
+# expect TEXT FILE CHANGE: applies the sed script CHANGE, and expects the check to print TEXT, or to pass if TEXT is "".
 expect()
 {
     printf '%s\n' one two >"$scratch/a.c"

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The bench finds what is wrong, says so of what survives, and refuses bad patches.
+# The bench finds defects, reports those that survive, and refuses invalid patches.
 # usage: test_run.sh ROOT   whose build/check is built
 # shellcheck disable=SC2154 # $code and $scratch are set by lib.sh
 set -eu
@@ -17,14 +17,14 @@ says()
     grep -Eq -- "$1" out.txt || fail "$2: no line $1: $(cat out.txt err.txt)"
 }
 
-# plant NAME FILE CHANGE [LINE OF THE HEAD]: a patch of what sed makes of the file.
+# plant NAME FILE CHANGE [HEADER LINE]: writes a patch that applies the sed script CHANGE to the file.
 plant()
 {
     sed "$3" "$sources/$2" >changed.txt
     { echo "${4:-}" && diff -U1 --label "a/$2" --label "b/$2" "$sources/$2" changed.txt; } >"$1.patch" || true
 }
 
-# Made-up costs, which put one scenario first and save the timing of all.
+# Fake costs put one scenario first, and avoid timing all of them.
 mkdir results
 (cd "$sources/scenarios" && find . -name '*.lua') | awk '
     { sub(/^\.\//, ""); sub(/\.lua$/, "") }
@@ -69,7 +69,7 @@ bench --named harmless.patch
 expect 1 '' "a head that is not true"
 says 'NOT found by fetch/roundtrip with seed 1 and 2' "a head that is not true"
 
-# The canary fails when the score promises too much. Its table is one of our own here.
+# The canary fails if a defect that the score table lists as found survives. This test uses its own table.
 printf 'head\nharmless.patch\t1\tlibrary\tfetch/roundtrip\t1\t1\t0.1\tconverges\n' >score.tsv
 code=0
 PYTHONPATH=$sources/tests/mutants/bench python3 -B -c '

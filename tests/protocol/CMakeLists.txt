@@ -1,4 +1,4 @@
-# One line a module, in alphabetical order.
+# Add one line per module, in alphabetical order.
 replisim_add_test(protocol.alias SOURCES membership/test_alias.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.auth SOURCES wire/test_auth.c LINK replisim_protocol LABELS unit)
 replisim_add_test(protocol.buffer SOURCES base/test_buffer.c LINK replisim_protocol LABELS unit)
@@ -51,7 +51,7 @@ replisim_add_test(protocol.table SOURCES base/test_table.c LINK replisim_protoco
 replisim_add_test(protocol.toml SOURCES base/test_toml.c LINK replisim_protocol LABELS unit)
 
 replisim_add_test(protocol.raft_message SOURCES raft/test_raft_message.c LINK replisim_raft LABELS unit)
-# Golden data of the reference: tests/data/vectors.
+# These tests use Arc's golden data in tests/data/vectors.
 replisim_add_test(vectors.auth SOURCES vectors/test_vectors_auth.c ../lib/vectors.c LINK replisim_protocol LABELS unit)
 replisim_add_test(vectors.fetch_client SOURCES vectors/test_vectors_fetch_client.c ../lib/recorded_fetches.c ../lib/vectors.c LINK replisim_protocol LABELS unit)
 replisim_add_test(vectors.frames SOURCES vectors/test_vectors_frames.c ../lib/vectors.c LINK replisim_protocol LABELS unit)

@@ -31,7 +31,7 @@ static int apply(const char *text)
 
 /* ---- Files ------------------------------------------------------------------------------------- */
 
-/* An arc.toml with all that a cluster has, and much that replication does not need. */
+/* Reads an arc.toml with all cluster settings, and many that replication does not need. */
 TEST(file_of_a_database_is_read)
 {
     ck_assert_int_eq(apply("[server]\n"
@@ -91,7 +91,7 @@ TEST(foreign_sections_may_hold_any_toml)
     ck_assert_str_eq(config.reconciliation_schedule, "CRON_TZ=Asia/Tokyo 5 1 * * ?");
 }
 
-/* A slip would leave a default in force without a word. */
+/* A typo is reported, because it would otherwise silently leave the default in effect. */
 TEST(slips_are_told_by_line, .end = 12)
 {
     static const struct {
@@ -121,7 +121,7 @@ TEST(slips_are_told_by_line, .end = 12)
     ck_assert_str_eq(note, rows[_i].note);
 }
 
-/* The k-th allocation fails, until all goes well. */
+/* Fails the k-th allocation for k = 1, 2, ... until the call succeeds. */
 TEST(failed_allocation_is_an_error)
 {
     int error = RP_ERR_NOMEM;
@@ -171,7 +171,7 @@ TEST(variables_have_the_names_of_the_database)
     ck_assert_str_eq(note, "ARC_CLUSTER_ENABLED: enabled: 'maybe' is not true or false");
 }
 
-/* ---- Arc's reading ------------------------------------------------------------------------------ */
+/* ---- Parsing as Arc does --------------------------------------------------------------------- */
 
 #define SHOWN_BYTES 512
 

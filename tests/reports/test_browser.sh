@@ -1,6 +1,6 @@
 #!/bin/sh
-# The pages of a run, of an explanation, and of a report over many runs, in a browser, on wide and narrow screens, light
-# and dark: nothing flows over or is cut off, no name is broken, all texts can be read, and the console stays empty.
+# Opens the pages of a run, an explanation and a multi-run report in a browser, on wide and narrow screens, light and
+# dark. Checks that nothing overflows or is clipped, no name wraps, all text is legible, and the console stays empty.
 # usage: test_browser.sh PROGRAM SOURCES
 set -eu
 . "$2/tests/cli/lib.sh"
@@ -10,7 +10,7 @@ browser=$(command -v chromium || command -v chromium-browser || command -v googl
     exit 77
 }
 
-# Long names, many nodes, faults, a lost file, and one that never arrives.
+# This scenario has long names, many nodes, faults, a lost file, and a file that never arrives.
 cat >story.lua <<'LUA'
 return { name = "a-name-that-is-as-long-as-names-of-scenarios-ever-become-in-practice", about = "For a browser.",
   closing = "short", params = { readers = 2 },
@@ -34,7 +34,7 @@ LUA
 run run story.lua --out few
 run run story.lua --set readers=15 --out many
 run explain story.lua --no-loss -q --out cause
-# The report over several of them, and its page of the scenario.
+# Create the report over several runs, and its scenario page.
 run sweep story.lua --seeds 1..6 --db runs.db -q
 run report runs.db --against runs.db --out sum
 mkdir scenario
@@ -43,7 +43,7 @@ for page in few many cause sum scenario; do
     [ -s $page/index.html ] || fail "no page: $(cat err.txt)"
 done
 
-# A page with everything that is looked for.
+# This page has every defect that the test looks for.
 mkdir bad
 cat >bad/index.html <<'HTML'
 <!DOCTYPE html><html lang="en"><body><p style="width:2000px">wide</p><p style="color:#aaa">pale</p>
@@ -54,7 +54,7 @@ cat >bad/index.html <<'HTML'
 <text x="290" y="20">outside</text></svg></body></html>
 HTML
 
-# frame PAGE WIDTH [dark]: the page in a window of its own.
+# frame PAGE WIDTH [dark]: shows the page in its own frame.
 frame()
 {
     scheme='s/x/x/'

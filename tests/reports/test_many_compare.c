@@ -1,4 +1,5 @@
-/* Verdicts of a comparison are honest: what changed is found, what did not is not, and too little is said to be. */
+/* Tests the verdicts of a comparison: real changes are found, noise is not, and too little data is
+ * reported as such. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +12,7 @@
 
 static char note[REPORT_NOTE_BYTES];
 
-/* One scenario; lags of a run are powers, as those of real runs are spread. */
+/* The runs of one scenario. Lags are log-normal, like those of real runs. */
 struct side {
     struct many_run runs[RUNS_MAX];
     struct many_group group;
@@ -24,7 +25,7 @@ static double draw(uint64_t *state)
     return ((double)(*state >> 11) + 0.5) / 9007199254740992.0;
 }
 
-/* Of a normal distribution. */
+/* Draws from a normal distribution. */
 static double draw_normal(uint64_t *state)
 {
     double radius = sqrt(-2 * log(draw(state)));
@@ -52,7 +53,7 @@ static void make(struct side *side, size_t count, uint64_t first_seed, uint64_t 
         .runs = side->runs, .run_count = count, .groups = &side->group, .group_count = 1};
 }
 
-/* Each run's lags by a factor of its own. */
+/* Multiplies the lags of each run by its own random factor. */
 static void change(struct side *side, double median, double spread, uint64_t *state)
 {
     for (size_t i = 0; i < side->set.run_count; i++) {
@@ -80,7 +81,7 @@ static const struct {
     const char *name;
     double median, spread;
     enum many_verdict verdict;
-    int at_least, at_most; /* of 100 repetitions */
+    int at_least, at_most; /* out of 100 repetitions */
 } repetitions[] = {
     {"15 % slower", 1.15, 0.1, MANY_SLOWER, 95, 100},
     {"nothing changed", 1.00, 0.1, MANY_SLOWER, 0, 5},
@@ -90,7 +91,8 @@ static const struct {
     {"as much slower as it may be", 1.05, 0.1, MANY_SLOWER, 0, 5},
 };
 
-/* 40 pairs, of which each new run is slower by a random factor of its own. Seeds differ by far more than that. */
+/* In 40 pairs of runs, each new run is slower by its own random factor. The variation between seeds
+ * is far larger. */
 TEST(only_a_real_change_is_one, .end = ROWS(repetitions))
 {
     struct side old, new;
@@ -106,7 +108,8 @@ TEST(only_a_real_change_is_one, .end = ROWS(repetitions))
                   "%s: %d of 100", repetitions[_i].name, found);
 }
 
-/* Other seeds of the same program: only the spread of seeds can be told apart, and no change. */
+/* Different seeds of the same program differ only by noise, which must not be reported as a
+ * change. */
 TEST(other_seeds_of_one_program_are_not_slower)
 {
     struct side old, new;
@@ -157,7 +160,7 @@ TEST(a_limit_decides, .end = ROWS(cases))
     ck_assert(found.verdict != MANY_CANNOT_TELL || found.seeds_needed >= MANY_SEEDS_MIN);
 }
 
-/* "Cannot tell" names a number of seeds, and with so many it can be told. */
+/* "Cannot tell" suggests a number of seeds, and that many seeds are enough for a verdict. */
 TEST(as_many_seeds_as_it_says_will_do)
 {
     struct side old, new;
@@ -182,7 +185,7 @@ TEST(as_many_seeds_as_it_says_will_do)
     ck_assert_msg(asked >= 10 && told * 2 >= asked, "%d of %d", told, asked);
 }
 
-/* One more copy that never arrives closes each gate, whatever else may have got better. */
+/* One additional missing copy fails every gate, even if other metrics improved. */
 TEST(a_missing_copy_closes_every_gate)
 {
     struct side old, new;
@@ -239,8 +242,8 @@ static const struct {
     struct {
         char name[32], value[4];
         enum many_setting_kind kind;
-    } before, now;    /* name "": not set */
-    const char *text; /* of the difference; NULL: there is none */
+    } before, now;    /* an empty name means unset */
+    const char *text; /* describes the difference, or NULL */
 } differences[] = {
     {"the default is a value",
      {"", "", MANY_PARAM},
@@ -276,7 +279,7 @@ static void set(struct side *side, struct many_setting settings[2], const char *
     side->group.setting_count = name[0] != '\0' ? 2 : 1;
 }
 
-/* Whatever was set otherwise is the question, and never an obstacle. */
+/* Differing settings are named in the comparison, and never prevent it. */
 TEST(other_settings_are_compared_and_named, .end = ROWS(differences))
 {
     struct side old, new;
@@ -309,7 +312,7 @@ static const struct {
             {"nothing, and nothing", 0, 0, MANY_SAME, 0},
             {"from nothing to seconds", 0, 2, MANY_SLOWER, 2}};
 
-/* A microsecond more of several seconds is not told, where 200 ms would do. */
+/* A microsecond added to several seconds is not reported as a change, although 200 ms would be. */
 TEST(next_to_no_difference_is_none)
 {
     struct side old, new;
@@ -324,7 +327,8 @@ TEST(next_to_no_difference_is_none)
     ck_assert(compare(&old, &new, "lag.p50=0ms", false).fails_gate);
 }
 
-/* 0.05 ms to 0.5 ms is no "+900 %", and 0 to 2 s no "2,000,000 times". */
+/* Tiny baselines get no ratio: 0.05 ms to 0.5 ms is not "+900 %", and 0 to 2 s is not "2,000,000
+ * times". */
 TEST(next_to_nothing_has_no_percentage, .end = ROWS(tiny))
 {
     struct side old, new;
@@ -341,7 +345,8 @@ TEST(next_to_nothing_has_no_percentage, .end = ROWS(tiny))
     ck_assert_double_eq_tol(found.before.value, tiny[_i].before_s, 1e-12);
 }
 
-/* A limit needs no other results. One run above it is enough, and a copy that never came is above any. */
+/* A limit needs no baseline. One run above it fails the gate, and a missing copy exceeds any
+ * limit. */
 TEST(no_run_may_be_above_a_limit, .end = 5)
 {
     static const struct {
@@ -376,7 +381,7 @@ TEST(no_run_may_be_above_a_limit, .end = 5)
 }
 
 static const struct {
-    const char *text, *word; /* NULL: it is a gate */
+    const char *text, *word; /* NULL for a valid gate */
 } gates[] = {{"lag.p99=5%", NULL},
              {"stale.max=1m30s", NULL},
              {"bytes=10MiB", NULL},
@@ -397,9 +402,10 @@ TEST(a_wrong_gate_is_told, .end = ROWS(gates))
     ck_assert_msg(is_good || strstr(note, gates[_i].word) != NULL, "%s", note);
 }
 
-/* ---- What it stands on ------------------------------------------------------------------------- */
+/* ---- Statistical tests ----------------------------------------------------------------------- */
 
-/* Values from tables of the tests' authors: signs of 1 to 6 all positive, 2 / 2^6; one of 1 to 8 negative. */
+/* The expected values come from published tables: ranks 1 to 6 all positive give 2 / 2^6; then one
+ * of 1 to 8 is negative. */
 TEST(probabilities_are_those_of_all_flips)
 {
     double up[] = {1, 2, 3, 4, 5, 6}, mixed[] = {-1, 2, 3, 4, 5, 6, 7, 8};
@@ -418,7 +424,8 @@ TEST(probabilities_are_those_of_all_flips)
     ck_assert_double_eq_tol(probabilities[2], 0.06, 1e-12);
 }
 
-/* The interval of a median holds the true one in 95 of 100 cases, whatever the shape. */
+/* The confidence interval of a median contains the true median in 95 of 100 cases, for any
+ * distribution. */
 TEST(an_interval_holds_what_it_promises, .end = 3)
 {
     static const size_t counts[] = {6, 20, 101};

@@ -1,4 +1,5 @@
-/* Figures over many runs: what is read from databases, and how far it can be trusted. */
+/* Tests metrics over many runs: how they are read from databases, and their confidence
+ * intervals. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,7 +51,7 @@ static double draw_normal(uint64_t *state)
 #define RUNS   30
 #define COPIES 200
 
-/* Copies of one run share what befell it: half of the spread of their lags is the run's. */
+/* Copies of one run are correlated: half of the variance of their lags comes from the run. */
 static void draw_group(struct many_set *set, struct many_group *group, struct many_run *runs,
                        struct many_bin *bins, uint64_t *state)
 {
@@ -68,12 +69,13 @@ static void draw_group(struct many_set *set, struct many_group *group, struct ma
     }
 }
 
-/* 6,000 copies are 30 experiments, not 6,000: an interval that forgot it would miss the truth more often than not. */
+/* 6,000 copies from 30 runs are 30 experiments. An interval that treated them as independent would
+ * usually miss the true value. */
 TEST(an_interval_over_copies_allows_for_runs, .end = 3)
 {
     static struct many_run runs[RUNS];
     static struct many_bin bins[RUNS * COPIES];
-    static const double truths[] = {0.1, 0.6126, 2.6845}; /* of exp(sqrt(2) z) / 10 */
+    static const double truths[] = {0.1, 0.6126, 2.6845}; /* quantiles of exp(sqrt(2) z) / 10 */
     uint64_t state = 11;
     int held = 0;
     for (int round = 0; round < 300; round++) {
@@ -86,7 +88,8 @@ TEST(an_interval_over_copies_allows_for_runs, .end = 3)
         ck_assert(lag->low <= lag->value && !(lag->high < lag->value));
         held += lag->low <= truths[_i] * 1.011 && !(lag->high * 1.011 < truths[_i]);
     }
-    /* 95 % are promised; at the far end of a distribution 30 runs promise a little too much. */
+    /* The nominal coverage is 95 %. With 30 runs it is slightly lower in the tail of the
+     * distribution. */
     ck_assert_msg(held >= (_i == 2 ? 260 : 275), "%d of 300", held);
 }
 
@@ -98,7 +101,7 @@ static void change_db(const char *path, const char *sql)
     query(path, sql, answer);
 }
 
-/* Made runs have 40 copies, 39 of which arrived, and a window with ten. */
+/* Each generated run has 40 copies, 39 of which arrived, and a window with ten. */
 TEST(a_database_is_read_as_it_is_written)
 {
     struct many_set set;
@@ -129,7 +132,7 @@ TEST(a_database_is_read_as_it_is_written)
     many_clear(&set);
 }
 
-/* What never arrived was left out of the percentiles of older results; here it is not. */
+/* Older results excluded missing copies from their percentiles. The report includes them. */
 TEST(older_results_count_what_is_missing)
 {
     struct many_set set;
@@ -145,7 +148,8 @@ TEST(older_results_count_what_is_missing)
     many_clear(&set);
 }
 
-/* Two files may share runs, as shards that overlap do; but not two results of one. */
+/* Two files may contain the same run, as overlapping shards do, but not two different results for
+ * it. */
 TEST(a_run_counts_once)
 {
     static const char *const paths[] = {"a.db", "b.db"};

@@ -1,5 +1,5 @@
-/* Tests of the space-time diagram: what is drawn is there, in its place and order, and no text of a user acts
- * in the page. */
+/* Tests the space-time diagram: elements appear in the right place and order, and user text is
+ * escaped. */
 #include "sim/base/lua/host.h"
 #include "tests/lib/test.h"
 
@@ -33,7 +33,7 @@ static char *draw(json_t *diagram)
     return sim_builder_take(&text);
 }
 
-/* The `y` of the element with that text. */
+/* Returns the `y` of the element with that text. */
 static double y_of(const char *svg, const char *words)
 {
     char wanted[128];
@@ -57,7 +57,8 @@ static size_t count_of(const char *text, const char *part)
 
 /* ---- Time --------------------------------------------------------------------------------------- */
 
-/* Rows go down with time, whatever the order in which they are given; a long quiet stretch says how long. */
+/* Rows are sorted by time, whatever the input order. A long idle period is labelled with its
+ * length. */
 TEST(later_is_lower_and_quiet_time_is_named)
 {
     json_t *diagram =
@@ -78,7 +79,7 @@ TEST(later_is_lower_and_quiet_time_is_named)
     free(svg);
 }
 
-/* Words of one column at one time stand below each other. */
+/* Labels with the same column and time are stacked. */
 TEST(words_do_not_lie_on_each_other)
 {
     json_t *diagram = diagram_of("{}");
@@ -94,7 +95,7 @@ TEST(words_do_not_lie_on_each_other)
     free(svg);
 }
 
-/* The words of a violation stay within the picture: no line is longer than the others leave room for. */
+/* The text of a violation wraps so that it stays within the picture. */
 TEST(a_long_violation_takes_several_lines)
 {
     char violation[300] = "";
@@ -115,7 +116,7 @@ TEST(a_long_violation_takes_several_lines)
     }
     ck_assert_uint_eq(lines, 3);
     ck_assert_ptr_nonnull(strstr(svg, "word-29</text>"));
-    memset(violation, 'x', sizeof violation - 1); /* one word without an end */
+    memset(violation, 'x', sizeof violation - 1); /* one unbreakable word */
     free(svg);
     json_object_set_new(diagram, "violation", json_string(violation));
     svg = draw(diagram);
@@ -143,7 +144,7 @@ TEST(a_lost_message_ends_in_a_cross)
         json_object_get(diagram, "arrows"),
         json_pack("{si si sf ss}", "from", 2, "to", 3, "sent_s", 1.1, "label", "gone"));
     svg = draw(diagram);
-    ck_assert_uint_eq(count_of(svg, "class=\"cross\""), 2); /* its own, and the legend's */
+    ck_assert_uint_eq(count_of(svg, "class=\"cross\""), 2); /* one is the legend's */
     ck_assert_ptr_nonnull(strstr(svg, "lost message"));
     free(svg);
 }

@@ -15,13 +15,13 @@ what=$1
 cd "$2"
 build=${3:-}
 list=tests/rules/unlinted.txt
-# Of the second names. It changes with no honest change of the list.
+# This is the hash of the second column of unlinted.txt. No permitted edit of the list changes it.
 first_files=40f3a9f5d8ce83f44d9cfd8aa6d72ddbc79250a195ea8c1445b802a05772b864
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT INT TERM
 
-# files PATTERN: those that are linted, in order
+# files PATTERN: prints the files to lint, sorted.
 files()
 {
     find .ci sim protocol fault reports scenarios tests docs -type f | grep -E "$1" | LC_ALL=C sort >"$work/all"
@@ -59,13 +59,14 @@ c)
     need clang-tidy
     headers=$(files '\.h$' | sed 's/[.]/\\./g' | paste -s -d '|' -)
     files '\.cc?$' >"$work/sources"
-    # Only what this build compiles: the compiler's options are needed.
+    # Lint only the files that this build compiles, since clang-tidy needs their compiler options.
     while read -r source; do
         ! grep -qF "$source\"" "$build/compile_commands.json" || echo "$source"
     done <"$work/sources" >"$work/compiled"
     [ -s "$work/compiled" ] || exit 0
-    # The analyzer goes first where it has not been, and then on for ten times as long. A short search tells which files
-    # need the long one, whose findings count: what the short one finds may come from ways that it did not finish.
+    # The analyzer explores unvisited code first, and then continues for ten times as long. A short search selects the
+    # files that need the long one. Only findings of the long search count, since the short one may report unfinished
+    # paths.
     # shellcheck disable=SC2016 # for the inner shell
     xargs -n 1 -P "$(getconf _NPROCESSORS_ONLN)" sh -c '
         build=$1 headers=$2 source=$3

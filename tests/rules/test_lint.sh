@@ -1,6 +1,7 @@
 #!/bin/sh
-# Lint fires: on a defect in a C file, in its header and in a script, and on a list that was added to. Files on
-# the list are left alone. usage: test_lint.sh LINT.sh
+# Checks that lint fails on a defect in a C file, a header or a script, and on an addition to unlinted.txt. Files on
+# that list are skipped.
+# usage: test_lint.sh LINT.sh
 set -eu
 
 lint=$1
@@ -12,7 +13,7 @@ cp "$(dirname "$lint")/unlinted.txt" tests/rules/
 cp "$(dirname "$lint")/../../.clang-tidy" "$(dirname "$lint")/../../.luacheckrc" .
 failures=0
 
-# expect CODE PATTERN WHAT NAME: lint ends so, and says that.
+# expect CODE PATTERN WHAT NAME: checks that lint exits with CODE and prints PATTERN.
 expect()
 {
     code=0
@@ -24,7 +25,7 @@ expect()
     fi
 }
 
-# compiled FILE...: as if the build compiled them
+# compiled FILE...: lists the files as compiled by the build.
 compiled()
 {
     printf '[' >build/compile_commands.json
@@ -38,7 +39,7 @@ compiled()
 }
 
 defect='int twice(int a) { return a - a; }'
-echo "$defect" >sim/engine/clock.c # on the list
+echo "$defect" >sim/engine/clock.c # listed in unlinted.txt
 echo "$defect" >sim/planted.c
 printf '#include "sim/planted.h"\nint three(void) { return 3; }\n' >sim/includes.c
 echo 'static inline int header(int a) { return a == a; }' >sim/planted.h
@@ -50,7 +51,7 @@ expect 1 'planted.h.*misc-redundant-expression' c "a defect in a header"
 compiled sim/engine/clock.c
 expect 0 '' c "nothing to lint"
 
-# The analyzer follows a thousand ways through each of these functions for a while only: it must meet the defect by then.
+# Each of these functions has a thousand paths. The analyzer must reach the defect before its budget runs out.
 cat >sim/planted.c <<'end'
 #include <stdlib.h>
 #define STEP(n) if (bits & (1U << (n))) { sum += (n) * 1000 + (int)(bits % 7); }

@@ -1,7 +1,7 @@
 set(seeds ${CMAKE_CURRENT_SOURCE_DIR}/seeds.sh)
 
-# Every scenario is a test: a few seeds with the others, the rest of twenty under the label `long`, which has
-# a command of its own, and a hundred where chance has most to say.
+# Every scenario is a test. A few seeds run by default, and the rest of twenty under the label `long`, which has its own
+# command. Scenarios that depend most on randomness get a hundred.
 file(GLOB_RECURSE found RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/scenarios/*.lua)
 list(FILTER found EXCLUDE REGEX "/_[^/]*$") # helpers of `require`
 if(REPLISIM_SANITIZE)
@@ -19,7 +19,7 @@ endfunction()
 foreach(scenario IN LISTS found)
     string(REGEX REPLACE "^scenarios/(.*)\\.lua$" "\\1" name ${scenario})
     string(REPLACE "/" "." name ${name})
-    if(name STREQUAL "nemesis.hurricane") # seconds a seed; `sh tests/run.sh --nemesis` is for many
+    if(name STREQUAL "nemesis.hurricane") # seconds per seed; `sh tests/run.sh --nemesis` runs many
         if(REPLISIM_SANITIZE)
             seeds_test(scenarios.${name} ${scenario} 1 1 long)
         else()
@@ -28,7 +28,7 @@ foreach(scenario IN LISTS found)
         seeds_test(scenarios.${name}.twenty_seeds ${scenario} 2 20 long)
         continue()
     endif()
-    if(name STREQUAL "fetch.huge_sparse") # seconds a seed, for hashing; chance has little to say
+    if(name STREQUAL "fetch.huge_sparse") # hashing takes seconds per seed, and seeds barely differ
         seeds_test(scenarios.${name} ${scenario} 1 1 slow)
         seeds_test(scenarios.${name}.three_seeds ${scenario} 2 3 long)
         continue()
@@ -40,7 +40,7 @@ foreach(scenario IN LISTS found)
     endif()
 endforeach()
 
-# Stories in which an honest node looks guilty: no check may fail.
+# In these scenarios a correct node looks faulty. No check may fail.
 foreach(name merged_file_removed_by_hand stop_behind_a_refusing_leader no_leader_to_learn_from
     load_follows_a_failover)
     seeds_test(scenarios.quiet.${name} tests/scenarios/quiet/${name}.lua 1 ${few} sim)
@@ -59,15 +59,15 @@ foreach(setting peers=1 down=true)
     set_tests_properties(scenarios.compaction.no_room_on_any_node.${name} PROPERTIES LABELS sim TIMEOUT 120)
 endforeach()
 
-# Only few seeds make the leader change between two voters' leaves.
+# Only a few seeds make the leader change between the departures of two voters.
 seeds_test(scenarios.rotation.stop_together.forty_seeds scenarios/rotation/stop_together.lua 3 40 slow)
 
-# What the scenarios say of older releases comes true. Under sanitizers sim.releases has stories of its own for them.
+# Check what the scenarios claim about Arc's releases. Under sanitizers, sim.releases covers them instead.
 add_test(NAME scenarios.matrix COMMAND replisim matrix scenarios --jobs 2
     WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.matrix PROPERTIES LABELS slow TIMEOUT 600)
 
-# The header of a story about Kubernetes tells how each release fares in it.
+# The header of a Kubernetes scenario states the expected verdict of each release.
 foreach(scenario IN LISTS found)
     if(scenario MATCHES "^scenarios/kubernetes/(.*)\\.lua$")
         set(name scenarios.kubernetes.${CMAKE_MATCH_1}.verdicts)
@@ -97,7 +97,7 @@ add_test(NAME scenarios.data_folder
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_data_folder.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.data_folder PROPERTIES LABELS sim TIMEOUT 120)
 
-# docs/scenarios.md is made, not written.
+# docs/scenarios.md is generated.
 add_test(NAME docs.scenarios
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_index.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(docs.scenarios PROPERTIES LABELS sim TIMEOUT 120)
@@ -106,7 +106,7 @@ add_test(NAME scenarios.parquet
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_parquet.sh $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
 set_tests_properties(scenarios.parquet PROPERTIES LABELS sim TIMEOUT 300)
 
-# Judged in optimised builds only, as the other benches are.
+# Like the other benches, this one can fail only in optimised builds.
 if(CMAKE_BUILD_TYPE MATCHES "^Rel" AND NOT REPLISIM_SANITIZE)
     set(judge judge)
 else()

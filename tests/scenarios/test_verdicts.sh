@@ -1,11 +1,11 @@
 #!/bin/sh
-# verdicts.sh accepts a header only if every run ends as it says, and each story about Kubernetes has five verdicts.
+# verdicts.sh accepts a header only if every run ends as it says, and each Kubernetes scenario has five verdicts.
 #
 # usage: test_verdicts.sh PROGRAM SOURCES
 set -eu
 . "$2/tests/cli/lib.sh"
 
-# judge CODE VERDICT STORY: with that header, two runs of the story as `arc` end verdicts.sh with that code.
+# judge CODE VERDICT STORY: runs a scenario with that header twice as `arc`, and expects verdicts.sh to exit with CODE.
 judge()
 {
     printf -- '--   arc  %s\nreturn { name = "it", closing = "short", cluster = { readers = 1 },\n' "$2" >it.lua

@@ -1,13 +1,13 @@
-# Compares runs with the verdicts in the headers of their stories. A line of input has story, release, seed, and the
+# Compares runs with the verdicts in the headers of their scenarios. An input line has scenario, release, seed, and the
 # row of `replisim matrix --release`, with tabs between them.
 #
-# A verdict is a line such as "--   arc   violates converges; may lose files: why". Before the colon stand clauses:
-#   passes, cannot be played   so every run ends
+# A verdict is a line such as "--   arc   violates converges; may lose files: why". Clauses precede the colon:
+#   passes, cannot be played   every run ends this way
 #   violates A, B              every run violates these
 #   may violate A, B           some seeds do; where nothing else is violated, the others pass
 #   loses files, may lose files
-# A run that violates what is named may violate more, but for the story's own checks and waits: when those fail
-# unannounced, the story may not have been played as its header tells it.
+# A run that violates the named properties may violate others, except the scenario's own checks and waits. If those fail
+# unexpectedly, the scenario may not have run as its header describes.
 
 BEGIN { FS = "\t" }
 

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs stories as some releases with every seed from A to B, and compares each run with the verdict in the story's
-# header. Prints how often each property was violated. verdicts.awk tells how a verdict is written.
+# Runs scenarios as the given releases with every seed from A to B, and compares each run with the verdict in the
+# scenario's header. Prints how often each property was violated. verdicts.awk describes the syntax of a verdict.
 #
 # usage: sh tests/scenarios/verdicts.sh PROGRAM A B RELEASES STORY.lua...
 #   RELEASES  names with spaces between them, or "all"

@@ -1,4 +1,4 @@
-# Whole processes. A few rounds; `tests/uv/kill_rounds.sh PROGRAM 100` are many.
+# These tests run whole processes. This one has a few rounds; `tests/uv/kill_rounds.sh PROGRAM 100` runs many.
 add_test(NAME uv.kill_rounds
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/kill_rounds.sh $<TARGET_FILE:replisim> 4 80)
 add_test(NAME uv.node_faults
@@ -20,13 +20,13 @@ foreach(name data_folder full_volume upgrade)
         COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh $<TARGET_FILE:replisim> ${PROJECT_SOURCE_DIR})
     set_tests_properties(uv.${name} PROPERTIES LABELS "sim;slow" TIMEOUT 300 SKIP_RETURN_CODE 77)
 endforeach()
-# `sh tests/uv/throughput.sh PROGRAM` shows the figures.
+# `sh tests/uv/throughput.sh PROGRAM` prints the measurements.
 add_test(NAME bench.throughput
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/throughput.sh $<TARGET_FILE:replisim>)
 set_tests_properties(bench.throughput PROPERTIES LABELS bench TIMEOUT 900 RUN_SERIAL TRUE)
 add_test(NAME uv.network_faults
     COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/network_faults.sh $<TARGET_FILE:replisim>)
 set_tests_properties(uv.kill_rounds PROPERTIES LABELS "sim;slow" TIMEOUT 300)
-# Their waits are real ones, and long where something fails.
+# These tests wait in real time, and for long if something fails.
 set_tests_properties(uv.node_faults PROPERTIES LABELS long TIMEOUT 300)
 set_tests_properties(uv.network_faults PROPERTIES LABELS long TIMEOUT 600 SKIP_RETURN_CODE 77)

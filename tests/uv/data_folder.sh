@@ -65,7 +65,7 @@ give "$writer" new.parquet
 start lone --role writer --bootstrap --seeds "$seed"
 lone_peers=$peers
 
-# An only voter with the name of the leader, a folder without a cluster id, and copies of a leader and a follower.
+# Try a sole voter with the leader's name, a folder without a cluster id, and copies of a leader and a follower.
 cp -R writer copied-leader
 cp -R second copied-follower
 try former --config node_id=writer --role writer --bootstrap --seeds "$seed"
@@ -107,7 +107,7 @@ grep -q 'checking its data folder' held.txt || fail "a node on hold takes a file
 start second --role reader --seeds "$lone_peers,$peers" --config "$quick"
 await_ready
 
-# An error that is no damage must not be answered by removing the log.
+# An error other than corruption must not lead to removing the log.
 ln -sf metadata1 former/raft/metadata1
 run node --data former --listen 127.0.0.1:0 --config node_id=former
 expect 3 'symbolic links.*Keep the folder' "a log that cannot be opened"

@@ -49,7 +49,7 @@ flush_large()
     read -r file _ <out.txt
 }
 
-# restart_full NODE SIGNAL: whatever space the end of the process frees is taken.
+# restart_full NODE SIGNAL: restarts the node, and fills any space that the old process frees.
 restart_full()
 {
     fill "$1"

@@ -4,7 +4,7 @@
 #
 # usage: kill_rounds.sh PROGRAM [ROUNDS [FILES [SEED]]]
 #
-# The seed says whom each round kills, and when: often while the last one killed is still starting. FILES are spread over
+# SEED picks the victim and the time of each kill, often while the last victim is still starting. FILES are spread over
 # all rounds. A run that fails keeps its folder.
 set -eu
 LC_ALL=C
@@ -37,7 +37,7 @@ make_files()
     (cd made && sha256sum ./*) >made.txt
 }
 
-# Reads lines of sha256sum. Fails, and prints them, when they are not those of the files made.
+# Reads sha256sum lines. Prints them and fails if they do not match the generated files.
 are_whole()
 {
     awk '{ parts = split($2, part, "/") }
@@ -46,7 +46,7 @@ are_whole()
         END { exit wrong }' made.txt -
 }
 
-# Looks at each file soon after it came, until the file `watching` goes.
+# Verifies each file soon after it appears, until the file `watching` is removed.
 watch()
 {
     touch -d '1 hour ago' mark
@@ -62,7 +62,7 @@ watch()
 
 # ---- Nodes -------------------------------------------------------------------------------------------------------------
 
-# A node that ends by itself has failed, unless somebody else took its port while it was dead.
+# A node that exits by itself has failed, unless another process took its port while it was down.
 check_lives()
 {
     for node in $nodes; do
@@ -84,7 +84,7 @@ kill_node()
 
 # ---- Rounds ---------------------------------------------------------------------------------------------------------
 
-# flush_all FILE...: until each is confirmed. `flush` takes them in their order, and stops at the first that fails.
+# flush_all FILE...: retries until each file is confirmed. `flush` sends them in order, and stops at the first failure.
 flush_all()
 {
     tries=600
@@ -104,7 +104,7 @@ draw()
     drawn=$((seed / 65536 % $1))
 }
 
-# Most moments are early: while files are stored and fetched, and while the last victim starts.
+# Most kills come early: while files are being stored and fetched, and while the last victim starts.
 run_round()
 {
     first=$((files * (round - 1) / rounds + 1))
@@ -123,7 +123,7 @@ run_round()
     check_lives
 }
 
-# ---- The end --------------------------------------------------------------------------------------------------------
+# ---- Final checks ---------------------------------------------------------------------------------------------------
 
 are_complete()
 {

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Real nodes whose network is slow, cut or silent. Each has a network namespace of its own, behind one bridge, and none
-# reaches any other network.
+# Tests real nodes whose network is slow, partitioned or dropping packets. Each node has its own network namespace on
+# one bridge, and cannot reach any other network.
 # usage: network_faults.sh PROGRAM
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -30,7 +30,7 @@ address_of()
     *) echo 10.0.0.3 ;;
     esac
 }
-# inside NODE COMMAND...: in its namespace, where its control address is the default one.
+# inside NODE COMMAND...: runs the command in the node's namespace, where the default control address reaches the node.
 inside()
 {
     space=/run/netns/$1
@@ -46,7 +46,7 @@ connect()
     ip -n "$1" link set lo up
     ip -n "$1" link set eth0 up
 }
-# start_inside NODE ARGUMENT...: no pull is ended by its own time limit before the test is.
+# start_inside NODE ARGUMENT...: starts the node with a pull timeout that is longer than the test.
 start_inside()
 {
     name=$1
@@ -56,7 +56,7 @@ start_inside()
     await_start
 }
 
-# silence NODE NODE, end_silence NODE NODE: what one sends to the other gets lost, and neither is told.
+# silence NODE NODE, end_silence NODE NODE: starts or stops silently dropping the packets between two nodes.
 silence()
 {
     ip -n "$1" neighbour replace "$(address_of "$2")" lladdr 02:00:00:00:00:99 dev eth0 nud permanent
@@ -68,14 +68,14 @@ end_silence()
     ip -n "$2" neighbour delete "$(address_of "$1")" dev eth0
 }
 
-# ---- Files and what nodes say --------------------------------------------------------------------------------------
+# ---- Files and node status -----------------------------------------------------------------------------------------
 
-# says NODE TEXT: does its status?
+# says NODE TEXT: succeeds if the node's status contains TEXT.
 says()
 {
     inside "$1" "$program" status --json >"$1.status" && grep -q "$2" "$1.status"
 }
-# flush NODE COUNT: new files. Fails unless all are confirmed; those that are go to confirmed.txt.
+# flush NODE COUNT: flushes new files, and lists the confirmed ones in confirmed.txt. Fails unless all are confirmed.
 made=0
 flush()
 {
@@ -93,7 +93,7 @@ has_confirmed()
     hashes "$1" | sort | comm -13 - expected.txt >lacking.txt
     [ ! -s lacking.txt ]
 }
-# expect_files SECONDS NODE...: each has all files that were confirmed.
+# expect_files SECONDS NODE...: waits until each node has all confirmed files.
 expect_files()
 {
     seconds=$1
@@ -103,7 +103,7 @@ expect_files()
             fail "$story: $node lacks $(wc -l <lacking.txt) confirmed files after $seconds s: $(tail -n 3 "$node.log")"
     done
 }
-# The same files, under the same manifest, and all are ready.
+# Succeeds if all nodes are ready, and have the same files and the same manifest.
 are_alike()
 {
     for node in $nodes; do
@@ -121,7 +121,7 @@ expect_alike()
     expect_files 1 $nodes
 }
 
-# ---- Stories -------------------------------------------------------------------------------------------------------
+# ---- Test cases ----------------------------------------------------------------------------------------------------
 
 others_lead()
 {

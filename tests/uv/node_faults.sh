@@ -1,6 +1,6 @@
 #!/bin/sh
-# Real nodes on loopback whose surroundings are wrong: an emptied disk, a certificate of another authority, clocks that are
-# apart, a full disk.
+# Tests real nodes on loopback in a faulty environment: a wiped disk, a certificate from another CA, clock skew, and a
+# full disk.
 # usage: node_faults.sh PROGRAM
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -10,7 +10,7 @@ set -- "$(realpath "$1")" "$here/../.."
 # shellcheck source=tests/uv/nodes.sh
 . "$here/nodes.sh"
 
-# tells NAME PATTERN: does its log?
+# tells NAME PATTERN: succeeds if the node's log matches PATTERN.
 tells()
 {
     grep -Eq -- "$2" "$1.log"
@@ -20,16 +20,17 @@ is_same()
     hashes writer >writer.sums
     hashes "$1" | cmp -s writer.sums -
 }
-# expect_copy NAME CONTROL: it becomes ready, with the writer's files.
+# expect_copy NAME CONTROL: checks that the node becomes ready, with the writer's files.
 expect_copy()
 {
     until_true 20 "$program" status --node "$2" || fail "$1 is not ready: $(cat "$1.log")"
     until_true 10 is_same "$1" || fail "$1 has other files than the writer"
 }
 
-# ---- Clocks: stamps are taken within 300 s -------------------------------------------------------------------------
+# ---- Clocks: timestamps are accepted within 300 s ------------------------------------------------------------------
 
-# start_at SECONDS NAME: with a clock that is so far ahead. The command faketime would start a second process.
+# start_at SECONDS NAME: starts the node with its clock SECONDS ahead. It avoids the faketime command, which would start
+# a second process.
 start_at()
 {
     launch "$2" env LD_PRELOAD="$faketime" FAKETIME="$1" "$program" node --data "$2" --listen 127.0.0.1:0 \
@@ -55,9 +56,9 @@ check_clocks()
     ! "$program" status --node "$ahead" >out.txt || fail "a node that nobody lets in is ready: $(cat out.txt)"
 }
 
-# ---- Authorities ----------------------------------------------------------------------------------------------------
+# ---- Certificate authorities ----------------------------------------------------------------------------------------
 
-# make_certificate AUTHORITY NAME: NAME.pem and NAME.key, for 127.0.0.1.
+# make_certificate AUTHORITY NAME: writes NAME.pem and NAME.key, for 127.0.0.1.
 make_certificate()
 {
     [ -e "$1.ca" ] || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj "/CN=$1" \
@@ -94,7 +95,7 @@ check_authorities()
 
 # ---- An emptied disk --------------------------------------------------------------------------------------------------
 
-# lose NAME PID: the process and all that it stored.
+# lose NAME PID: kills the process, and deletes its data.
 lose()
 {
     kill -KILL "$2"
@@ -114,7 +115,7 @@ check_lost_disk()
 
 # ---- A full disk --------------------------------------------------------------------------------------------------------
 
-# A disk that only this node sees, and that goes with it.
+# Starts a node on a small disk that only it sees, and that disappears with it.
 start_on_small_disk()
 {
     mkdir small

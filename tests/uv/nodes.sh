@@ -1,5 +1,5 @@
-# Real nodes on loopback, for tests in sh; sourced. The caller has sourced tests/cli/lib.sh, which sets $program and the
-# folder in which the nodes' folders and logs are.
+# Helpers that run real nodes on loopback, sourced by shell tests. The caller must first source tests/cli/lib.sh, which
+# sets $program and the working folder for the nodes' data and logs.
 # shellcheck shell=sh disable=SC2034,SC2154 # variables that go in and out
 pids=
 trap '[ -z "$pids" ] || kill -KILL $pids 2>/dev/null; rm -rf "$scratch"' EXIT
@@ -18,7 +18,7 @@ until_true()
     done
 }
 
-# launch NAME COMMAND...: the node NAME, whose log is NAME.log. Sets $pid.
+# launch NAME COMMAND...: starts the node NAME, whose log is NAME.log. Sets $pid.
 launch()
 {
     name=$1
@@ -29,7 +29,7 @@ launch()
     pids="$pids $pid"
 }
 
-# Sets $peers, $consensus and $control, which are addresses, when the last node launched has started.
+# Waits until the last launched node has started, and sets the addresses $peers, $consensus and $control.
 await_start()
 {
     tries=100
@@ -46,7 +46,7 @@ await_start()
     control=127.0.0.1:$(sed -n 's/.*control port \([0-9]*\).*/\1/p' "$name.log")
 }
 
-# start NAME ARGUMENT...: sets $pid, $peers, $consensus and $control. The system gives the ports. Without seeds the node
+# start NAME ARGUMENT...: sets $pid, $peers, $consensus and $control. Ports are ephemeral. Without seeds the node
 # forms a cluster.
 start()
 {
@@ -60,15 +60,15 @@ start()
     await_start
 }
 
-# note_node: the node that started last keeps its addresses and its process in NAME.where and NAME.pid.
+# note_node: saves the addresses and the pid of the last started node in NAME.where and NAME.pid.
 note_node()
 {
     echo "$peers $consensus $control" >"$name.where"
     echo "$pid" >"$name.pid"
 }
 
-# start_again NAME ARGUMENT...: one of $nodes, at the same addresses. Its name is its role, with or without a number. Former logs
-# are in NAME.lives.
+# start_again NAME ARGUMENT...: restarts one of $nodes at the same addresses. NAME is its role, optionally with a
+# number. Earlier logs are kept in NAME.lives.
 start_again()
 {
     again=$1
@@ -84,7 +84,7 @@ start_again()
     note_node
 }
 
-# stop PID: sets $code. Its number may soon be another's, so it is forgotten.
+# stop PID: stops the process and sets $code. The pid is then forgotten, since it may be reused.
 stop()
 {
     code=0
@@ -92,7 +92,7 @@ stop()
     pids=$(echo "$pids " | sed "s/ $1 / /; s/ *$//")
 }
 
-# expect_voters COUNT CONTROL: waits for them, since two voters cannot lose one.
+# expect_voters COUNT CONTROL: waits for COUNT voters, since a cluster of two voters cannot survive losing one.
 has_voters()
 {
     "$program" status --json --node "$2" | grep -q "\"voters\":$1,"
@@ -115,7 +115,7 @@ give()
     until_true 20 has_one_file "$1" || fail "$name does not register $file"
 }
 
-# hashes NAME: of all files that the node has, by their paths.
+# hashes NAME: prints the hashes of all the node's files, by path.
 hashes()
 {
     (cd "$1/files" && find . -name '*.parquet' -type f -print0 | LC_ALL=C sort -z | xargs -0 -r sha256sum)

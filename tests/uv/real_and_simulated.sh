@@ -1,12 +1,13 @@
 #!/bin/sh
-# Plays one story with real processes and in the simulator, and compares the replication lag: three nodes are restarted in turn,
-# as a StatefulSet updates them, while files are flushed at a steady rate (scenarios/rotation/stateful_set.lua). The simulator
-# gets the figures of this machine from `replisim calibrate`, and nothing else.
+# Runs one scenario with real processes and in the simulator, and compares the replication lag: three nodes are
+# restarted in turn, as a StatefulSet updates them, while files are flushed at a steady rate
+# (scenarios/rotation/stateful_set.lua). The simulator gets the measurements of this host from `replisim calibrate`, and
+# nothing else.
 #
 # usage: real_and_simulated.sh PROGRAM [RUNS [FOLDER]]
 #
-# A run takes half a minute; RUNS is 10 by default. The machine should have nothing else to do. FOLDER gets the figures of the
-# machine (machine.toml), the traces of real runs (real/) and the simulated ones (simulated.db), for other reports.
+# A run takes half a minute; RUNS is 10 by default. The host should otherwise be idle. FOLDER gets the measurements of
+# the host (machine.toml), the traces of real runs (real/) and the simulated ones (simulated.db), for other reports.
 set -eu
 LC_ALL=C
 export LC_ALL
@@ -25,7 +26,8 @@ nodes="writer-1 reader-1 reader-2"
 
 # ---- One real run, in a folder of its own; the numbers are those of the scenario -------------------------------------------
 
-# Each file 50 to 150 ms after the one before it, or as soon as that was taken. What commands take must not add up.
+# Flushes each file 50 to 150 ms after the previous one, or as soon as that was accepted. The run time of the commands
+# must not accumulate.
 flush_all()
 {
     awk -v seed="$run" -v count="$files" 'BEGIN { srand(seed); while (count-- > 0) print 50 + int(rand() * 100) }' >pauses.txt

@@ -1,6 +1,7 @@
 #!/bin/sh
-# Three real nodes change their secret by three rollouts (docs/node.md). After each restart the node is given a file, which
-# must reach all. usage: secret_change.sh PROGRAM SOURCES
+# Three real nodes rotate their secret in three rollouts (docs/node.md). After each restart, a file is flushed to that
+# node, and must reach all nodes.
+# usage: secret_change.sh PROGRAM SOURCES
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
@@ -15,7 +16,7 @@ control_of()
     cut -d ' ' -f 3 "$1.where"
 }
 
-# use SECRET [SECOND]: for all that starts from now on. The second comes from a file, which may be empty.
+# use SECRET [SECOND]: sets the secrets for processes started from now on. The second is in a file, which may be empty.
 use()
 {
     export ARC_CLUSTER_SHARED_SECRET="$1" ARC_CLUSTER_SECOND_SHARED_SECRET_FILE=second.txt
@@ -44,7 +45,7 @@ restart()
     await_start
 }
 
-# roll CLIENT: restarts all, one at a time. Files are given with the secret CLIENT.
+# roll CLIENT: restarts all nodes, one at a time. Flushes are signed with the secret CLIENT.
 roll()
 {
     for rolled in $nodes; do
@@ -77,7 +78,7 @@ use "$new"
 roll "$new"
 ! grep -h -e 'does not prove' -e 'authentication failed' ./*.lives ./*.log || fail "nodes refused each other"
 
-# ---- The old secret opens nothing ----
+# ---- The old secret is refused ----
 ! flush_with "$old" writer-1 || fail "the old secret still gives files"
 grep -q 'not signed with the secret' err.txt || fail "the old secret: $(cat err.txt)"
 use "$old" "$new"

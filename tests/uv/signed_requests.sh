@@ -70,7 +70,7 @@ done
 expect_voters 3 "$(control_of writer-1)"
 until_true 20 "$program" status --node "$(control_of writer-2)" || fail "writer-2 is not ready"
 
-# ---- Another writer knows the request, and tells it from a new one with the same bytes ----
+# ---- Another writer recognizes the request, and distinguishes it from a new one with the same bytes ----
 sign first flush a one
 sign second flush a two
 sign first-anew flush a one
@@ -127,7 +127,7 @@ until_true 20 grep -qx new "reader/files/$folder/d.parquet" || fail "the reader 
 kill_node writer-1
 kill_node reader
 
-# ---- Alone, it accepts what is new to it, and overwrites nothing ----
+# ---- In isolation, writer-2 accepts requests that are new to it, and overwrites nothing ----
 start_again writer-2 --config "$snapshots"
 await_start
 "$program" delete --node "$(control_of writer-2)" "$folder/a.parquet" 2>alone.txt &
@@ -140,7 +140,7 @@ send first writer-2 '\(409\|503\)'
 ! wait "$client" || fail "a deletion succeeds without a leader"
 grep -q 'has no leader' alone.txt || fail "the missing leader is not named: $(cat alone.txt)"
 
-# ---- The repetitions are dropped when the cluster is back, even after a kill ----
+# ---- The replayed requests are dropped when the cluster is back, even after a kill ----
 kill_node writer-2
 for node in $nodes; do
     start_again "$node" --config "$snapshots"

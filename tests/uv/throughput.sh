@@ -1,13 +1,13 @@
 #!/bin/sh
 # How fast a new reader fetches what a writer has: two real processes on loopback, in memory and on the disk. Each time
-# stands beside that of `sha256sum` for the same files in the same run, which a busy machine slows down as much.
+# is compared with `sha256sum` of the same files in the same run, which a busy host slows down equally.
 #
 # usage: throughput.sh PROGRAM [--only NAME] [KEY=VALUE...]
 #   --only      one of the measurements, by the name in the first column
 #   KEY=VALUE   settings of both nodes, such as replication_pull_workers=16
 #
 # `start` counts from the reader's start to its last file, `fetch` from its first file to its last, and `ratio` compares
-# that with `sum`; `cpu` is what each process used of the processors meanwhile. It fails when a fetch takes more than
+# that with `sum`; `cpu` is the CPU time that each process used meanwhile. It fails when a fetch takes more than
 # twice as long as sha256sum (small files: ten times), or when a process needs 64 MiB for one large file.
 #
 # BENCH_DISK is a folder on a disk, with room for 12 GiB; default: /var/tmp.
@@ -45,7 +45,7 @@ now()
     date +%s.%N
 }
 
-# make_files COUNT BYTES: with other bytes in each. One file alone is mostly a hole.
+# make_files COUNT BYTES: creates files with distinct contents. If COUNT is 1, the file is mostly sparse.
 make_files()
 {
     mkdir made
@@ -58,13 +58,13 @@ make_files()
     fi
 }
 
-# cpu PID: seconds of the processors that it has used.
+# cpu PID: prints the CPU seconds that the process has used.
 cpu()
 {
     awk -v ticks="$(getconf CLK_TCK)" '{ print ($14 + $15) / ticks }' "/proc/$1/stat"
 }
 
-# peak PID: of its memory, in MiB.
+# peak PID: prints the peak memory of the process in MiB.
 peak()
 {
     awk '/^VmHWM/ { print int($2 / 1024) }' "/proc/$1/status"
@@ -75,13 +75,13 @@ has_all()
     [ "$(find reader/files -name '*.parquet' -type f 2>/dev/null | wc -l)" -eq "$1" ]
 }
 
-# The times at which the first and the last file came under their names.
+# Prints the times at which the first and the last file appeared under their final names.
 came()
 {
     find reader/files -name '*.parquet' -type f -printf '%C@\n' | sort -n | sed -n '1p;$p' | tr '\n' ' '
 }
 
-# measure NAME FOLDER COUNT BYTES RATIO: no more than that
+# measure NAME FOLDER COUNT BYTES RATIO: fails if the fetch takes more than RATIO times as long as sha256sum.
 measure()
 {
     [ -z "$only" ] || [ "$only" = "$1" ] || return 0

@@ -1,13 +1,13 @@
-# Makes of the trace of a simulated run (run --trace FILE.jsonl) what real nodes would have written: a file a node in the folder
-# DIR, on a wall clock, without what only a simulator knows. The clock of one NODE may be ahead.
+# Converts the trace of a simulated run (run --trace FILE.jsonl) to what real nodes would have written: one file per
+# node in DIR, with wall-clock times, and without events that only a simulator sees. The clock of one NODE may be ahead.
 # usage: awk -v dir=DIR [-v ahead=NODE:SECONDS] -f real.awk FILE
 function text(key)
 {
     if (!match($0, "\"" key "\":\"[^\"]*\"")) return ""
     return substr($0, RSTART + length(key) + 4, RLENGTH - length(key) - 5)
 }
-# The story begins at 2026-04-11T16:00:00Z, as the stamps of registrations have it. Floating point cannot hold so many
-# nanoseconds: the first digits stand alone.
+# The scenario starts at 2026-04-11T16:00:00Z, matching the timestamps of registrations. A double cannot hold this many
+# nanoseconds, so the leading digits are printed separately.
 function stamp(node, extra) { return sprintf("1775%015.0f", 923189000000000 + now + (node == off[1] ? off[2] * 1e9 : 0)) }
 function mark(node, name, what)
 {

@@ -1,4 +1,4 @@
-# Takes result.json, a line for each part, and prints the refills in `lag_parts` as lag.awk does.
+# Reads result.json, split into one line per part, and prints the refills in `lag_parts` in the format of trace.awk.
 function number(key)
 {
     if (!match($0, "\"" key "\":[0-9.e-]+")) return ""

@@ -1,6 +1,6 @@
-# Replication lag, computed again from an event trace (run --trace FILE.jsonl) and nothing else. Prints the first seven
-# columns of lag.csv for each copy, and "refill NODE ARRIVED OTHERS MAX" for what was had, lost and owed again.
-# A file is held from the node's `published` until its disk shows it no more (`gone-...`).
+# Recomputes replication lag from an event trace (run --trace FILE.jsonl) alone. Prints the first seven columns of
+# lag.csv for each copy, and "refill NODE ARRIVED OTHERS MAX" for files that a node lost and had to fetch again. A node
+# holds a file from its `published` event until a `gone-...` event.
 
 function text(key)
 {
@@ -14,7 +14,8 @@ function number(key)
     return substr($0, RSTART + length(key) + 3, RLENGTH - length(key) - 3) + 0
 }
 
-# A run may have several clusters, and a node owes the files of its own: "green/reader-1" those that begin with "green/:".
+# A run may have several clusters. A node needs only its own cluster's files: for "green/reader-1", those that begin
+# with "green/:".
 function cluster_of(node)
 {
     return match(node, ".*/") ? substr(node, 1, RLENGTH) : ""
@@ -58,13 +59,13 @@ function arrive(node, path, copy)
         say(copy, node, path, sprintf("%.9f", (now - from[copy]) / 1e9), closing && now > closing ? "after_story" : "arrived")
 }
 
-# Was the version that the node has made after the committed one?
+# Returns whether the node's version of the file is newer than the committed one.
 function is_newer(node, path)
 {
     return held[node, path] != "" && made[path, held[node, path]] > made[path, current[path]]
 }
 
-# All that is committed and not held by the node, which runs.
+# Records every committed file that the running node is missing.
 function look(node, why, path)
 {
     for (path in current) if (held[node, path] != current[path] && !is_newer(node, path)) owe(node, path, why)
@@ -80,7 +81,7 @@ function lose(node, path)
     else if (path in current) owe(node, path, "refill")
 }
 
-# What went with the end of a life is owed from the next one on.
+# Ends the node's process. Files that were lost with it count as missing from the next start.
 function end_life(node, copy, name)
 {
     up[node] = 0
@@ -93,7 +94,7 @@ function end_life(node, copy, name)
     }
 }
 
-# The disks of two nodes change places.
+# Swaps the disks of two nodes.
 function swap(node, other, path, kept)
 {
     for (path in known) {
@@ -104,7 +105,7 @@ function swap(node, other, path, kept)
     lossy[node] = lossy[other] = 1
 }
 
-# It never starts again, and owes nothing that was committed after its end.
+# Retires a node: it never starts again, and needs no file that was committed after it stopped.
 function retire(node, copy, name)
 {
     retired[node] = 1
@@ -115,7 +116,7 @@ function retire(node, copy, name)
     }
 }
 
-# Of each command the first node that applies it counts; a restart applies the log again.
+# Counts each command only at the first node that applies it, since a restart applies the log again.
 function is_news(node, index_now, cluster)
 {
     index_now = number("value")
@@ -131,11 +132,11 @@ function lapse(path, why, node)
     for (node in born) if ((node SUBSEP path) in open) say(node SUBSEP path, node, path, "", why)
 }
 
-!/"mark":|"note":"life-|"name":"(published|registered|deleted)"/ { next } # most lines
+!/"mark":|"note":"life-|"name":"(published|registered|deleted)"/ { next } # skips most lines
 { now = number("time_ns"); node = text("node"); path = in_cluster(node, text("path")) }
 
 /"mark":"phase"/ { if (text("text") == "story") story = now; else closing = now }
-/"mark":"rest"/ { exit } # what follows are the checks of restarts
+/"mark":"rest"/ { exit } # the rest of the trace is the restart checks
 /"note":"life-begins"/ {
     node = text("text")
     is_first = !(node in born)
@@ -148,7 +149,7 @@ function lapse(path, why, node)
 /"mark":"replaced"/ { retire(node) }
 /"mark":"volume-taken"/ { swap(node, text("text")) }
 
-# Who publishes a newer version of its own (value 1) has lost nothing by that.
+# A node that publishes its own newer version (value 1) has not lost the file.
 /"name":"published"/ && !/"error"/ {
     was_held = path in current && held[node, path] == current[path]
     known[path] = 1
@@ -172,7 +173,7 @@ function lapse(path, why, node)
 END {
     for (copy in open) {
         split(copy, name, SUBSEP)
-        # Who is down when the story ends is not started again.
+        # A node that is down when the scenario ends is not restarted.
         if (up[name[1]] || ended[name[1]] > closing) say(copy, name[1], name[2], "", "missing")
         else if (from[copy] < ended[name[1]]) say(copy, name[1], name[2], "", "retired")
     }

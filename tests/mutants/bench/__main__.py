@@ -1,4 +1,4 @@
-"""The bench of planted defects: what each option of run.sh does."""
+"""Implements the options of run.sh, the bench of planted defects."""
 import json
 import shlex
 import shutil
@@ -27,12 +27,12 @@ Result = TypeVar("Result")
 
 
 def each_trial(defects: list[Defect], builds: Builds, jobs: int, work: Callable[[Trial], Result]) -> Iterator[Result]:
-    """Does the work for each defect in a scratch folder of its own, and gives the results as they come."""
+    """Runs the work for each defect in its own scratch folder, and yields the results as they finish."""
     def in_scratch(defect: Defect) -> Result:
         with tempfile.TemporaryDirectory(prefix="planted-") as scratch:
             return work(Trial(defect, builds, Path(scratch)))
 
-    # A patch that does not apply is told before anything is built.
+    # Report a patch that does not apply before building anything.
     for defect in defects:
         with tempfile.TemporaryDirectory(prefix="planted-") as scratch:
             apply(defect, Path(scratch))
@@ -86,7 +86,7 @@ def try_canary(options: Namespace) -> bool:
     budget = min(CANARY_SECONDS, options.budget)
 
     def work(trial: Trial) -> score.Row:
-        # The run that found it last time mostly does so again, which saves the search.
+        # The run that found the defect last time usually finds it again, which saves the search.
         notices = look(trial, [Run(row.stage, row.run, int(row.seed))], budget) or search(
             trial, Library(builds.plain, options.out / "costs.json"), Plan("never", False, budget))
         return score.row_of(trial.defect, notices, trial.count, trial.seconds)
@@ -104,12 +104,12 @@ class Searched:
     defect: Defect
     row: score.Row
     notices: list[Notice]
-    counts: dict[str, int]  # of runs, by stage
+    counts: dict[str, int]  # number of runs, by stage
     is_recalled: bool
 
 
 def search_or_recall(trial: Trial, library: Library, plan: Plan, setting: str, options: Namespace) -> Searched:
-    """A kept result counts if the patch and `setting` are the same."""
+    """Reuses a stored result if the patch and `setting` are unchanged."""
     file = options.out / f"{trial.defect.name}.json"
     key = f"{setting} {hash_of([trial.defect.patch])}"
     kept = json.loads(file.read_text()) if file.exists() and not options.fresh else {}

@@ -1,4 +1,4 @@
-"""Checks what the head of a patch says under "found by"."""
+"""Checks the claims under "found by" in the header of a patch."""
 from typing import Iterator, Sequence
 
 from defect import FOLDER, ROOT, Refusal
@@ -6,8 +6,8 @@ from process import call
 from search import Library, Plan, first_round
 from trial import Run, Trial
 
-SEEDS = (1, 2)  # those of the ordinary tests
-# These depend on what a story asks for, so they are no substitute for a property in the stories of users.
+SEEDS = (1, 2)  # the seeds of the ordinary tests
+# These depend on a scenario's own checks, so they cannot replace a property in users' scenarios.
 OF_THE_STORY = ("scenario-check", "liveness")
 
 
@@ -30,7 +30,7 @@ def judge_real_node(trial: Trial, kind: str, items: tuple[str, ...]) -> tuple[bo
 
 
 def judge_only(trial: Trial, library: Library, wanted: str) -> tuple[bool, str]:
-    """In the first round of scenarios and random faults this property is violated, and no other."""
+    """Checks that the first round of scenarios and random faults violates this property and no other."""
     count = 0
     for run in first_round(trial, library, Plan("never", True, float("inf"))):
         properties = [cause for cause in trial.notice(run) if cause not in OF_THE_STORY and not cause.startswith("(")]
@@ -41,7 +41,7 @@ def judge_only(trial: Trial, library: Library, wanted: str) -> tuple[bool, str]:
 
 
 def judge(trial: Trial, library: Library, kinds: Sequence[str]) -> Iterator[tuple[bool, str]]:
-    """For each claim of these kinds: whether it is true, and what it is."""
+    """Yields, for each claim of these kinds, whether it holds and its description."""
     for kind, names in trial.defect.claims:
         if kind not in kinds:
             continue

@@ -1,4 +1,4 @@
-"""A planted defect: a patch, and what its head says."""
+"""A planted defect: a patch and the fields of its header."""
 import difflib
 import re
 from dataclasses import dataclass
@@ -21,8 +21,8 @@ class Defect:
     patch: Path
     about: str
     difficulty: Optional[int]
-    claims: tuple[tuple[str, tuple[str, ...]], ...]  # of "found by": a kind, and names
-    files: tuple[str, ...]  # that the patch changes, from the root
+    claims: tuple[tuple[str, tuple[str, ...]], ...]  # from "found by": a kind, and names
+    files: tuple[str, ...]  # the patched files, relative to the root
 
 
 def every_name() -> list[str]:

@@ -6,7 +6,7 @@ from typing import Iterable
 
 
 def write_whole(file: Path, text: str) -> None:
-    """An interruption leaves the old file or the new one."""
+    """Writes atomically: an interruption leaves the old file or the new one."""
     file.parent.mkdir(parents=True, exist_ok=True)
     unfinished = file.with_name(f".{file.name}.{os.getpid()}")
     unfinished.write_text(text)
@@ -14,7 +14,7 @@ def write_whole(file: Path, text: str) -> None:
 
 
 def hash_of(places: Iterable[Path]) -> str:
-    """Of the contents of these files, and of all files in these folders."""
+    """Hashes the contents of these files, and of all files in these folders."""
     digest = hashlib.sha256()
     for place in places:
         for file in sorted(place.rglob("*")) if place.is_dir() else [place]:

@@ -67,5 +67,5 @@ def read_options(words: list[str]) -> argparse.Namespace:
     for flag in ("--list", "--build", "--canary", "--record"):
         modes.add_argument(flag, action="store_true")
     modes.add_argument("--named", choices=("quick", *CLAIM_KINDS))
-    # An ID behind a bare --named is not its value.
+    # An ID after a bare --named is not the option's value.
     return parser.parse_intermixed_args(["--named=quick" if word == "--named" else word for word in words])

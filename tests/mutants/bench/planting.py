@@ -28,7 +28,7 @@ def must(command: list[str], folder: Path, failure: str) -> str:
 
 
 class Build:
-    """The build of the honest sources by a preset. It is brought up to date when it is first needed."""
+    """A preset's build of the unpatched sources. It is updated on first use."""
 
     def __init__(self, preset: str, targets: list[str]) -> None:
         self.preset = preset
@@ -37,7 +37,7 @@ class Build:
         self._lock = threading.Lock()
 
     def make(self) -> Path:
-        """Returns the honest program."""
+        """Returns the unpatched program."""
         with self._lock:
             if self._targets:
                 print(f"bringing build/{self.preset} up to date", file=sys.stderr, flush=True)
@@ -54,12 +54,12 @@ class Build:
 
     @cached_property
     def commands(self) -> dict[str, str]:
-        """By the file that each makes."""
+        """Maps each output file to the command that builds it."""
         return {row["output"]: row["command"] for row in json.loads(self._ask_ninja("compdb")) if row["command"]}
 
     @cached_property
     def objects(self) -> dict[str, set[str]]:
-        """By the source or header that goes into them."""
+        """Maps each source or header to the object files that depend on it."""
         found = defaultdict(set)
         made = ""
         for line in self._ask_ninja("deps").splitlines():
@@ -78,14 +78,14 @@ class Planted:
         self._build = build
         self._scratch = scratch
         self._sources = scratch / "sources"
-        # What stands for a word of a command: patched sources now, and each output once it is made.
+        # Maps command arguments to their replacements: patched sources now, and each output once it is built.
         self._instead = {str(ROOT / file): str(self._sources / file) for file in defect.files}
         self._stale = {made for source in self._instead for made in build.objects.get(source, ())}
         self._seen: set[str] = set()
         apply(defect, self._sources)
 
     def made(self, output: str) -> Path:
-        """This output of the build with the defect; the honest one where the defect is no part of it."""
+        """Returns this output built with the defect, or the unpatched one if the defect does not affect it."""
         if output not in self._seen:
             self._seen.add(output)
             self._make(output)
@@ -117,7 +117,7 @@ class Planted:
                 must(command, self._build.folder, f"{self._defect.patch} does not build")
 
     def _for_patched_sources(self, words: list[str], output: str) -> list[str]:
-        """Patched headers hide honest ones, and a defect may leave something unused."""
+        """Patched headers shadow the originals, and a defect may leave something unused."""
         self._instead[output + ".d"] = str(self._scratch / "unused.d")
         at = next(at for at, word in enumerate(words) if word.startswith("-I"))
         return [*words[:at], f"-I{self._sources}", *words[at:], "-w", f"-ffile-prefix-map={self._sources}=."]

@@ -1,4 +1,4 @@
-"""Other programs: their output, and the processor time that they took."""
+"""Runs other programs, and captures their output and CPU time."""
 import os
 import subprocess
 import tempfile
@@ -7,16 +7,16 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Mapping, Optional, Sequence
 
-# Set at Ctrl-C. The terminal ends the programs that run, and how they ended must not count.
+# Set on Ctrl-C. The terminal kills the running programs, so their exit codes must be ignored.
 interrupted = threading.Event()
 
 
 @dataclass(frozen=True)
 class Ended:
-    code: int  # negative: the signal that ended it
+    code: int  # negative if a signal ended the program
     out: str
     err: str
-    seconds: float  # of the processor, its children included
+    seconds: float  # CPU time, including child processes
 
 
 def call(command: Sequence[object], folder: Path, variables: Optional[Mapping[str, str]] = None) -> Ended:

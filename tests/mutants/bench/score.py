@@ -20,12 +20,12 @@ class Row:
     """One defect, and the run that noticed it first."""
     defect: str
     difficulty: str
-    stage: str  # "survived" if none did
+    stage: str  # "survived" if no run noticed the defect
     run: str
     seed: str
     runs: str
     seconds: str
-    by: str  # all causes of all runs that noticed it, in their order
+    by: str  # the causes from all runs that noticed it, in run order
 
 
 def row_of(defect: Defect, notices: list[Notice], runs: int, seconds: float) -> Row:
@@ -56,7 +56,7 @@ def describe(row: Row) -> str:
 
 
 def next_steps(row: Row, patch: str, counts: dict[str, int]) -> list[str]:
-    """How to see a defect that was found; of a survivor, how far the search came."""
+    """Describes how to reproduce a defect that was found, or how far the search got for one that survived."""
     if row.stage == "survived":
         made = ", ".join(f"{counts.get(stage, 0)} {name}" for stage, name in STAGE_NAMES.items())
         return [f"runs within the --budget: {made}"]
@@ -81,7 +81,7 @@ def sums(rows: list[Row], has_unit_tests: bool) -> str:
 
 
 def draw_survival(rows: list[Row], file: Path) -> Optional[Path]:
-    """None where gnuplot is missing."""
+    """Returns None if gnuplot is missing."""
     if shutil.which("gnuplot") is None:
         return None
     difficulties = sorted({row.difficulty for row in rows})

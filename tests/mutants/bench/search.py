@@ -1,4 +1,4 @@
-"""Looks for a defect as a user would who does not know it: cheap runs first."""
+"""Searches for a defect without knowing where it is, as a user would: cheap runs first."""
 import json
 import sys
 import threading
@@ -23,19 +23,19 @@ class Notice:
     name: str
     seed: int
     causes: list[str]
-    runs: int  # until then, this one included
+    runs: int  # runs so far, including this one
     seconds: float
 
 
 @dataclass(frozen=True)
 class Plan:
     unit_tests: str  # "by cost", "last" or "never"
-    goes_on: bool  # to the end of the first round, whatever has noticed
+    goes_on: bool  # finish the first round even after the defect is noticed
     budget_seconds: float
 
 
 class Library:
-    """The scenarios, the cheapest first. What each takes is measured once, and kept in a file."""
+    """The scenarios, cheapest first. The cost of each is measured once and cached in a file."""
 
     def __init__(self, build: Build, file: Path) -> None:
         self._build = build
@@ -66,7 +66,7 @@ class Library:
 
 
 def unit_runs(trial: Trial, is_near: bool) -> Iterator[Run]:
-    """The near tests are named after a file that the patch changes."""
+    """A test is near if it is named after a patched file."""
     stems = [Path(file).stem for file in trial.defect.files]
     for name in trial.builds.unit_tests:
         if is_near == any(stem.startswith(name.partition(".")[2]) for stem in stems):
@@ -102,7 +102,7 @@ def look(trial: Trial, runs: Iterable[Run], budget_seconds: float, goes_on: bool
 
 
 def search(trial: Trial, library: Library, plan: Plan) -> list[Notice]:
-    """Empty: the defect survived."""
+    """The result is empty if the defect survived."""
     notices = look(trial, first_round(trial, library, plan), plan.budget_seconds, plan.goes_on)
     if not notices and trial.seconds < plan.budget_seconds:
         notices = look(trial, later_rounds(library), plan.budget_seconds)

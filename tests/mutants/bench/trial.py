@@ -1,4 +1,4 @@
-"""The runs that one defect is put to: unit tests and scenarios, in the ordinary build or under sanitizers."""
+"""The runs that test one defect: unit tests and scenarios, in the ordinary build or under sanitizers."""
 import json
 import signal
 from collections import Counter
@@ -17,21 +17,21 @@ SANITIZER_SLOWDOWN = 10
 @dataclass(frozen=True)
 class Run:
     stage: str  # unit, library, random or sanitized
-    name: str  # of the test, or of the scenario as in fetch/coalesced
+    name: str  # a test, or a scenario such as fetch/coalesced
     seed: int = 0
     usual_seconds: float = 5.0  # without a defect
 
 
 @dataclass(frozen=True)
 class UnitTest:
-    output: str  # of the build
+    output: str  # a file of the build
     arguments: list[str]
     folder: Path
     variables: dict[str, str]
 
 
 class Builds:
-    """The honest builds that defects are planted in."""
+    """The unpatched builds that defects are planted in."""
 
     def __init__(self, has_unit_tests: bool, is_made: bool) -> None:
         self.plain = Build("check", [] if is_made else ["all" if has_unit_tests else "replisim"])
@@ -39,7 +39,7 @@ class Builds:
 
     @cached_property
     def unit_tests(self) -> dict[str, UnitTest]:
-        """Those that are programs of the build. The others look at the text of the sources."""
+        """Returns the tests that are compiled programs. The others only inspect the source text."""
         self.plain.make()
         listed = must(["ctest", "--show-only=json-v1", "-L", "unit"], self.plain.folder, "ctest lists no tests")
         tests = {}
@@ -58,7 +58,7 @@ class Builds:
 def run_scenario(program: Path, run: Run) -> Ended:
     """A defect may loop or allocate without end, so there are limits."""
     seconds = 5 + 10 * run.usual_seconds
-    if run.stage == "sanitized":  # which reserves terabytes of addresses
+    if run.stage == "sanitized":  # ASan reserves terabytes of address space
         limits = [f"--cpu={int(seconds * SANITIZER_SLOWDOWN)}:"]
     else:
         limits = [f"--cpu={int(seconds)}:", f"--as={MEMORY_MIB << 20}"]
@@ -89,8 +89,8 @@ class Trial:
         self.defect = defect
         self.builds = builds
         self.scratch = scratch
-        self.seconds = 0.0  # of the processor, for runs with the defect
-        self.counts: Counter[str] = Counter()  # of those runs, by stage
+        self.seconds = 0.0  # CPU time of the runs with the defect
+        self.counts: Counter[str] = Counter()  # number of those runs, by stage
 
     @property
     def count(self) -> int:
@@ -105,7 +105,7 @@ class Trial:
         return Planted(self.defect, self.builds.sanitized, self.scratch / "sanitized")
 
     def notice(self, run: Run) -> list[str]:
-        """What notices the defect in this run. A run that fails without the defect too notices nothing."""
+        """Returns the checks that notice the defect in this run, or none if the run also fails without it."""
         if run.stage == "unit":
             return self._by_unit_test(self.builds.unit_tests[run.name])
         if run.stage == "sanitized":

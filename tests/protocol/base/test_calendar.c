@@ -1,4 +1,5 @@
-/* Dates and days against each other, and against dates that everybody knows. */
+/* Tests conversions between dates and day numbers, against each other and against well-known
+ * dates. */
 #include "protocol/base/calendar.h"
 #include "tests/lib/test.h"
 

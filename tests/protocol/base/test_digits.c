@@ -15,7 +15,7 @@ static void assert_decimal(uint64_t value)
                   "%s", wanted);
 }
 
-/* Every pair of digits, both sides of every power of ten, and the ends of both types. */
+/* Covers every pair of digits, both sides of every power of ten, and the limits of both types. */
 TEST(decimals_agree_with_printf)
 {
     for (uint64_t value = 0; value < 200; value += 1) {
@@ -34,7 +34,7 @@ TEST(decimals_agree_with_printf)
     assert_decimal((uint64_t)INT64_MIN);
 }
 
-/* Every value of a byte. */
+/* Covers every byte value. */
 TEST(hex_agrees_with_printf_and_is_read_back)
 {
     uint8_t bytes[RP_SHA256_SIZE], read[RP_SHA256_SIZE];
@@ -53,7 +53,7 @@ TEST(hex_agrees_with_printf_and_is_read_back)
     }
 }
 
-/* Every character at every place. */
+/* Tries every character at every position. */
 TEST(only_hex_digits_are_read)
 {
     static const char DIGITS[] = "0123456789abcdefABCDEF";

@@ -5,8 +5,8 @@
 
 #define ENTRY_COUNT 300
 
-/* Numbers that differ in their low or their high half come and go, and now and then memory runs out. After each
- * step every number is asked for. */
+/* Adds and removes numbers that differ in their low or high half, with occasional allocation
+ * failures. Looks up every number after each step. */
 TEST(finds_what_a_plain_list_has)
 {
     struct test_alloc memory;
@@ -46,7 +46,7 @@ TEST(finds_what_a_plain_list_has)
             rp_handles_remove(&handles, &entries[index]);
         }
     }
-    ck_assert_uint_eq(memory.live_count, 0); /* a large table goes with its last entry */
+    ck_assert_uint_eq(memory.live_count, 0); /* a large table is freed with its last entry */
     memory.fail_at = 0;
     ck_assert_int_eq(rp_handles_add(&handles, &entries[0]), 0);
     ck_assert_ptr_eq(rp_handles_find(&handles, entries[0].number), &entries[0]);

@@ -12,8 +12,8 @@
 
 struct item {
     struct rp_multimap_link link;
-    uint8_t key;     /* its own copy, spoilt when it leaves */
-    unsigned number; /* of the step that added it; 0: it is not in the map */
+    uint8_t key;     /* a private copy, overwritten on removal */
+    unsigned number; /* the step that added the item, or 0 if it is not in the map */
 };
 
 static struct test_alloc memory;
@@ -66,7 +66,7 @@ static bool agrees(uint8_t key)
 
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
-/* Items come and go at random: the latest, the oldest and those between. */
+/* Adds and removes items at random: the newest, the oldest and those between. */
 TEST(items_of_a_key_come_latest_first)
 {
     uint32_t random = 1;

@@ -14,7 +14,7 @@ static void setup(void)
     test_alloc_init(&memory);
 }
 
-/* "1 a.b=value|" for each assignment, then "!3 cause" if there was an error. */
+/* Writes "1 a.b=value|" for each assignment, then "!3 cause" if there was an error. */
 static void read_all(const char *text, char told[1024])
 {
     struct rp_toml toml;
@@ -55,7 +55,7 @@ static void check_reading(const struct reading *row)
 
 /* ---- Tests ------------------------------------------------------------------------------------- */
 
-/* What configuration files have in them. */
+/* Covers the syntax that configuration files use. */
 TEST(assignments_are_read_with_their_table, .end = 18)
 {
     static const struct reading rows[] = {
@@ -145,7 +145,8 @@ TEST(the_rest_is_refused_by_line_and_cause, .end = 23)
                   rows[_i].text, told, expected);
 }
 
-/* However a text ends, it is read within its bytes (the sanitizers watch), and memory comes back. */
+/* Every prefix of a text is parsed without reading past its end (checked by the sanitizers) and
+ * without leaks. */
 TEST(any_beginning_of_a_text_ends_well)
 {
     static const char WHOLE[] =

@@ -14,7 +14,7 @@ static struct test_alloc memory;
 static struct rp_entry_pool *pool;
 static struct rp_manifest *manifest;
 static uint64_t log_index;
-static char told[512]; /* by callbacks, since it was last emptied */
+static char told[512]; /* log of callbacks since the last reset */
 
 static void tell(const char *what, const struct rp_file_entry *entry)
 {
@@ -73,7 +73,7 @@ static void teardown(void)
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
-/* A version's hash says which rows are in it. */
+/* A version's hash encodes which rows it contains. */
 static struct rp_view hash_of(uint64_t rows)
 {
     static char texts[8][RP_SHA256_HEX + 1];
@@ -175,7 +175,7 @@ static void assert_told(const char *expected)
 
 /* ---- One merge ------------------------------------------------------------------------------- */
 
-/* Its output waits, and then takes the place of its sources with one command. */
+/* The output of a merge is pending at first, and then replaces its sources with one command. */
 TEST(output_takes_the_place_of_its_sources)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
@@ -200,14 +200,14 @@ TEST(cut_merge_comes_into_force_with_its_last_command)
     ck_assert_int_eq(put("d/o", 3, 2), 0);
     told[0] = '\0';
     ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0); /* its answer was lost */
+    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0); /* a retry after a lost answer */
     assert_told("");
     ck_assert(has("d/a") && is_waiting("d/o") && is_successor("d/a", "d/o"));
     ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
     assert_told("=d/o -d/a -d/b ");
 }
 
-/* Whatever a merge was made for has to be so still; else nothing of the command happens. */
+/* A merge command has no effect if the files that it was planned for have changed. */
 TEST(merge_of_what_has_changed_is_refused)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
@@ -219,14 +219,14 @@ TEST(merge_of_what_has_changed_is_refused)
     ck_assert(is_successor("d/a", "") && has("d/a") && has("d/b"));
     ck_assert_int_eq(replace("d/c", 8, "d/o"), RP_ERR_NOT_FOUND);
     ck_assert_int_eq(replace("d/a", 1, "d/nothing"), RP_ERR_NOT_FOUND);
-    ck_assert_int_eq(replace("d/a", 1, "d/b"), RP_ERR_NOT_FOUND); /* is in force */
+    ck_assert_int_eq(replace("d/a", 1, "d/b"), RP_ERR_NOT_FOUND); /* already in effect */
     ck_assert_int_eq(replace("d/o", 3, "d/o"), RP_ERR_NOT_FOUND);
     struct rp_batch_operation other = replace_of("d/a", 1, "d/o");
     other.replaced_by_sha256 = hash_of(5);
     ck_assert_int_eq(apply(&other, 1), RP_ERR_NOT_FOUND);
 }
 
-/* One source changes after it has named the output: the merge cannot come into force any more. */
+/* A source changes after it has named the output, so the merge can no longer take effect. */
 TEST(source_that_changes_leaves_the_merge, .end = 2)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
@@ -242,8 +242,8 @@ TEST(source_that_changes_leaves_the_merge, .end = 2)
     ck_assert(is_successor("d/b", ""));
 }
 
-/* Taking back is for an output that waits: a decision made before the merge came into force would
- * delete the only copy of its rows. */
+/* Only a pending output can be withdrawn. A withdrawal decided before the merge took effect would
+ * otherwise delete the only copy of its rows. */
 TEST(output_in_force_is_not_taken_back)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
@@ -255,7 +255,7 @@ TEST(output_in_force_is_not_taken_back)
     ck_assert(!has("d/o") && !is_waiting("d/o"));
 }
 
-/* The network may bring the registration of an output once more at any time. */
+/* The network may redeliver the registration of an output at any time. */
 TEST(repeated_registration_hides_no_rows)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
@@ -265,13 +265,14 @@ TEST(repeated_registration_hides_no_rows)
     ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
     ck_assert_int_eq(put("d/o", 1, 1), 0);
     ck_assert(!is_waiting("d/o"));
-    ck_assert_int_eq(put("d/o", 9, 0), 0); /* somebody writes it anew */
+    ck_assert_int_eq(put("d/o", 9, 0), 0); /* the file is written again */
     ck_assert_int_eq(put("d/o", 1, 1), RP_ERR_INVALID);
     ck_assert_int_eq(drop("d/o", false), 0);
-    ck_assert_int_eq(put("d/o", 1, 1), RP_ERR_INVALID); /* maybe nobody has it any more */
+    ck_assert_int_eq(put("d/o", 1, 1), RP_ERR_INVALID); /* every copy may be gone */
 }
 
-/* Older releases see files come and go by the same commands, and agree when the merge is over. */
+/* Arc's releases add and remove files by the same commands, and agree once the merge is
+ * complete. */
 TEST(releases_agree_on_a_merge)
 {
     struct rp_manifest *own = manifest;
@@ -306,8 +307,8 @@ static void restore(const struct rp_manifest *source, struct rp_manifest *target
     rp_block_release(block);
 }
 
-/* A node that gets a snapshot in the middle goes on as if it had applied all commands, and hears what
- * came into force meanwhile. */
+/* A node that gets a snapshot during a merge continues as if it had applied all commands, and gets
+ * callbacks for the merges that took effect meanwhile. */
 TEST(snapshot_carries_merges)
 {
     struct rp_manifest *own = manifest;
@@ -332,25 +333,25 @@ TEST(snapshot_carries_merges)
 
 /* ---- What a disk shows ----------------------------------------------------------------------- */
 
-/* `context`: the names that are there, "a b o" for "d/a", "d/b" and "d/o". */
+/* `context` lists the files on disk: "a b o" means "d/a", "d/b" and "d/o". */
 static bool is_on_disk(const void *context, const struct rp_file_entry *version)
 {
     const char *names = context;
     return strchr(names, version->path.bytes[2]) != NULL;
 }
 
-/* "d/a" and "d/b" became "d/o"; that and "d/c" became "d/p", which is in force. */
+/* "d/a" and "d/b" were merged into "d/o", and that and "d/c" into "d/p", which is in effect. */
 static const struct {
     const char *name, *disk;
     const char *stand_ins; /* copies that are read for "d/p" */
-    bool is_covered;       /* by all of its rows */
+    bool is_covered;       /* those copies hold all rows of "d/p" */
 } DISKS[] = {
     {"nothing", "", "", false},
     {"all sources", "a b c", "a b c", true},
     {"a source is missing", "a c", "a c", false},
     {"the first merge came", "a b o c", "o c", true},
     {"only merged files", "o c", "o c", true},
-    {"the last merge came", "a b c p", "", false}, /* it needs no cover */
+    {"the last merge came", "a b c p", "", false}, /* no stand-in is needed */
 };
 
 TEST(copies_stand_in_until_the_merged_file_is_here, .end = ROWS(DISKS))
@@ -401,7 +402,8 @@ struct job {
     int64_t created_s;
 };
 
-/* The rows that users have written and not deleted, and what may still be in the network. */
+/* The rows that users have written and not deleted, and the commands that may still be in
+ * flight. */
 struct model {
     uint64_t random, rows;
     struct job jobs[JOB_COUNT];
@@ -434,7 +436,7 @@ static const struct rp_file_entry *any_file(struct model *model)
     return chosen == NULL || rp_manifest_is_waiting(manifest, chosen->path) ? NULL : chosen;
 }
 
-/* New rows under a new name, or instead of those of a file. */
+/* Writes new rows under a new name, or overwrites a file with them. */
 static void write_file(struct model *model, const struct rp_file_entry *former)
 {
     char path[8];
@@ -488,7 +490,7 @@ static void begin_job(struct model *model, struct job *job)
     }
 }
 
-/* Some of its sources name the output, with one command. */
+/* Advances a merge by one command, in which some of its sources name the output. */
 static void go_on(struct model *model, const struct job *job)
 {
     struct rp_batch_operation operations[3];
@@ -533,7 +535,7 @@ static void do_anything(struct model *model)
     }
 }
 
-/* Rows of the files in force; no row is in two of them. */
+/* Returns the rows of the visible files, and checks that no row is in two of them. */
 static uint64_t rows_in_force(void)
 {
     const struct rp_file_entry *page[64];
@@ -550,8 +552,8 @@ static uint64_t rows_in_force(void)
     return rows;
 }
 
-/* Writers, retention and several compactors work side by side, and merge commands come late or twice:
- * after each command the files in force hold every row once. */
+/* Writers, retention and several compactors run concurrently, and merge commands arrive late or
+ * twice. After each command, the visible files hold every row exactly once. */
 TEST(rows_stay_whatever_is_merged, .end = 8)
 {
     struct model model = {.random = (uint64_t)_i * 7919 + 1};

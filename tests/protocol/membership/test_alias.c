@@ -13,7 +13,8 @@ TEST(alias_is_the_name_and_the_end_of_the_raft_id)
     ck_assert(rp_view_equal(alias, rp_view_text("reader-2~0f3a09c1")));
 }
 
-/* Of characters with two bytes 123 fit, and the first half of another. */
+/* 123 two-byte characters fit. The first byte of the next one would fit too, and must be
+ * dropped. */
 TEST(long_name_is_cut_between_characters)
 {
     char name[400], text[RP_ALIAS_BYTES_MAX];
@@ -27,7 +28,7 @@ TEST(long_name_is_cut_between_characters)
     ck_assert_mem_eq(alias.bytes + 246, "~00000001", 9);
 }
 
-/* Only the whole name counts, or as much of a long one as an alias keeps. */
+/* An alias matches only the whole name, or the part of a long name that an alias keeps. */
 TEST(alias_is_of_its_name_alone)
 {
     struct rp_view alias = rp_view_text("reader-2~0f3a09c1");

@@ -1,4 +1,5 @@
-/* protocol/raft/message.c and message_guard.c: consensus messages as bytes, and which of them are taken. */
+/* Tests protocol/raft/message.c and message_guard.c: the encoding of consensus messages, and which
+ * are accepted. */
 #include "protocol/raft/message.h"
 
 #include <stdlib.h>
@@ -74,7 +75,7 @@ TEST(entries_share_one_batch)
     rp_buffer_clear(&bytes);
 }
 
-/* Members and state of a snapshot, and the texts of the envelope. */
+/* A decoded snapshot keeps its members, its state, and the strings of the envelope. */
 TEST(snapshot_brings_its_members)
 {
     struct rp_raft_message message;
@@ -98,7 +99,8 @@ TEST(snapshot_brings_its_members)
     rp_buffer_clear(&bytes);
 }
 
-/* A count that the bytes cannot hold is refused before memory is asked for: here the last eight before the MAC. */
+/* A count that exceeds the message is refused before any allocation. Here it is the last eight
+ * bytes before the MAC. */
 TEST(false_count_asks_for_no_memory)
 {
     struct rp_raft_message message;
@@ -110,7 +112,8 @@ TEST(false_count_asks_for_no_memory)
     rp_buffer_clear(&bytes);
 }
 
-/* Each row is a message that comes after the others: by session of its sender and number. */
+/* The rows are messages in order of arrival, each with its sender's session and its sequence
+ * number. */
 static const struct {
     const char *name;
     uint64_t session, number;
@@ -142,7 +145,7 @@ TEST(number_is_taken_once)
                                           .number = arrivals[row].number};
         ck_assert_msg(rp_raft_guard_take(&guard, &message) == arrivals[row].is_taken, "%s",
                       arrivals[row].name);
-        message.source = 1000 + row; /* numbers of others are their own affair */
+        message.source = 1000 + row; /* each sender has its own sequence */
         ck_assert(rp_raft_guard_take(&guard, &message));
     }
     ck_assert_uint_eq(rp_raft_guard_next(&guard, 77, RP_RAFT_VOTE), 1);
@@ -151,7 +154,8 @@ TEST(number_is_taken_once)
     rp_raft_guard_clear(&guard);
 }
 
-/* A large snapshot is on its way while thousands of heartbeats overtake it. It is taken, once. */
+/* Thousands of heartbeats overtake a large snapshot in flight. The snapshot is accepted exactly
+ * once. */
 TEST(snapshot_may_be_overtaken)
 {
     struct rp_raft_guard guard = {.alloc = &memory.alloc};
@@ -170,7 +174,7 @@ TEST(snapshot_may_be_overtaken)
     rp_raft_guard_clear(&guard);
 }
 
-/* Cluster, member and life must all be ours. */
+/* The cluster name, member id and session must all match the receiver's. */
 TEST(message_for_others_is_not_meant)
 {
     const struct rp_raft_guard guard = {
@@ -188,7 +192,7 @@ TEST(message_for_others_is_not_meant)
     ck_assert(!rp_raft_guard_is_meant(&guard, &message));
 }
 
-/* No guess changes the answer, not even one beyond the rows. */
+/* The lookup gives the same row for any hint, even one that is out of range. */
 TEST(row_is_found_whatever_the_guess)
 {
     static const uint64_t ROWS[][2] = {{2, 4}, {4, 8}, {6, 2}, {8, 6}, {10, 1}};

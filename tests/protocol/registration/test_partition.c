@@ -1,4 +1,4 @@
-/* protocol/registration/partition.c: what the name of a flushed file tells of it */
+/* Tests protocol/registration/partition.c, which parses the path of a flushed file. */
 #include <stdlib.h>
 
 #include "protocol/registration/partition.h"
@@ -20,7 +20,7 @@ TEST(path_tells_database_measurement_and_hour)
     ck_assert_int_eq(partition.time.nsec, 0);
 }
 
-/* Whatever the database would not have named like that belongs to somebody else. */
+/* The database would not produce these names, so the files belong to another program. */
 static const char *const OTHERS[] = {
     "",
     "/",

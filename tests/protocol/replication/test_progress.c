@@ -1,4 +1,5 @@
-/* protocol/replication/progress.c: what a start has read, for the next one (behaviour.md 7.3) */
+/* Tests protocol/replication/progress.c, which records the files read at startup for the next start
+ * (behaviour.md 7.3). */
 #include "protocol/replication/progress.h"
 
 #include <stdlib.h>
@@ -33,7 +34,7 @@ static const struct rp_file_entry *entry_of(const char *path, const char *sha256
     return entry;
 }
 
-/* Writes the note, and begins another life with it. */
+/* Writes the note, and simulates a restart that loads it. */
 static void restart(void)
 {
     struct rp_buffer json;
@@ -46,7 +47,7 @@ static void restart(void)
     rp_buffer_clear(&json);
 }
 
-/* Over more than one life, and for nothing but the very file that was read. */
+/* Progress survives several restarts, and applies only to the exact file that was read. */
 TEST(next_lives_know_what_was_read)
 {
     const struct rp_file_entry *first = entry_of("db/a \"1\"", "aa");
@@ -82,7 +83,7 @@ static const struct {
     {"{\"files\":[{\"path\":\"db/a\",\"size_bytes\":-1}]}", RP_ERR_INVALID},
 };
 
-/* Anything may lie there. */
+/* The file on disk may contain anything. */
 TEST(nonsense_is_refused, .end = ROWS(BAD))
 {
     int error = rp_progress_read(progress, rp_view_text(BAD[_i].json));

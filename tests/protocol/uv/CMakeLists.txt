@@ -1,4 +1,4 @@
-# The ports of a real process, on loopback and in temporary folders.
+# These tests run the ports of a real process, on loopback and in temporary folders.
 replisim_add_test(uv.clock SOURCES test_clock.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.consensus SOURCES test_consensus.c consensus_group.c LINK replisim_uv LABELS unit slow)
 replisim_add_test(uv.control SOURCES test_control.c LINK replisim_uv LABELS unit)
@@ -10,15 +10,15 @@ replisim_add_test(uv.log SOURCES test_log.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.net SOURCES test_net.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.random SOURCES test_random.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.refusals SOURCES test_refusals.c LINK replisim_uv LABELS unit)
-# Also over the simulator's store: both keep the same promises.
+# This test also runs on the simulator's store, since both have the same contract.
 replisim_add_test(uv.store SOURCES test_store.c LINK replisim_uv replisim_sim LABELS unit)
 replisim_add_test(uv.store_sync SOURCES test_store_sync.c LINK replisim_uv replisim_sim LABELS unit)
 target_link_options(test_uv_store_sync PRIVATE -Wl,--wrap=fsync)
 if(EXISTS /dev/shm)
-    add_test(NAME uv.store_in_memory COMMAND test_uv_store) # where no threads are used
+    add_test(NAME uv.store_in_memory COMMAND test_uv_store) # the store uses no threads there
     set_tests_properties(uv.store_in_memory PROPERTIES LABELS unit TIMEOUT 120
         ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=10;TMPDIR=/dev/shm")
 endif()
-add_test(NAME uv.net_limits COMMAND test_uv_net slow) # waits for limits of ten seconds
+add_test(NAME uv.net_limits COMMAND test_uv_net slow) # waits for ten-second timeouts
 set_tests_properties(uv.net_limits PROPERTIES LABELS slow TIMEOUT 120 ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=10")
 set_tests_properties(uv.net uv.net_limits PROPERTIES SKIP_RETURN_CODE 77)

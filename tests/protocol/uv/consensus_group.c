@@ -7,9 +7,9 @@
 
 #include "protocol/raft/bridge.h"
 
-#define MEMBER_MAX  8u /* those that were given up, too */
+#define MEMBER_MAX  8u /* includes abandoned members */
 #define JOIN_MS     50
-#define COMMIT_MAX  100 /* proposals at a time */
+#define COMMIT_MAX  100 /* concurrent proposals */
 #define PATIENCE_MS 30000
 
 /* ---- State machine ---------------------------------------------------------------------------- */
@@ -163,7 +163,7 @@ static void join(struct peer *leader, struct peer *peer)
         return;
     }
     if (leader == peer) {
-        add(leader, peer); /* it is a member, and enters itself */
+        add(leader, peer); /* already a member: only add it to the table */
         return;
     }
     struct rp_member member = describe(peer, peer_raft_id(peer));
@@ -194,7 +194,7 @@ static void on_wake(uv_timer_t *wake)
     }
 }
 
-/* ---- Lives ------------------------------------------------------------------------------------ */
+/* ---- Starting and stopping ------------------------------------------------------------------- */
 
 static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 {
@@ -245,7 +245,7 @@ void peer_kill(struct peer *peer)
 {
     real_consensus_close(peer->consensus);
     peer->consensus = NULL;
-    group_run(peer->group, 100); /* until its folder is free again */
+    group_run(peer->group, 100); /* wait until its folder is unlocked */
 }
 
 static void on_stopped(struct rp_consensus_request *request, int error)
@@ -355,7 +355,8 @@ void group_await(struct group *group, bool (*is_so)(struct group *group), uint64
     }
 }
 
-/* A leader counts a vote before it has told the others of it, who may soon have to do without that leader. */
+/* Returns whether every running member knows that the peer votes. The leader counts a vote before
+ * the others learn of it, and they may soon lose that leader. */
 static bool has_vote_for_all(struct group *group, struct peer *peer)
 {
     for (unsigned number = 0; number < group->count; number += 1) {

@@ -1,6 +1,6 @@
-/* Some members of protocol/uv/raft/consensus.h in one process: on one loop, on loopback, each with a folder of its own, and
- * a state machine that counts and hashes commands. They join as nodes do: each asks the leader until it is admitted and
- * in the replicated table. */
+/* Runs several members of protocol/uv/raft/consensus.h in one process, on one loop and on loopback.
+ * Each has its own folder, and a state machine that counts and hashes commands. They join as nodes
+ * do: each asks the leader until it is admitted and in the replicated table. */
 #ifndef REPLISIM_TESTS_PROTOCOL_UV_CONSENSUS_GROUP_H
 #define REPLISIM_TESTS_PROTOCOL_UV_CONSENSUS_GROUP_H
 
@@ -22,11 +22,11 @@ struct peer {
     unsigned number;
     char folder[128], id[16];
     struct rp_config config;
-    struct real_consensus *consensus; /* NULL: down */
+    struct real_consensus *consensus; /* NULL while the peer is down */
     struct rp_consensus_port port;
     struct peer_state state;
-    size_t ballast_bytes; /* that its snapshots carry besides */
-    int restore_error;    /* with which it refuses snapshots; 0: it takes them */
+    size_t ballast_bytes; /* padding added to its snapshots */
+    int restore_error;    /* the error for refusing snapshots, or 0 to accept them */
     uint64_t restore_count;
     struct rp_consensus_request admit, add, stop;
     bool is_stopped;
@@ -38,7 +38,7 @@ struct group {
     uv_loop_t loop;
     uv_timer_t wake;
     char folder[64];
-    const struct real_tls_context *tls; /* borrowed; NULL: plain TCP */
+    const struct real_tls_context *tls; /* borrowed; NULL for plain TCP */
     struct peer peers[GROUP_MAX];
     unsigned count;
     char errors[2048]; /* what members logged as errors */
@@ -46,21 +46,20 @@ struct group {
 
 void group_open(struct group *group, unsigned count, const char *bind_address);
 void group_close(struct group *group); /* removes the folders */
-/* On what its folder holds. False: it could not be made. */
+/* Starts the peer from the contents of its folder. Returns false if it could not be created. */
 bool peer_start(struct peer *peer);
 void peer_kill(struct peer *peer);
-void peer_stop(struct peer *peer); /* in order */
+void peer_stop(struct peer *peer); /* stops gracefully */
 void peer_remove_folder(struct peer *peer);
 
 /* Runs the loop until the predicate holds; fails the test after `limit_ms`. */
 void group_await(struct group *group, bool (*is_so)(struct group *group), uint64_t limit_ms);
 void group_run(struct group *group, uint64_t duration_ms);
-struct peer *group_leader(struct group *group); /* NULL: none */
-bool group_is_level(
-    struct group *group); /* there is a leader; all that live vote and have its state */
-/* The leader commits that many commands, many at a time. */
+struct peer *group_leader(struct group *group); /* returns NULL without a leader */
+bool group_is_level(struct group *group);       /* all running peers vote and match a leader */
+/* Commits `count` commands through the leader, many of them concurrently. */
 void group_commit(struct group *group, unsigned count);
-/* A `done` for requests whose end does not matter. */
+/* A `done` callback for requests whose result does not matter. */
 void group_ignore(struct rp_consensus_request *request, int error);
 uint64_t peer_raft_id(struct peer *peer);
 

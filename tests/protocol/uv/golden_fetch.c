@@ -32,7 +32,8 @@ static void on_told(uv_write_t *writing, int status)
     close_socket(writing->data);
 }
 
-/* The request is whole. A silent server lets the node's time run out. */
+/* Answers a complete request. A silent server instead advances the clock past the node's
+ * timeout. */
 static void tell(struct golden_fetching *fetching)
 {
     const struct recorded_fetch *recorded = fetching->recorded;
@@ -120,7 +121,7 @@ static void begin_node(struct golden_fetching *fetching, const struct recorded_f
     listen_for_node(fetching);
 }
 
-/* ---- Where the bytes go ---- */
+/* ---- The destination file ---- */
 
 static void on_call_over(struct rp_store_request *call, int error)
 {
@@ -146,7 +147,7 @@ static void open_file(struct golden_fetching *fetching)
     fetching->writer = fetching->call.handle;
 }
 
-/* Publishes whatever came, right or wrong, to look at it. That takes a disk some time. */
+/* Publishes the received bytes, valid or not, and reads them back. This waits for the disk. */
 static void read_file(struct golden_fetching *fetching)
 {
     const struct rp_store_port *store = &fetching->golden.ports.store;

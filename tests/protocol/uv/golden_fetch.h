@@ -1,4 +1,4 @@
-/* A node with the ports of a real process that fetches what a scripted server has, and the disk that the bytes reach. */
+/* Runs a node with the real ports, which fetches from a scripted server to a disk. */
 #ifndef REPLISIM_TESTS_PROTOCOL_UV_GOLDEN_FETCH_H
 #define REPLISIM_TESTS_PROTOCOL_UV_GOLDEN_FETCH_H
 
@@ -9,13 +9,13 @@
 struct golden_fetching {
     struct scratch scratch;
     struct golden_node golden;
-    const struct rp_traits *traits; /* NULL: no node yet */
+    const struct rp_traits *traits; /* NULL until a node exists */
     uv_tcp_t listener, socket;
     uv_write_t writing;
     bool is_listening, is_socket_open;
     char room[65536];
     char address[32];
-    /* One fetch. */
+    /* The members below describe the current fetch. */
     const struct recorded_fetch *recorded;
     struct fetched *fetched;
     struct rp_hash *hash;
@@ -25,10 +25,10 @@ struct golden_fetching {
     bool is_call_over, is_written, is_over;
 };
 
-/* Zeroed before. */
+/* The caller must zero `fetching` first. */
 void golden_fetch_begin(struct golden_fetching *fetching);
 void golden_fetch_end(struct golden_fetching *fetching);
-/* For struct fetcher; the context is a golden_fetching. */
+/* Implements struct fetcher. The context is a golden_fetching. */
 void golden_fetch(void *context, const struct recorded_fetch *recorded,
                   struct fetched *fetched_out);
 

@@ -78,7 +78,7 @@ static void open_ports(struct golden_node *golden, const struct golden_node_spec
     ports->consensus = (struct rp_consensus_port){.state = golden, .status = consensus_status};
 }
 
-/* ---- Birth and death ----------------------------------------------------------------------------- */
+/* ---- Opening and closing --------------------------------------------------------------------- */
 
 static void set_text(struct golden_node *golden, const char *key, struct rp_view value)
 {
@@ -136,7 +136,7 @@ void golden_node_close(struct golden_node *golden)
     rp_config_clear(&golden->config);
 }
 
-/* ---- What it is asked ---------------------------------------------------------------------------- */
+/* ---- Operations ------------------------------------------------------------------------------ */
 
 bool golden_node_register(struct golden_node *golden, uint64_t index,
                           const struct rp_file_entry *entry)

@@ -1,5 +1,6 @@
-/* A node behind the real ports, whose life has not begun: it serves and fetches, and does nothing by itself. Its wall
- * clock stands still, its random bytes are those of the golden data, and consensus is a leader that never changes. */
+/* A node on the real ports that has not been started: it serves and fetches, but does nothing by
+ * itself. Its wall clock is frozen, its random bytes come from the golden data, and consensus is a
+ * stub whose leader never changes. */
 #ifndef REPLISIM_TESTS_PROTOCOL_UV_GOLDEN_NODE_H
 #define REPLISIM_TESTS_PROTOCOL_UV_GOLDEN_NODE_H
 
@@ -14,14 +15,14 @@ struct golden_node_spec {
     enum rp_release release;
     struct rp_view node_id, cluster, secret;
     int64_t wall_unix_s;
-    const char *folder; /* of its files */
+    const char *folder; /* holds the node's files */
 };
 
 struct golden_node {
     uv_loop_t loop;
     struct real_clock *clock;
-    struct rp_clock_port time; /* the real one, below that of the node */
-    rp_time_ns ahead_ns;       /* of the real one; timers that are armed already do not notice */
+    struct rp_clock_port time; /* the real clock, which the node's clock wraps */
+    rp_time_ns ahead_ns;       /* offset from the real clock; does not affect armed timers */
     int64_t wall_unix_s;
     struct real_net *net;
     struct real_store *store;
@@ -31,16 +32,16 @@ struct golden_node {
     struct rp_entry_pool *pool;
     struct rp_observer observer;
     struct rp_node *node;
-    const char *refusal; /* of the last fetch that it refused; NULL: none */
+    const char *refusal; /* why the last fetch was refused, or NULL */
 };
 
 void golden_node_open(struct golden_node *golden, const struct golden_node_spec *spec);
-/* Not from within the loop. */
+/* Must not be called from within the loop. */
 void golden_node_close(struct golden_node *golden);
-/* False: its release does not admit the entry. */
+/* Returns false if the node's release rejects the entry. */
 bool golden_node_register(struct golden_node *golden, uint64_t index,
                           const struct rp_file_entry *entry);
-/* As if no request had come before: recorded ones share a nonce. */
+/* Forgets all earlier requests, because the recorded ones share a nonce. */
 void golden_node_forget(struct golden_node *golden);
 unsigned golden_node_port(const struct golden_node *golden);
 

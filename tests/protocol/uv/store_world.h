@@ -1,4 +1,4 @@
-/* One store, of the simulator or on a real disk: what the port promises holds for both. */
+/* A fixture with either the simulated or the real store. The port's contract holds for both. */
 #ifndef REPLISIM_TESTS_PROTOCOL_UV_STORE_WORLD_H
 #define REPLISIM_TESTS_PROTOCOL_UV_STORE_WORLD_H
 
@@ -21,11 +21,11 @@ struct store_world {
     struct sim_store *sim;
 };
 
-/* One call and how it ended. */
+/* One store call and its result. */
 struct store_call {
     struct rp_store_request request;
     int error, done_count;
-    char text[200]; /* of a read; or the names of a list, each with a blank behind it */
+    char text[200]; /* the bytes read, or the listed names, each followed by a space */
     size_t text_bytes;
 };
 
@@ -55,7 +55,7 @@ static inline struct rp_store_request *store_call_begin(struct store_call *call)
     return &call->request;
 }
 
-/* A life of the real store begins on what the folder holds. */
+/* Opens the real store on the contents of the folder, as a new process would. */
 static inline void store_world_open(struct store_world *world)
 {
     char note[160] = "";
@@ -109,7 +109,7 @@ static inline void store_world_clear(struct store_world *world)
     sim_event_queue_free(world->queue);
 }
 
-/* Until nothing is under way. */
+/* Runs until no call is in flight. */
 static inline void store_world_run(struct store_world *world)
 {
     if (world->is_real) {

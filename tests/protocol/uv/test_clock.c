@@ -19,7 +19,7 @@ struct waiter {
     rp_time_ns deadline_ns;
     rp_time_ns late_ns;
     int fired_count;
-    int again_count; /* arms itself so often, without delay */
+    int again_count; /* times to rearm itself without delay */
 };
 
 static void start(struct fixture *fixture)
@@ -72,7 +72,8 @@ static void waiter_init(struct waiter *waiter, struct fixture *fixture)
     waiter->timer.context = waiter;
 }
 
-/* Deadlines between two milliseconds, armed at any moment of the loop: none is met early (fire asserts it). */
+/* Timers with sub-millisecond deadlines never fire early, whenever they are armed. `fire` asserts
+ * this. */
 TEST(timers_never_fire_early)
 {
     struct fixture fixture;
@@ -135,7 +136,7 @@ static void note_order(void *context)
     waiter->fired_count = ++turn;
 }
 
-/* A timer that arms itself for now again and again lets those fire that were due with it. */
+/* A timer that keeps rearming itself for now does not starve other timers that are due. */
 TEST(timer_that_arms_itself_waits_its_turn)
 {
     struct fixture fixture;
@@ -155,8 +156,8 @@ TEST(timer_that_arms_itself_waits_its_turn)
     end(&fixture);
 }
 
-/* A hundred thousand armed timers: each change costs far less than the 20 us that are allowed here, as a list that
- * is searched would take 100 us. */
+/* With 100,000 armed timers, each change must take less than 20 us. It needs far less; a linear
+ * search would take 100 us. */
 TEST(many_timers_are_cheap)
 {
     const size_t COUNT = 100000;
@@ -187,7 +188,8 @@ static void close_clock(void *context)
     real_clock_close(waiter->fixture->clock);
 }
 
-/* Closed from within a timer, with others due: none of them fires, and arming has no effect. */
+/* After a timer callback closes the clock, other due timers do not fire, and arming has no
+ * effect. */
 TEST(nothing_fires_after_close)
 {
     struct fixture fixture;
@@ -201,12 +203,12 @@ TEST(nothing_fires_after_close)
     run(&fixture);
     ck_assert_int_eq(waiters[0].fired_count, 1);
     ck_assert_int_eq(waiters[1].fired_count, 0);
-    ck_assert(!rp_timer_is_armed(&waiters[1].timer)); /* its owner may go before the loop runs */
+    ck_assert(!rp_timer_is_armed(&waiters[1].timer)); /* its owner may be freed at once */
     ck_assert_int_eq(uv_loop_close(&fixture.loop), 0);
     ck_assert_uint_eq(fixture.test.live_count, 0);
 }
 
-/* The wall clock is the one that everybody sees. */
+/* The wall clock is the system clock. */
 TEST(wall_clock_is_the_system_s)
 {
     struct fixture fixture;

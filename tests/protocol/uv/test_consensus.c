@@ -61,7 +61,7 @@ static bool has_failed(struct group *all)
     return all->peers[0].has_failed;
 }
 
-/* Three members agree, with certificates of one authority. */
+/* Three members agree, with certificates from one CA. */
 TEST(members_agree_over_tls)
 {
     char paths[3][160];
@@ -121,11 +121,12 @@ TEST(commands_outlive_processes)
     }
     group_await(&group, group_is_level, LIMIT_MS);
     ck_assert_uint_ge(group.peers[0].state.count,
-                      count); /* they may have entered themselves anew */
+                      count); /* members may have added themselves again */
     group_close(&group);
 }
 
-/* Under its old id it would vote again in a term that it has voted in. */
+/* A member with an empty folder needs a new id. Under its old one, it could vote twice in a
+ * term. */
 TEST(empty_folder_is_a_new_member)
 {
     open_members(3, "127.0.0.1:0");
@@ -139,7 +140,7 @@ TEST(empty_folder_is_a_new_member)
     group_close(&group);
 }
 
-/* It hears nothing, and nobody hears it. */
+/* A member with the wrong secret can neither receive nor deliver messages. */
 TEST(wrong_secret_gets_nowhere)
 {
     static char guess[] = "guessed";
@@ -173,7 +174,8 @@ static bool has_restored(struct group *all)
     return all->peers[2].restore_count > 0;
 }
 
-/* The others have cut their logs, so that only a snapshot of some megabytes helps the third. */
+/* The other members have truncated their logs, so the third needs a snapshot of several
+ * megabytes. */
 TEST(late_member_gets_a_snapshot)
 {
     group_open(&group, 3, "127.0.0.1:0");
@@ -194,7 +196,7 @@ TEST(late_member_gets_a_snapshot)
     group_close(&group);
 }
 
-/* ---- Strangers -------------------------------------------------------------------------------- */
+/* ---- Unauthenticated peers ------------------------------------------------------------------- */
 
 #define GREETING_BYTES 60u
 #define PROOF_BYTES    64u
@@ -209,7 +211,7 @@ static int dial(const struct peer *peer)
     return connection;
 }
 
-/* What came is thrown away. */
+/* Discards any received bytes. */
 static bool is_closed(int connection)
 {
     char bytes[512];
@@ -252,7 +254,8 @@ TEST(stranger_is_dropped, .end = ROWS(strangers))
     group_close(&group);
 }
 
-/* More of them than may be there at a time: the oldest make room, and the members go on. */
+/* Unauthenticated connections exceed the limit. The oldest are closed, and the members keep
+ * working. */
 TEST(crowd_of_strangers_is_bounded)
 {
     int connections[REAL_RAFT_STRANGER_MAX + 10];
@@ -279,7 +282,7 @@ static bool has_second_failed(struct group *all)
     return all->peers[1].has_failed;
 }
 
-/* The folder of a member is gone when it has to write down a new term. It must not vote, and its process must end. */
+/* The folder of a member is gone when it has to persist a new term. It must not vote, and its process must end. */
 TEST(failed_write_ends_the_member)
 {
     open_members(3, "127.0.0.1:0");
@@ -293,15 +296,15 @@ TEST(failed_write_ends_the_member)
 
 static const struct {
     const char *name;
-    bool is_killed; /* else it stopped in order, which closes the newest file of the log */
+    bool is_killed; /* false for a graceful stop, which closes the newest log file */
     const char *file;
 } damages[] = {
     {"the newest file, after a kill", true, "open-1"},
     {"a closed file", false, "0000000000000002-*"},
 };
 
-/* One bit is wrong in the log. The member does not start with what is left, now or later; the log says which folder
- * it is about, and what to do. */
+/* One bit of the Raft log is flipped. The member refuses to start, now and later, and logs the
+ * folder and the remedy. */
 TEST(damaged_log_is_refused, .end = ROWS(damages))
 {
     char copy[160];
@@ -335,7 +338,7 @@ static bool has_stored_snapshot(struct group *all)
     char path[256];
     glob_t found;
     (void)snprintf(path, sizeof path, "%s/snapshot-*", all->peers[0].folder);
-    const bool has_both = glob(path, 0, NULL, &found) == 0 && found.gl_pathc == 2; /* and .meta */
+    const bool has_both = glob(path, 0, NULL, &found) == 0 && found.gl_pathc == 2; /* with .meta */
     globfree(&found);
     return has_both;
 }
@@ -362,7 +365,7 @@ TEST(snapshot_that_cannot_be_restored_ends_the_member)
     group_close(&group);
 }
 
-/* Without damage, what a kill leaves is read to the end. */
+/* An undamaged log is read to the end after a kill. */
 TEST(killed_log_is_read)
 {
     char copy[160];

@@ -1,4 +1,4 @@
-/* protocol/uv/control*.c: a client over loopback, and a host that notes what it is asked. */
+/* Tests the control server with a client on loopback, and a mock host that records its requests. */
 #include <openssl/sha.h>
 #include <signal.h>
 #include <time.h>
@@ -30,7 +30,7 @@ static struct real_net *client;
 static char address[64];
 static uint8_t body[BODY_BYTES];
 
-/* What the client heard, and what the host was asked. */
+/* What the client received, and what the host was asked to do. */
 static char heard[4096];
 static size_t heard_bytes;
 static bool is_over, is_host_ready, is_host_stopping;
@@ -42,7 +42,7 @@ static struct real_request *held;
 static struct rp_store_request publication;
 static uint64_t request_id;
 static int64_t begun_unix_s;
-static rp_time_ns leap_ns; /* by which the clock of the control address is ahead */
+static rp_time_ns leap_ns; /* how far the server's clock is ahead */
 
 static bool is_ready(void *context)
 {
@@ -109,14 +109,14 @@ static void run(void *context, struct real_request *request)
     file->staged = 0;
 }
 
-/* ---- A clock that can leap ------------------------------------------------------------------------ */
+/* ---- A clock that can jump ------------------------------------------------------------------- */
 
 static rp_time_ns leaping_now(void *state)
 {
     return real_clock_port(state).now_ns(state) + leap_ns;
 }
 
-/* Every 20 ms, since it may leap at any time. */
+/* Polls every 20 ms, since the clock may jump at any time. */
 static void leaping_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns)
 {
     struct rp_clock_port clock = real_clock_port(state);
@@ -251,7 +251,7 @@ static void run_until(bool (*is_reached)(void))
     }
 }
 
-/* One request, to the end of its answer, or until the host holds it. */
+/* Sends one request, and runs until its answer is complete or the host holds it. */
 static const char *ask(const char *head, size_t body_bytes)
 {
     struct rp_net_port port = real_net_port(client);
@@ -356,7 +356,7 @@ TEST(arc_probes_ignore_catch_up)
     ck_assert_ptr_nonnull(strstr(ask("GET /health HTTP/1.1\r\n\r\n", 0), "200 OK"));
 }
 
-/* The host gets exactly the body, however it was cut on the way. */
+/* The host gets exactly the body, however it was split in transit. */
 TEST(signed_file_reaches_the_host)
 {
     char hash[RP_SHA256_HEX + 1];
@@ -373,7 +373,8 @@ TEST(signed_file_reaches_the_host)
     ck_assert_uint_eq(flushed_bytes, 0);
 }
 
-/* A node may take minutes to store a large file. A client that says nothing itself is cut off. */
+/* A client may wait minutes for a large file to be stored, but a client that sends nothing is
+ * disconnected. */
 TEST(client_may_wait_and_not_dawdle)
 {
     struct rp_net_port port = real_net_port(client);
@@ -481,7 +482,7 @@ TEST(bad_name_is_refused_with_its_reason, .end = ROWS(BAD_NAMES))
     ck_assert_str_eq(flushed_path, "");
 }
 
-/* One memory of nonces serves both secrets. */
+/* Both secrets share one nonce cache. */
 TEST(second_secret_gives_orders_once)
 {
     struct order second = RIGHT;

@@ -1,5 +1,5 @@
-/* The golden data of the reference over real sockets: a node with the ports of a real process answers the recorded
- * requests, and takes the recorded answers. */
+/* Replays Arc's golden data over real sockets. A node with the real ports answers the recorded
+ * requests, and handles the recorded answers. */
 #include <netinet/in.h>
 #include <stdlib.h>
 
@@ -14,7 +14,7 @@
 struct served {
     struct scratch scratch;
     struct golden_node golden;
-    const struct rp_traits *traits; /* NULL: no node yet */
+    const struct rp_traits *traits; /* NULL until a node exists */
 };
 
 static void make_folders(char *path)
@@ -62,7 +62,7 @@ static void begin_release(struct served *served, const struct transcripts *trans
     }
 }
 
-/* Who asks: sends all, says that no more will come, and hears the server out. */
+/* A client that sends the whole request, half-closes, and reads until the server closes. */
 struct asker {
     uv_tcp_t socket;
     uv_connect_t connecting;
@@ -142,7 +142,7 @@ static bool can_answer(const struct transcript_call *call)
            !transcript_has_flag(call->one_case, "no_backend");
 }
 
-/* Byte for byte what the reference answered, from files on a disk. */
+/* The node serves files from a disk, and its answers match Arc's byte for byte. */
 TEST(recorded_requests_are_answered_alike)
 {
     static const size_t PIECES[] = {0};
@@ -162,7 +162,8 @@ TEST(recorded_requests_are_answered_alike)
 
 /* ---- Answers ------------------------------------------------------------------------------------- */
 
-/* The recorded verdicts, and the bytes that reached the disk (row 0); the recorded requests (row 1). */
+/* Row 0 compares the outcomes and the bytes on disk with the recording. Row 1 compares the
+ * requests. */
 TEST(recorded_answers_are_taken_alike, .end = 2)
 {
     static const size_t PIECES[] = {0};

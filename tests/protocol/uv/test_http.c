@@ -46,7 +46,7 @@ TEST(heads_are_read_as_they_are_meant, .end = ROWS(HEADS))
     }
 }
 
-/* A head that has not come whole is never taken for another one. */
+/* An incomplete request header is never parsed as a different request. */
 TEST(beginnings_ask_for_more)
 {
     static const char TEXT[] = "POST /flush/a HTTP/1.1\r\nContent-Length: 12\r\nHost: b\r\n\r\n";

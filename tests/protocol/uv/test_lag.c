@@ -15,7 +15,7 @@ static int64_t wall_unix_ns(void *state)
 
 #define STEPS_MAX 6
 
-/* Path "p" always. Times are seconds since the process began. */
+/* The path is always "p". Times are seconds since the process started. */
 struct step {
     int64_t at_s;
     enum rp_observation_kind kind;

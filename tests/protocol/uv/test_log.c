@@ -13,7 +13,7 @@
 struct fixture {
     struct test_alloc test;
     uv_loop_t loop;
-    int ends[2]; /* of a pipe: we read at 0 */
+    int ends[2]; /* a pipe; the test reads from ends[0] */
     struct real_log *log;
     struct rp_log_port port;
     char text[2 * REAL_LOG_WAITING_BYTES_MAX]; /* all that was read */
@@ -52,7 +52,7 @@ static void read_all(struct fixture *fixture)
     } while (got > 0);
 }
 
-/* The next line as JSON; NULL at the end. */
+/* Returns the next line as JSON, or NULL at the end. */
 static json_t *next_line(struct fixture *fixture, size_t *at)
 {
     const char *begin = fixture->text + *at;
@@ -76,7 +76,7 @@ static void write_line(struct fixture *fixture, enum rp_log_level level, const c
     fixture->port.write(fixture->port.state, level, rp_view_text(text));
 }
 
-/* Whatever a text holds, a line is one JSON object, and says when, how grave, and which node. */
+/* Each line is one JSON object with time, level and node, whatever the message contains. */
 TEST(each_event_is_one_line_of_json)
 {
     struct fixture *fixture = malloc(sizeof *fixture);
@@ -113,8 +113,8 @@ static void run_for_a_moment(struct fixture *fixture)
     ck_assert_int_eq(uv_run(&fixture->loop, UV_RUN_DEFAULT), 0);
 }
 
-/* Nobody reads: writing returns all the same. Once somebody does, the first lines come whole and in order, and then
- * how many were lost. */
+/* Logging does not block while nobody reads. Once reading resumes, the first lines arrive complete
+ * and in order, followed by the number of dropped lines. */
 TEST(blocked_reader_costs_lines_and_no_time)
 {
     enum { COUNT = 20000 };
@@ -147,7 +147,7 @@ TEST(blocked_reader_costs_lines_and_no_time)
     free(fixture);
 }
 
-/* The reader is gone for good: lines go nowhere, and nothing piles up. */
+/* After the reader closes the pipe, lines are discarded and do not accumulate. */
 TEST(lost_reader_is_no_error)
 {
     struct fixture *fixture = malloc(sizeof *fixture);

@@ -19,7 +19,7 @@
 
 static bool is_slow; /* The argument "slow" selects the test that waits for real time limits. */
 
-/* One node's side of the port: notes what it hears. */
+/* One node's side of the port, which records the events that it receives. */
 struct end {
     struct real_net *net;
     struct rp_net_port port;
@@ -28,8 +28,8 @@ struct end {
     int accepted_count, connected_count, writable_count, ended_count;
     int connected_error, ended_error, received_count;
     uint64_t received_bytes;
-    uint8_t next;          /* of the pattern that is expected */
-    struct rp_block *kept; /* the last piece, where is_keeping */
+    uint8_t next;          /* the next expected byte of the pattern */
+    struct rp_block *kept; /* the last piece, if is_keeping */
     bool is_keeping, is_counting;
     rp_conn closed; /* no event may come for it */
     char log[600];
@@ -41,7 +41,7 @@ struct fixture {
     uv_timer_t guard;
     struct scratch scratch;
     struct end server, client;
-    char address[64]; /* of the server */
+    char address[64]; /* the server's address */
 };
 
 /* ---- Fixture ---------------------------------------------------------------------------------- */
@@ -145,7 +145,8 @@ static void begin(struct fixture *fixture)
                    real_net_listen_port(fixture->server.net));
 }
 
-/* Row 1 of each test that runs over both: TLS with certificates of one authority. */
+/* Starts both ends. With `is_tls` (row 1 of the looped tests), they use certificates from one
+ * CA. */
 static void start(struct fixture *fixture, int is_tls)
 {
     prepare(fixture);
@@ -219,7 +220,7 @@ static void connect_ends(struct fixture *fixture)
     wait_for(fixture, &fixture->server.accepted_count, 1);
 }
 
-/* The bytes 0, 1, ... 255, 0, ... from `*sent` on, as much as is taken. */
+/* Sends the bytes 0, 1, ... 255, 0, ... starting at `*sent`, as many as the port accepts. */
 static bool send_pattern(struct fixture *fixture, struct end *end, uint64_t *sent, uint64_t total)
 {
     struct rp_block *block;
@@ -260,7 +261,7 @@ static void wait_for_bytes(struct fixture *fixture, const struct end *end, uint6
 
 /* ---- Tests ------------------------------------------------------------------------------------ */
 
-/* Bytes of both directions come whole and in order, also when the receiver keeps pieces. */
+/* Bytes arrive complete and in order in both directions, even if the receiver keeps pieces. */
 TEST(bytes_pass_in_order, .end = 2)
 {
     struct fixture fixture;
@@ -276,7 +277,7 @@ TEST(bytes_pass_in_order, .end = 2)
     finish(&fixture);
 }
 
-/* A paused receiver holds the sender up, and hears nothing before it goes on. */
+/* A paused receiver blocks the sender, and gets no events until it resumes. */
 TEST(paused_receiver_holds_the_sender_up, .end = 2)
 {
     struct fixture fixture;
@@ -290,7 +291,7 @@ TEST(paused_receiver_holds_the_sender_up, .end = 2)
         run_for(&fixture, 10);
     }
     ck_assert_uint_eq(server->received_bytes, 0);
-    ck_assert_uint_lt(sent, 32u << 20); /* what the system's buffers take */
+    ck_assert_uint_lt(sent, 32u << 20); /* bounded by the kernel's buffers */
     ck_assert_uint_gt(
         fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
     server->port.pause(server->port.state, server->conn, false);
@@ -298,7 +299,8 @@ TEST(paused_receiver_holds_the_sender_up, .end = 2)
     finish(&fixture);
 }
 
-/* What was taken before a close arrives, though the closer has unread bytes; then the stream ends. */
+/* Bytes accepted before a close arrive even if the closing side has unread bytes. Then the stream
+ * ends. */
 TEST(close_delivers_what_was_taken, .end = 2)
 {
     struct fixture fixture;
@@ -320,7 +322,8 @@ TEST(close_delivers_what_was_taken, .end = 2)
     finish(&fixture);
 }
 
-/* The node may close while it is being told something; nothing more comes then, and both ends go away. */
+/* The node may close a connection inside a callback. No more events follow, and both ends are
+ * released. */
 TEST(abort_resets_the_peer, .end = 2)
 {
     struct fixture fixture;
@@ -331,13 +334,14 @@ TEST(abort_resets_the_peer, .end = 2)
     server->closed = server->conn;
     wait_for(&fixture, &fixture.client.ended_count, 1);
     ck_assert_int_eq(fixture.client.ended_error, RP_ERR_RESET);
-    uint64_t sent = 0; /* a dead handle takes everything, and means nobody */
+    uint64_t sent = 0; /* a closed handle accepts and discards everything */
     ck_assert(send_pattern(&fixture, &fixture.client, &sent, 1000000));
     fixture.client.port.close(fixture.client.port.state, fixture.client.conn);
     finish(&fixture);
 }
 
-/* Nothing is heard of a dial that was closed before its end, and the next handle is another one. */
+/* A dial that is closed before it completes causes no event, and the next dial gets a different
+ * handle. */
 TEST(closed_dial_is_silent, .end = 2)
 {
     struct fixture fixture;
@@ -373,7 +377,7 @@ static const struct {
     {"", RP_ERR_INVALID, 0},
 };
 
-/* Addresses as users write them, and what is wrong with others. */
+/* Valid addresses connect, and invalid ones give the right error. */
 TEST(dialled_address_is_judged, .end = ROWS(ADDRESSES))
 {
     struct fixture fixture;
@@ -395,7 +399,7 @@ TEST(dialled_address_is_judged, .end = ROWS(ADDRESSES))
     finish(&fixture);
 }
 
-/* ":0" hears IPv4 as well; a port that is taken is an error, and says so. */
+/* ":0" also listens on IPv4. A port in use gives an error that names the cause. */
 TEST(listener_tells_what_is_wrong)
 {
     struct fixture fixture;
@@ -418,7 +422,7 @@ TEST(listener_tells_what_is_wrong)
     finish(&fixture);
 }
 
-/* Nobody listens there any more. */
+/* A stopped listener refuses connections. */
 TEST(stopped_listener_refuses, .end = 2)
 {
     struct fixture fixture;
@@ -430,7 +434,8 @@ TEST(stopped_listener_refuses, .end = 2)
     finish(&fixture);
 }
 
-/* Where "localhost" is ::1 before it is 127.0.0.1, nobody answers at the first: its listener accepts no one. */
+/* If "localhost" resolves to ::1 before 127.0.0.1 and the first never accepts, the dial falls back
+ * to the second. */
 TEST(silent_address_is_left_for_the_next)
 {
     struct fixture fixture;
@@ -493,7 +498,7 @@ TEST(missing_memory_costs_a_connection, .end = 2)
     finish(&fixture);
 }
 
-/* A socket of the system, for what the port itself never does. */
+/* Dials with a raw socket, to do things that the port never does. */
 static int raw_dial(const struct fixture *fixture)
 {
     struct sockaddr_in address = {.sin_family = AF_INET,
@@ -525,8 +530,8 @@ TEST(half_closed_peer_is_answered)
     finish(&fixture);
 }
 
-/* What is sent within one turn comes in one piece, and the end of the stream with it: each piece costs both sides more
- * than a small file. */
+/* Bytes sent in one loop iteration arrive in one piece, together with the end of the stream. This
+ * matters because each piece costs both sides more than a small file does. */
 TEST(small_pieces_come_together)
 {
     struct fixture fixture;
@@ -544,7 +549,8 @@ TEST(small_pieces_come_together)
     finish(&fixture);
 }
 
-/* A process that may open no more files lets its callers wait, without turning in circles, and takes them later. */
+/* A process that is out of file descriptors lets connections wait without busy-looping, and accepts
+ * them later. */
 TEST(callers_wait_for_a_free_file)
 {
     struct fixture fixture;
@@ -595,8 +601,8 @@ TEST(reserve_lets_callers_in_without_a_free_file)
 
 static const struct {
     const char *name;
-    const char *server, *client;       /* whose certificate */
-    const char *server_ca, *client_ca; /* whom they trust */
+    const char *server, *client;       /* names of their certificates */
+    const char *server_ca, *client_ca; /* the CA that each trusts */
     const char *host;
     bool is_dialled; /* does the dial succeed? */
     bool is_accepted;
@@ -610,7 +616,7 @@ static const struct {
      "address mismatch"},
     {"server of a stranger", "stranger", "node", "ca", "ca", "localhost", false, false,
      "certificate"},
-    /* TLS 1.3 lets the dialler begin before it is judged; it then hears a reset. */
+    /* In TLS 1.3 the dial succeeds before the client is verified. The client then gets a reset. */
     {"client of a stranger", "node", "stranger", "ca", "ca", "localhost", true, false, ""},
     {"no authority but the system's", "node", "other", NULL, NULL, "localhost", false, false,
      "certificate"},
@@ -631,7 +637,7 @@ static void make_certificates(const struct fixture *fixture)
     certificate_clear(&ca);
 }
 
-/* Who is let in, by whose certificate. */
+/* The certificates decide which connections are accepted. */
 TEST(certificates_decide, .end = ROWS(TRUSTS))
 {
     struct fixture fixture;
@@ -675,13 +681,14 @@ TEST(unusable_files_are_named)
     finish(&fixture);
 }
 
-/* Processor time: all is done by one thread, and the machine may be busy with other tests. */
+/* Returns CPU time, since one thread does all the work and the host may be busy with other
+ * tests. */
 static double used_ms(void)
 {
     return (double)clock() * 1000 / CLOCKS_PER_SEC;
 }
 
-/* The time of so many dials, one after another, each with a byte to and fro. */
+/* Times `count` sequential dials, each with a one-byte round trip. */
 static double time_dials(struct fixture *fixture, int count)
 {
     double begin_ms = used_ms();
@@ -711,8 +718,8 @@ static bool is_reset(int fd)
     return recv(fd, &byte, 1, MSG_DONTWAIT) < 0 && errno == ECONNRESET;
 }
 
-/* A thousand peers that say nothing, or garbage, or begin a handshake and stop, hold no honest one up, and cost little
- * memory. None of them is ever seen by the node. */
+/* A thousand peers that stay silent, send garbage or stall in the handshake do not delay a valid
+ * peer, and cost little memory. The node never sees them. */
 TEST(strangers_do_not_delay_others)
 {
     enum { COUNT = 1000 };
@@ -754,7 +761,8 @@ TEST(strangers_do_not_delay_others)
     finish(&fixture);
 }
 
-/* Who never ends its handshake is reset; so is who never reads what it was sent before the node closed. */
+/* A peer is reset if it never finishes its handshake, or never reads what was sent before the node
+ * closed. */
 TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
 {
     struct fixture shaking, reading;
@@ -788,7 +796,7 @@ TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
     finish(&reading);
 }
 
-/* By hand: test_uv_net speed */
+/* Run manually with: test_uv_net speed */
 static int measure(void)
 {
     for (int is_tls = 0; is_tls < 2; is_tls++) {
@@ -811,7 +819,7 @@ static int measure(void)
     return EXIT_SUCCESS;
 }
 
-/* Some machines have no /etc/hosts. */
+/* Some hosts have no /etc/hosts. */
 static bool knows_localhost(void)
 {
     struct addrinfo *found = NULL;

@@ -1,5 +1,5 @@
 /* protocol/uv/ports/random.c */
-#define OPENSSL_SUPPRESS_DEPRECATED /* RAND_set_rand_method: how the test takes OpenSSL's randomness away */
+#define OPENSSL_SUPPRESS_DEPRECATED /* the test uses RAND_set_rand_method to break OpenSSL's RNG */
 #include <openssl/rand.h>
 #include <signal.h>
 #include <stdlib.h>

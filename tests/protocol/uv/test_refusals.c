@@ -85,7 +85,7 @@ TEST(a_refusal_is_told_with_its_reason, .end = ROWS(REASONS))
     ck_assert_msg(strcmp(fixture.line, expected) == 0, "%s: %s", REASONS[_i].name, fixture.line);
 }
 
-/* A fetch of a file that is not here is refused, too, and is no matter of trust. */
+/* A fetch of a missing file is refused too, but that is not an authentication failure. */
 TEST(other_events_are_passed_over)
 {
     struct fixture fixture;

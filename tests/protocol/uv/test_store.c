@@ -12,7 +12,7 @@ static const struct rp_traits *current(void)
     return rp_release_traits(RP_RELEASE_CURRENT);
 }
 
-/* ---- Calls that are waited for ----------------------------------------------------------------- */
+/* ---- Blocking wrappers ----------------------------------------------------------------------- */
 
 static int finish(struct store_world *world, const struct store_call *call)
 {
@@ -120,9 +120,10 @@ static void list(struct store_world *world, const char *prefix, const char *curs
     ck_assert_int_eq(finish(world, call), 0);
 }
 
-/* ---- What the port promises ---------------------------------------------------------------------- */
+/* ---- The contract of the port ---------------------------------------------------------------- */
 
-/* Staged bytes are seen by nobody; published they are all there, under a new identity. A reader keeps what it opened. */
+/* Staged bytes are invisible. Publishing shows all of them under a new identity. An open reader
+ * keeps the old object. */
 TEST(object_is_replaced_in_one_step, .end = 2)
 {
     struct store_world world;
@@ -151,7 +152,7 @@ TEST(object_is_replaced_in_one_step, .end = 2)
     ck_assert_int_eq(open_reader(&world, "db/cpu/a.parquet", &call), RP_ERR_NOT_FOUND);
     expect_text(&world, reader.request.handle, "first");
     world.port.read_close(world.port.state, reader.request.handle);
-    ck_assert_int_eq(publish(&world, writer, &call), RP_ERR_IO); /* it is gone */
+    ck_assert_int_eq(publish(&world, writer, &call), RP_ERR_IO); /* the writer is gone */
     store_world_clear(&world);
 }
 
@@ -159,7 +160,7 @@ static const char *const SORTED[] = {"a!b/x", "a-b/x",   "a.parquet", "a/b!/c",
                                      "a/b/c", "a/b/d/e", "a/b0",      "b"};
 #define SORTED_COUNT (sizeof SORTED / sizeof SORTED[0])
 
-/* Pages of any size, joined, are all names in bytewise order, across folders. */
+/* Concatenated pages of any size list all names in bytewise order, across folders. */
 TEST(pages_join_to_the_sorted_list, .end = 2)
 {
     struct store_world world;
@@ -216,7 +217,7 @@ TEST(list_begins_behind_the_cursor, .end = 2 * ROWS(PAGES))
     store_world_clear(&world);
 }
 
-/* Nobody waits for an answer, and still each call sees what those before it did. */
+/* Each call sees the effects of earlier calls, even if nobody waited for them to complete. */
 TEST(calls_take_effect_in_order, .end = 2)
 {
     struct store_world world;
@@ -264,7 +265,7 @@ TEST(cancelled_call_ends_once, .end = 2)
     store_world_clear(&world);
 }
 
-/* An empty path names nothing. */
+/* An empty path is refused. */
 TEST(empty_path_is_refused, .end = 2)
 {
     struct store_world world;
@@ -306,7 +307,7 @@ TEST(plain_file_grows_and_is_renamed, .end = 2)
     store_world_clear(&world);
 }
 
-/* The reference keeps `a..b` as `a_b`, and its lists leave hidden files out. */
+/* Arc stores `a..b` as `a_b`, and its listings skip hidden files. */
 TEST(reference_s_names_are_kept, .end = 2)
 {
     struct store_world world;
@@ -359,7 +360,7 @@ TEST(files_lie_under_their_names)
     ck_assert_uint_ne(stat_of(&world, "db/cpu/mine.parquet").identity, before.identity);
     list(&world, "", "", 100, &call);
     ck_assert_str_eq(call.text, "db/cpu/2026/04/a.parquet db/cpu/mine.parquet ");
-    /* The folders go with their last file. */
+    /* Folders are removed with their last file. */
     ck_assert_int_eq(remove_path(&world, "db/cpu/2026/04/a.parquet"), 0);
     path_in(&world, "db/cpu/2026", path);
     ck_assert_int_ne(access(path, F_OK), 0);
@@ -375,8 +376,8 @@ static const char *const REFUSED[] = {
     long_path,
 };
 
-/* No name leads out of the folder, or to what is the store's own; nor do links. What a file system cannot hold is
- * refused as well. */
+/* No name or link can escape the folder or reach the store's internal files. Names that a file
+ * system cannot hold are refused too. */
 TEST(odd_names_are_refused, .end = ROWS(REFUSED))
 {
     struct store_world world;
@@ -406,7 +407,7 @@ TEST(odd_names_are_refused, .end = ROWS(REFUSED))
     store_world_clear(&world);
 }
 
-/* The next life goes on with what was staged, or sweeps it away. Published files have nothing left behind. */
+/* The next process resumes or deletes staged bytes. Published files leave no staging data. */
 TEST(staged_bytes_outlive_the_process)
 {
     struct store_world world;
@@ -433,7 +434,7 @@ TEST(staged_bytes_outlive_the_process)
     store_world_clear(&world);
 }
 
-/* A removed path takes along what earlier lives staged for it. */
+/* Removing a path also removes what earlier processes staged for it. */
 TEST(removal_takes_leftovers_along)
 {
     struct store_world world;
@@ -449,7 +450,8 @@ TEST(removal_takes_leftovers_along)
     store_world_clear(&world);
 }
 
-/* A disk that takes no more says how much it took, and then that there is no space. Nothing half is ever shown. */
+/* A full disk reports a short write, and then that there is no space. A partial file never becomes
+ * visible. */
 TEST(full_disk_is_told)
 {
     struct store_world world;
@@ -457,7 +459,7 @@ TEST(full_disk_is_told)
     struct rlimit limit = {100000, 100000};
     store_world_make(&world, true, current());
     (void)signal(SIGXFSZ, SIG_IGN);
-    ck_assert_int_eq(setrlimit(RLIMIT_FSIZE, &limit), 0); /* as full as a disk gets without root */
+    ck_assert_int_eq(setrlimit(RLIMIT_FSIZE, &limit), 0); /* imitates a full disk without root */
     ck_assert_int_eq(stage(&world, "db/a", RP_STAGE_TRUNCATE, &opened), 0);
     ck_assert_int_eq(write_some(&world, opened.request.handle, "x", 150000, &call), 0);
     ck_assert_uint_eq(call.request.taken_bytes, 100000);
@@ -487,7 +489,7 @@ TEST(folder_belongs_to_one_process)
     store_world_clear(&world);
 }
 
-/* Closed with calls in every state: none completes. */
+/* No call completes after the store is closed, whatever state the call was in. */
 TEST(nothing_completes_after_close)
 {
     enum { COUNT = 200 };
@@ -520,7 +522,7 @@ struct chain {
     struct rp_store_request request;
     struct rp_chunk chunk;
     rp_store_handle writer;
-    size_t at, step, end; /* numbers of files */
+    size_t at, step, end; /* file numbers */
     size_t written_bytes, file_bytes;
     int stage;
 };
@@ -556,7 +558,7 @@ static void chain_next(struct rp_store_request *request, int error)
     }
 }
 
-/* Writes so many files, `width` at a time. */
+/* Writes `count` files, `width` at a time. */
 static void time_files(struct store_world *world, size_t count, size_t file_bytes, size_t width)
 {
     struct chain chains[64] = {0};
@@ -585,7 +587,7 @@ static void time_files(struct store_world *world, size_t count, size_t file_byte
     }
 }
 
-/* By hand: TMPDIR=/dev/shm test_uv_store speed */
+/* Run manually with: TMPDIR=/dev/shm test_uv_store speed */
 static int measure(void)
 {
     static const size_t WIDTHS[] = {1, 4, 64};

@@ -10,7 +10,7 @@
 /* ---- Fixture ----------------------------------------------------------------------------------- */
 
 static struct store_world world;
-static const char *failing; /* fsync fails for this folder, relative to the store; NULL: for none */
+static const char *failing; /* fsync fails for this folder (relative to the store) unless NULL */
 static unsigned sync_count;
 
 static const char *whole_name(const char *name, char text[400])

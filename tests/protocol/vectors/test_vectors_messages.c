@@ -64,7 +64,7 @@ static void make_join(const json_t *one_case, struct rp_message *message)
     };
 }
 
-/* Where the text of the time is recorded, it is read as the receiver reads it. */
+/* If the case records the time as text, parses it as the receiver does. */
 static struct rp_wall_time time_of(const json_t *one_case)
 {
     int64_t unix_ns = vectors_int(vectors_get(one_case, "unix_nano"));
@@ -155,7 +155,7 @@ static void make_forward_ack(const json_t *one_case, struct rp_message *message)
 static const struct {
     const char *name;
     enum rp_auth_kind kind;
-    void (*make)(const json_t *one_case, struct rp_message *message); /* NULL: not signed whole */
+    void (*make)(const json_t *one_case, struct rp_message *message); /* NULL if partly signed */
 } KINDS[] = {
     {"join", RP_AUTH_JOIN, make_join},
     {"heartbeat", RP_AUTH_HEARTBEAT, make_heartbeat},

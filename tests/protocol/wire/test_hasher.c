@@ -1,4 +1,4 @@
-/* The hash port of a real process. */
+/* Tests the hash port of a real process. */
 #include "protocol/wire/hasher.h"
 
 #include "protocol/base/error.h"
@@ -43,7 +43,7 @@ TEST(pieces_do_not_matter)
     check_any_pieces(&port, rp_chunk_of(&block));
 }
 
-/* Thousands of files cost no more memory than those that are hashed at a time. */
+/* Memory depends on how many files are hashed concurrently, not on the total. */
 TEST(what_was_closed_is_used_again)
 {
     rp_hash_close(contract_open(&port));

@@ -6,7 +6,7 @@
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
 
-/* Beyond three blocks, so that every case of padding comes up. */
+/* The limit exceeds three blocks, so that every padding case occurs. */
 #define LENGTH_MAX 200
 
 static void fill(uint8_t bytes[LENGTH_MAX], size_t step)
@@ -53,7 +53,7 @@ static bool mac_agrees(struct rp_hmac *hmac, struct rp_view key, struct rp_view 
            memcmp(mac, wanted, sizeof mac) == 0;
 }
 
-/* Keys that are shorter and longer than a block, each with messages of every length. */
+/* Tries keys shorter and longer than a block, each with messages of every length. */
 TEST(mac_agrees_with_openssl)
 {
     static const size_t KEY_LENGTHS[] = {0, 1, 11, 31, 32, 33, 55, 56, 63, 64, 65, 119, 128, 200};

@@ -76,7 +76,7 @@ TEST(temporary_files_are_removed_when_memory_runs_out)
         bool is_made = process_temporary_file(file) >= 0 && process_temporary_file(kept) >= 0 &&
                        process_temporary_folder(tree);
         process_temporary_forget(kept);
-        /* The link must go, and the folder that it leads to must stay. */
+        /* The link must be removed, and its target folder must stay. */
         is_made = is_made && chdir(tree) == 0 && mkdir("inner", 0700) == 0 &&
                   creat("inner/file", 0600) >= 0 && symlink(folder, "inner/link") == 0 &&
                   chdir(folder) == 0 && symlink(kept, "kept") == 0;

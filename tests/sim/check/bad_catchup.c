@@ -1,4 +1,5 @@
-/* Stories that break what is said of the walk while the manifest changes, of its pace, and of the order of pulls. */
+/* Event sequences that violate the properties of the catch-up walk: concurrent manifest changes,
+ * pacing, and pull order. */
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "tests/sim/check/bad_story.h"
@@ -39,7 +40,7 @@ static void old_version_announced_alone(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_WALK_END, 1, 1);
 }
 
-/* ---- When it begins, and how it goes on ------------------------------------------------------- */
+/* ---- Start and progress of the walk ---------------------------------------------------------- */
 
 static void walk_before_the_barrier(struct sim_world *world)
 {

@@ -1,4 +1,5 @@
-/* Stories that break what is said of the bytes on the connections of fetches, and of the counts that a node keeps. */
+/* Event sequences that violate the properties of the bytes on fetch connections, and of a node's
+ * counters. */
 #include "protocol/base/error.h"
 #include "protocol/replication/fetch_server.h"
 #include "tests/lib/chunk_of.h"
@@ -172,7 +173,7 @@ static void send_ack(struct sim_world *world, const char *json)
     SIM_CHECK_PORT.conn_sent(world->pods[WRITER].checked, CONN, CHUNK_OF(ack_frame(json, bytes)));
 }
 
-/* The file is granted from byte 1000 on; these bytes of it follow the ack. */
+/* The server grants the file from byte 1000, and sends these bytes after the ack. */
 static void send_piece(struct sim_world *world, uint64_t offset_bytes, size_t length_bytes)
 {
     const struct fake_file *file = accept_fetch(world);

@@ -1,4 +1,5 @@
-/* Stories in which a manifest does not do what its log says, though all nodes may agree. */
+/* Event sequences in which a file manifest disagrees with its log, although all nodes may agree
+ * with each other. */
 #include "tests/sim/check/bad_story.h"
 
 #define HASH "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
@@ -24,7 +25,7 @@ static struct rp_view encoded(struct rp_buffer *buffer, struct command command)
     return rp_buffer_view(buffer);
 }
 
-/* The log has one command, and the pod's manifest acts on the other. */
+/* The log records one command, but the pod's manifest applies a different one. */
 static void apply_as(struct sim_world *world, int pod, struct command logged, struct command done)
 {
     struct rp_manifest *manifest = world->pods[pod].node.manifest;
@@ -83,7 +84,7 @@ static void field_lost(struct sim_world *world)
              REGISTER_A);
 }
 
-/* The same moment on the clock of another zone. */
+/* The time is the same instant in another time zone. */
 static void zone_lost(struct sim_world *world)
 {
     struct command west = {RP_CMD_REGISTER_FILE,
@@ -127,7 +128,7 @@ static void rewrite_not_told(struct sim_world *world)
     apply(world, READER, REGISTER_A);
 }
 
-/* One file has come, and one has gone. */
+/* One file was added and one removed. */
 static void exchange_by_snapshot_not_told(struct sim_world *world)
 {
     apply(world, WRITER, REGISTER_A);
@@ -145,7 +146,8 @@ static void snapshot_told_twice(struct sim_world *world)
     restore(world);
 }
 
-/* The writer's manifest is made anew behind the checkers' back, with equal files and another past. */
+/* The writer's manifest is rebuilt without notifying the checkers. It has the same files but a
+ * different history. */
 static void snapshot_without_a_deletion(struct sim_world *world)
 {
     struct rp_buffer command;

@@ -1,4 +1,5 @@
-/* Rows that are lost, doubled, brought back or forgotten, for test_property.c. */
+/* Event sequences in which rows are lost, duplicated, resurrected or forgotten. test_property.c
+ * runs them. */
 #include "tests/sim/check/bad_story.h"
 
 /* The writer merges the only file into another one, which it alone has. */
@@ -158,7 +159,7 @@ static void ready_without_a_file_for_long(struct sim_world *world)
     }
 }
 
-/* ---- What a node says it lacks ----------------------------------------------------------------- */
+/* ---- Missing files that a node reports ------------------------------------------------------- */
 
 static void missing_file_not_counted(struct sim_world *world)
 {

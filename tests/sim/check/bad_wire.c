@@ -1,9 +1,10 @@
-/* Stories that break what wire.md says of frames, MACs and nonces. */
+/* Event sequences that violate the rules of wire.md for frames, MACs and nonces. */
 #include "protocol/replication/fetch_server.h"
 #include "tests/lib/chunk_of.h"
 #include "tests/sim/check/bad_story.h"
 
-/* A fetch of reader-1 at writer-1. The MACs are Python's, with the secret and the cluster of fake_cluster.c. */
+/* A fetch by reader-1 from writer-1. The MACs were computed in Python, with the secret and cluster
+ * name of fake_cluster.c. */
 #define NONCE "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"
 #define FETCH(path, offset)                                                                        \
     "{\"path\":\"" path "\",\"node_id\":\"reader-1\",\"nonce\":\"" NONCE                           \
@@ -64,7 +65,7 @@ static void answer_to_another_request(struct sim_world *world)
     story_send(world, READER, 1, RP_MSG_FORWARD_APPLY_ACK, "{\"status\":\"ok\"}");
 }
 
-/* This is all that is wrong: no MAC is. */
+/* The second fetch is the only violation: both MACs are valid. */
 static void two_fetches_on_a_connection(struct sim_world *world)
 {
     send_fetch(world, TRUE_FETCH);
@@ -82,9 +83,9 @@ static void second_mac_of_another_offset(struct sim_world *world)
     send_fetch(world, FETCH("db/cpu/a", "8"));
 }
 
-/* ---- What comes in ---------------------------------------------------------------------------- */
+/* ---- What is received ------------------------------------------------------------------------ */
 
-/* `memory_bytes`: what the node asks for meanwhile. */
+/* `memory_bytes` is how much the node allocates while it receives. */
 static void receive(struct sim_world *world, struct rp_view bytes, size_t memory_bytes, bool closes)
 {
     struct check_pod *pod = world->pods[WRITER].checked;
@@ -130,9 +131,9 @@ static void true_fetch_refused(struct sim_world *world)
     SIM_CHECK_PORT.call_ends(pod);
 }
 
-/* ---- What is remembered ----------------------------------------------------------------------- */
+/* ---- The nonce cache ------------------------------------------------------------------------- */
 
-/* Sixteen requests, so far apart. The node remembers them, but never more than `kept_max`. */
+/* Accepts sixteen requests, `apart_s` apart. The node remembers at most `kept_max` of them. */
 static void accept_sixteen(struct sim_world *world, int64_t apart_s, size_t kept_max)
 {
     struct sim_pod *pod = &world->pods[WRITER];
@@ -143,7 +144,7 @@ static void accept_sixteen(struct sim_world *world, int64_t apart_s, size_t kept
     }
 }
 
-/* The first is just 300 s old. */
+/* The first nonce is exactly 300 s old. */
 static void nonce_forgotten_a_second_early(struct sim_world *world)
 {
     accept_sixteen(world, 20, 15);

@@ -1,4 +1,4 @@
-/* What the checkers ask of truth, answered from the files of a fake cluster. */
+/* Implements the checkers' ground-truth queries from the files of a fake cluster. */
 #include "sim/cluster/converge.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/room.h"

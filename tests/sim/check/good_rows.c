@@ -1,7 +1,8 @@
 /* Merges, stops and deletions that lose nothing, for test_property_quiet.c. */
 #include "tests/sim/check/good_story.h"
 
-/* The output reaches everybody before the sources go, and nobody reads both meanwhile: no node is ready yet. */
+/* The output reaches every node before the sources are removed. No node is ready yet, so no query
+ * reads both. */
 static void merged_and_rewritten(struct sim_world *world)
 {
     const struct fake_file *first = story_flushed(world, "db/cpu/a");
@@ -30,7 +31,7 @@ static void deleted_on_purpose(struct sim_world *world)
     story_stop(world, WRITER, RP_NS_PER_S);
 }
 
-/* Nobody is left to take it. */
+/* No peer is left to take over the file. */
 static void stopped_last(struct sim_world *world)
 {
     story_stop(world, OTHER, RP_NS_PER_S);
@@ -39,7 +40,7 @@ static void stopped_last(struct sim_world *world)
     story_stop(world, WRITER, RP_NS_PER_S);
 }
 
-/* A minute is nothing, and a node that has the file owes nothing more. */
+/* A delay of one minute is allowed, and a node that has the file is no longer behind. */
 static void new_files_on_their_way(struct sim_world *world)
 {
     story_become_ready(world, READER);
@@ -51,7 +52,8 @@ static void new_files_on_their_way(struct sim_world *world)
     }
 }
 
-/* Its registration was on the way when an input changed. Nobody needs a file that waits. */
+/* An input changed while the output's registration was in flight. No node needs a pending
+ * output. */
 static void merge_given_up(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
@@ -61,7 +63,8 @@ static void merge_given_up(struct sim_world *world)
     fake_remove_by_node(world, WRITER, output);
 }
 
-/* The file counts until the node has it; one that it has and has not looked at yet may count. */
+/* The file counts as missing until the node has it, and may still count until the node has checked
+ * it. */
 static void missing_file_counted(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");

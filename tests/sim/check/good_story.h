@@ -1,4 +1,5 @@
-/* Honest stories, in which all checkers must be silent; test_property_quiet.c runs them all. */
+/* Valid event sequences, for which no checker may report a violation. test_property_quiet.c runs
+ * them all. */
 #ifndef REPLISIM_TESTS_SIM_CHECK_GOOD_STORY_H
 #define REPLISIM_TESTS_SIM_CHECK_GOOD_STORY_H
 

@@ -1,5 +1,5 @@
-/* Volumes of their own size: where the size goes when pods are replaced, and what a run says of one that is too
- * small (sim/cluster/room.h). */
+/* Tests per-volume capacity (sim/cluster/room.h): whether it survives replacing a pod, and how a
+ * run reports a volume that is too small. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

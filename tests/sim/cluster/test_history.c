@@ -1,5 +1,6 @@
-/* sim/cluster/history.c, volume_snapshot.c and the node's side of both: how a run ends in which a cluster is forced or
- * volumes are restored. Each row runs a story of tests/sim/stories/history.lua. */
+/* Tests sim/cluster/history.c, volume_snapshot.c and their node-side code: the outcome of a run
+ * that forces a new cluster or restores volumes. Each row runs a case of
+ * tests/sim/stories/history.lua. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,7 +10,7 @@
 
 struct story {
     const char *name;
-    const char *sets[2]; /* NULL: no more */
+    const char *sets[2]; /* unused entries are NULL */
 };
 
 static void run(const struct story *story, struct script_outcome *outcome)
@@ -30,7 +31,7 @@ static void run(const struct story *story, struct script_outcome *outcome)
 
 static const struct {
     struct story story;
-    const char *cause, *reason; /* of the one file that is lost; NULL: none is */
+    const char *cause, *reason; /* for the one lost file, or NULL if none is lost */
 } passes[] = {
     {{"unknown_file", {"with=writer-1"}}, NULL, NULL},
     {{"unknown_file", {"with=reader-1"}}, "undone", "a disk still has the file"},
@@ -107,7 +108,7 @@ TEST(checkers_still_fire, .end = ROWS(violations))
 
 static const struct story splits[] = {{"two_clusters", {NULL}}, {"rivals", {NULL}}};
 
-/* A split is a violation, and is mended all the same. */
+/* A split cluster is a violation, even though it is repaired. */
 TEST(two_clusters_become_one, .end = ROWS(splits))
 {
     struct script_outcome outcome;

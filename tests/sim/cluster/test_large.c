@@ -1,4 +1,4 @@
-/* Large clusters have a shorter way through set-up and through the final stop (docs/architecture.md, A run). */
+/* Large clusters take a shortcut through set-up and through the final stop (docs/architecture.md, A run). */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -9,18 +9,18 @@
 
 #define NODES_MAX 64
 
-/* An exception that changes nothing, but makes the nodes come in one by one. */
+/* This override changes no behaviour, but makes the nodes join one by one. */
 #define ONE_BY_ONE "releases = { ['reader-1'] = 'current' }"
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
-/* What a run leaves. */
+/* The state at the end of a run. */
 struct seen {
-    char *state; /* owned: of each node that runs */
+    char *state; /* owned; the state of each running node */
     size_t founder_count, stopped_count;
 };
 
-/* -1: no member. */
+/* Returns -1 if `other` is not a member. */
 static int rank_at(struct sim_pod *pod, const struct sim_pod *other)
 {
     struct rp_member_view members[NODES_MAX];
@@ -121,7 +121,7 @@ static struct seen run(const char *keys, const char *cluster, const char *more, 
     return seen;
 }
 
-/* A story that fails has no closing, so the nodes stay as set-up left them. */
+/* A failing scenario skips the final checks, so the nodes stay as set-up left them. */
 static struct seen set_up(const char *keys, const char *cluster, const char *more)
 {
     return run(keys, cluster, more, "error('enough')", SCRIPT_END_ERROR);
@@ -150,7 +150,8 @@ TEST(founders_begin_as_if_they_had_come_one_by_one, .end = ROWS(founded))
     free(one_by_one.state);
 }
 
-/* Through the rolling restart and the final stop, with all checks: no node is killed, and none is left running. */
+/* Runs the rolling restart and the final stop with all checks. No node is killed, and none is left
+ * running. */
 TEST(large_cluster_closes_in_good_order)
 {
     struct seen seen =

@@ -1,4 +1,4 @@
-/* sim/cluster/loss.c: which files a run has lost, and why. Each row runs a story of
+/* sim/cluster/loss.c: which files a run has lost, and why. Each row runs a case of
  * tests/sim/stories/loss.lua. */
 #include <math.h>
 #include <stdio.h>
@@ -26,7 +26,7 @@ static void run(const char *story, const char *set, struct script_outcome *outco
 static const struct {
     const char *story, *set;
     uint64_t count;
-    const char *cause, *node, *reason; /* of the first */
+    const char *cause, *node, *reason; /* for the first lost file */
 } rows[] = {
     {"volume", NULL, 1, "volume", "writer-1", "writer-1 was killed and lost its volume"},
     {"volume", NULL, 1, "volume", "writer-1", "after the commit; there never was another copy"},
@@ -72,7 +72,7 @@ TEST(loss_is_known_with_its_reason, .end = ROWS(rows))
     script_outcome_clear(&outcome);
 }
 
-/* Files of a further cluster say which. */
+/* A file lost in an additional cluster is reported with that cluster's name. */
 TEST(loss_names_its_cluster)
 {
     struct script_outcome outcome;
@@ -92,7 +92,8 @@ static const struct {
     {"waits_for_the_stopped", "voters=3", SIM_VERDICT_FAIL},
 };
 
-/* c:settle does not wait for what nobody has any more, but for what a stopped node has. */
+/* c:settle does not wait for a file with no copies left, but does wait for one that a stopped node
+ * has. */
 TEST(settle_leaves_out_what_is_lost, .end = ROWS(settle_rows))
 {
     struct script_outcome outcome;

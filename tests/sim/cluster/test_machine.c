@@ -1,4 +1,4 @@
-/* What the machine of a node costs: `hash` and `sync` of a scenario's `storage`. */
+/* Tests the simulated costs of a node's host: `hash` and `sync` in a scenario's `storage`. */
 #include <stdio.h>
 #include <string.h>
 
@@ -61,7 +61,7 @@ static void run(const char *storage, const char *story, struct script_outcome *o
                       : "");
 }
 
-/* Four flushes at a time, of 100 kB each. */
+/* Runs four concurrent flushes of 100 kB each. */
 #define FOUR_AT_A_TIME                                                                             \
     "local count = 0\n"                                                                            \
     "for row = 1, 4 do c:go(function()\n"                                                          \
@@ -80,7 +80,7 @@ static const struct {
                            "  local path = c:flush{ bytes = 100000 }[1]\n"
                            "  c:wait(function() return n:has(path) end, '1m', 'it is there') end)"},
     {"{ sync = '100ms' }", "takes(0.1, 0.105, function() c:flush{ bytes = 100000 } end)"},
-    /* The cluster has the time to come up. */
+    /* The cluster gets enough time to start despite slow syncs. */
     {"{ sync = '2s' }", "takes(2, 2.1, function() c:flush{ bytes = 100 } end)"},
     /* Syncs overlap. */
     {"{ sync = '100ms' }", "takes(0.1, 0.12, function() " FOUR_AT_A_TIME " end)"},
@@ -109,7 +109,7 @@ TEST(two_runs_are_alike)
     }
 }
 
-/* Flush, fetch, the check after a kill and the scrub, with all checkers watching. */
+/* Covers flush, fetch, the check after a kill, and the scrub, with all checkers enabled. */
 TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
 {
     struct script_outcome outcome;

@@ -1,4 +1,5 @@
-/* A second accepted secret in whole worlds (wire.md 8.10): who is let in, and what the checkers know of it. */
+/* Tests a second accepted secret in full simulations (wire.md 8.10): which nodes are admitted, and
+ * what checkers report. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -51,7 +52,8 @@ static const struct {
     {"a release with one secret", "arc", "b", "a", false},
 };
 
-/* Who is let in gets files, and no request is refused. Of any other the result says why. */
+/* An admitted node gets files and has no request refused. For any other node, the result gives the
+ * reason. */
 TEST(two_nodes_must_accept_each_other, .end = ROWS(members))
 {
     struct script_outcome outcome;
@@ -84,7 +86,8 @@ TEST(request_of_the_second_secret_counts_once)
     script_outcome_clear(&outcome);
 }
 
-/* With a transport that asks for no proof, the checker tells a third secret from the second. */
+/* If the transport does not authenticate, the checker still distinguishes a third secret from the
+ * second. */
 TEST(consensus_with_a_third_secret_is_found_out, .end = 2)
 {
     struct script_outcome outcome;

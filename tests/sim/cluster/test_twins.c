@@ -1,4 +1,5 @@
-/* Two pods with one node id: how they are named and told apart, and what nodes make of them (behaviour.md 16). */
+/* Tests two pods with the same node id: how they are named and distinguished, and how nodes treat
+ * them (behaviour.md 16). */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -212,7 +213,7 @@ TEST(recording_names_either_twin)
     script_outcome_clear(&outcome);
 }
 
-/* An older release leaves one name to both. */
+/* An Arc release lets both pods keep the same name. */
 TEST(shared_name_breaks_lists_members)
 {
     struct script_outcome outcome;

@@ -1,6 +1,7 @@
-/* Random trouble for members alone: sick disks, processes and hosts that die, links that fail in one direction or
- * both, cut logs, and leaders that give way. What was acknowledged is there in the end, everybody has the same, and
- * everything goes on. Cheap: hundreds of seeds take seconds (usage: test [FIRST LAST]). */
+/* Injects random faults into bare consensus members: failing disks, process and host crashes,
+ * one-way and two-way link failures, truncated logs, and leaders that step down. In the end, all
+ * acknowledged entries exist, all members agree, and the cluster makes progress. Hundreds of seeds
+ * take seconds (usage: test [FIRST LAST]). */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -30,7 +31,7 @@ static struct rp_bridge *bridge_of(const struct node *node)
     return sim_consensus_raft_bridge(node->member);
 }
 
-/* One of a few faults, or none. */
+/* Sets one of a few disk faults, or none. */
 static void trouble_disk(struct story *story, struct node *node)
 {
     struct sim_rng *random = &story->random;
@@ -85,7 +86,7 @@ static void trouble_log(struct story *story, struct node *node, unsigned round)
         }
         break;
     case 1:
-        if (leader != NULL) { /* refused: nothing changes */
+        if (leader != NULL) { /* a refusal changes nothing */
             int error = rp_bridge_hand_over(bridge_of(leader), 0);
             (void)error;
         }

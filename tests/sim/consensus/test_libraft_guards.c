@@ -1,5 +1,5 @@
-/* protocol/raft/libraft_guards.c: what libraft gets wrong, by the numbers given there. Each test fails when its guard
- * is taken out. */
+/* Tests the workarounds for libraft bugs in protocol/raft/libraft_guards.c, by the numbers used
+ * there. Each test fails when its guard is removed. */
 
 #include "protocol/base/error.h"
 #include "protocol/raft/bridge_internal.h"
@@ -38,7 +38,7 @@ static void commit_many(struct cluster *cluster, unsigned count)
     }
 }
 
-/* Drops what the others have in their logs, so that this node needs a snapshot. */
+/* Truncates the logs of the other nodes, so that this node needs a snapshot. */
 static void cut_logs_of_others(struct cluster *cluster, const struct node *node)
 {
     for (unsigned at = 0; at < cluster->node_count; at += 1) {
@@ -66,8 +66,8 @@ static void assert_gets_level(struct cluster *cluster)
 
 /* ---- Writes and commits ---------------------------------------------------------------------- */
 
-/* 1: what a follower could not write it does not have, and it says so; healed, it has everything, also after a
- * restart. */
+/* Guard 1: a follower does not acknowledge entries that it failed to write. Once its disk heals, it
+ * has all entries, even after a restart. */
 TEST(failed_write_is_no_write, .first = 1, .end = 4)
 {
     struct cluster cluster;
@@ -87,8 +87,8 @@ TEST(failed_write_is_no_write, .first = 1, .end = 4)
     cluster_close(&cluster);
 }
 
-/* 2: a follower whose answers are lost falls behind what its leader still has in its log, and is told of the
- * leader's snapshot again and again. What it knows to be committed stays committed. */
+/* Guard 2: a follower whose answers are lost falls behind the leader's log, and is sent the
+ * leader's snapshot repeatedly. Its commit index never decreases. */
 TEST(commit_index_never_falls, .first = 1, .end = 4)
 {
     struct cluster cluster;
@@ -111,8 +111,8 @@ TEST(commit_index_never_falls, .first = 1, .end = 4)
     cluster_close(&cluster);
 }
 
-/* 12: a leader that heard nothing of a follower goes back in its log, from what the follower has cut already to the
- * first entry. */
+/* Guard 12: a leader that has no answer from a follower goes back in its log, through entries that
+ * the follower has already compacted, to the first entry. */
 TEST(entries_of_a_snapshot_are_known, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -138,10 +138,10 @@ TEST(entries_of_a_snapshot_are_known, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* ---- Changes of the members ------------------------------------------------------------------ */
+/* ---- Membership changes ---------------------------------------------------------------------- */
 
-/* 3: a follower that was away hears of a new member behind other entries, in one message. It can lead and take in
- * another one. */
+/* Guard 3: a follower that was offline receives a new member after other entries, in one message.
+ * It can then lead and admit another member. */
 TEST(change_behind_an_entry_counts, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -167,8 +167,8 @@ TEST(change_behind_an_entry_counts, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* 3: a follower hears that a change is committed together with the next change, which is given up later. The first
- * one stays. */
+/* Guard 3: a follower learns that a change is committed in the same message as the next change,
+ * which is later abandoned. The first change stays. */
 TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -208,8 +208,8 @@ TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* 9: after a start all changes in the log turn out to be committed at once, and a snapshot is due. It holds the last
- * members. */
+/* Guard 9: after a start, all membership changes in the log commit at once, and a snapshot is due.
+ * The snapshot holds the newest membership. */
 TEST(snapshot_holds_the_last_members, .first = 1, .end = 4)
 {
     struct cluster cluster;
@@ -228,9 +228,9 @@ TEST(snapshot_holds_the_last_members, .first = 1, .end = 4)
     cluster_close(&cluster);
 }
 
-/* ---- Snapshots on their way ------------------------------------------------------------------ */
+/* ---- Snapshots in flight --------------------------------------------------------------------- */
 
-/* 4: a leader's snapshot comes while the follower stores one of its own. */
+/* Guard 4: a leader's snapshot arrives while the follower is storing its own. */
 TEST(snapshots_may_meet, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -254,7 +254,8 @@ TEST(snapshots_may_meet, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* 6: a snapshot is lost on its way, and the leader takes the next one before it hears of the follower again. */
+/* Guard 6: a snapshot is lost in transit, and the leader takes the next one before the follower
+ * answers again. */
 TEST(lost_snapshot_is_sent_again, .first = 1, .end = 4)
 {
     struct cluster cluster;
@@ -277,8 +278,8 @@ TEST(lost_snapshot_is_sent_again, .first = 1, .end = 4)
     cluster_close(&cluster);
 }
 
-/* 8: a leader reads a snapshot of an earlier term for a follower, and what it gets is one of its own term that it has
- * just stored. */
+/* Guard 8: a leader starts to read an earlier term's snapshot for a follower, but gets one of its
+ * own term that it has just stored. */
 TEST(snapshot_has_its_own_term, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -301,7 +302,7 @@ TEST(snapshot_has_its_own_term, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* 10: a leader dies while it reads a snapshot for a follower. */
+/* Guard 10: a leader dies while it reads a snapshot for a follower. */
 TEST(reader_of_a_snapshot_may_die, .first = 1, .end = 4)
 {
     struct cluster cluster;
@@ -329,7 +330,8 @@ static int refuse_term(struct raft_io *io, raft_term term)
     return RAFT_IOERR;
 }
 
-/* From nobody, with that term: an answer makes a leader step down, a vote asked for moves a follower on. */
+/* Delivers a message with that term from an unknown sender. An answer makes a leader step down, and
+ * a vote request advances a follower's term. */
 static void tell_later_term(struct cluster *cluster, const struct node *node,
                             enum rp_raft_kind kind, uint64_t term)
 {
@@ -348,8 +350,8 @@ static void tell_later_term(struct cluster *cluster, const struct node *node,
     sim_raft_message_release(message);
 }
 
-/* 11: an only voter that led, and leads again, does so in a term of its own; and not before it could write that
- * down. */
+/* Guard 11: a sole voter that becomes leader again starts a new term, and only after it has
+ * persisted that term. */
 TEST(only_voter_begins_a_term, .first = 1, .end = 3)
 {
     struct cluster cluster;
@@ -371,7 +373,7 @@ TEST(only_voter_begins_a_term, .first = 1, .end = 3)
     cluster_close(&cluster);
 }
 
-/* 13: the member with the longest log has the lowest term, and the one with the shortest the highest. */
+/* Guard 13: the member with the longest log has the lowest term, and the one with the shortest the highest. */
 TEST(longest_log_learns_the_term, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -413,8 +415,8 @@ static struct node *add_voter_unawares(struct cluster *cluster)
     return node;
 }
 
-/* 19: a member has not heard of its vote, and that is needed: as the second of two voters, or as the fourth when the
- * third is down. */
+/* Guard 19: a member has not learned that it is a voter, but its vote is needed: as the second of
+ * two voters, or as the fourth while the third is down. */
 TEST(new_voter_votes_before_it_knows, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -434,7 +436,7 @@ TEST(new_voter_votes_before_it_knows, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* 19: while it hears its leader, a member without a vote is not moved by a candidate. */
+/* Guard 19: a non-voter ignores candidates while it is in contact with its leader. */
 TEST(standby_stays_with_its_leader, .first = 1, .end = 2)
 {
     struct cluster cluster;
@@ -458,9 +460,9 @@ TEST(standby_stays_with_its_leader, .first = 1, .end = 2)
     cluster_close(&cluster);
 }
 
-/* ---- Pace ------------------------------------------------------------------------------------ */
+/* ---- Latency --------------------------------------------------------------------------------- */
 
-/* 5: a command after an idle moment takes a round trip and two writes, and waits for no heartbeat. */
+/* Guard 5: a command after an idle moment takes a round trip and two writes, and waits for no heartbeat. */
 TEST(idle_leader_commits_at_once, .first = 1, .end = 3)
 {
     enum { COUNT = 40 };
@@ -477,7 +479,7 @@ TEST(idle_leader_commits_at_once, .first = 1, .end = 3)
     cluster_close(&cluster);
 }
 
-/* 7: many commands at once over a long line need few round trips. */
+/* Guard 7: a burst of commands over a high-latency link needs few round trips. */
 TEST(burst_needs_few_round_trips, .first = 1, .end = 3)
 {
     enum { COUNT = 4000 };
@@ -493,8 +495,8 @@ TEST(burst_needs_few_round_trips, .first = 1, .end = 3)
     cluster_close(&cluster);
 }
 
-/* 15: a follower hears of a vote for its former candidacy. Whether that was in the first round it would read from the
- * address of its leader. */
+/* Guard 15: a follower receives a late vote for its former candidacy. Without the guard, libraft
+ * would read the pre-vote flag from the memory that now holds the leader's address. */
 TEST(late_vote_changes_no_term, .first = 1, .end = 3)
 {
     struct cluster cluster;
@@ -509,7 +511,7 @@ TEST(late_vote_changes_no_term, .first = 1, .end = 3)
         .server_address = "10.9.9.9:9200",
         .request_vote_result = {.version = 1, .term = term + 1, .pre_vote = true},
     };
-    raft->follower_state.current_leader.address = NULL; /* a byte of it is the answer */
+    raft->follower_state.current_leader.address = NULL; /* overlaps the pre-vote flag */
     rp_guards_receive(&bridge->guards, &message);
     raft->follower_state.current_leader.address = address;
     ck_assert_uint_eq(raft->current_term, term);

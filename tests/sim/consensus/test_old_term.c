@@ -10,7 +10,7 @@
 
 struct story {
     struct cluster cluster;
-    struct node *first, *second; /* led, in that order */
+    struct node *first, *second; /* the leaders, in that order */
 };
 
 static struct rp_bridge *bridge_of(const struct node *node)
@@ -52,7 +52,7 @@ static bool has_old_entry(const struct node *node)
     return is_found;
 }
 
-/* The founder is in nobody's table until it joins another one that leads. */
+/* The founder is missing from the member table until it joins under another leader. */
 static void open_five(struct story *story, uint64_t seed)
 {
     struct cluster *cluster = &story->cluster;
@@ -84,8 +84,9 @@ static void leave_two_entries(struct story *story, struct outcome outcomes[2])
     cluster_run(cluster, 20 * RP_NS_PER_MS);
 }
 
-/* (c) A third leader copies the old entry to a majority. By the time anybody applies it, the leader has an entry of its
- * own term behind it on as many disks, so (d) nobody without it can be elected: whoever leads next has it. */
+/* (c) A third leader copies the old entry to a majority. Before any node applies it, an entry of
+ * the leader's own term follows it on a majority too. So (d) no node without the old entry can be
+ * elected. */
 TEST(old_entry_is_not_committed_by_counting, .first = 1, .end = 9)
 {
     struct story story = {.first = NULL};

@@ -20,7 +20,8 @@ static bool is_intact(const struct block *block, size_t size_bytes)
     return at == size_bytes;
 }
 
-/* Many are tiny, many around the border between small and large ones, a few take several huge pages. */
+/* Draws a size. Many are tiny, many are near the boundary between small and large blocks, and a few
+ * span several huge pages. */
 static size_t draw_size(struct sim_rng *rng)
 {
     static const struct sim_range RANGES[] = {{0, 64}, {0, 600}, {0, 5000}, {4060, 4110}};
@@ -80,7 +81,7 @@ TEST(released_block_is_used_again)
     sim_heap_free(heap);
 }
 
-/* A size that overflows with the block's own word is refused, and the block stays. */
+/* A size that overflows when the block's header is added is refused, and the block stays valid. */
 TEST(absurd_size_is_refused)
 {
     struct sim_heap *heap = sim_heap_new();

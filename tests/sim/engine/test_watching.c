@@ -1,5 +1,6 @@
-/* The containers of those who watch a run, each against the plain way: sim/engine/paths.c, dense.c,
- * sim/check/common/numbered.c, sim/base/hash_set.c, and the sorted files of sim/cluster/truth.c. */
+/* Tests the containers that observers of a run use, each against a naive implementation:
+ * sim/engine/paths.c, dense.c, sim/check/common/numbered.c, sim/base/hash_set.c, and the sorted
+ * files of sim/cluster/truth.c. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -34,7 +35,7 @@ static uint32_t draw_key(void)
     return (uint32_t)sim_rng_below(&rng, KEY_COUNT);
 }
 
-/* All texts pass through one buffer, as those of a node may. */
+/* All paths are passed in one reused buffer, as a node may do. */
 TEST(a_path_keeps_the_number_that_it_got_first)
 {
     const struct sim_path *known[KEY_COUNT] = {0};
@@ -94,7 +95,7 @@ TEST(a_dense_array_has_what_was_put_and_not_taken)
 
 struct record {
     struct check_link link;
-    uint32_t step; /* in which it was added */
+    uint32_t step; /* the step that added it */
 };
 
 TEST(numbered_records_are_found_and_keep_their_order)
@@ -126,7 +127,7 @@ TEST(numbered_records_are_found_and_keep_their_order)
     ck_assert_uint_eq(count, 0);
 }
 
-/* Many of them want the same slot, and one is 0. */
+/* Many hashes collide in one slot, and one hash is 0. */
 TEST(a_set_has_the_hashes_that_were_added)
 {
     bool plain[KEY_COUNT] = {0};

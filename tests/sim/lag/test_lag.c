@@ -29,7 +29,7 @@ static void assert_member(const struct sim_lag_report *report, const char *key,
     json_decref(members);
 }
 
-/* Of a run without copies every list is there, and no quantile is a number. */
+/* A run without copies has every list, and no quantile has a numeric value. */
 TEST(nothing_measured_has_every_key_and_no_zero_lag)
 {
     struct sim_lag_report report = {
@@ -139,7 +139,7 @@ static void born(struct record *record, uint64_t node, const char *id, double at
     ck_assert(sim_lag_life_begins(record->copies, node, name, name, s(at_s)));
 }
 
-/* A writer and a reader; the story begins at 10 s. */
+/* Creates a writer and a reader. The scenario starts at 10 s. */
 static struct record begun(void)
 {
     struct record record = {.paths = malloc(sizeof *record.paths), .index = 1};
@@ -163,7 +163,7 @@ static void see(struct record *record, uint64_t node, enum rp_observation_kind k
     sim_lag_sees(record->copies, node, &seen, s(at_s));
 }
 
-/* The writer made it, the reader owes it, and so does who joined later. */
+/* Commits a file from the writer. The reader needs it, and so does any node that joins later. */
 static void commits(struct record *record, const char *path, double at_s)
 {
     struct rp_view name = rp_view_text(path);
@@ -180,7 +180,7 @@ static void arrives(struct record *record, const char *path, uint64_t node, doub
     sim_lag_arrives(record->copies, rp_view_text(path), node, s(at_s));
 }
 
-/* The story ended at 100 s, and all came to rest at 200 s. */
+/* Ends the scenario at 100 s. The cluster is idle at 200 s. */
 static struct sim_lag_report closed(struct record *record)
 {
     struct sim_lag_report report = {0};
@@ -224,7 +224,8 @@ static const struct sim_lag_part *part_of(const struct sim_lag_report *report, s
     ck_abort_msg("no %s of %s in window %zu", sim_lag_kind_keys[kind], node, window);
 }
 
-/* One copy for each way to end. The missing one is infinitely late, and so is the maximum. */
+/* Has one copy for each outcome. The missing copy has infinite lag, and so the maximum is
+ * infinite. */
 TEST(each_copy_ends_in_one_way)
 {
     struct record record = begun();
@@ -262,7 +263,8 @@ TEST(each_copy_ends_in_one_way)
     done(&record, &report);
 }
 
-/* A node that joins later owes what is there since its own birth, and nothing from before. */
+/* For a node that joins later, the lag of existing files counts from its creation, not from their
+ * commit. */
 TEST(filling_counts_from_birth)
 {
     struct record record = begun();
@@ -305,7 +307,8 @@ TEST(lost_disk_is_refilled_and_counted_apart)
     done(&record, &report);
 }
 
-/* A node is stopped and never starts again: what it had not got is its end, not a loss, and it owes nothing new. */
+/* A node is stopped permanently. Its outstanding copies count as retired, not lost, and it needs no
+ * new files. */
 TEST(node_stopped_for_good_owes_nothing_more)
 {
     struct record record = begun();
@@ -321,7 +324,8 @@ TEST(node_stopped_for_good_owes_nothing_more)
     done(&record, &report);
 }
 
-/* What was committed in a window, or fell due in it, is in its part, and in that of the whole story. */
+/* A copy that was committed or became due in a window counts for that window, and for the whole
+ * scenario. */
 TEST(windows_divide_the_story)
 {
     struct record record = begun();
@@ -344,12 +348,13 @@ TEST(windows_divide_the_story)
     done(&record, &report);
 }
 
-/* A refused attempt, a restart and a second attempt: each second is in one stage, and they add up. */
+/* After a refused attempt, a restart and a second attempt, each second belongs to one stage, and
+ * the stages add up. */
 TEST(stages_add_up_to_the_lag)
 {
     struct record record = begun();
     commits(&record, "a", 11);
-    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 11.5); /* of a former version */
+    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 11.5); /* for an earlier version */
     see(&record, READER, RP_SEE_DIAL, "a", 1, 11.5);
     see(&record, READER, RP_SEE_FILE_REGISTERED, "a", record.index, 12);
     see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 14);
@@ -384,7 +389,7 @@ TEST(stages_add_up_to_the_lag)
     done(&record, &report);
 }
 
-/* Thirty copies, each later than the one before, and one that is missing: it comes first. */
+/* Among thirty copies of increasing lag and one missing copy, the missing one is listed first. */
 TEST(slowest_copies_come_first)
 {
     struct record record = begun();
@@ -407,7 +412,7 @@ TEST(slowest_copies_come_first)
     done(&record, &report);
 }
 
-/* Rows come by commit, node and path; commas, quotes and line ends do not break a row. */
+/* Rows are sorted by commit, node and path. Commas, quotes and newlines do not break a row. */
 TEST(csv_is_sorted_and_quoted)
 {
     struct record record = begun();
@@ -459,7 +464,8 @@ TEST(quantiles_are_nearest_rank, .end = ROWS(quantile_rows))
     free(lags_s);
 }
 
-/* 32 buckets an octave: each copy is in the first one whose bound is not below its lag, and that is 2.2 % above it at most. */
+/* There are 32 buckets per doubling. A copy is in the first bucket whose bound is at least its lag,
+ * which overstates the lag by at most 2.2 %. */
 TEST(buckets_are_narrow_and_complete)
 {
     struct record record = begun();
@@ -473,7 +479,7 @@ TEST(buckets_are_narrow_and_complete)
     sim_lag_story_ends(record.copies, s(100));
     struct sim_lag_report report = closed(&record);
     const struct sim_lag_part *part = part_of(&report, 0, "reader-1", SIM_LAG_ORDINARY);
-    ck_assert_uint_eq(part->bucket_count, 200); /* 5 % apart, so each has its own */
+    ck_assert_uint_eq(part->bucket_count, 200); /* lags are 5 % apart: one bucket each */
     lag_s = 1e-3;
     for (int i = 0; i < 200; i += 1, lag_s *= 1.05) {
         double bound_s = part->buckets[i].bound_s;

@@ -1,5 +1,6 @@
-/* sim/lag/staleness.c and sim/lag/faults.c: what counts as behind, and the files. The stories of tests/sim/stories/behind.lua show the same
- * in whole runs, with who served whom. */
+/* Tests sim/lag/staleness.c and sim/lag/faults.c: when a node counts as behind, and the output
+ * files. The cases in tests/sim/stories/behind.lua check the same in whole runs, along with which
+ * node served which. */
 #include "sim/base/builder.h"
 #include "sim/engine/trace.h"
 #include "sim/engine/trace_read.h"
@@ -26,14 +27,14 @@ enum step_kind { END, LACKS, HAS, SAYS, RETIRES };
 struct step {
     enum step_kind kind;
     uint32_t at_s;
-    uint32_t what; /* file, or what it says */
+    uint32_t what; /* a file, or the state that the node reports */
 };
 
 static const struct {
     const char *name;
-    struct step steps[STEP_ROWS_MAX]; /* the story ends 20 s after its beginning */
+    struct step steps[STEP_ROWS_MAX]; /* the scenario lasts 20 s */
     double max_s, max_at_s, ready_max_s, behind_s, not_ready_s, down_s;
-    const char *curve; /* times without their zeros */
+    const char *curve; /* times without trailing zeros */
 } rows[] = {
     {"it grows with the oldest file, whatever comes later",
      {{SAYS, 0, SIM_NODE_READY}, {LACKS, 2, 7}, {LACKS, 4, 3}, {HAS, 6, 3}, {HAS, 9, 7}},
@@ -141,7 +142,7 @@ static struct sim_staleness *record(const struct step *steps)
     return stale;
 }
 
-/* Its corners as "TIME,STALENESS ...". Owned by the caller. */
+/* Returns the curve's vertices as "TIME,STALENESS ...". The caller frees the result. */
 static char *curve_of(const struct sim_staleness *stale)
 {
     const struct rp_view name = rp_view_text("n");
@@ -188,7 +189,7 @@ TEST(staleness_is_that_of_the_oldest_file, .end = ROWS(rows))
     sim_staleness_free(stale);
 }
 
-/* All four states, each stretch once; a name is text, whatever is in it. */
+/* Covers all four states. Each interval appears once, and node names are escaped. */
 TEST(lanes_say_what_a_node_said)
 {
     static const struct step steps[] = {
@@ -219,7 +220,7 @@ TEST(lanes_say_what_a_node_said)
     sim_staleness_free(stale);
 }
 
-/* Any order of coming and going: the same as looking through all files. */
+/* For any order of additions and removals, the result matches a scan of all files. */
 TEST(the_oldest_is_found_among_many)
 {
     enum { FILES = 40, STEPS = 4000 };
@@ -249,7 +250,8 @@ TEST(the_oldest_is_found_among_many)
 
 /* ---- Faults ------------------------------------------------------------------------------------------ */
 
-/* Two partitions are two faults; a disk that is set twice is bad once; what is not over ends with the story. */
+/* Two partitions are two faults. A disk fault that is set twice is one. An active fault ends with
+ * the scenario. */
 TEST(faults_last_until_their_end)
 {
     static const struct {
@@ -362,7 +364,7 @@ static void run(const char *story, struct script_outcome *outcome)
     ck_assert_msg(outcome->result != NULL, "%s: %s", story, outcome->error);
 }
 
-/* NULL: the node did not live in the story. */
+/* Returns NULL if the node never ran in the scenario. */
 static const struct sim_lag_staleness *staleness_of(const struct sim_result *result,
                                                     const char *node)
 {
@@ -374,7 +376,7 @@ static const struct sim_lag_staleness *staleness_of(const struct sim_result *res
     return NULL;
 }
 
-/* Bounds for the node that the story is about. */
+/* Expected bounds for the node that each scenario is about. */
 static const struct {
     const char *story, *node;
     double max_low_s, max_high_s, behind_low_s, behind_high_s, down_low_s, down_high_s;

@@ -1,4 +1,4 @@
-/* sim/lag/transfers.c: who served whom, by what is seen of the puller. */
+/* Tests sim/lag/transfers.c, which derives from puller events which node served which. */
 #include "sim/lag/transfers.h"
 
 #include <stdio.h>
@@ -11,7 +11,7 @@
 
 /* ---- Attempts, one by one ---------------------------------------------------------------------------- */
 
-static struct sim_paths paths, pullers; /* the latter numbers them */
+static struct sim_paths paths, pullers; /* `pullers` numbers the pulling nodes */
 
 static void see(struct sim_transfers *transfers, const char *puller,
                 const struct rp_observation *seen)
@@ -85,7 +85,8 @@ static void assert_row(const struct sim_lag_report *report, size_t row, const ch
     ck_assert_uint_eq(found->retries, wanted[5]);
 }
 
-/* 60 bytes of `a`, of which `b` goes on behind 50; 10 more, and then all anew from `c`. */
+/* `a` sends 60 bytes. `b` resumes at byte 50 and sends 10 more. Then `c` sends the file from the
+ * start. */
 TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
 {
     struct sim_transfers *transfers = make();
@@ -111,7 +112,7 @@ TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
     done(transfers);
 }
 
-/* What was begun and never published is wasted; a refusal is no broken transfer. */
+/* Bytes that are never published are wasted. A refusal is not a broken transfer. */
 TEST(an_attempt_ends_in_one_way)
 {
     struct sim_transfers *transfers = make();
@@ -131,7 +132,7 @@ TEST(an_attempt_ends_in_one_way)
     done(transfers);
 }
 
-/* The largest pairs keep their names, and nothing is lost of the others. */
+/* The largest pairs keep their own rows, and the others are summed in one row. */
 TEST(pairs_beyond_the_largest_are_one_row)
 {
     struct sim_transfers *transfers = make();
@@ -157,7 +158,7 @@ TEST(pairs_beyond_the_largest_are_one_row)
 
 /* ---- Whole runs ---------------------------------------------------------------------------------------- */
 
-/* Stories of tests/sim/stories/behind.lua, and what the writer did for reader-1 in them. */
+/* Cases of tests/sim/stories/behind.lua, and what the writer sent to reader-1 in each. */
 static const struct {
     const char *story;
     uint64_t files, wasted_bytes_min, wasted_bytes_max, broken_min;

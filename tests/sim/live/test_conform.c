@@ -6,7 +6,7 @@
 #include "sim/base/alloc.h"
 #include "tests/lib/test.h"
 
-/* Gives the beginning of its answer at once, and then a byte a second for an hour. */
+/* A peer that sends the start of its answer at once, and then one byte per second for an hour. */
 struct slow_peer {
     uint8_t answer[512];
     size_t answer_bytes, given_bytes;
@@ -80,7 +80,7 @@ static void fill(void *state, enum rp_random_purpose purpose, uint8_t *bytes, si
     memset(bytes, 7, length_bytes);
 }
 
-/* `length_bytes` is what the frame says of itself. */
+/* `length_bytes` is the length that the frame declares. */
 static void answer_with(struct slow_peer *peer, uint8_t type, const char *json, size_t length_bytes)
 {
     const uint8_t head[] = {(uint8_t)(length_bytes >> 24), (uint8_t)(length_bytes >> 16),
@@ -119,7 +119,7 @@ TEST(a_trickling_answer_is_given_up)
     ck_assert_uint_le(result.took_ns, 6 * RP_NS_PER_S);
 }
 
-/* So does a body, within the time that a puller has for all of it. */
+/* A body that trickles in is abandoned within the time that a puller allows for the whole body. */
 TEST(a_trickling_body_is_given_up)
 {
     struct slow_peer peer = {.now_ns = 0};

@@ -1,4 +1,5 @@
-/* Tests of drills: the steps that a story becomes before a node starts, and what is refused then. */
+/* Tests drills: the steps that a scenario is compiled to before a node starts, and which scenarios
+ * are refused. */
 #include "sim/script/script_drill.h"
 #include "tests/lib/scratch.h"
 #include "tests/lib/test.h"
@@ -22,7 +23,7 @@ static int read_story(const char *story, uint64_t seed, struct script_drill *dri
     return error;
 }
 
-/* "1.5 disk slow = 50ms (drill.lua:3)", a line a step, and the end. */
+/* Writes one line per step, such as "1.5 disk slow = 50ms (drill.lua:3)", and then the end. */
 static void narrate(const struct script_drill *drill, char text_out[2000])
 {
     size_t length = 0;
@@ -112,7 +113,7 @@ TEST(what_no_real_node_can_do_is_refused, .end = ROWS(refusals))
     ck_assert_uint_eq(drill.step_count, 0);
 }
 
-/* Ranges are drawn from the seed, so that the one in the log repeats the drill. */
+/* Ranges are drawn from the random seed, so the seed in the log reproduces the drill. */
 TEST(seed_decides_what_is_drawn)
 {
     struct script_drill drills[3];

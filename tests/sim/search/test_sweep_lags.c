@@ -1,4 +1,4 @@
-/* How late data was in the runs of a sweep, by scenario. */
+/* Tests the summary of replication lag over the runs of a sweep, by scenario. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,7 +7,7 @@
 #include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"
 
-/* `lag`: what the result says. */
+/* `lag` is the JSON of the result's lag metrics. */
 static void add(struct sweep_lags *lags, const char *name, uint64_t seed, const char *lag)
 {
     struct made_run made;
@@ -17,7 +17,7 @@ static void add(struct sweep_lags *lags, const char *name, uint64_t seed, const 
     run_clear(&made);
 }
 
-/* Of five runs the middle one counts, whatever the others did; a run without copies is none. */
+/* The median of five runs is reported, whatever the others did. A run without copies is ignored. */
 TEST(the_median_run_stands_for_all)
 {
     struct sweep_lags lags = {.count = 0};
@@ -29,7 +29,7 @@ TEST(the_median_run_stands_for_all)
     add(&lags, "b", 2, "{\"count\":9,\"unbounded\":2,\"p50\":2.0,\"p99\":null,\"max\":null}");
     add(&lags, "c", 1, "{\"count\":0}");
     add(&lags, "c", 2, "null");
-    add(&lags, "c", 3, /* nothing was late: its nodes were stopped for good */
+    add(&lags, "c", 3, /* no lag: its nodes were stopped permanently */
         "{\"count\":3,\"unbounded\":0,\"p50\":null,\"p99\":null,\"max\":null,\"arrived\":0,"
         "\"after_story\":0,\"missing\":0,\"retired\":3}");
     sweep_lags_end(&lags);
@@ -52,7 +52,7 @@ TEST(the_median_run_stands_for_all)
     sweep_lags_clear(&lags);
 }
 
-/* More than there is room for at first. */
+/* The number of runs exceeds the initial capacity. */
 TEST(many_runs_are_summed_up)
 {
     struct sweep_lags lags = {.count = 0};

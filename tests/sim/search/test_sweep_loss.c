@@ -25,7 +25,7 @@ static void add(struct sweep_losses *losses, const char *name, uint64_t seed, in
     run_clear(&made);
 }
 
-/* Runs of a release that did not say what it lost count as those that lost nothing. */
+/* Runs from a version that did not record losses count as having lost nothing. */
 TEST(losses_add_up_by_scenario)
 {
     struct sweep_losses losses = {.count = 0};
@@ -53,7 +53,7 @@ TEST(losses_add_up_by_scenario)
     sweep_losses_clear(&losses);
 }
 
-/* What is in a result may come from anywhere. */
+/* A result is untrusted input, and may contain anything. */
 TEST(odd_results_are_no_loss, .end = 5)
 {
     static const char *const texts[] = {"null", "4", "[]", "{\"count\": -1}", "{\"count\": \"x\"}"};

@@ -71,7 +71,7 @@ static void expect_hash_of_fed(void)
     contract_ends(hash, hex);
 }
 
-/* A referenced chunk, maybe shorter than asked for; its bytes are added to `fed`. */
+/* Returns a referenced chunk, which may be shorter than requested, and adds its bytes to `fed`. */
 static struct rp_chunk take(sim_body_key key, uint64_t offset_bytes, size_t length_bytes)
 {
     struct rp_chunk chunk;
@@ -101,7 +101,7 @@ static struct rp_chunk join(struct rp_chunk first, struct rp_chunk second)
     return rp_chunk_of(block);
 }
 
-/* A block of its own in place of the chunk that was taken last, with the bits of `mask` flipped. */
+/* Replaces the last chunk taken by a copy in its own block, with the bits of `mask` flipped. */
 static struct rp_chunk copy(struct rp_chunk chunk, uint8_t mask)
 {
     struct rp_block *block;
@@ -121,7 +121,7 @@ static uint64_t below(uint64_t bound)
     return sim_rng_below(&rng, bound);
 }
 
-/* Mostly the next bytes of the body; `offset_bytes` is where they begin. */
+/* Draws a chunk, usually the next bytes of the body, which begin at `offset_bytes`. */
 static struct rp_chunk draw_chunk(sim_body_key key, uint64_t *offset_bytes)
 {
     enum { GAP, REPETITION, ANOTHER_BODY, DAMAGE, COPY, EMPTY, KIND_COUNT };
@@ -164,7 +164,7 @@ TEST(any_mixture_has_the_hash_of_its_bytes, .end = 4)
     for (int file = 0; file < 1000; file += 1) {
         begin();
         feed_a_mixture();
-        if (below(10) != 0) { /* else it is given up */
+        if (below(10) != 0) { /* otherwise the hash is abandoned */
             expect_hash_of_fed();
         }
     }
@@ -172,7 +172,8 @@ TEST(any_mixture_has_the_hash_of_its_bytes, .end = 4)
     ck_assert(!check->is_on || (check->compared_count > 300 && check->compared_count < 700));
 }
 
-/* Three copies, cut differently, one through reads that span pieces. Then a prefix, which is another digest. */
+/* Hashes three copies that are split differently, one by reads that span pieces. Then hashes a
+ * prefix, whose digest differs. */
 TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes, .first = GENERATED, .end = LITERAL)
 {
     const uint64_t length_bytes = 2 * SIM_BODY_PIECE_BYTES + 100;
@@ -195,7 +196,7 @@ TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes, .first = GENERATED, .en
     ck_assert_uint_eq(sim_bodies_made_bytes(bodies), 0);
 }
 
-/* The first piece twice: that is a sparse body, and no generated one. */
+/* Feeds the first piece twice. That equals a sparse body, but not a generated one. */
 TEST(a_repeated_piece_has_the_hash_of_its_bytes, .first = GENERATED, .end = LITERAL)
 {
     begin();
@@ -204,7 +205,8 @@ TEST(a_repeated_piece_has_the_hash_of_its_bytes, .first = GENERATED, .end = LITE
     expect_hash_of_fed();
 }
 
-/* Memory to remember it fails: the digest is right, and is computed again the next time. */
+/* If the allocation for caching a digest fails, the digest is still right, and is recomputed next
+ * time. */
 TEST(a_digest_needs_no_memory)
 {
     for (size_t round = 1; round <= 2; round += 1) {

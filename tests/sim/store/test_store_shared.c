@@ -1,4 +1,5 @@
-/* The disks of a run share names and the objects that were put on them alike. None of that may show. */
+/* The disks of a run share the memory of names and of identical objects. The sharing must not be
+ * observable. */
 #include <stdio.h>
 
 #include "protocol/base/error.h"
@@ -73,11 +74,11 @@ static void run(void)
     }
 }
 
-/* ---- The plain way: for each disk and name the key of its body, or 0 ------------------------------ */
+/* ---- The model: the body key for each disk and name, or 0 ------------------------------------ */
 
 static sim_body_key held[DISK_COUNT][NAME_COUNT];
 
-/* Of a listing: the rows from `row` up to `end` that the disk holds. */
+/* A listing must return the rows from `row` up to `end` that the disk holds. */
 struct listing {
     int disk;
     size_t row, end;
@@ -104,7 +105,7 @@ static void on_page(struct rp_store_request *request, int error)
     RP_ASSERT(!request->has_more || request->item_count == PAGE_MAX);
 }
 
-/* One page of the folder of that row, after that row. */
+/* Checks one page of the listing of the row's folder, starting after that row. */
 static void expect_page(int disk, size_t row)
 {
     struct listing listing = {disk, row + 1, (row / 100 + 1) * 100};
@@ -132,7 +133,7 @@ static void expect_all(int disk)
     ck_assert_uint_eq(sim_store_used_bytes(stores[disk]), count * FILE_BYTES);
 }
 
-/* The disk gets the files of another, by an image; or none. */
+/* Replaces the disk's files with an image of another disk, or with nothing. */
 static void replace(int disk, int source)
 {
     struct sim_store_image *image = sim_store_image_new(stores[source]);
@@ -177,7 +178,7 @@ TEST(each_disk_shows_what_was_done_to_it, .end = 4)
     }
 }
 
-/* A further disk with the same files needs one block of memory, however many they are. */
+/* An additional disk with the same files needs one block of memory, however many they are. */
 TEST(disks_that_are_filled_alike_share_their_memory)
 {
     for (size_t row = 0; row < NAME_COUNT; row += 1) {
@@ -190,7 +191,7 @@ TEST(disks_that_are_filled_alike_share_their_memory)
     ck_assert_uint_eq(memory.live_count, live_count + 1);
 }
 
-/* The same name and identity, but another body, length or time; then all the same but the identity. */
+/* Objects differ in only one of body, length, time and identity. */
 TEST(objects_that_differ_are_not_shared, .end = 4)
 {
     const sim_body_key key = _i == 0 ? 2 : 1;
@@ -206,7 +207,8 @@ TEST(objects_that_differ_are_not_shared, .end = 4)
     ck_assert_uint_eq(stat.identity, _i == 3 ? 2 : 1);
 }
 
-/* Damage, emptying, and renaming, which stamps a file and makes it not durable. */
+/* Covers corruption, truncation, and renaming, which updates a file's timestamp and makes it
+ * non-durable. */
 TEST(a_change_stays_on_its_disk, .end = 3)
 {
     struct rp_store_request request = {.done = on_done};

@@ -9,7 +9,7 @@
 
 #define SETS_MAX 4
 
-/* What the story tells; owned by the caller. */
+/* Returns what the scenario reports. The caller frees it. */
 static char *tell(const char *full, const char *const *sets, struct script_outcome *outcome)
 {
     const char *all[SETS_MAX + 1] = {full};
@@ -85,7 +85,7 @@ TEST(wrong_files_are_told, .end = ROWS(wrong))
     script_outcome_clear(&outcome);
 }
 
-/* Of large files few bodies are hashed; neighbours differ all the same. */
+/* For large files only a few bodies are hashed, but adjacent files still differ. */
 TEST(large_files_differ_from_their_neighbours)
 {
     static const char text[] =
