@@ -201,7 +201,7 @@ static void run_again(struct tracker *tracker, struct incident_step *step)
 static void start(struct tracker *tracker, struct incident_step *step)
 {
     bool is_other =
-        step->object != tracker->pod || (tracker->deletion != NULL && step->object->uid[0] == '\0');
+        step->object != tracker->pod || (tracker->deletion != NULL && step->object->is_ambiguous);
     if (is_other) {
         begin_pod(tracker, step);
     }

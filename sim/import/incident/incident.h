@@ -80,14 +80,16 @@ typedef SIM_ARRAY(struct incident_record *) incident_records;
 
 /* A pod with its uid, a host, or whatever else an event is about. */
 struct incident_object {
-    const char *kind, *namespace_name, *name, *uid;
-    const char *host;             /* where a pod runs; NULL if unknown */
-    struct incident_facts *facts; /* NULL if the input has no Pod object for it */
+    const char *kind, *namespace_name, *name, *uid; /* the key in `objects`; must come first */
+    const char *host;                               /* where a pod runs; NULL if unknown */
+    struct incident_facts *facts;                   /* NULL if the input has no Pod object for it */
     struct incident_member *member;
     incident_records records;
     SIM_ARRAY(struct incident_image *) images;
-    bool is_used; /* the object is a host that runs a pod of the cluster */
-    size_t status_record_count, routine_event_count;
+    bool is_used;      /* the object is a host that runs a pod of the cluster */
+    bool is_ambiguous; /* some of its events have no uid, and may belong to a successor */
+    uint32_t status_record_count;
+    size_t routine_event_count;
     int64_t first_s; /* the earliest time at which it is known to exist */
     int64_t born_s;  /* when a pod was created or scheduled */
     size_t number;   /* its position in the files */

@@ -135,7 +135,7 @@ static void distribute(struct import_job *job, struct incident_object *unknown,
         *IMPORT_APPEND(job, owner->records) = record;
         owner->host = owner->host == NULL ? unknown->host : owner->host;
         /* The events may go on with a successor, which only their order reveals. */
-        owner->uid = record->type == INCIDENT_STOPPED ? unknown->uid : owner->uid;
+        owner->is_ambiguous |= record->type == INCIDENT_STOPPED;
     }
     for (size_t index = 0; index < unknown->images.count; index += 1) {
         *IMPORT_APPEND(job, last->images) = unknown->images.items[index];

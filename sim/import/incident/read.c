@@ -71,11 +71,16 @@ static struct incident_object *find_object(const struct reader *reader, const ch
         import_name_at(job, reference, "name"),
         import_name(job, strcmp(kind, "Pod") == 0 ? import_text(reference, "uid") : ""),
     };
-    struct incident_object *object =
-        import_record(job, objects, rp_view_make(key, sizeof key), sizeof *object);
-    if (object->kind == NULL) {
-        *object = (struct incident_object){key[0], key[1], key[2], key[3],
+    struct incident_object *object = rp_table_get(objects, rp_view_make(key, sizeof key));
+    if (object == NULL) {
+        object = import_allocate(job, sizeof *object);
+        *object = (struct incident_object){key[0],
+                                           key[1],
+                                           key[2],
+                                           key[3],
+                                           .is_ambiguous = *key[3] == '\0',
                                            .number = rp_table_count(objects)};
+        sim_table_put(objects, rp_view_make(object, sizeof key), object);
     }
     return object;
 }

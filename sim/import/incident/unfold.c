@@ -181,7 +181,7 @@ static void add_repetitions(struct incident *incident, struct incident_history *
     /* restarts.c estimates starts and exits. A retried deletion, or a repeated reason for waiting, is nothing new. */
     const bool is_spread = record->type != INCIDENT_CONTEXT && record->type != INCIDENT_STARTED &&
                            !incident_is_exit(record->type) &&
-                           (record->type != INCIDENT_STOPPED || history->pod->uid[0] == '\0');
+                           (record->type != INCIDENT_STOPPED || history->pod->is_ambiguous);
     if (is_spread && record->last_s >= incident->since_s &&
         incident_charge(incident, record, count)) {
         int64_t period_s = period_of(history->pod, record->type);

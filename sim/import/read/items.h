@@ -66,8 +66,8 @@ struct import_reader {
     SIM_ARRAY(struct import_item) held;
 };
 
-void import_read_json(struct import_reader *reader);
-void import_read_yaml(struct import_reader *reader);
+void import_read_json(struct import_reader *items);
+void import_read_yaml(struct import_reader *items);
 void import_read_table(struct import_reader *reader);
 bool import_has_table_row(const char *text);
 

@@ -225,23 +225,21 @@ static const char *expand(struct import_job *job, const char *text, const json_t
     if (strchr(text, '$') == NULL) {
         return text;
     }
-    char expanded[EXPANDED_BYTES_MAX];
-    size_t used = 0;
+    uint8_t expanded[EXPANDED_BYTES_MAX], *end = expanded;
     while (*text != '\0') {
         const size_t name_bytes = import_begins(text, "$(") ? strcspn(text + 2, "$)") : 0;
         const bool is_reference = name_bytes > 0 && text[2 + name_bytes] == ')';
         const char *value =
             is_reference ? json_string_value(json_object_getn(variables, text + 2, name_bytes))
                          : NULL;
-        const size_t length = value != NULL ? strlen(value) : 1;
-        if (used + length >= sizeof expanded) {
+        const struct rp_view piece = value != NULL ? rp_view_text(value) : rp_view_make(text, 1);
+        if (piece.length_bytes >= sizeof expanded - (size_t)(end - expanded)) {
             return IMPORT_MARK_UNKNOWN;
         }
-        memmove(expanded + used, value != NULL ? value : text, length);
-        used += length;
+        (void)rp_view_place(&end, piece);
         text += value != NULL ? name_bytes + 3 : 1U + import_begins(text, "$$");
     }
-    return import_prefix(job, expanded, used);
+    return import_prefix(job, expanded, (size_t)(end - expanded));
 }
 
 /* Resolves a `fieldPath` of the downward API. */
