@@ -1,6 +1,6 @@
--- All readers come up with empty disks at the same time, as after a bad rollout: more pullers than
--- there are holders, all asking for the same files. Whoever has a file already serves it on; nobody waits for
--- the one origin alone; and queries on all of them stay shut until each one is complete.
+-- All readers start with empty disks at the same time, as after a bad rollout, so many nodes ask few holders for the
+-- same files. A reader that already has a file serves it to the others, so none depends on the origin alone. Each
+-- reader refuses queries until it has all files.
 return {
   name = "catchup-all-at-once",
   about = "Many readers that lost their disks at once fetch from each other: all become ready, none before it "

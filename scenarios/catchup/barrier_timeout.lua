@@ -1,7 +1,7 @@
--- Two readers start while nobody can be reached who knows how far the log is: first with the cluster
--- cut in halves, so that no leader answers. The barrier runs into its time-out and the walk goes on with
--- what is there; but the node says that its view is degraded, and is not ready before a later barrier
--- got through. The node that leads is restarted too: its barrier is its own to pass.
+-- A reader restarts while it is isolated, so no leader can confirm how far the log goes. Its
+-- barrier times out and catch-up walks the manifest that it has. The node reports a degraded
+-- view, and is not ready until a later barrier succeeds. Then the leader is restarted too,
+-- and has to pass its own barrier.
 return {
   name = "catchup-barrier-timeout",
   about = "Catch-up begins although its barrier timed out, but the reader is not ready before a later barrier "
@@ -23,7 +23,7 @@ return {
     c:flush{ files = c.params.files }
     c.net:isolate(reader)
     reader:start{}
-    c:sleep("40s") -- the wait for a leader is 30 s, then comes the barrier
+    c:sleep("40s") -- it waits 30 s for a leader, then starts the barrier
     c:check(reader:up(), "the reader did not survive the wait")
     c:check(reader:status().completed_at ~= 0, "the walk did not go on after the time-out")
     c:check(not reader:ready(), "ready with a view that nobody confirmed")

@@ -1,6 +1,6 @@
--- A reader sleeps while files come, go and change, and while the log behind them is dropped. What it missed
--- comes as one snapshot, which calls nobody: its announcements have to be made from the difference. It is
--- told of everything all the same, what was deleted goes from its disk, and then it is ready.
+-- A reader is down while files are added, deleted and rewritten, and the log is truncated. It receives what it missed
+-- as one snapshot, which triggers no per-file callbacks, so it must derive the changes by comparing manifests. It
+-- fetches new and changed files, removes deleted ones, and becomes ready.
 return {
   name = "catchup-by-snapshot",
   about = "A reader that missed the end of the log learns of new, changed and deleted files from a snapshot.",

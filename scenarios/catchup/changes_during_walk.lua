@@ -1,6 +1,6 @@
--- A reader that lost its disk walks the manifest while everything moves under it: retention deletes what it
--- passed and what it has not reached, files change under their names, new ones come, and the leader falls
--- twice. The walk must neither end early nor visit what is gone for ever; in the end there is one truth.
+-- A reader that lost its disk walks the manifest while the manifest changes: retention deletes files behind and ahead
+-- of the walk, files are rewritten and added, and the leader changes twice. The walk must neither end early nor loop on
+-- deleted files. In the end the reader's files match the manifest.
 return {
   name = "catchup-changes-during-walk",
   about = "Catch-up ends once, and the reader then has every file, although files and leaders change "

@@ -1,5 +1,5 @@
--- A reader walks the manifest in pages of 1,000, and its queue is short. While it works on the first page, the last file
--- of that page is deleted. The next page begins behind a path that is no longer there, and still with the next file.
+-- A reader with a short queue walks the manifest in pages of 1,000. While it works on the first page, the last file of
+-- that page is deleted. The next page must start with the following file, although its cursor no longer exists.
 return {
   name = "catchup-cursor-deleted",
   about = "Catch-up goes on with the very next file when the last one of a page was deleted meanwhile.",

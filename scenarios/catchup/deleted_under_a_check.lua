@@ -1,6 +1,6 @@
--- A reader comes back and looks at all it has, file by file, on a slow disk. Meanwhile retention deletes
--- everything. The walk still has its page of the manifest, but what is no longer in the manifest is
--- nothing to look for: a file must not be reported as here while its copy is being removed.
+-- A reader restarts and checks its files one by one on a slow disk. Meanwhile retention deletes them all. The walk
+-- still holds its old page of the manifest, but must skip deleted entries: a file must not be reported as present
+-- while its copy is being removed.
 return {
   name = "deleted-under-a-check",
   about = "A late catch-up does not report files as present while their deletion is removing them.",

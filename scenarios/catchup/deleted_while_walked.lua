@@ -1,6 +1,6 @@
--- A reader that lost its disk walks the manifest a page at a time while retention deletes files from it.
--- The walk then offers files that are gone: nobody has them, and no queue has room for all. What became
--- of them must not keep the reader from being ready, since no later pull of theirs will ever make it good.
+-- A reader that lost its disk walks the manifest a page at a time while retention deletes files from it. The walk then
+-- offers deleted files, whose pulls fail or do not fit into the queue. These failures must not keep the reader unready,
+-- because no later pull can repair them.
 return {
   name = "catchup-deleted-while-walked",
   about = "Files that are deleted during catch-up do not keep a reader from becoming ready.",

@@ -1,6 +1,6 @@
--- There is nothing to catch up with: a cluster without a file, and one whose files were all deleted again. A
--- walk over nothing is a walk: it begins, it ends, and the node is ready at once, with the gate open. What
--- is written afterwards comes by the log.
+-- A reader joins a cluster that never had a file, and another joins after all files were deleted. Catch-up must still
+-- start and complete on an empty manifest, so that the node is ready at once and accepts queries. Files that are
+-- written afterwards are announced by the log.
 return {
   name = "catchup-empty-manifest",
   about = "With an empty manifest catch-up ends at once, and the reader is ready.",

@@ -1,6 +1,6 @@
--- While a fresh reader pulls what catch-up owes, files are registered that no node has, and their pulls fail. They came
--- after its barrier, so they are ordinary lag. Each pull has an outcome of its own: the reader is ready as soon as the
--- older files are there, and catch-up counts no failure.
+-- While a new reader catches up, files that no node has are registered, and their pulls fail. They were registered
+-- after its barrier, so they count as ordinary lag. Each pull is tracked separately: the reader is ready as soon as it
+-- has the older files, and catch-up counts no failure.
 return {
   name = "catchup-failures-beside-it",
   about = "Pulls of new files that fail during catch-up are no failures of catch-up, and do not delay readiness.",

@@ -1,5 +1,5 @@
--- Ten files exist before a reader does. The reader learns of them from the log and by its walk. It must
--- pull each of them once, and only then call itself ready.
+-- Ten files exist before a reader joins. The reader learns of them from the log and from its walk of the manifest. It
+-- must pull each of them once, and only then report that it is ready.
 return {
   name = "catchup-happy-path",
   about = "A fresh reader finds the ten files in the manifest that were written before it joined, and fetches "

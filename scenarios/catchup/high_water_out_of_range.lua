@@ -1,5 +1,5 @@
--- The high-water mark of catch-up is a share of the queue. Taken as it is, a mark of nothing would pause the walk for
--- ever, and one above the queue would never pause it. Whatever is no share counts as the default.
+-- The high-water mark of catch-up is a fraction of the queue size. Taken literally, a mark of 0 would pause the walk
+-- forever, and one above 1 would never pause it. A value that is out of range is replaced by the default.
 local marks = { 0, -1, 1, 7, 0 / 0, 0.001 }
 
 return {

@@ -1,6 +1,6 @@
--- Operators can switch catch-up off (replication_catchup_enabled = false). Then no walk ever runs: a
--- reader that slept learns of the files written meanwhile by the log alone. Its query gate has nothing to wait for,
--- and stays open.
+-- Operators can switch catch-up off (replication_catchup_enabled = false). The node then never walks
+-- the manifest: a reader that was down learns of new files from the log alone. Its query gate has
+-- nothing to wait for, and stays open.
 return {
   name = "catchup-kill-switch",
   about = "With catch-up switched off a reader still fetches the files that the log announces.",

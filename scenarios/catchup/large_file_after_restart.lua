@@ -1,7 +1,7 @@
--- A node that starts reads each of its files once and compares the hash: it trusts no disk. How long that takes is a
--- matter of size and disk, not of health. A limit on the whole reading, rather than on each call of the disk, would
--- have a node that holds one large file look for it elsewhere each time it starts; the only holder would find
--- nobody, and never be ready again.
+-- A starting node reads each of its files once to verify the hash, which takes long for a large file
+-- on a slow disk. The timeout must therefore apply to each disk call, not to the whole read.
+-- Otherwise the node would look for its large file on peers at every start, and as the only holder it
+-- would never become ready again.
 return {
   name = "catchup-large-file-after-restart",
   about = "A restarted node finds its own large file intact, although reading it takes longer than a fetch may "

@@ -1,6 +1,6 @@
--- The manifest has more entries than a page of the walk, and the queue holds few: the walker has to stop, wait
--- for room, and go on behind the right key, across page borders, while new files come. Each file is pulled
--- once, none is passed over, and a node with nothing left to pull is through in a moment.
+-- The manifest has more entries than one page of the walk, and the queue is short. The walk has to pause, wait for
+-- room, and resume after the right key across page boundaries, while new files arrive. Each file is pulled once, none
+-- is skipped, and a restarted node that has all files is ready quickly.
 return {
   name = "catchup-larger-than-pages",
   about = "Catch-up reads a manifest of several pages to its end with a small queue, and fetches each file "

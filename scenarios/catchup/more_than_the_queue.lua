@@ -1,5 +1,5 @@
--- A queue has a bound, and a burst may be larger: what finds no place is refused, and found again by looking through
--- the manifest. That must not wait for the next round a minute later, while the workers have nothing to do.
+-- A burst of files exceeds the queue. Those that do not fit are dropped, and found again by a rescan of the manifest.
+-- The rescan must not wait for its regular turn a minute later while the workers are idle.
 return {
   name = "catchup-more-than-the-queue",
   about = "A burst of more files than the queue holds arrives: files that did not fit are looked for as soon "

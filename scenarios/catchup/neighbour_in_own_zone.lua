@@ -1,6 +1,6 @@
--- Two readers stand in another zone than the writer, behind a slow and distant line. One of them loses its
--- disk. Its neighbour has every file, so the refill need not cross the line. New files do cross it: nobody
--- but their origin has them yet. `--set zones=false` shows the same cluster when nodes know no zones.
+-- Two readers are in another zone than the writer, behind a slow link with high latency. One of them loses its disk.
+-- Its neighbour has every file, so the refill need not cross that link. New files do cross it, because only their
+-- origin has them. `--set zones=false` shows the same cluster without zone awareness.
 return {
   name = "catchup-neighbour-in-own-zone",
   about = "A reader that lost its disk fetches its files from the neighbour in its own zone, not over the slow "

@@ -1,6 +1,6 @@
--- A file is in the manifest and on nobody's disk. No protocol can bring it back; what counts is that
--- the reader gives up cleanly, leaves nothing half-written, is ready with all that there is, and names the
--- file, whose lag is reported as unbounded instead of being left out.
+-- A file is in the manifest but on no disk, so no protocol can recover it. A new reader must give up cleanly, leave no
+-- partial file, become ready with the remaining files, and report the missing one. The lag of that file is reported as
+-- unbounded rather than ignored.
 return {
   name = "catchup-no-peer-has-file",
   about = "A reader gives up a file that no peer has, leaves no partial file, and becomes ready without it.",

@@ -1,5 +1,5 @@
--- `arc` does not page through the manifest itself, but through a list of its keys. There it has to find the place where
--- the last page ended: a step too few looks at a file twice, a step too many passes one over.
+-- `arc` pages through a list of the manifest's keys, not through the manifest itself. It has to find where the last
+-- page ended: an off-by-one error would visit a file twice or skip one.
 return {
   name = "catchup-older-walk-of-many-pages",
   about = "The walk of `arc` looks at each file of a manifest of several pages once.",

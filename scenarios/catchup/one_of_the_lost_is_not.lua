@@ -1,6 +1,6 @@
--- A new reader could not pull a dozen files. All but one are on no disk; that one lies at a writer which cannot read it
--- for now. The reader may be ready without files that nobody has, but has to ask for each of them, and to ask again
--- after an answer that gave hope.
+-- A new reader fails to pull a dozen files. All but one are lost; that one is on a writer that cannot read it for now.
+-- The reader may become ready without lost files, but has to ask its peers about each file, and to ask again if an
+-- answer shows that a copy exists.
 return {
   name = "catchup-one-of-the-lost-is-not",
   about = "A node stays unready while one of the files that it lacks still has a holder, however many others are lost.",

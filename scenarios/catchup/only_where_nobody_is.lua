@@ -1,6 +1,6 @@
--- All copies of a file are gone but one, on the disk of a node that is down. Is the file lost? Nobody can tell. A fresh
--- pod that were ready at once would answer without rows that are back a minute later; one that waits for ever waits for
--- a machine that may have burnt. So it waits five minutes, and takes the file whenever it comes.
+-- The only copy of a file is on a node that is down, so the cluster cannot know whether the file is lost. A new pod
+-- that became ready at once would answer without rows that may be back a minute later; one that waited forever might
+-- wait for a destroyed host. So it waits five minutes, and pulls the file whenever it reappears.
 return {
   name = "catchup-only-where-nobody-is",
   about = "A fresh reader waits five minutes for a file that only a stopped node may have, and pulls it when that "

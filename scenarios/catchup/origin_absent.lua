@@ -1,5 +1,5 @@
--- The origin of every file is gone for the whole story. A reader that only asks origins would wait
--- for ever; one that falls back to other peers has everything within seconds.
+-- The origin of every file stays down while a new reader joins. A reader that only asks origins would wait forever; one
+-- that falls back to other peers has all files within seconds.
 return {
   name = "catchup-origin-absent",
   about = "While the node that wrote the files is down, a fresh reader fetches them from other peers.",

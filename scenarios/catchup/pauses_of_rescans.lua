@@ -1,6 +1,6 @@
--- The only holder of a file cannot read it for a long time, and nothing tells the reader when that is over. So it walks
--- the manifest again and again, each time to its end: after a minute, then ever more seldom, and at least every four
--- minutes. Once it has all files the walks end, and the next trouble begins with a short pause.
+-- The only holder of a file cannot read it for a long time, and the reader is not notified when that ends. So the
+-- reader rescans the whole manifest: first after a minute, then with a backoff of up to four minutes. Once it has all
+-- files the rescans stop, and the backoff is reset for the next fault.
 local PAUSES_S = { 60, 120, 240, 240 }
 
 return {
@@ -28,7 +28,7 @@ return {
       c:sleep("10s")
       writer:disk{}
       c:wait(function() return reader:has(path) end, "4m", "no rescan brings the file")
-      next_rescan() -- the one that finds nothing missing
+      next_rescan() -- this rescan finds nothing missing
       c:check(next_rescan() > 300, "rescans go on although nothing is missing")
     end
   end,

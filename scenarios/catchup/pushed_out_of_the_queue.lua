@@ -1,6 +1,6 @@
--- The pulls of a fresh reader fail, and while they pause, new files take their places in its short queue. Catch-up owes
--- them all the same: the reader is not ready before a rescan has brought them. One of them is lost, and the reader has
--- to find that out as it does for any other file.
+-- The pulls of a new reader fail, and during their backoff new files push them out of its short queue. They still
+-- belong to catch-up: the reader is not ready until a rescan has fetched them. One of them is lost, and the reader has
+-- to detect that as it does for any other file.
 return {
   name = "catchup-pushed-out-of-the-queue",
   about = "Files whose pulls lose their places in a full queue delay readiness until they come, or are known to be "

@@ -1,6 +1,6 @@
--- With the query gate on, a reader that lost its disk refuses queries until it has caught up, rather
--- than answer from what happens to be there. With the gate off it answers at once, and incompletely;
--- where catch-up is switched off the gate could never open, and stays out of the way.
+-- With the query gate on, a reader that lost its disk refuses queries until it has caught up, rather than answer
+-- from partial data. With the gate off it answers at once, and incompletely. If catch-up is switched off the gate
+-- could never open, so it is ignored.
 return {
   name = "catchup-query-gate",
   about = "A reader that lost its disk refuses queries until it has caught up, instead of answering them "

@@ -1,6 +1,6 @@
--- A reader that lost its disk dies in the middle of its walk, comes back, and is stopped in the middle of the next.
--- Each life walks once, from the beginning; what the former lives had published stays and is not fetched again,
--- what they had staged is nobody's. Only the third life comes to its end, and only then is it ready.
+-- A reader that lost its disk is killed during catch-up, restarts, and is stopped during the next catch-up. Each
+-- process walks the manifest once, from the start. Files that earlier processes published are not fetched again; their
+-- staged files are abandoned. Only the third process finishes the walk and becomes ready.
 return {
   name = "catchup-restarted-twice",
   about = "After two restarts during catch-up a reader keeps the files that it had, and is ready only at the "

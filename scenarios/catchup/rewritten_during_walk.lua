@@ -1,6 +1,6 @@
--- Two files are written anew while a fresh reader walks: one on the page that it holds, one on a page that it has yet
--- to read. The log announces both. The walk still has to look at both names, and must not ask for the version on its
--- page, which nobody has any more: that pull would fail, and keep the reader unready until the next rescan.
+-- Two files are rewritten while a new reader walks the manifest: one on its current page, one on a later page. The log
+-- announces both. The walk must still visit both paths, but must not request the outdated version on its page, which no
+-- node has any more: that pull would fail, and keep the reader unready until the next rescan.
 return {
   name = "catchup-rewritten-during-walk",
   about = "Files that are rewritten ahead of the walk are fetched in their new version, and do not delay readiness.",

@@ -1,6 +1,6 @@
--- The reader's disk takes 300 ms for everything, and now and then stands still for seconds, while a backlog of
--- files and fresh ones come. Catch-up is slow then, and nothing else: the log is applied at its pace, the
--- node is heard of, leaders do not change, other readers do not wait for it.
+-- The reader's disk takes 300 ms for every call and sometimes hangs for seconds, while the reader fetches a backlog and
+-- new files. Only catch-up may be slow: the log is applied on time, peers receive the node's heartbeats, the leader
+-- stays the same, and other readers do not wait for it.
 return {
   name = "catchup-slow-disk",
   about = "A reader with a slow disk catches up late, but applies the log in time and delays no other node.",

@@ -1,6 +1,6 @@
--- A wrong time server moves the whole cluster by half an hour, node by node, minutes apart. While some are
--- moved and some are not, the two sides refuse each other. Nothing is lost by it: whoever agrees on the
--- time goes on, and when all agree everything is everywhere, with no restart and no hand.
+-- A faulty time server moves all clocks by half an hour, node by node, minutes apart. While only some have moved, the
+-- two groups refuse each other. No data is lost: nodes whose clocks agree keep working, and once all agree every node
+-- gets every file, without a restart or manual intervention.
 return {
   name = "clock-all-set-one-by-one",
   about = "While the clocks of a cluster are set forward one by one, its nodes refuse each other; afterwards "

@@ -1,7 +1,7 @@
--- A pod joins while its clock is four minutes fast, which is within the window; then the clock is set right. Later
--- the pod is rolled back to the older release, in good order. The others believe only a goodbye that is younger
--- than the life it ends, and without one they let no older release in under that name. So a pod
--- that finds its own record in the future has to join again.
+-- A pod joins while its clock is four minutes fast, which is within the tolerance; then the clock is corrected.
+-- Later the pod is gracefully rolled back to `arc`. Its peers accept only a leave notice that is newer than the
+-- pod's join, and without one they admit no older release under that name. So a pod that finds its own member record
+-- dated in the future has to join again.
 return {
   name = "clock-downgrade-after-fast-clock",
   about = "A pod that joined with a fast clock can still be rolled back to `arc` once its clock is right.",

@@ -1,7 +1,7 @@
--- Every node's oscillator is off by another amount, at the limit of what cheap hardware does times ten.
--- Their clocks stay within the window for the length of the story; their timers do not agree with each
--- other: time-outs, backoffs, heartbeats and elections run at up to a tenth of a second a minute apart.
--- None of that may be seen from outside.
+-- Every node's clock drifts at a different rate, up to ten times that of cheap hardware. The clocks
+-- stay within the tolerance for the whole scenario, but the timers disagree: timeouts, backoffs,
+-- heartbeats and elections drift by about a tenth of a second per minute. None of this may have a
+-- visible effect on the cluster.
 return {
   name = "clock-drift-within",
   about = "Clocks that run 2000 ppm apart cost no peer, no leader and no pull.",

@@ -1,6 +1,6 @@
--- A reader's clock gains 5 % (a broken oscillator). It wanders out of the window within two hours; from
--- then on its fetches are refused and its heartbeats unheard, though it is up, and follows the log. Then
--- its clock is set right. It must come back by itself, with every file written meanwhile.
+-- A reader's clock gains 5 % (a broken oscillator) and leaves the tolerance of 300 s within two hours. From then on
+-- peers refuse its fetches and heartbeats, although it is up and follows the log. Then its clock is corrected. It must
+-- recover by itself, and fetch every file that was written meanwhile.
 return {
   name = "clock-drifts-out",
   about = "A reader whose clock drifts is refused from 300 s on, not before; once its clock is right it "

@@ -1,7 +1,7 @@
--- writer-2's clock is four minutes fast, which is allowed. Its forwarded registration can be accepted for
--- nine minutes: until its stamp is 300 s old by the leader's clock. A memory of nonces that lasts 300 s
--- from first sight has forgotten it before. Meanwhile retention deletes the file; the attacker repeats
--- the registration, and the reference registers the deleted file again, for ever: nobody has its bytes.
+-- writer-2's clock is four minutes fast, which is allowed. Its forwarded registration stays valid for nine minutes:
+-- until its timestamp is 300 s old by the leader's clock. A cache that keeps nonces for 300 s after receipt forgets it
+-- too early. Meanwhile retention deletes the file. The attacker replays the registration, and Arc registers the deleted
+-- file again, permanently, although no node has its content.
 return {
   name = "clock-fast-clock-replay",
   about = "A nonce is remembered as long as its time stamp could be accepted, also one from the future, so a "
@@ -26,7 +26,7 @@ return {
     local soon = a:replay(cap, { to = leader, after = "1m" })
     c:check(soon and soon.status == "error" and soon.code == "auth", "repeated within a minute, and accepted")
     c:sleep("5m")
-    fast:flush{ files = 1 } -- the memory is swept from within a call
+    fast:flush{ files = 1 } -- the nonce cache is swept only while a request is handled
     c:settle("1m")
     local late = a:replay(cap, { to = leader })
     c:check(late and late.status == "error" and late.code == "auth", "repeated after six minutes, and accepted")

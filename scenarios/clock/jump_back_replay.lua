@@ -1,6 +1,6 @@
--- An attacker keeps a request, waits until its stamp is stale, and then somebody sets the server's clock
--- back by ten minutes: the stamp is fresh again. A server that keeps nonces for a fixed time, or not at
--- all, serves it a second time. One that knows which stamps it may have forgotten does not.
+-- An attacker records a request and waits until its timestamp is stale. Then the server's clock is set back by ten
+-- minutes, so the timestamp is valid again. A server that keeps nonces for a fixed time, or not at all, serves the
+-- request twice. One that tracks up to which timestamp it has dropped nonces does not.
 return {
   name = "clock-jump-back-replay",
   about = "After a server's clock was set back it still refuses requests that it has answered before.",
@@ -20,7 +20,7 @@ return {
     c:check(cap ~= nil, "no fetch passed")
     if not cap then return end
     c:sleep("10m")
-    c:flush{ files = 2 } -- whatever sweeps its memory from within a call has one now
+    c:flush{ files = 2 } -- triggers the sweep in nonce caches that are swept only during a request
     c:settle("1m")
     local stale = a:replay(cap, { to = writer })
     c:check(stale and stale.status ~= "ok", "a request ten minutes old was not refused for its time")

@@ -1,6 +1,6 @@
--- Wall clocks jump by an hour in both directions while bodies are on their way, as after a suspend or a
--- bad time server. Time-outs belong to the monotonic clock and see nothing of it: the transfers end as
--- they would have, with no byte fetched twice. Requests made while the clock is wrong are refused.
+-- Wall clocks jump by up to an hour in both directions during transfers, as after a suspend or with a faulty time
+-- server. Timeouts use the monotonic clock and are unaffected: the transfers finish normally, and no byte is fetched
+-- twice. Requests that are made while the clock is wrong are refused.
 return {
   name = "clock-jump-during-pull",
   about = "A clock that jumps during a transfer neither ends the transfer nor prolongs its time-out.",

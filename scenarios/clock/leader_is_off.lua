@@ -1,7 +1,7 @@
--- A host's clock steps ten minutes, and the leader runs there. Its consensus messages carry no time, so nobody
--- misses it; but it refuses every join, every registration and every heartbeat as stale, and the others refuse
--- its own. The cluster looks well while it takes nothing in, until somebody looks at that clock. The leader has
--- to notice that all others turn it away. The host then costs one pod, not the cluster.
+-- The clock of the leader's host jumps by ten minutes. Consensus messages carry no timestamp, so no election starts.
+-- But the leader refuses every join, registration and heartbeat as stale, and the others refuse its requests. The
+-- cluster looks healthy while it accepts nothing. The leader has to notice that all peers refuse it and hand over
+-- leadership, so that the wrong clock costs one pod, not the cluster.
 return {
   name = "clock-leader-is-off",
   about = "A leader whose clock is wrong is refused by all others and hands over within 20 s; joins and "

@@ -1,7 +1,7 @@
--- The clocks of a whole cluster ran half an hour fast, and are set back at once. Every stamp of the next
--- half hour is one that a server may have accepted and forgotten: it refuses them, since it cannot know.
--- Registrations and fetches wait; nothing is served twice and nothing is lost. Who does not want to wait
--- restarts the processes: a new life has accepted nothing yet.
+-- All clocks ran half an hour fast, and are set back at once. For the next half hour, a server may already
+-- have accepted any timestamp and dropped its nonce, so it refuses them all. Registrations and fetches wait;
+-- nothing is served twice and nothing is lost. To avoid the wait, an operator restarts the nodes: a new
+-- process has not accepted any timestamp yet.
 return {
   name = "clock-set-back",
   about = "After its clock was set back, a node refuses time stamps whose nonces it may have forgotten, until "

@@ -1,6 +1,6 @@
--- The other side of the window: the server's clock is 299 s slow, so that an honest request looks as if
--- it came from the future. It is good at once and stays remembered for longer than any; and the clock of
--- a restarted process, which knows no nonce, must not refuse it either.
+-- The server's clock is 299 s slow, so an honest request seems to come from the future. The request is accepted at
+-- once, and its nonce must be kept for the longest possible time. A restarted server, whose nonce cache is empty,
+-- must accept such requests too.
 return {
   name = "clock-slow-server",
   about = "A server with a slow clock answers requests that seem to come from the future, up to the limit and "
@@ -23,7 +23,7 @@ return {
       c:check(reader:has(path), "the file did not come in round " .. round)
       c:check(cap ~= nil, "no fetch passed")
       if not cap then return end
-      -- Up to the last second at which its stamp is good: 598 s after it was made.
+      -- Replay it until shortly before its timestamp expires, about 598 s after it was sent.
       for _, after in ipairs{ 1, 299, 290 } do
         local reply = a:replay(cap, { to = writer, after = after })
         c:check(reply and reply.code == "auth" and reply.body_bytes == 0, "served again, in round " .. round)

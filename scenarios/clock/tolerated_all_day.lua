@@ -1,6 +1,6 @@
--- Two members' clocks are as far off as is allowed, one ahead and one behind, so that those two cannot
--- authenticate each other at all. Both work with everybody else for hours, under load, across restarts of
--- themselves and of the others: a nonce or stamp that a node remembers must never shut out an honest peer.
+-- Two members' clocks are off by almost the tolerance, one ahead and one behind, so these two cannot authenticate each
+-- other. Both work with all other nodes for hours, under load and across restarts on either side: a remembered nonce or
+-- timestamp must never lock out an honest peer.
 return {
   name = "clock-tolerated-all-day",
   about = "Members whose clocks are 295 s off, ahead or behind, work normally for hours and over restarts.",

@@ -1,7 +1,7 @@
--- A stamp is good for 300 s before and after the clock of whoever reads it, in whole seconds at receipt.
--- The writer's clock is moved against the reader's to just inside, onto and just outside each border, and
--- a file is written. Inside and on the border the fetch is served; a second further on it is refused, by
--- the code for authentication, and nothing else is wrong with the node.
+-- A timestamp is valid within 300 s of the receiver's clock, measured in whole seconds at receipt. The writer's
+-- clock is set just inside, exactly on and just outside each limit, and a file is written each time. Inside and
+-- on the limit the fetch is served. One second beyond, it is refused with the authentication error code, and
+-- the node is otherwise unaffected.
 return {
   name = "clock-window-borders",
   about = "Nodes whose clocks are 299 or 300 s apart accept each other's requests; at 301 s they refuse them, "
@@ -15,7 +15,7 @@ return {
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local a = c:attacker{ on_path = { writer, reader } }
     for _, skew_s in ipairs{ 299, 300, 301, -299, -300, -301 } do
-      -- In the middle of a second, so that request and receipt show the same one.
+      -- Start in the middle of a second, so that the request is sent and received in the same second.
       c:sleep(math.ceil(c:now()) + 0.3 - c:now())
       writer:clock{ skew = skew_s }
       local ack

@@ -1,6 +1,6 @@
--- So many files are merged that their names do not fit into one command. While the commands go out one after another, one
--- of the files gets new rows. Had the first commands deleted their files already, there would be no way back: the merged
--- file has the old rows, and nothing else has those of the files that are gone.
+-- So many files are merged that their names do not fit into one command. While the commands are sent one by one, an
+-- input is rewritten. If the first commands had already deleted their inputs, the merge could not be undone: the merged
+-- file has outdated rows, yet it would hold the only copy of the deleted inputs.
 return {
   name = "compaction-changed-between-two-parts",
   about = "A merge whose files are named in several commands takes effect as a whole, or not at all.",

@@ -1,6 +1,6 @@
--- A compactor's machine burns down with its disk. Before the merge is in force nobody else has the merged file, and the
--- sources must be there as if nothing had been; what is left of the attempt goes away by itself. A moment later the merged
--- file is all that the manifest names, and somebody else must have it.
+-- A compactor's host is lost with its disk. Before the merge is committed, no other node has the merged file, so the
+-- sources must stay intact and the leftovers must be cleaned up automatically. After the commit the manifest lists only
+-- the merged file, so another node must have it.
 return {
   name = "compaction-compactor-lost",
   about = "The compactor is lost with its disk before or after its merge comes into force, and no row goes with it.",

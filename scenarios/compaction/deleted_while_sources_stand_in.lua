@@ -1,6 +1,6 @@
--- A merged file is still on its way to a reader when retention deletes it, because all of its rows are too old. The reader
--- has the files that it was made of, and has read these instead until now. Nobody names them in the manifest any more, and
--- nobody will delete them by name: they have to go with the file that they stand in for.
+-- A merged file is still being sent to a reader when retention deletes it. The reader has the sources of the merge, and
+-- has queried them in its place so far. The manifest no longer lists these sources, so no command will delete them by
+-- name: they must be removed together with the merged file.
 return {
   name = "compaction-deleted-while-sources-stand-in",
   about = "Deleting a merged file also deletes its rows where only the files that it was made of have arrived.",

@@ -1,7 +1,7 @@
--- A reader is stopped for a while of retention. Files are deleted, and before it comes back the log that
--- said so is cut: all that it gets is a snapshot of what there is now. Nothing there says which of the
--- files on its disk were deleted, so the reference keeps them, and a query that lists the disk reads
--- rows that are gone everywhere else. `current` remembers deletions in the manifest, snapshots included.
+-- A reader is down while retention deletes files. The log is truncated before it returns, so it receives only a
+-- snapshot of the current manifest. That does not show which of its local files were deleted, so Arc keeps them, and
+-- a query that lists the disk reads rows that are deleted everywhere else. `current` records deletions in the
+-- manifest and in its snapshots.
 return {
   name = "compaction-deletion-slept-through",
   about = "A reader that was down during deletions and restarts from a snapshot removes those files too; older "

@@ -1,6 +1,6 @@
--- A reader installs three snapshots in one life. Each time its disk has copies of deleted files that its former manifest
--- did not name either, so only a listing finds them. They lie on both of its pages, and the third time the disk cannot be
--- listed for a while.
+-- A reader installs three snapshots without a restart. Each time, its disk has copies of deleted files that its
+-- previous manifest did not list either, so only a disk listing finds them. They are on both pages of the listing. The
+-- third time, listing the disk fails for a while.
 return {
   name = "compaction-deletions-missed-again",
   about = "After each snapshot a node removes the copies of deleted files, among many files and in spite of disk errors.",

@@ -1,6 +1,6 @@
--- A day's files are merged just before the nodes move to other machines. The compactor is the first to go, two seconds
--- after the merge, killed, and its disk with it; then each of the others in turn, as soon as the one before it is ready.
--- Three nodes had these rows when it began. No single loss may cost any of them.
+-- Files are merged just before all nodes move to other hosts. The compactor is killed and loses its disk two seconds
+-- after the merge. Each of the other nodes follows as soon as the previous one is ready again. Three nodes had these
+-- rows at the start, so no single loss may destroy any of them.
 return {
   name = "compaction-everybody-rotated-after-a-merge",
   about = "Rows survive when all nodes lose their disks one after another, the one that merged them first.",

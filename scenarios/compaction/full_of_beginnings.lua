@@ -1,6 +1,6 @@
--- A compaction notes on its own disk what it is about to do, before it writes anything: a few hundred bytes, and the disk
--- is full. Some megabytes on it are the beginning of another node's file, whose holder is away: that can be had again, so
--- it goes, and the compaction is done.
+-- A compaction first writes a small job record to its own disk, but the disk is full. Several megabytes on it
+-- are a partial download of a file whose holder is down. That data can be fetched again, so the node removes
+-- it and completes the compaction.
 return {
   name = "compaction-full-of-beginnings",
   about = "Partial downloads on a full disk do not keep a node from compacting.",

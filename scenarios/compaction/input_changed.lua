@@ -1,7 +1,7 @@
--- While a compactor works, one of its inputs is written anew and another is deleted. Its output is made of what
--- they were. If it takes their place all the same, the new version disappears with everything in it, and deleted
--- rows are back, inside a file that nobody would look for them in. The work has to be thrown away instead; the next
--- compaction takes the files as they are.
+-- During a compaction, one of its inputs is rewritten or deleted. The output contains the old
+-- rows. If it replaced the inputs anyway, the new version would be lost, or deleted rows would
+-- reappear inside the merged file. The compactor has to discard its output instead. The next
+-- compaction uses the files as they are now.
 return {
   name = "compaction-input-changed",
   about = "A compaction is given up when one of its inputs is rewritten or deleted: else new rows are lost and "

@@ -1,7 +1,7 @@
--- A compactor dies while its output waits for a second copy. When it is back, its disk can at first not be listed, and then
--- not be read. It must not conclude that it has no job: it would take the output back, or never finish it. A
--- third time it finds the job at once and is cut off, so that its manifest shows neither sources nor output yet. It must
--- not conclude that the job is in vain, and remove the only copy of the output.
+-- A compactor dies while its output waits for a second copy. After the restart its disk cannot be listed, or in round
+-- two cannot be read. It must not conclude that it has no job, or it would withdraw the output or never finish. In
+-- round three it finds the job at once but is cut off, so its manifest shows neither sources nor output yet. It must
+-- not conclude that the job is obsolete and remove the only copy of the output.
 return {
   name = "compaction-job-unreadable-at-start",
   about = "A restarted compactor finishes its merge though its disk fails while it looks for completion files, "

@@ -1,7 +1,7 @@
--- Hundreds of files with long names become one, on a compactor that does not lead. Its batch has to fit
--- into one frame of the peer channel, 1 MiB after two rounds of base64, and does not. The reference sends
--- it, fails, and tries the same again every second, for ever: nothing is compacted, and the file stays.
--- `current` cuts the batch, registers first.
+-- A compactor that is not the leader merges hundreds of files with long names. Its batch of commands
+-- exceeds the frame limit of the peer channel, which is 1 MiB after two rounds of base64. Arc sends it,
+-- fails, and retries every second forever, so the compaction never completes. `current` splits the batch,
+-- and sends the registration first.
 return {
   name = "compaction-large-batch",
   about = "A compaction whose batch exceeds a frame is sent in several batches; in `arc` it always fails, and "

@@ -1,7 +1,7 @@
--- A compactor tells the leader to register its output and to delete the sources, and the network holds that up.
--- Nobody answers; meanwhile one source changes, so the compactor gives its work up. If it removes the output then,
--- the batch that TCP has been sending all the time wins after all: the manifest names an output that no disk has,
--- and the sources are deleted everywhere. All their rows are lost, by a blip of seven seconds.
+-- A compactor asks the leader to register its output and delete the sources, and the network delays that batch. It gets
+-- no answer, and a source changes meanwhile, so it abandons the job. If it removed the output now, TCP could still
+-- deliver the batch: the manifest would list an output that no disk has, and the sources would be deleted everywhere. A
+-- partition of seven seconds would destroy all their rows.
 return {
   name = "compaction-late-batch",
   about = "A compaction that was given up keeps its output as long as its delayed batch may still be "
@@ -26,7 +26,7 @@ return {
     c:sleep("2s")
     if c.params.change == "rewrite" then writer:rewrite(paths[3], { bytes = "20KiB" }) else c:delete(paths[3]) end
     c:wait(function() return is_over end, "2m", "the compaction is over")
-    c:sleep("30s") -- TCP tries again, less and less often
+    c:sleep("30s") -- TCP retransmits with a growing backoff
     for _, file in ipairs(c:manifest()) do
       c:check(writer:has(file.path), "nobody has " .. file.path .. ", which the manifest names")
     end

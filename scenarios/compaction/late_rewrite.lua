@@ -1,6 +1,6 @@
--- A writer that is cut off changes two files. Meanwhile the others merge one of them and delete the other. Its versions
--- come too late: they would bring back deleted rows, and others beside the merged file that has them now. The writer finds
--- that out when it is back, or when it has died with the news and starts anew.
+-- A writer that is cut off rewrites two files. Meanwhile the others merge one of them and delete the other. The new
+-- versions come too late: they would bring back deleted rows, or duplicate those of the merged file. The writer finds
+-- that out when it reconnects, or when it restarts after a crash.
 return {
   name = "compaction-late-rewrite",
   about = "A rewrite that is registered after its file was merged or deleted is refused, so no row is there twice and none "

@@ -1,6 +1,6 @@
--- Two readers of a region far away have ten files, which are merged into one. It needs most of a minute to get there, and
--- one of them asks for it a second time, because its pod restarts on the way. Dashboards ask both of them all the time.
--- Whatever a node has to read meanwhile, the sources or the merged file: no answer may lack rows or have them twice.
+-- Two readers in a distant region have ten files, which are merged into one. The merged file takes most of a minute to
+-- reach them, and one reader restarts during the transfer. Dashboards query both all the time. Whether a node reads the
+-- sources or the merged file, no answer may lack rows or count them twice.
 return {
   name = "compaction-merged-over-a-slow-line",
   about = "Readers answer completely, and count no row twice, while a merged file is on its way to them.",

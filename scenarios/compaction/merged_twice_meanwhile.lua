@@ -1,6 +1,6 @@
--- A reader is cut off for some minutes. The others go on: six files become two, and these two become one. When the line is
--- back, the reader learns of both merges at once. It has the six files, never had the two, and waits for the last one on a
--- thin line. The six stand in for it until then, and go when it is there.
+-- A reader is cut off while six files are merged into two, and these two into one. When it reconnects, it learns of
+-- both merges at once. It has the six files, never had the two, and fetches the last one over a slow link. Queries read
+-- the six files until the merged file arrives; then the six are removed.
 return {
   name = "compaction-merged-twice-meanwhile",
   about = "A reader that missed two merges in a row reads its old files until the last merged one has arrived.",

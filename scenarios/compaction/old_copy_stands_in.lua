@@ -1,5 +1,5 @@
--- A reader that was cut off has the former version of a file. It hears at once that the file was rewritten and then merged,
--- and the merged one needs seconds to get there. Queries on the reader read the old copy until then, as they did before.
+-- A reader that was cut off has the old version of a file. It learns in one step that the file was rewritten and then
+-- merged. The merged file takes seconds to arrive, and until then queries on the reader keep reading the old copy.
 return {
   name = "compaction-old-copy-stands-in",
   about = "A reader that slept through a rewrite and a merge goes on reading its old copy until the merged file is there.",

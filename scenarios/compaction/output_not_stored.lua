@@ -1,5 +1,5 @@
--- A compactor's disk has room for the completion file, and not for the output: the job is given up. The next output is
--- stored, loses an input, and cannot be removed for a while. Nothing of either stays, and the third attempt succeeds.
+-- A compactor's disk has room for the completion file but not for the output, so the job is abandoned. The next output
+-- is stored, loses an input, and cannot be removed for a while. Neither job leaves files behind; a third one succeeds.
 return {
   name = "compaction-output-not-stored",
   about = "A compaction whose output cannot be stored, or later not be removed, leaves nothing behind.",

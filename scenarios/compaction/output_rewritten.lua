@@ -1,7 +1,7 @@
--- A compaction of many inputs has to name them in several commands, and as soon as the output shows, somebody writes it
--- anew. If inputs were still there by then, the compactor would have to delete them although another version has taken
--- the place of its own; and until it did, queries would count their rows twice. So the output shows when the last command
--- has come, and all inputs are gone with that.
+-- A compaction has so many inputs that it needs several commands, and its output is rewritten as soon as it appears. If
+-- inputs were still listed then, the compactor would have to delete them although its output has been replaced, and
+-- until it did, queries would count their rows twice. So the output appears in the manifest only with the last command,
+-- which also removes all inputs.
 return {
   name = "compaction-output-rewritten",
   about = "The output of a compaction shows when all of its inputs are gone, however many commands that takes, and may be "

@@ -1,7 +1,7 @@
--- A compactor's batch is committed, and the compactor dies before it hears of that and can remove its
--- completion file. Meanwhile retention deletes the output. The reference knows from memory only what
--- it registered: back again, it reads the file and registers the output a second time, so that a file
--- which was deleted is in the manifest once more. `current` asks its manifest whether the job is done.
+-- A compactor's batch is committed, but the compactor dies before it learns of that and removes its completion file.
+-- Then retention deletes the output. Arc tracks its registrations only in memory: after the restart it reads the
+-- completion file and registers the output again, so a deleted file is back in the manifest. `current` checks in its
+-- manifest whether the job is done.
 return {
   name = "compaction-restart-registers-once",
   about = "A restarted compactor does not register an output that was deleted meanwhile; `arc` registers it, "

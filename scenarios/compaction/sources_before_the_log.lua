@@ -1,6 +1,6 @@
--- A compactor has written its output and is cut off before it can tell anybody. The reference has removed
--- the sources from its own disk by then, although the manifest still lists them: a query there misses
--- rows, and the others ask it for files that it no longer has. `current` leaves its copies to the log.
+-- A compactor has written its output and is cut off before it can register it. By then Arc has removed the sources from
+-- its own disk, although the manifest still lists them: its queries miss rows, and peers ask it for files that it no
+-- longer has. `current` removes its copies only when the log deletes them.
 return {
   name = "compaction-sources-before-the-log",
   about = "A compactor keeps its inputs until the manifest has dropped them; `arc` removes them first, and "

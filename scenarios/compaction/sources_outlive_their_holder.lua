@@ -1,4 +1,4 @@
--- A reader sleeps through two merges in a row, and the disks with the merged file are destroyed. The reader's sources
+-- A reader is down during two merges in a row, and the disks with the merged file are destroyed. The reader's sources
 -- are the last copies of the rows. Its pod is replaced with a new volume as soon as it is back, or later.
 return {
   name = "compaction-sources-outlive-their-holder",

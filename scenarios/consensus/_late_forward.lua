@@ -1,7 +1,7 @@
--- A registration that its sender gave up, and that the network brings when something newer happened: the
--- story of late_forward.lua ("direct"), late_forward_to_former_leader.lua ("leadership") and
--- late_forward_of_former_life.lua ("life").
--- The versions are plain flushes, because a late rewrite would be refused for its version alone.
+-- A sender gives up on a registration, and the network delivers it after a newer one. This is the shared body of
+-- late_forward.lua ("direct"), late_forward_to_former_leader.lua ("leadership") and
+-- late_forward_of_former_life.lua ("life"). The versions are plain flushes, because a late rewrite would be
+-- refused for its version alone.
 local function lsn(c, path)
   for _, entry in ipairs(c:manifest()) do
     if entry.path == path then
@@ -27,8 +27,8 @@ function ways.direct(c, _, writer)
   return path, wait_beyond(c, path, registered)
 end
 
--- In these two the version that was sent is written over before anybody has registered it. So no leader can tell the late
--- command for a repetition: only its connection shows that it is old.
+-- In the next two variants, the sent version is overwritten before it is registered. So no leader can recognize the
+-- late command as a duplicate: only its connection shows that it is old.
 function ways.leadership(c, leader, writer)
   local path = c:manifest()[1].path
   local first = lsn(c, path)
@@ -44,7 +44,7 @@ function ways.leadership(c, leader, writer)
   return path, rewritten
 end
 
--- The process that sent it is killed; the next one registers what it finds, and then another version.
+-- The sender is killed. The next process registers the file that it finds on disk, and then another version.
 function ways.life(c, _, writer)
   local path = c:manifest()[1].path
   local registered = lsn(c, path)
@@ -69,7 +69,7 @@ return function(way)
     c:sleep(10 - c:now())
     c.net:partition(writer, leader, { oneway = true })
     local path, latest = ways[way](c, leader, writer)
-    c:sleep("1m") -- longer than TCP waits between two tries by now
+    c:sleep("1m") -- longer than TCP's retransmission interval at this point
     c:check(lsn(c, path) == latest, "an older registration came after all")
     c:settle("2m")
   end

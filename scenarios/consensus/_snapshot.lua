@@ -1,10 +1,10 @@
--- What the stories of damaged snapshots share.
+-- Helpers for the scenarios about damaged snapshots.
 local snapshot = {}
 
 snapshot.unreadable = { "flip", "truncate", "unfinished" }
 snapshot.readable = { "bad_path", "null_entry", "bad_field" }
 
--- Files, some of them deleted, and a log that is cut behind them: only snapshots tell of them.
+-- Writes files, deletes one and truncates the log, so that only snapshots record them.
 function snapshot.fill(c)
   local paths = c:flush{ files = 8, bytes = "2KiB" }
   c:settle("1m")

@@ -1,6 +1,6 @@
--- One packet in five is lost, everywhere. Heartbeats fail to come by chance alone, so that leaders fall
--- without a fault; every append may have to be sent again. Slower is allowed. What is not: two leaders,
--- entries lost or applied twice, or a cluster that does nothing but elect.
+-- One packet in five is lost on every link. Heartbeats go missing at random, so healthy leaders are voted out, and any
+-- append may need to be resent. The cluster may be slower. It must not have two leaders, lose entries, apply them
+-- twice, or spend all its time on elections.
 return {
   name = "consensus-a-fifth-lost",
   about = "With 20 % of packets lost each file is still registered once, and the cluster has a leader most of "

@@ -1,5 +1,5 @@
--- While nobody leads, a writer proposes one registration at a time, and lets the others wait. With a leader it must
--- return to many at once: one for each round trip would take a long line minutes to work off what has piled up.
+-- Without a leader, a writer proposes one registration at a time and queues the rest. With a leader it must propose
+-- many at once again: at one per round trip, a high-latency link would need minutes for the backlog.
 return {
   name = "consensus-backlog-after-an-outage",
   about = "Files that were flushed without a leader are registered many at a time once there is one.",

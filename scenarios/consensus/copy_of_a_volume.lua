@@ -1,5 +1,5 @@
 -- A new pod starts on a snapshot of the volume of a node that still runs, under the same or another node id. Both have
--- one raft id, and peers would ignore the original as soon as the copy has spoken.
+-- the same raft id, so peers would ignore the original as soon as the copy sent a message.
 return {
   name = "consensus-copy-of-a-volume",
   about = "A copy of a running node's volume is refused. It is accepted once that node has ended, and the node is "
@@ -27,7 +27,7 @@ return {
     c:settle("1m")
     if c.rng:chance(0.3) then return end
 
-    -- A frozen process cannot be told from one that has ended. No other log replaces what the copy of an only voter lacks.
+    -- A paused process looks like a dead one. The copy of a sole voter needs a fresh snapshot: no other log can help.
     original:pause("2m")
     if c.params.voters == 1 then copy:restore_volume(original:snapshot_volume(), { from = original }) end
     c:sleep("5s")

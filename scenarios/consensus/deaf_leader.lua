@@ -1,6 +1,6 @@
--- A broken route, one way only: the leader's heartbeats arrive, and no answer comes back. Followers see a
--- healthy leader and would wait for it for ever; the leader can commit nothing. It has to notice for itself
--- that it hears of no majority, and step down, or ingest stops until somebody wakes up at night.
+-- A route breaks in one direction: the leader's heartbeats arrive, but no answer comes back. Followers see a healthy
+-- leader and would wait forever, while the leader can commit nothing. It has to notice that no majority answers and
+-- step down, or ingest stops until an operator intervenes.
 return {
   name = "consensus-deaf-leader",
   about = "A leader that can send but not receive is replaced within seconds, and registrations go on.",

@@ -1,6 +1,6 @@
--- A bad switch: consensus messages come twice, late, and in another order. Consensus must not be impressed by
--- it: an answer that is counted twice would make a majority of one, an old append that is taken for a new one
--- would cut the log.
+-- A faulty switch duplicates, delays and reorders consensus messages. Consensus must tolerate that: an
+-- answer that is counted twice could make a false majority, and an old append that is mistaken for a
+-- new one would truncate the log.
 return {
   name = "consensus-doubled-and-reordered",
   about = "With all consensus messages duplicated and half of them reordered, all nodes commit the same log.",

@@ -1,6 +1,6 @@
--- Compaction replaces many files by one, in a single command: the output appears and its sources go, or
--- nothing happens. Here the leadership changes while such commands are under way, again and again. A batch
--- that were applied in part, or twice, would show a query the same rows twice or not at all.
+-- Compaction replaces many files by one in a single command: either the output appears and its sources are deleted, or
+-- nothing happens. Here the leader changes repeatedly while such commands are in flight. If a batch were applied in
+-- part, or twice, a query would see the same rows twice or not at all.
 return {
   name = "consensus-election-in-a-batch",
   about = "Elections during batched commands leave each batch whole: carried out once, or not at all.",

@@ -1,6 +1,6 @@
--- A firewall between the nodes forgets idle connections. Followers speak to each other only in elections, so their
--- connections are forgotten, and nobody notices until the leader dies. Then requests for votes are lost until their
--- senders dial again. The election is late, and nothing else suffers.
+-- A firewall between the nodes drops idle connections. Followers talk to each other only in elections, so their
+-- connections are dropped, which goes unnoticed until the leader dies. Vote requests are then lost until their senders
+-- reconnect. The election is late, and nothing else is affected.
 return {
   name = "consensus-firewall-forgets-followers",
   about = "A firewall has forgotten the connections between followers: the next election is late, but succeeds.",

@@ -1,5 +1,5 @@
--- Pods of a StatefulSet share their arguments. Both survivors start with --force-new-cluster at the same time, and
--- nobody takes the option out before the next rolling restart. One cluster must come of that, and stay one.
+-- Pods of a StatefulSet share their arguments. Both survivors start with --force-new-cluster at the same time, and the
+-- option is still set at the next rolling restart. The result must be one cluster, which never splits.
 return {
   name = "consensus-force-left-in-the-manifest",
   about = "Survivors that are all forced at once end in one cluster, and an option that stays in the manifest forces "

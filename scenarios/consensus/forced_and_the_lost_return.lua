@@ -1,5 +1,5 @@
--- The three voters that were given up had only lost their power. They come back with their disks, and are a majority
--- of the old cluster, with entries that the new one never had. They must not go on beside it, nor overwrite it.
+-- Three voters were written off, but had only lost power. They return with their disks as a majority of the old
+-- cluster, with entries that the forced cluster never had. They must neither run as a second cluster nor overwrite it.
 return {
   name = "consensus-forced-and-the-lost-return",
   about = "A lost majority that returns with its old disks joins the forced cluster, and brings its files along.",
@@ -20,7 +20,7 @@ return {
 
     survivor:restart{ force_new_cluster = true }
     survivor:flush{ files = 2, bytes = "10KiB" }
-    c:sleep("1s..90s") -- after a minute the new leader calls them no more
+    c:sleep("1s..90s") -- after a minute the new leader stops contacting them
     c:check(#c:manifest() == 7, "the forced cluster does not register")
     for _, n in ipairs(lost) do n:start() end
     c:wait(function() return #c:manifest() == 10 end, "2m", "the files of both clusters are in one manifest")

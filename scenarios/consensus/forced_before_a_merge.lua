@@ -1,6 +1,6 @@
--- The cluster is forced from the log of writer-1, which lacks a merge that a reader has seen in force. That log ends after
--- the output was registered, or without `has_output` before that. The reader must learn that the output waits again or is
--- gone, and fetch the sources.
+-- The cluster is forced from the log of writer-1, which lacks a merge that a reader has already applied. That log ends
+-- after the output was registered, or before that if `has_output` is false. The reader must learn that the output is
+-- pending again or gone, and fetch the sources.
 return {
   name = "consensus-forced-before-a-merge",
   about = "A survivor is notified when a forced cluster undoes a finished merge, and fetches the sources again.",

@@ -1,6 +1,6 @@
--- The operator forces the new cluster from a survivor that had been cut off. Another survivor has applied more, and has
--- it in a snapshot, so no entry of the new leader could take it back. That one must take over the shorter manifest,
--- keep the files that this lacks, and register them again. A deletion that the chosen log lacks is undone.
+-- The operator forces a new cluster from a survivor that had been cut off. Another survivor has applied more entries
+-- and has them in a snapshot, so the new leader's log cannot undo them. That node must adopt the shorter manifest, keep
+-- the files missing from it, and register them again. A deletion that the chosen log lacks is undone.
 return {
   name = "consensus-forced-from-a-shorter-log",
   about = "A survivor that knew more than the forced node follows it, and registers again the files that the new "

@@ -1,6 +1,6 @@
--- A cluster that has run for long has most of its manifest, and its list of members, in a snapshot. A survivor that is
--- forced has to begin with that and add the entries behind it, if there are any. The second time the snapshot is all
--- that it has.
+-- A long-running cluster has most of its manifest, and its member list, in a snapshot. A survivor
+-- that forces a new cluster has to load the snapshot and then apply any later entries. The second
+-- time there are no later entries.
 return {
   name = "consensus-forced-from-a-snapshot",
   about = "A cluster that is forced from a snapshot, with or without entries behind it, keeps its manifest and its members.",

@@ -1,6 +1,6 @@
--- Three of five voters lose their volumes at once, so nobody can ever be elected. The operator restarts a survivor
--- with --force-new-cluster, and a crash in the middle does no harm. The other survivor and the three empty pods must
--- follow it without further help, and get their votes: in the end the cluster outlives both survivors.
+-- Three of five voters lose their volumes at once, so no leader can be elected. The operator restarts a survivor with
+-- --force-new-cluster, which is safe even if the node crashes meanwhile. The other survivor and the three empty pods
+-- must follow it automatically and become voters: in the end the cluster works without both survivors.
 return {
   name = "consensus-forced-new-cluster",
   about = "After the majority is lost for good, a cluster that is forced from a survivor keeps all files, and the "

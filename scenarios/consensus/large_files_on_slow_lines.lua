@@ -1,6 +1,6 @@
--- While bulk data goes over the wire, heartbeats may come late, and members then hold elections in a cluster in
--- which nothing is broken (etcd #13913, CockroachDB #35063). TCP shares a line among its connections, so consensus
--- messages, which have their own, do not wait behind files.
+-- Bulk transfers can delay heartbeats, so that members start elections in a healthy cluster (etcd #13913,
+-- CockroachDB #35063). TCP shares a link among its connections, so consensus messages, which have their own
+-- connections, do not wait behind files.
 return {
   name = "consensus-large-files-on-slow-lines",
   about = "Large files that keep slow links busy for a quarter of the time do not cost the cluster its leader.",

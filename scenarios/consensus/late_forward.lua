@@ -1,7 +1,7 @@
--- A writer that follows sends its registration to the leader, hears nothing for five seconds and sends it
--- again: that one is taken, and then the file is rewritten. Only now the network brings the first one,
--- which TCP has been sending all the time. Taken too, it would register the old bytes, which nobody has any
--- more: every copy in the cluster would be another file than the manifest says, for good.
+-- A follower forwards a registration to the leader, gets no answer for five seconds and sends it again. The second
+-- one is accepted, and then the file is rewritten. Only now does TCP deliver the first one. If the leader accepted
+-- it too, it would register the old content, which no node has any more: every copy in the cluster would
+-- permanently differ from the manifest.
 return {
   name = "consensus-late-forward",
   about = "A forwarded registration that its sender gave up long ago does not undo later registrations.",

@@ -1,6 +1,6 @@
--- A writer rewrites a file, sends the registration and is killed before the leader hears of it. Its kernel
--- goes on sending. Meanwhile the writer is back, registers what it finds on its disk, and rewrites the file once more.
--- Now the old registration comes: taken, it would name bytes that no disk holds.
+-- A writer rewrites a file, forwards the registration and is killed before the leader receives it. Its kernel keeps
+-- retransmitting. Meanwhile the writer restarts, registers what it finds on its disk, and rewrites the file again. Then
+-- the old registration arrives. If it were accepted, the manifest would list content that no disk holds.
 return {
   name = "consensus-late-forward-of-former-life",
   about = "Commands that a node forwarded before it was killed are refused once the restarted node has joined.",

@@ -1,6 +1,6 @@
--- As in late_forward.lua, but in between another node led: the file was registered and rewritten there.
--- The first registration waits for the former leader, and reaches it when it has won leadership back. It
--- knows the sender and has never seen the message; only the connection is older than its leadership.
+-- As in late_forward.lua, but another node leads in between, and the file is registered and rewritten in its term. The
+-- delayed registration reaches the former leader after that node has regained leadership. It knows the sender and has
+-- never seen the message; the only warning sign is that the connection is older than its term.
 return {
   name = "consensus-late-forward-to-former-leader",
   about = "A command that was forwarded to a leader in an earlier term is refused when it arrives in a later "

@@ -1,6 +1,6 @@
--- A writer that follows hears nothing of its registration for five seconds and sends it again. Both get through in
--- the end, on a line that takes seven. Between the two another writer rewrites the file, or somebody deletes it. The
--- second one is the latest that its sender has sent: taken, it would register bytes that nobody has any more.
+-- A follower gets no answer to its registration for five seconds and sends it again. Both copies arrive, over a link
+-- with a delay of seven seconds. Between the two, the file is rewritten by another writer or deleted. The second copy
+-- is its sender's latest message, but accepting it would register content that no node has any more.
 return {
   name = "consensus-late-twin",
   about = "A forwarded registration that arrives twice is carried out once: the second one does not undo "

@@ -1,7 +1,7 @@
--- A registration is committed, but its writer hears no answer; then the file is deleted. All who vote restart: their
--- logs tell of both, their manifests begin at a snapshot that is older. The writer sends its registration again, and
--- it reaches the new leader before a majority far away has confirmed that log. Who judges by the manifest of that
--- moment takes it, and the deleted file is back.
+-- A registration is committed, but its writer gets no answer; then the file is deleted. All voters restart: their logs
+-- contain both commands, but their manifests start from an older snapshot. The writer resends its registration, which
+-- reaches the new leader before a distant majority has confirmed that log. A leader that decided by its current
+-- manifest would accept it, and the deleted file would be back.
 return {
   name = "consensus-late-twin-at-new-leader",
   about = "A new leader applies its whole log before it decides whether a registration was carried out "
@@ -28,7 +28,7 @@ return {
     for i, id in ipairs(voters) do
       for j = i + 1, #voters do c.net:link(id, voters[j], { latency = c.params.distance }) end
     end
-    c:sleep("6s") -- the writer gives its first try up, and waits for a leader
+    c:sleep("6s") -- the writer abandons its first attempt, and waits for a leader
     for _, id in ipairs(voters) do c:node(id):start() end
     c:sleep("1m")
     for _, file in ipairs(c:manifest()) do c:check(file.path ~= path, "the deleted file is back") end

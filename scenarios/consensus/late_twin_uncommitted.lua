@@ -1,6 +1,6 @@
--- Far-apart voters elect slowly, so a leader that hears nobody leads on for seconds. A writer's registration lies in
--- its log, is not committed, and is sent again; between the two another writer has replaced the file. All three are
--- committed together once the line is back, and the last one of them counts.
+-- Distant voters have long election timeouts, so a leader that gets no answers keeps leading for seconds. A writer's
+-- registration is in its log, uncommitted, and is sent again; between the two, another writer has replaced the file.
+-- When the link is back, all three are committed together, and the last one would win.
 return {
   name = "consensus-late-twin-uncommitted",
   about = "A registration that is repeated while the first one waits for a majority does not undo changes made "

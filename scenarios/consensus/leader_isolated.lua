@@ -1,7 +1,7 @@
--- The leader, which is also the writer, loses everybody in the middle of its flushes. It goes on storing
--- files that nobody can register; the others elect another leader without it. When the cut heals, what was
--- proposed to the old leader and never committed must be proposed again to the new one: a file that is on
--- disk and in no manifest is lost to every query, and nobody would ever miss it.
+-- The leader, which is also the writer, is isolated in the middle of its flushes. It keeps storing files that
+-- cannot be registered, and the others elect a new leader. When the partition heals, the uncommitted registrations
+-- must be proposed again to the new leader: a file that is on disk but not in the manifest is invisible to every
+-- query, and its loss would go unnoticed.
 return {
   name = "consensus-leader-isolated",
   about = "A leader that is cut off while it flushes loses its office, but none of its files.",

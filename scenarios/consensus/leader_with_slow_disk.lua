@@ -1,5 +1,5 @@
--- A leader may commit what its own disk does not have yet, when a majority of the others has it. Voters change
--- meanwhile, and the leader's disk does not know of that either.
+-- A leader may commit an entry that is not on its own disk yet, if a majority of the others has it. Here the set of
+-- voters changes while the leader's disk is behind, so that change is not on its disk either.
 return {
   name = "consensus-leader-with-slow-disk",
   about = "Files are registered and voters change while the leader's disk is seconds behind.",

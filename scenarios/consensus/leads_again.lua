@@ -1,5 +1,5 @@
--- A follower hears of nobody but its leader. When it leads for a second time, it has not heard of most members since the
--- first time. That is no silence of theirs: a voter whose first answer is a little late keeps its vote.
+-- A follower receives messages only from its leader. A node that leads for a second time has thus not heard from most
+-- members since its first term. That must not count against them: a voter whose first answer is late keeps its vote.
 return {
   name = "consensus-leads-again",
   about = "A node that leads for a second time counts the silence of members from then on, and moves no vote.",

@@ -1,6 +1,6 @@
--- A few nodes vote, many only listen. The many must not slow the few down, nor be forgotten: whoever of them
--- was away for too long, or joins a cluster whose log has long been cut, starts from a snapshot and is ready
--- like any other.
+-- A few nodes vote, and many are learners. The learners must neither slow the voters down nor be left behind:
+-- one that was down for too long, or that joins after the log was truncated, starts from a snapshot and
+-- becomes ready like any other node.
 return {
   name = "consensus-learners",
   about = "Nodes without a vote catch up from a snapshot, and never decide who leads.",
@@ -24,7 +24,7 @@ return {
       c:check(n:query{}.complete, n.id .. " is ready, and a query on it misses files")
     end
     c:settle("2m")
-    local elections = #c:nodes{ votes = true } > 1 and 5 or 0 -- a voter alone leads for ever
+    local elections = #c:nodes{ votes = true } > 1 and 5 or 0 -- a sole voter always leads
     for _ = 1, elections do
       c:force_election()
       local id = c:leader().id

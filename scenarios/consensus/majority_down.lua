@@ -1,7 +1,7 @@
--- The power fails in one of two rooms and takes three of five voters. What is left can neither register a
--- file nor lie about it: it goes on storing what it is given, and answers queries from what it has. When the
--- power is back the cluster must find itself again, unasked, with what was committed, and with what was
--- stored meanwhile.
+-- A power failure in one of two server rooms takes down three of five voters. The remaining nodes cannot
+-- register files and must not claim to: they keep storing flushes, and answer queries from the files that they
+-- have. When power returns, the cluster must recover by itself, with everything that was committed and
+-- everything that was stored meanwhile.
 return {
   name = "consensus-majority-down",
   about = "Without a majority of voters nothing is registered and nothing is lost; with a majority again the "

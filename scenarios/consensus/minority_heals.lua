@@ -1,7 +1,7 @@
--- Two of five voters are cut off, a writer and the leader among them, and both sides go on working. On the
--- small side nothing may be committed, whatever its leader believes; on the large side everything goes on.
--- When the cut heals there is one history, the large side's, and what the small side had only stored joins it
--- at its end.
+-- Two of five voters are cut off, including the leader, which is a writer. Both sides keep working. The
+-- minority must commit nothing, even while its leader still believes that it leads; the majority works
+-- normally. When the partition heals, the majority's log wins, and the files that the minority had only
+-- stored are registered after it.
 return {
   name = "consensus-minority-heals",
   about = "A minority that is cut off commits nothing, and registers all its files when the partition ends.",

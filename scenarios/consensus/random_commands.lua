@@ -1,6 +1,6 @@
--- The leader is given commands drawn from the seed, over so few names that they keep meeting: files move between
--- databases, merges are begun, crossed and taken back, rewrites come late, nodes come and go. Many are refused. The
--- model of the manifest says what each has to do. Now and then a node goes on from a snapshot. No disk has these files.
+-- The leader receives random commands over so few names that they often conflict: files move between databases, merges
+-- start, overlap and are withdrawn, rewrites come late, nodes join and leave. Many are refused. The model of the
+-- manifest defines the expected effect of each. Nodes sometimes restore a snapshot. No disk has these files.
 local PATHS = { "a/1", "a/2", "a/3", "b/1", "b/2", "c/1" }
 local NODES = { "spare-1", "spare-2" }
 
@@ -28,7 +28,7 @@ local function registration(c, path, replaces)
     payload = json{ file = file, replaces = replaces, rewrites = rewrites } }
 end
 
--- It often stays with the path of the last one. The first two paths are mostly outputs of merges.
+-- Returns a random file command and its path, often `last_path`. The first two paths are mostly outputs of merges.
 local function file_operation(c, last_path)
   local rng, kind = c.rng, c.rng:int(1, 10)
   local path = maybe(rng, 0.4, last_path) or rng:pick(PATHS)
@@ -67,7 +67,7 @@ local function open(c, leader)
   end
 end
 
--- reader-1 has heard of an output that waits.
+-- Isolates reader-1 after it has learned of a pending merge output.
 local function begin_absence(c, leader, row)
   leader:propose(registration(c, "m/source-" .. row // 100))
   leader:propose(registration(c, "m/output-" .. row // 100, 1))
@@ -75,7 +75,7 @@ local function begin_absence(c, leader, row)
   c.net:isolate("reader-1")
 end
 
--- A snapshot tells it that the output is in force. reader-2 starts from one.
+-- Completes the merge, so that reader-1 learns of it from a snapshot. reader-2 restarts from a snapshot.
 local function end_absence(c, leader, row)
   local naming = { path = "m/source-" .. row // 100, replaced_by = "m/output-" .. row // 100 }
   leader:propose{ type = "DeleteFile", payload = json(naming) }

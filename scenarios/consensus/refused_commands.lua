@@ -1,6 +1,6 @@
--- The leader is given commands that no node of this release would make: paths that lead out of the folder, hashes that
--- are none, entries without a time of creation. Each comes alone and inside a batch of good ones, and each is refused
--- as a whole. What lies just within the limits is taken. A node that reads the log again comes to the same manifest.
+-- The leader receives commands that this release never creates: paths that escape the data folder, malformed hashes,
+-- entries without a creation time. Each is sent alone and inside a batch of valid ones, and is refused as a whole.
+-- Values just within the limits are accepted. A node that replays the log arrives at the same manifest.
 local BAD_PATHS = {
   "", ".", "..", "bare", "/db/a", "\\db/a", "db/", "db//a", "./db/a", "db/./a", "db/a/.",
   "../a", "db/../a", "db/..", "db/..\\etc", "db\\..\\x/a", "db/x\\../a", "db/x\\..", "..\\db/a",

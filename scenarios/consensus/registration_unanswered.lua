@@ -1,6 +1,6 @@
--- The leader stays in office, and a writer's registrations do not reach it for minutes. No election tells the writer
--- when to try again, so its pauses decide how late a file comes: they double, so that they cost little, and only up to
--- 10 s. The next outage begins with short pauses again.
+-- The leader stays the same, and a writer's registrations do not reach it for minutes. No election prompts the writer
+-- to retry, so its backoff decides how late a file is registered. The backoff doubles to keep retries cheap, up to 10
+-- s, and is reset for the next outage.
 local ANSWER_S, FIRST_S, LONGEST_S = 5, 0.5, 10
 
 return {

@@ -1,6 +1,6 @@
--- Somebody on the path records an election, and uses it in the next ones: votes that were given once, entries
--- of a leader that is none any more, a hand-over to a node that has led already; then the same with higher
--- terms. If a vote counted twice, or in another term, two nodes would lead at once.
+-- An on-path attacker records an election and replays it during later ones: old votes, entries of a former leader, a
+-- leadership transfer to a node that has led already; then the same with higher terms. If a vote counted twice, or in
+-- another term, two nodes would lead at once.
 return {
   name = "consensus-replayed-votes",
   about = "Recorded and forged votes, log entries and hand-overs decide no election.",

@@ -1,5 +1,5 @@
--- A member whose volume was restored gets entries again only from a new leadership. The only voter has nobody to hand
--- over to, so it has to step down and be elected again; and once more when the same happens later.
+-- A member whose volume was restored receives entries again only in a new term. The only voter has no peer to hand over
+-- to, so it has to step down and be elected again, and must do so again after a second restore.
 return {
   name = "consensus-restored-beside-one-voter",
   about = "A reader whose volume is restored twice catches up each time, although nobody can take over from the leader.",

@@ -1,6 +1,6 @@
--- A writer is cut off and rewrites the same file twice, as a compaction that is repeated does. Each version is
--- stored and waits to be registered. The first is superseded: its bytes are gone, and were it registered
--- all the same, after the second even, the manifest would ask the whole cluster for bytes that nobody has.
+-- A writer is cut off and rewrites the same files several times, as a repeated compaction does. Each version is stored
+-- and waits to be registered. An earlier version is superseded and its content is gone: if it were registered anyway,
+-- above all after the last one, the manifest would list content that no node has.
 return {
   name = "consensus-rewritten-while-cut-off",
   about = "Of the versions that a writer stores while it is cut off only the last is registered, and all nodes "

@@ -1,6 +1,6 @@
--- The registration of a flush is lost on its way, and the writer flushes the same path again: while it waits for the
--- answer, or in the pause before its next try. Were the first tried again, it would come last, and the manifest would
--- name bytes that nobody has.
+-- The registration of a flush is lost in transit, and the writer flushes the same path again, either while it waits for
+-- the answer or during the backoff. If the first registration were retried, it would be committed last, and the
+-- manifest would list content that no node has.
 local AGAIN_AFTER = { "1s", "5.2s" } -- a try takes 5 s, and the pause after it 500 ms
 
 return {

@@ -1,6 +1,6 @@
--- A node that runs, with a manifest of its own, is sent a snapshot and cannot restore it. By then consensus has given
--- up the log. The node must leave its manifest as it was, apply none of the entries behind the snapshot to it, and
--- end. Its next start finds the snapshot sound on the disk.
+-- A running node receives a snapshot and cannot restore it. By then the consensus library has discarded the log. The
+-- node must leave its manifest unchanged, apply no entry that follows the snapshot, and exit. At its next start it
+-- finds the snapshot intact on the disk.
 local snapshot = require "_snapshot"
 
 return {
@@ -15,7 +15,7 @@ return {
     for _, kind in ipairs{ "truncate", "unfinished" } do
       late:kill()
       snapshot.fill(c)
-      c:flush{ files = 2 } -- the log goes on behind the snapshot
+      c:flush{ files = 2 } -- adds log entries after the snapshot
       late:corrupt_snapshot{ kind = kind, incoming = true }
       late:start()
       c:sleep("1s")

@@ -1,6 +1,6 @@
--- A reader sleeps while files come, change and go, and the log is cut behind the others. Back again it is not
--- told what happened: it is given the state. From the difference to its own it must find which files to pull,
--- which to pull anew, and which to delete, although no command ever said so to it.
+-- A reader is down while files are added, rewritten and deleted, and the others truncate their logs. When it returns,
+-- it receives the current state rather than the commands. By comparing that with its own manifest it must work out
+-- which files to pull, which to pull again, and which to delete.
 return {
   name = "consensus-snapshot-for-the-late",
   about = "A reader that missed the log installs a snapshot, and its disk follows: new, changed and deleted "
@@ -20,7 +20,7 @@ return {
     c:flush{ files = n // 2, bytes = "20KiB" }
     c:settle("1m")
     c:truncate_log()
-    c:flush{ files = 2, bytes = "20KiB" } -- the log goes on behind the snapshot
+    c:flush{ files = 2, bytes = "20KiB" } -- adds log entries after the snapshot
     local sent
     c:go(function()
       local a = c:attacker{ on_path = { c:leader(), late } }
@@ -29,7 +29,7 @@ return {
     late:start()
     c:wait(function() return sent ~= nil end, "1m", "the leader sends its snapshot")
     c:settle("2m")
-    c:sleep("30s") -- the grace of deletions
+    c:sleep("30s") -- the grace period before deleted files are removed
     for at = 1, n // 3 do c:check(not late:has(paths[at]), "its copy of a deleted file stays: " .. paths[at]) end
     c:check(late:holds_all() and late:query{}.complete, "it has not what it should have")
   end,

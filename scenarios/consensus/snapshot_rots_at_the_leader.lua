@@ -1,6 +1,6 @@
--- The leader's snapshot is damaged on its disk while it runs, and then a late node needs it. Whoever gets a snapshot
--- gives up its log for it, so a damaged one would put every late member out of action. The leader must notice,
--- take a new one from its memory although nothing is being written, and send that.
+-- The leader's snapshot is damaged on its disk while it runs, and then a lagging node needs it. A node that receives a
+-- snapshot discards its log, so a damaged one would disable every lagging member. The leader must detect the damage,
+-- take a new snapshot from memory although nothing is being written, and send that.
 local snapshot = require "_snapshot"
 
 return {

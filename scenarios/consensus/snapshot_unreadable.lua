@@ -1,6 +1,6 @@
--- A node starts from a snapshot that has a wrong bit, lacks its end, or was never finished. The log before the
--- snapshot is gone, so the node cannot know the manifest. It must end, and not run on with half a manifest or an
--- empty one, by which its files would be nobody's. With the sound snapshot back it starts as ever.
+-- A node starts from a snapshot that has a flipped bit, is truncated, or was never finished. The log before the
+-- snapshot is gone, so the node cannot know the manifest. It must exit rather than run with a partial or empty
+-- manifest, which would make its files look like orphans. Once the snapshot is intact again, it starts normally.
 local snapshot = require "_snapshot"
 
 return {

@@ -1,6 +1,6 @@
--- A snapshot is well-formed, and has entries among the good ones that no command could have made: paths that lead
--- out of the store, entries with nothing in them, entries without a hash. An older release may have written it.
--- The node must leave exactly those out, keep all others, and become ready with the manifest of the rest.
+-- A well-formed snapshot contains some entries that no valid command could have made: paths that escape the store,
+-- empty entries, entries without a hash. An older release may have written it. The node must skip exactly those
+-- entries, keep all others, and become ready.
 local snapshot = require "_snapshot"
 
 return {

@@ -1,6 +1,6 @@
--- Another program writes the same JSON in other ways: times in the zone of its machine and with any number of digits,
--- letters as escapes. All nodes share one reader, so they would agree on a mistake in it. Paths and sizes are therefore
--- compared with what was meant, and the model of the manifest reads the times. They have to outlast a snapshot, too.
+-- Another program may encode the same JSON differently: times in its local zone and with any number of digits,
+-- characters as escapes. All nodes share one parser, so they would agree on a bug in it. Paths and sizes are therefore
+-- compared with expected values, and the manifest model parses the times. All must survive a snapshot, too.
 local PATHS = {
   [ [[db\/slash]] ] = "db/slash",
   [ [[db/\"\\\b\f\n\r\t]] ] = 'db/"\\\b\f\n\r\t',
@@ -18,7 +18,7 @@ local ZONES = { "Z", "+00:00", "-00:30", "-03:30", "-08:00", "+05:45", "+14:00" 
 local NO_TIMES = { "", "2026-02-29T00:00:00Z", "1900-02-29T00:00:00Z", "2026-04-31T00:00:00Z", "2026-13-01T00:00:00Z",
   "2026-04-00T00:00:00Z", "2026-04-11T24:00:00Z", "2026-04-11T16:60:00Z", "2026-04-11T16:00:60Z", "2026-04-11T16:00:00",
   "2026-04-11 16:00:00Z", "2026-04-11T16:00:00.Z", "2026-04-11T16:00:00+0200", "2026-04-11T16:00:00Zx",
-  "0000-12-31T19:00:00-05:00" } -- the last is the time of a field that was left out
+  "0000-12-31T19:00:00-05:00" } -- the last is the zero time, which means that the field is missing
 
 local function any_time(rng, date, zone)
   return ("%sT%02d:%02d:%02d%s%s"):format(date, rng:int(0, 23), rng:int(0, 59), rng:int(0, 59), rng:pick(FRACTIONS), zone)

@@ -1,6 +1,6 @@
--- Nodes stop in turn while files are registered all the time, on disks whose syncs take long. Closing the log waits for
--- the write that is under way, and the leader, which is some way off, goes on sending. Nothing of that may reach a
--- library that has begun to free its memory.
+-- Nodes stop in turn while files are being registered, on disks with slow syncs. Closing the log waits for the write
+-- in progress, and meanwhile the leader's messages keep arriving. None of them may reach the consensus library once
+-- it has begun to free its memory.
 return {
   name = "consensus-stop-with-messages-on-their-way",
   about = "Consensus messages that arrive while a node closes its log are dropped.",

@@ -1,6 +1,6 @@
--- Before a leader's pod is drained its leadership is handed over, while files keep coming. Handing over is
--- one message and takes milliseconds; during them the old leader refuses proposals and the new one does not
--- yet take them. What falls into the gap must be proposed again, and be registered once.
+-- Before a leader's pod is drained, its leadership is handed over while files keep coming. The handover is one message
+-- and takes milliseconds, during which neither the old nor the new leader accepts proposals. Files that fall into this
+-- gap must be proposed again, and be registered exactly once.
 return {
   name = "consensus-transfer-under-load",
   about = "Leadership passes through all voters under load: each file is registered once, and without long "

@@ -1,5 +1,5 @@
--- The port of the leader is closed again and again, each time for two health checks at most. Those do not add up to the
--- three in a row after which it hands over. When it is closed for longer it does, and also in its next leadership.
+-- The leader's port is closed repeatedly, each time for at most two health checks. These must not add up to the three
+-- consecutive failures that trigger a handover. A longer outage does trigger one, also in the node's next term.
 return {
   name = "consensus-undialled-for-moments",
   about = "A leader that often cannot be dialled for a moment leads on, and hands over each time that it lasts.",

@@ -1,7 +1,7 @@
--- A firewall rule closes one port of two writers, and one of them leads. Its consensus messages pass, so nobody
--- misses it and no election comes; but who wants to join has to dial the leader, and so has every other writer
--- that registers a file. The cluster looks well while it takes nobody in. The leader has to notice that it
--- reaches others and hears from none, and give way, to a voter that can be dialled and not to its fellow.
+-- A firewall rule closes one port of two writers, one of which leads. Consensus messages still pass, so no election
+-- starts. But joining nodes have to dial the leader, and so do other writers to register files. The cluster looks
+-- healthy while no node can join. The leader has to notice that it reaches others but none reaches it, and hand over to
+-- a voter that can be dialled, not to the other blocked writer.
 return {
   name = "consensus-undialled-leader",
   about = "A leader to which its peers can no longer connect hands over, and pods with empty disks join again.",

@@ -8,7 +8,7 @@ return {
   expect = { lost = 0 },
 
   run = function(c)
-    -- An only voter elects itself at its start.
+    -- A sole voter elects itself when it starts.
     local is_alone = c.rng:chance(0.5)
     local other = c:cluster{ name = "former", writers = 1, readers = is_alone and 0 or 2 }
     other:flush{ files = 12, bytes = "1KiB" }

@@ -1,7 +1,7 @@
--- A voter's volume is lost, and with it the log and the memory of whom it voted for. Under its old name it
--- must not pass for the voter that it was: it would vote a second time in a term, or form a majority that has
--- forgotten what was committed. It comes back as a new member of the log, and takes its place when it has
--- caught up.
+-- A voter loses its volume, and with it the log and the record of its votes. It must not return
+-- as the same voter under its old name: it could vote twice in a term, or form a majority that
+-- has forgotten committed entries. It joins the consensus group as a new member, and gets its
+-- vote back when it has caught up.
 return {
   name = "consensus-voter-loses-its-log",
   about = "Voters that lose their volumes one after the other return as new members, and no committed entry is "

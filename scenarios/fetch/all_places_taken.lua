@@ -1,5 +1,5 @@
--- A node has 64 places for partial files, and 4,096 for connections of others. More of both come than there are places.
--- What is turned away must take none, and each place must be free again afterwards.
+-- A node has 64 slots for partial files, and 4,096 for inbound connections. Both limits are exceeded here. A rejected
+-- file or connection must not occupy a slot, and every slot must be free again afterwards.
 return {
   name = "fetch-all-places-taken",
   about = "More partial files and more inbound connections than a node has places for leave none of them taken.",

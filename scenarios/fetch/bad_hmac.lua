@@ -1,5 +1,5 @@
--- Somebody reaches the peer port without the shared secret. No byte of a file may come back, and the
--- refusal must not tell whether the path it names exists.
+-- An attacker without the shared secret reaches the peer port. No byte of a file may be returned, and the refusal must
+-- not reveal whether the requested path exists.
 return {
   name = "fetch-bad-hmac",
   about = "A fetch with a wrong MAC gets no byte, and the refusal does not tell whether the path exists.",
@@ -32,7 +32,7 @@ return {
     c:check((known and known.code) == (unknown and unknown.code), "the code tells if a path exists")
     c:check((known and known.error) == (unknown and unknown.error), "the text tells if a path exists")
 
-    -- And the honest go on as before.
+    -- Honest nodes keep working.
     c:flush{ files = 1 }
     c:settle("2m")
   end,

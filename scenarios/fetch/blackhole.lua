@@ -1,7 +1,7 @@
--- A firewall that drops instead of refusing: dials to the origin get no answer, neither yes nor no. Every file
--- names the origin as the first to ask. A pull that asks it spends a dial's time-out there, and only then
--- learns that another has the file too. It has to get there, by that time-out and not by the longer one of a
--- whole fetch; a file that only the origin has waits, and comes by itself when the firewall is mended.
+-- A firewall drops packets instead of refusing them, so dials to the origin get no answer. A pull asks the
+-- origin first, and has to wait for the dial to time out before it tries another holder. It must move on after
+-- the dial timeout, not after the longer timeout of a whole fetch. A file that only the origin has arrives
+-- automatically once the firewall is fixed.
 return {
   name = "fetch-blackhole",
   about = "While connections to the origin are never answered, files come from peers after one time-out; files "
@@ -14,7 +14,7 @@ return {
   breaks = { arc = "converges", phase3 = "registers-all", phase2 = "registers-all" },
 
   run = function(c)
-    local writer = c:node("writer-2") -- not the leader, whom a fresh node has to ask
+    local writer = c:node("writer-2") -- not the leader, which a new node has to contact
     writer:flush{ files = c.params.files, bytes = "50KiB" }
     c:settle("1m")
     c.net:blackhole(writer)

@@ -1,6 +1,6 @@
--- TCP promises bytes, not pieces. Every stream of the cluster arrives one byte at a time, then in pieces
--- that cut frames and numbers in their middle, then with each ack and the body behind it in one. The same
--- files come out each time, no sooner than they are whole, and no byte between header and body is lost.
+-- TCP does not preserve message boundaries. Every stream arrives one byte at a time, then in pieces that split frames
+-- and numbers, then with each ack and its body in one piece. The same files must result each time, be published only
+-- when complete, and lose no byte between header and body.
 return {
   name = "fetch-byte-by-byte",
   about = "Files arrive intact however the byte stream is cut into pieces.",
@@ -11,7 +11,7 @@ return {
 
   run = function(c)
     local cuts = { { sizes = { 1 } }, { sizes = { 3, 1, 4, 1, 5, 9, 2, 6 } }, { sizes = { 4096, 1 } }, { coalesce = true } }
-    local pieces_min = { 20000, 5000, 0, 0 } -- of the largest file alone
+    local pieces_min = { 20000, 5000, 0, 0 } -- counts only the largest file
     for row, cut in ipairs(cuts) do
       local before = c:events("reader-1")
       c.net:segment("all", "all", cut)

@@ -1,6 +1,6 @@
--- A pod is replaced in the midst of a body, and its address goes before the connection is closed. The reader's disk is
--- behind, so it still takes bytes after the goodbye. The next candidate has left meanwhile, and its address answers
--- nobody. Each of the two costs the reader a second of silence, not a time-out.
+-- A pod is replaced during a transfer, and its address disappears before the connection is closed. The reader's disk is
+-- behind, so the reader still consumes bytes after the leave notice. The next candidate has also left, and its address
+-- does not answer. Each of the two may cost the reader a second of silence, not a full timeout.
 return {
   name = "fetch-bytes-after-a-goodbye",
   about = "A try at a peer that has said goodbye ends soon, also if bytes follow the goodbye or the try begins after it.",

@@ -1,13 +1,13 @@
--- The ack and the first bytes of the body arrive in one piece: at first with all of the ack, then with its end only. A
--- reader that throws away what it read beyond the ack misses the beginning of the file; one that is wrong about where the
--- ack ends stages other bytes.
+-- The first bytes of the body arrive in one piece with the ack: first with the whole ack, then with only its end.
+-- A reader that discards what it read beyond the ack misses the start of the file; one that miscalculates the end
+-- of the ack stages wrong bytes.
 return {
   name = "fetch-coalesced",
   about = "Bytes of a body that arrive in one piece with the ack are neither lost nor doubled.",
   phase = 2,
   params = { files = 30 },
   cluster = { writers = 1, readers = 2 },
-  -- Pieces are joined if they arrive within a millisecond. So all take equally long, and the line holds none up.
+  -- Pieces are joined if they arrive within a millisecond, so use a constant latency and no bandwidth limit.
   network = { latency = "1ms" },
 
   run = function(c)

@@ -1,6 +1,6 @@
--- A server stops sending a file that is deleted, so most deletions end a transfer there. Here the whole body has left
--- the server and waits for the reader's slow disk. Files are deleted at one moment after another, from the first look
--- at the disk until after the rename: none may be published after its deletion, and none may stay.
+-- A server stops sending a deleted file, so most deletions end a transfer on the server's side. Here the whole body has
+-- been sent and waits for the reader's slow disk. Files are deleted at each stage of a pull, from the first disk check
+-- until after the rename: none may be published after its deletion, and none may remain.
 return {
   name = "fetch-deleted-behind-the-last-byte",
   about = "A file that is deleted after its last byte was sent is not published, or is removed again.",

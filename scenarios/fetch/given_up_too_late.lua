@@ -1,6 +1,6 @@
--- A real disk finishes the write or the rename that it has begun, though the node has cancelled it. Here the reader's
--- disk always does. Pulls are given up at one moment after another, from the first look at the disk until after the
--- rename, and for each reason that there is. What the late operation did must be counted, or undone.
+-- A real disk finishes a write or rename that it has begun, even if the node has cancelled it. Here the reader's disk
+-- always does. Pulls are cancelled at each stage, from the first disk check until after the rename, and for every
+-- possible reason. The effect of the late operation must be accounted for, or undone.
 local DELAY_S, STEPS = 0.2, 6
 
 local function entry_of(c, path)

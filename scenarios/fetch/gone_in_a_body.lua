@@ -1,5 +1,5 @@
--- A file is deleted, and another one replaced, while their bodies crawl to a reader that hears nothing of the log. The
--- reader would take them to the end, so it is the server that has to stop.
+-- One file is deleted and another is rewritten during their slow transfer to a reader that receives no log entries. The
+-- reader would download them to the end, so the server has to stop sending.
 return {
   name = "fetch-gone-in-a-body",
   about = "A server sends no more of a version that has left its manifest, also if the reader still wants it.",

@@ -1,9 +1,9 @@
--- One file of more than 4 GiB among small ones. It takes its time on the links, one worker, and nothing else: small
--- files overtake it, and it is the operator's fetch time-out that has to fit, not a constant of the program.
+-- One file of more than 4 GiB is flushed among small ones. It occupies the link and one worker, and nothing else: small
+-- files overtake it, and only the configured fetch timeout limits it, not a constant in the program.
 --
--- No size, count or offset of it fits 32 bits. One reader gets it in one try. The other loses its connection beyond
--- 2 GiB and again beyond 4 GiB, and goes on from there; after a restart it finds the file intact. The content is not
--- `sparse`: that repeats itself, and would be right at an offset that has wrapped around. Hashing it takes seconds.
+-- Its size and offsets exceed 32 bits. One reader gets it in one attempt. The other loses its connection beyond 2 GiB
+-- and again beyond 4 GiB, and resumes there; after a restart it finds the file intact. The content is not `sparse`,
+-- which repeats itself and would hide an offset that has wrapped around. Hashing it takes seconds.
 local BYTES_PER_S = 12500000
 
 return {
@@ -27,7 +27,7 @@ return {
     c:check(not whole:has(huge), "the huge file came faster than the link allows")
     for _, path in ipairs(small) do c:check(whole:has(path), path .. " waits behind the huge file") end
 
-    -- Only the writer is asked again: the other reader would begin anew.
+    -- Make the reader retry at the writer: the other reader would start from the first byte.
     c.net:partition(whole, broken)
     local requests = c:attacker{ on_path = { broken, "writer-1" } }
     local offset = 0
@@ -41,7 +41,7 @@ return {
       c:check(offset > (share - 0.005) * size, "the fetch goes on at byte " .. offset .. " of " .. size)
     end
 
-    -- No wait that could end the story: the closing would fetch a file that comes wrong again and again, and hash it.
+    -- Sleep, since a failed wait would start the final checks, which would refetch and hash a corrupt file many times.
     c:sleep((size - offset) / BYTES_PER_S + 10)
     for _, reader in ipairs(c:readers()) do
       c:check(reader:has(huge), "the huge file has not arrived at " .. reader.id)

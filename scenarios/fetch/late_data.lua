@@ -1,6 +1,6 @@
--- A reader gives up on a peer after its time-out and asks another. Then the first one's bytes come after all,
--- seconds late, and its close later still; by then the reader's workers are busy with other files, and
--- with low handles used again at once those bytes have the very number of a connection that is new.
+-- A reader times out on one peer and asks another. Then the first peer's bytes arrive seconds late, and its close later
+-- still. By then the reader's workers are busy with other files, and since handles are reused at once, the late bytes
+-- belong to a handle number that a new connection now has.
 return {
   name = "fetch-late-data",
   about = "Bytes that arrive after a reader gave up a fetch never reach another file, also when the "
@@ -14,7 +14,7 @@ return {
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local a = c:attacker{ on_path = { writer, reader } }
     for _ = 1, c.params.rounds do
-      reader:restart{ down = "1s" } -- it forgets that the writer has let it wait, and asks there first again
+      reader:restart{ down = "1s" } -- it forgets the writer's timeout, and asks the writer first again
       c:settle("1m")
       c.net:reuse_handles(true)
       c.net:late(writer, reader, "2500ms")

@@ -1,7 +1,7 @@
--- A radio link: it carries a steady stream, with a pause of half a minute in every minute. So the time of a try may run out, and the next
--- dial may fail, while nothing moves; and heartbeats stay away long enough for every node behind the link to pass for
--- unhealthy. None of that says that a peer is worse than the others, who would have to begin anew. A node that takes
--- the pause for a stall changes the peer again and again, and the file never comes.
+-- A radio link carries a steady stream, but stalls for half of every minute. During a stall an attempt may time out,
+-- the next dial may fail, and every node behind the link misses enough heartbeats to look unhealthy. None of that makes
+-- the current peer worse than the others, which would have to start from the first byte. A node that blames the peer
+-- for the stall keeps switching peers, and never gets the file.
 return {
   name = "fetch-line-that-pauses",
   about = "A large file arrives over a slow link that pauses each minute, in the time that its size takes.",

@@ -1,7 +1,7 @@
--- A pull asks three times, for a minute each time. A file that needs four minutes over the links there are does not
--- come in one pull, however healthy its holders: what came has to be there for the next pull, and no holder may
--- begin at the first byte what another one was in the middle of. Otherwise a node receives gigabytes, day after day,
--- for a file that it never gets, and is never ready. `resumed` and `body_bytes` in the node's counters tell which.
+-- A pull makes three attempts of a minute each. A file that needs four minutes cannot arrive in one pull, however
+-- healthy its holders are. The next pull must keep the partial download, and must not switch to a holder that starts at
+-- the first byte. Otherwise a node receives gigabytes every day for a file that it never completes, and is never ready.
+-- The node's counters `resumed` and `body_bytes` show which is the case.
 return {
   name = "fetch-longer-than-all-attempts",
   about = "A file whose transfer takes longer than all attempts of a pull together still arrives, and each "

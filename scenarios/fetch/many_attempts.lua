@@ -1,9 +1,9 @@
--- An operator allows three hundred attempts: more than a pause can be doubled in 64 bits, and more than a byte counts.
--- The only holder that runs cannot read its disk, so a pull uses them all, half a minute apart. The next pull finds a
--- holder that did not exist when it began. A third one goes on a hundred times with a file behind a slow line. Nothing
--- may be kept of an attempt that is over.
+-- An operator allows 300 attempts: enough to overflow a doubling backoff in 64 bits, and a counter of one
+-- byte. The only running holder cannot read its disk, so a pull uses all attempts, half a minute apart. The
+-- next pull finds a holder that joined after it began. A third pull resumes a hundred times over a slow link.
+-- A finished attempt must not leak memory.
 
--- Remembered nonces have reached their steady number after twenty minutes; so many come and go by chance.
+-- The nonce caches reach their steady size after WARM_S. Then allocations vary randomly by less than SWING.
 local WARM_S, SWING = 1200, 30
 
 local function keeps_nothing(c, seconds)

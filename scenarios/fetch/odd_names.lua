@@ -1,6 +1,6 @@
--- Names that only look odd: dots that are no traversal, blanks, quotes, percent signs, control bytes, words in
--- other alphabets, components of 250 bytes, names that look like staging files or like hashes, deep folders.
--- Each has to survive JSON, the MAC, the manifest's order, the file system, and a restart.
+-- These paths look odd but are valid: dots that are not a traversal, spaces, quotes, percent signs, control bytes,
+-- other alphabets, components of 250 bytes, names that look like staging files or hashes, and deep folders. Each has to
+-- survive JSON, the MAC, the manifest's order, the file system, and a restart.
 return {
   name = "fetch-odd-names",
   about = "Files with odd but valid paths are signed, registered, stored and replicated like all others.",

@@ -1,6 +1,6 @@
--- A writer's machine loses power in the midst of a large file and is back after a second, at the same address. Nobody tells
--- its readers that their connections are dead. They hear that the writer has joined again, and need not wait for a time-out
--- of a minute while they say that they are ready.
+-- A writer's host loses power while it sends a large file, and is back after a second at the same address. Its readers
+-- get no sign that their connections are dead. They learn that the writer has joined again, and must retry then rather
+-- than wait a minute for the timeout while they report ready.
 return {
   name = "fetch-origin-restarts",
   about = "A transfer from a node that has restarted is given up at once, and goes on where it stopped.",

@@ -1,5 +1,5 @@
--- An attacker on the path stops an honest fetch and uses its MAC for another file; and it sends one that was served
--- again, byte for byte. The first must fail everywhere; the second is what the reference lets pass.
+-- An on-path attacker intercepts an honest fetch and uses its MAC for another file. It also replays, byte for byte, a
+-- fetch that was already served. Every release must refuse the first; Arc accepts the second.
 return {
   name = "fetch-path-replay",
   about = "A captured fetch request is refused when it is repeated, for the same path or another one.",
@@ -17,7 +17,7 @@ return {
     local served = next_request()
     c:settle("2m")
 
-    -- The writer has not seen this nonce, so only the MAC can tell.
+    -- The writer has not seen this nonce, so only the MAC can expose the forgery.
     a:drop{ type = "FetchFile", from = reader, to = writer, for_ = "1s" }
     local moved = a:replay(next_request(), { to = writer, fields = { path = served.fields.path } })
     c:check(moved and moved.status == "error", "the MAC of one path opened another, or nobody answered")

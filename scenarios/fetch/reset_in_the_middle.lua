@@ -1,6 +1,6 @@
--- One connection in three is reset on its way, header or body. What was received is kept for going on where
--- it stopped, and shown to nobody; tries are counted, and a pull that used them up is made anew. In the end
--- everything is there, and what came twice is little against what had to come.
+-- Many connections are reset during the header or the body. The bytes received so far are kept for resuming, and stay
+-- invisible to queries. Attempts are counted, and a pull that has used them up is started again. In the end all files
+-- are present, and few bytes were sent twice.
 return {
   name = "fetch-reset-in-the-middle",
   about = "Connections that are reset during transfers cost retries, but no file and no wrong byte.",

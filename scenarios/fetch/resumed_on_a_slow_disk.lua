@@ -1,5 +1,5 @@
--- The reader's disk is so slow that each try runs out of time while a write is under way. The next try goes on behind the
--- last staged byte, so that write must have ended, one way or the other, before anybody counts the bytes.
+-- The reader's disk is so slow that each attempt times out while a write is in progress. The next attempt resumes after
+-- the last staged byte, so that write must have finished or failed before the staged bytes are counted.
 return {
   name = "fetch-resumed-on-a-slow-disk",
   about = "A fetch that times out during a write is resumed exactly behind the bytes that reached the disk.",

@@ -1,6 +1,6 @@
--- Sockets are numbered from the lowest free one. A connection that was reset is gone, and its number is on a
--- new one in the same instant; whatever still speaks of the old, a timer, a chunk that was being read, a
--- close, must find nothing. Resets come often here, and so does each number.
+-- A new socket gets the lowest free number, so the number of a reset connection is reused at once. Anything that still
+-- refers to the old connection (a timer, a pending read, a close) must not affect the new one. Resets are frequent
+-- here, so each number is reused often.
 return {
   name = "fetch-reused-handles",
   about = "When handles of connections are used again at once, no event of an old connection acts on the new "

@@ -1,5 +1,5 @@
--- A pull fails after a part of its file has come, and keeps that part for the next one. Before that begins, the file is
--- written anew, and larger. The peer is the same, and so is the name; the bytes are not.
+-- A pull fails after a part of its file has arrived, and keeps that part for the next pull. Before that starts, the
+-- file is rewritten with a larger size. The peer and the path are the same, but the content is not.
 return {
   name = "fetch-rewritten-between-two-pulls",
   about = "The partial download of one version is never the beginning of the next one.",

@@ -1,6 +1,6 @@
--- As many files as a node has workers are rewritten faster than a slow disk lets it pull them. Each new version ends
--- the pull of the last one. If it were next, these few files would have all workers for ever, and nothing else would
--- come: one table that is compacted in a hurry would cut its neighbours off from the readers.
+-- As many files as a node has workers are rewritten faster than its slow disk lets it pull them. Each new version
+-- cancels the pull of the previous one. If it kept its place in the queue, these files would occupy all workers
+-- forever: one table that is compacted very often would keep all other tables from reaching the readers.
 return {
   name = "fetch-rewritten-files-wait-their-turn",
   about = "Files that are rewritten faster than they can be fetched do not starve the others: each new version "

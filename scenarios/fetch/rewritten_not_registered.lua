@@ -1,7 +1,7 @@
--- A writer has written a file anew, in the same size, and cannot get the new version registered yet. A reader that
--- comes back asks it for the version that the manifest knows. A node that looks at the name and the size alone sends
--- the new bytes under the old hash: the reader takes its one honest origin for a liar, and asks it for nothing else
--- for a while. It has to say that it has no such file any more; somebody else still has it.
+-- A writer has rewritten a file with the same size, and cannot register the new version yet. A restarted reader asks it
+-- for the version in the manifest. A server that checks only path and size sends the new bytes under the old hash; the
+-- reader then distrusts an honest origin and avoids it for a while. The writer must answer that it no longer has the
+-- file, so that the reader asks another holder.
 return {
   name = "rewritten-not-registered",
   about = "A writer does not send new bytes as the old version while a rewrite waits for its registration; "

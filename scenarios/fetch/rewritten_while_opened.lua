@@ -1,10 +1,10 @@
--- A server has found a file in its manifest, and waits for its disk to open it. Meanwhile another writer replaces that
--- version. The server must send nothing of it, and whatever it remembers of the entry must outlive the manifest's: the
--- build with sanitizers sees if it does not.
+-- A server has found a file in its manifest, and waits for its disk to open it. Meanwhile another writer replaces
+-- that version. The server must send none of it, and must not keep pointers into the freed manifest entry, which the
+-- build with sanitizers would detect.
 return {
   name = "fetch-rewritten-while-opened",
   about = "A version that is replaced while the server's disk opens it is not sent, and the new one arrives.",
-  -- The log of this consensus does not lie on the disk, so a stuck disk does not keep the news from the server.
+  -- The ideal consensus keeps no log on the disk, so the server learns of the rewrite although its disk is stuck.
   cluster = { writers = 2, readers = 1, consensus = "ideal" },
   closing = "short",
 

@@ -1,6 +1,6 @@
--- Four large files come at once to a disk that has room for three. All four run into its end. A write that the disk refuses
--- is no broken connection: that part is not worth keeping, and its room lets the others finish. A reader that kept all
--- four parts to go on with would have a full disk and no file.
+-- Four large files arrive at once on a disk that has room for three, so all four downloads fill it up. Unlike after a
+-- broken connection, a download whose write is refused must be discarded, so that the others can finish in its space. A
+-- reader that kept all four partial files for resuming would have a full disk and no file.
 return {
   name = "fetch-room-for-some",
   about = "When downloads fill the disk together, the one that is refused gives its room to the others.",

@@ -1,6 +1,6 @@
--- The smallest whole path through the protocol: one file is flushed, registered, announced, fetched
--- over the wire, verified and published on every reader. Odd sizes are here because each of them has
--- once been somebody's special case.
+-- This is the simplest complete path through the protocol: a file is flushed, registered,
+-- announced, fetched, verified and published on every reader. The odd sizes are edge cases that
+-- implementations have treated specially.
 return {
   name = "fetch-roundtrip",
   about = "Files of ordinary and odd sizes are replicated intact from the writer to every reader.",

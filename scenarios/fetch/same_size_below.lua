@@ -1,6 +1,6 @@
--- What lies under a file's name may have its size and other bytes: the version before, or a copy that a disk spoilt.
--- Only a hash can tell, and each attempt of a pull makes it. Over a slow link, where a file takes more than one pull, that
--- look must not cost what the attempts before it brought: else such a file never arrives, and its bytes come for ever.
+-- A local file may have the right path and size but other content: the previous version, or a damaged copy. Only a hash
+-- reveals that, and each attempt of a pull computes one. On a slow link, where a file needs several pulls, this check
+-- must not discard the partial download. Otherwise the file would be transferred forever and never arrive.
 return {
   name = "fetch-same-size-below",
   about = "A large file arrives over a slow link with each byte sent once, although an older version or a "

@@ -1,7 +1,7 @@
--- A large file breaks off on its way to a reader that hears nothing of the log for a few seconds, and meanwhile
--- its writer rewrites it, much smaller. The reader goes on where it stopped: beyond the end of what the file
--- is now. The server must say so instead of sending anything, the reader must not keep bytes of a version that is
--- gone, and when the log arrives it fetches what the file has become.
+-- The transfer of a large file breaks off while the reader receives no log entries for a few seconds. Meanwhile the
+-- writer rewrites the file, much smaller. The reader resumes at an offset beyond the new end of the file. The
+-- server must report that instead of sending data. The reader must discard the bytes of the old version, and fetch
+-- the new one when the log arrives.
 return {
   name = "fetch-shrunk-while-fetched",
   about = "A resumed fetch beyond the end of a file that became shorter is refused, and the new version "

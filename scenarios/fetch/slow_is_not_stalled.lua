@@ -1,6 +1,6 @@
--- Who ran into a time-out is asked last for a while. A long body over a slow link runs into one as well, and has to
--- go on at the same peer to come to its end: with two such peers that took turns, each would throw away what the
--- other one sent, for ever. So a body that would be whole within the attempts of a pull counts as slow only.
+-- A peer that timed out is asked last for a while. A large body on a slow link also times out, but has to resume at the
+-- same peer to finish: if two slow peers took turns, each would discard what the other had sent, forever. So a transfer
+-- that would finish within the attempts of a pull counts as slow, not as stalled.
 return {
   name = "fetch-slow-is-not-stalled",
   about = "Files that take longer than one time-out still arrive over slow links: a retry resumes at the same "

@@ -1,6 +1,6 @@
--- A line that was slow or stuck for a while is as good as new once that is over: what waited before it goes on at
--- once. Here a node comes back with everything to learn while each byte takes long; consensus repeats itself
--- meanwhile, and minutes of messages gather before the line.
+-- When a slow or stalled link recovers, the data queued for it must flow at full speed at once. Here a node
+-- returns far behind while the network is very slow. Consensus retransmits meanwhile, so minutes' worth of
+-- messages queue up for the link.
 return {
   name = "slow-line-gets-well",
   about = "When a slow or stalled network recovers, a node that fell behind has all files seconds later.",

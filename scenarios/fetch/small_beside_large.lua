@@ -1,6 +1,6 @@
--- A writer sends a large file over a slow line, which takes minutes. What is small and goes over the same line
--- meanwhile has connections of its own, and gets its share: a small file arrives, a registration is committed and a
--- fresh pod joins within seconds, not after the large file.
+-- A writer sends a large file over a slow link, which takes minutes. Other traffic on that link has its own connections
+-- and gets its share of the bandwidth: a small file arrives, a registration is committed and a new pod joins within
+-- seconds, without waiting for the large file.
 return {
   name = "fetch-small-beside-large",
   about = "Small files, registrations and joins do not wait behind a large file on a slow link.",

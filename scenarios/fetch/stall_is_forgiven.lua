@@ -1,6 +1,6 @@
--- The origin lets a pull run into its time-out, and is asked after all others from then on. That ends after five
--- minutes, or the one node that surely has each new file would be asked last for good. A second stall counts from its
--- own time.
+-- A pull times out at the origin, which is then asked after all other peers. That penalty ends after five
+-- minutes; otherwise the one node that is sure to have each new file would be asked last forever. A second
+-- timeout starts a new five minutes.
 return {
   name = "fetch-stall-is-forgiven",
   about = "A peer at which a pull timed out is asked last for five minutes, and then in its old place.",

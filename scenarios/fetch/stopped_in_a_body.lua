@@ -1,5 +1,5 @@
--- A writer stops while it sends a large file over a slow link. Another node has the file, so there is nothing to hand
--- over: the transfer is cut, and its reader goes there. A body that went on would keep a connection open beyond the stop.
+-- A writer stops while it sends a large file over a slow link. Another node has the file, so no handover is needed: the
+-- transfer is cut, and the reader asks that node. Continuing it would keep a connection open beyond the stop.
 return {
   name = "fetch-stopped-in-a-body",
   about = "A node that stops cuts the transfers that it serves, and their readers ask another peer at once.",

@@ -1,6 +1,6 @@
--- A fetch has a limit for each of its phases, and none of them may stand in for another. The body has what the operator
--- configured, be that ten minutes or five seconds. The request has 10 s, however it trickles in, the ack 15 s and the
--- server's disk 5 s, however long the body may take.
+-- Each phase of a fetch has its own time limit, which must not be applied to another phase. The body has the configured
+-- timeout, whether ten minutes or five seconds. The request has 10 s, however slowly it trickles in, the ack 15 s and
+-- the server's disk 5 s, whatever the timeout of the body.
 return {
   name = "fetch-time-limits",
   about = "The body of a fetch has the configured time, long or short; the waits for the request, the ack and "

@@ -1,6 +1,6 @@
--- Files that only one node has cannot be had while nobody reaches it. Each of them takes three attempts, and the last
--- one waits in vain for an answer. If they held the workers for so long, and came back with every rescan, the new files
--- of all other writers would come minutes late for as long as that one pod is away.
+-- Files that only one node has cannot be fetched while that node is unreachable. Each takes three attempts, and the
+-- last one waits for a timeout. If these pulls held all workers that long, and returned with every rescan, the new
+-- files of all other writers would be minutes late for as long as that one pod is away.
 return {
   name = "fetch-unreachable-writer",
   about = "While one writer is unreachable, files of the others arrive at once: unavailable files never occupy "
@@ -16,7 +16,7 @@ return {
     c.net:blackhole(away)
     away:flush{ files = c.params.lost, bytes = "1KiB" }
     c:wait(function() return #c:manifest() >= c.params.lost end, "10m", "what it wrote is not registered")
-    c:sleep("15s") -- one dial has to run into its time-out before anybody knows
+    c:sleep("15s") -- one dial has to time out before the writer is known to be unreachable
     local worst = 0
     for _ = 1, c.params.files do
       local path = writer:flush{ files = 1, bytes = "1KiB" }[1]

@@ -1,6 +1,6 @@
--- A writer flushes a file and is cut off from the leader for a moment. The leader registers the file, and the others ask
--- the writer for it, who has not heard of the registration. Were it to refuse, all attempts would be used up before the
--- line is back, and the file would come with the next rescan, a minute later.
+-- A writer flushes a file and is briefly cut off from the leader. The leader registers the file, and the others request
+-- it before the writer has learned of the registration. If the writer refused, they would use up all attempts before
+-- the link is back, and the file would only arrive with the next rescan, a minute later.
 return {
   name = "writer-hears-last",
   about = "Others know that a file is registered before its writer does, and get it at once.",

@@ -1,6 +1,6 @@
--- Empty files and files of one byte, many of them, among ordinary ones. An empty one has a hash, an ack, and
--- no body at all; nothing ever arrives that could end the wait for it. The reference checks an offset of 0
--- against a size of 0 and serves it to nobody.
+-- Empty files and files of one byte are flushed among ordinary ones. An empty file has a hash and an ack
+-- but no body, so no arriving byte can end the wait for it. Arc refuses an offset of 0 for a size of 0, and
+-- so never serves an empty file.
 return {
   name = "fetch-zero-and-one-byte",
   about = "Files of zero and of one byte are fetched, counted and found again at a start like all others.",

@@ -1,6 +1,6 @@
--- Typesense #465. Its consensus names members by address. All three pods were replaced at once, each got a
--- new address, and each then found itself absent from the list of members it had on disk: no one may
--- vote, "multi-node with no leader", for good, with 39,634 entries applied on three healthy volumes.
+-- Typesense #465. Its consensus identifies members by address. All three pods were replaced at once and got new
+-- addresses, so none found itself in the member list on its disk. No pod could vote, and the cluster stayed "multi-node
+-- with no leader", with 39,634 entries applied on three healthy volumes.
 --
 -- Here: all pods of a cluster are rescheduled in the same second, names and volumes kept, addresses new,
 -- while the names still resolve to the old addresses for a while.

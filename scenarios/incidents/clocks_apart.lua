@@ -2,9 +2,9 @@
 -- hosts was 15 hours behind after a restore; it was refused by all others, and the messages spoke of
 -- disks to be formatted. (#4831: ten seconds were enough then. #5774 later widened the window to 15 minutes.)
 --
--- Here: one of four nodes is 15 hours behind for ten minutes while files arrive, then NTP steps its clock. It
--- gets nothing meanwhile, since every request of it is refused; nobody else may notice, and afterwards it
--- comes back by itself: no restart, and nothing is given up for good.
+-- Here: one of four nodes is 15 hours behind for ten minutes while files arrive, then NTP steps its clock. It gets no
+-- file meanwhile, since all its requests are refused. The other nodes must be unaffected, and afterwards it must catch
+-- up by itself, without a restart and without abandoning any file.
 return {
   name = "incident-clocks-apart",
   about = "A node whose clock is 15 hours behind is refused, disturbs no other node, and catches up by itself "

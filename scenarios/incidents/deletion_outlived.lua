@@ -1,9 +1,9 @@
 -- ScyllaDB #4277, and #3560. A node that was down for longer than deletions are remembered (ten days there)
 -- brings the deleted data back when it returns: it alone still has it, and repair carries it to the rest.
 --
--- Here: a node with files on its disk sleeps through their deletion, through the grace, and through two
--- snapshots that drop the log behind them. When it comes back, the deleted files must go from its disk, must be on no
--- other, and must not be in the manifest again, with anti-entropy run on it at once.
+-- Here: a node is down while its files are deleted, the grace period passes, and the log is truncated twice. When it
+-- returns, anti-entropy is run on it at once. The deleted files must be removed from its disk, and must not reappear on
+-- another node or in the manifest.
 return {
   name = "incident-deletion-outlived",
   about = "A node that was down during deletions and snapshots does not bring the deleted files back.",

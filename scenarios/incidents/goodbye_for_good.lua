@@ -1,7 +1,7 @@
--- ArcadeDB #5275. On Kubernetes every graceful stop took the pod out of the consensus configuration, and a
--- pod that came back on its old volume was never put in again. One `kubectl delete pod`, recreated 30 s
--- later, left a group of three with two members, and every status page went on showing three. The next
--- failure, harmless in a group of three, was the end.
+-- ArcadeDB #5275. On Kubernetes every graceful stop removed the pod from the consensus configuration, and a pod
+-- that came back on its old volume was never added again. One `kubectl delete pod`, recreated 30 s later, left a
+-- group of three with two members, while every status page still showed three. The next failure, harmless in a
+-- group of three, took the cluster down.
 --
 -- Here: each follower of three is deleted once and comes back after 30 s; 19 minutes later, as in the report,
 -- the leader's host fails. Two of three are up, and that has to be enough.

@@ -1,9 +1,9 @@
--- ClickHouse #14197, and Syncthing #771 before it. A fetch failed half-way on an I/O error and left its
--- temporary folder behind; each later attempt found "directory already exists" and gave up. Three replicas of
--- four stood like that, without quorum, until somebody removed the folders by hand.
+-- ClickHouse #14197, and Syncthing #771 before it. A fetch failed half-way on an I/O error and left its temporary
+-- folder behind; each later attempt found "directory already exists" and gave up. Three of four replicas were stuck
+-- like that, without quorum, until an operator removed the folders.
 --
--- Here: pulls are torn off in every way that leaves something behind (disk full, write errors, power loss,
--- SIGKILL), one after another on the same reader. No hand may be needed, and nothing may stay.
+-- Here: pulls on one reader are interrupted in every way that leaves partial files (disk full, write errors, power
+-- loss, SIGKILL), one after another. The reader must recover without an operator, and no leftover may remain.
 return {
   name = "incident-leftovers-of-attempts",
   about = "Partial files of earlier attempts never block the next attempt, and are removed.",

@@ -1,11 +1,11 @@
--- ArcadeDB #5268. A pod was deleted and recreated. While it was gone its name did not lead to it; the leader
--- dialled once, failed, and let go of the object that would have dialled again. Nothing in the log after
--- that line: the follower stood apart, for good, in a cluster that called itself healthy. The pod that had been
--- restarted ten minutes before, in the same hour and cluster, had come back after 70 s.
+-- ArcadeDB #5268. A pod was deleted and recreated. While it was gone, its name did not resolve to it; the leader
+-- dialled once, failed, and dropped the object that would have dialled again. Nothing more was logged: the follower
+-- stayed disconnected in a cluster that reported itself healthy. Another pod of that cluster, restarted ten minutes
+-- before, had come back after 70 s.
 --
--- Here: each pod in turn is rescheduled, and its name leads to the old address for 70 s, long after the new pod is up.
--- One of them meets a change of leader in just that time, where another node has a vote. Members dial each other by
--- address, so names count when a pod asks to join: for the last one all of them lead nowhere, and it has to dial again.
+-- Here: each pod in turn is rescheduled, and its name resolves to the old address for 70 s, long after the new pod is
+-- up. For one pod the leader changes during that time, if another node has a vote. Members dial each other by address,
+-- so names matter only when a pod asks to join: for the last pod all names are stale, and it has to retry.
 return {
   name = "incident-name-unknown-for-a-moment",
   about = "A pod whose DNS name leads to its old address for a while is found again, also across a change of "

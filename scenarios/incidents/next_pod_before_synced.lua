@@ -2,8 +2,8 @@
 -- its probe, not when it holds the data again. Three pods in a row come back with nothing, and the one that
 -- still had everything is restarted last: the last good copy goes with it.
 --
--- Here: three pods on scratch volumes, 40 files of 1 MiB, a link on which a pod needs a good 20 s to be
--- whole again. What keeps the data is the meaning of "ready" alone: who is ready holds everything.
+-- Here: three pods on scratch volumes, 40 files of 1 MiB, and a link on which a pod needs over 20 s to refill. Only the
+-- readiness rule protects the data: a pod is ready only when it has all files.
 return {
   name = "incident-next-pod-before-synced",
   about = "A rolling update with scratch volumes keeps every file, because a pod is ready only when it has all "

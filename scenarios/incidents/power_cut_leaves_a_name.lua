@@ -3,9 +3,9 @@
 -- under the right name. A missing file would have been noticed; an empty one counted, and acknowledged rows
 -- were gone.
 --
--- Here: the power of a reader's host fails in the middle of steady ingest, five times, each time in the
--- middle of a file, on a disk that leaves halves behind. After each start, ready means: every file whole,
--- whatever its name promises.
+-- Here: a reader's host loses power five times under steady ingest, each time in the middle of a file, on a disk
+-- that leaves torn writes. After each start, the reader may be ready only when every file is intact; the
+-- presence of a name is not enough.
 return {
   name = "incident-power-cut-leaves-a-name",
   about = "Files that a power cut left short or empty are found at the next start and fetched again.",

@@ -3,10 +3,10 @@
 -- and ended the old pod, the new one was promoted as it was, empty, and the old one came back and
 -- replicated the emptiness.
 --
--- Here, a hundred times smaller on a link a hundred times slower: one writer holds 150 MiB, a reader is added,
--- and as soon as it calls itself ready the writer is replaced on a lost volume. Ready may only mean that
--- the copy is there, which takes two minutes on this link. The log is kept elsewhere ("ideal"), as there:
--- of two voters, one that loses its disk takes the majority with it, and that is another story.
+-- Here, a hundred times smaller on a link a hundred times slower: one writer holds 150 MiB, a reader is added, and as
+-- soon as it reports ready the writer is replaced and loses its volume. The reader may be ready only when it has its
+-- copy, which takes two minutes. The log is kept outside the nodes ("ideal"), as in the incident: if one of two voters
+-- lost its disk, the majority would be lost too, which is a different scenario.
 return {
   name = "incident-ready-with-nothing",
   about = "A new replica is not ready before it has all files, so that the only other replica can be replaced "

@@ -1,9 +1,9 @@
--- Arc #870, mended by #877. A chart gave the compactor's pod no address for consensus. The node could not
--- start its cluster part, logged a line, and went on as a node of its own, healthy in every probe. Alone, it
--- fell back to its configured role, which says "compact", beside the member that held that role.
+-- Arc #870, fixed by #877. A chart gave the compactor's pod no address for consensus. The node could not start its
+-- cluster component, logged a line, and kept running standalone, healthy in every probe. It fell back to its configured
+-- role and compacted concurrently with the member that held that role.
 --
--- Here: a compactor is added that can reach nobody for ten minutes. It must not call itself ready, must not
--- answer queries, and must not compact; when the way is free it joins, and then does its work.
+-- Here: a compactor is added that can reach no peer for ten minutes. It must not report ready, answer queries or
+-- compact. When the network heals, it joins and then does its work.
 return {
   name = "incident-role-works-alone",
   about = "A compactor that cannot join the cluster is not ready and compacts nothing, until it has joined.",

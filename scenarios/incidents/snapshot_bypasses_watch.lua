@@ -1,10 +1,10 @@
--- etcd #8411. One member was cut off for an hour or two. Meanwhile the log was purged, as it is every
--- 10,000 entries, so when the network healed the member got a snapshot instead. It restored its
--- data and sent no events: watchers above it were never told of what had changed, and worked on with a
--- stale cache while the member looked healthy. An outage short enough for the log showed nothing.
+-- etcd #8411. One member was cut off for an hour or two. Meanwhile the log was purged, as it is every 10,000 entries,
+-- so when the network healed the member got a snapshot instead. It restored its data and sent no events: its watchers
+-- never learned what had changed, and kept using a stale cache while the member looked healthy. Outages that the log
+-- still covered did not show the bug.
 --
--- Here: a reader is cut off for an hour in which files come, files go, and the log is dropped twice. Its
--- puller is the watcher: what the snapshot brings has to be announced like anything else.
+-- Here: a reader is cut off for an hour in which files are added and deleted, and the log is truncated twice. Its
+-- puller is the watcher: changes that come with the snapshot have to be announced like any others.
 return {
   name = "incident-snapshot-bypasses-watch",
   about = "A node that was cut off fetches the files that a snapshot adds, and removes those that it drops.",

@@ -1,11 +1,11 @@
--- Redis operator (spotahome) #550. Two clusters on one Kubernetes, members known to each other by address. A pod of one
--- was rescheduled, its address went to a pod of the other, and who still dialled it was taken in: sentinels
--- of both became one group, elected one master, and replicated its data over the other cluster's. A complete
--- loss, in production, with nothing broken anywhere.
+-- Redis operator (spotahome) #550. Two clusters ran on one Kubernetes, and members knew each other by address. A pod of
+-- one was rescheduled, its address went to a pod of the other, and peers that still dialled it were admitted. The
+-- sentinels of both became one group, elected one master, and replicated its data over the other cluster's. All that
+-- production data was lost, although no component had failed.
 --
--- Here: two clusters of three share one network and, worse than there, one secret. The pods of both are
--- rescheduled, names are resolved to old addresses for a minute, and those belong to pods of the other
--- cluster by then. Each has to stay what it was.
+-- Here: two clusters of three share one network and, unlike in the incident, one secret. The pods of both are
+-- rescheduled, and for a minute their names resolve to old addresses, which now belong to pods of the other cluster.
+-- The clusters must stay separate.
 return {
   name = "incident-two-clusters-one-address",
   about = "A pod that connects to an old address reaches another cluster, and neither cluster accepts anything "

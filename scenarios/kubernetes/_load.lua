@@ -1,7 +1,7 @@
--- Files that keep coming while pods are rotated.
+-- Helpers that flush files while pods are rotated, and check where the files end up.
 local load = {}
 
--- Flushes a small file each time that `every` has passed. Returns a function that ends this, and returns the paths.
+-- Flushes a small file at intervals of `every`. Returns a function that stops the load and returns the paths.
 function load.start(c, every)
   local paths, is_wanted, is_over = {}, true, false
   c:go(function()
@@ -33,8 +33,8 @@ local function count_copies(c, paths)
   return copies, #nodes * #paths
 end
 
--- Every running node gets these files, within the five minutes after which all releases that look again have done so.
--- This and `leaves` are waits, so that `scenario-check` is left to say that a story did not go as its header tells.
+-- Waits until every running node has these files; every release that rescans does so within five minutes. This and
+-- `leaves` use waits, so that `scenario-check` only means that a scenario did not go as its header describes.
 function load.arrives(c, paths)
   c:check(#paths > 0, "no file was stored")
   c:settle("6m")
@@ -42,7 +42,7 @@ function load.arrives(c, paths)
   c:wait(function() return copies == wanted end, "1ms", "all stored files are on all nodes")
 end
 
--- No running node has any of these deleted files a minute from now.
+-- Requires that no running node has any of these deleted files a minute from now.
 function load.leaves(c, paths)
   c:sleep("1m")
   local copies = count_copies(c, paths)

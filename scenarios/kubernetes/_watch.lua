@@ -1,4 +1,4 @@
--- What `kubectl get` would show of a controller: the stories check by it that their situation has come about.
+-- Helpers that read a controller's state as `kubectl get` would, so that scenarios can check their own setup.
 local watch = {}
 
 -- The events with this reason, oldest first.
@@ -17,7 +17,7 @@ function watch.pods(controller, reason)
   return table.concat(names, " ")
 end
 
--- Looks at the ready pods twice a second from now on. Returns a function that tells the fewest so far.
+-- Samples the number of ready pods twice a second from now on. Returns a function that gives the minimum so far.
 function watch.fewest_ready(c, controller)
   local fewest = math.huge
   c:every("500ms", function() fewest = math.min(fewest, controller:status().readyReplicas) end)

@@ -3,8 +3,8 @@
 -- nothing, since the controller still waits for that pod: somebody has to delete it.
 --
 -- Here: the new image exits 2 s after each start. It is rolled back after five minutes, and the pod is deleted one
--- minute later. A file comes every 10 s, and meanwhile ten older ones are deleted and the log is cut, so that the pod
--- returns to a snapshot.
+-- minute later. A file is flushed every 10 s. Meanwhile ten older ones are deleted and the log is truncated, so that
+-- the returning pod needs a snapshot.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes

@@ -1,6 +1,6 @@
--- NASA Harmony #142. A Prometheus pod had 500 MB of ephemeral storage, outgrew it, and was evicted; the cure was 2 GB.
--- Kubernetes, "Node-pressure Eviction", tells the rest: the kubelet looks every 10 s, gives no grace, ignores the
--- disruption budget, and keeps pods off the machine for five minutes.
+-- NASA Harmony #142. A Prometheus pod had 500 MB of ephemeral storage, outgrew it, and was evicted; the fix was 2 GB.
+-- Kubernetes, "Node-pressure Eviction", documents the rest: the kubelet checks every 10 s, gives no grace period,
+-- ignores the disruption budget, and keeps pods off the Node for five minutes.
 --
 -- Here, a thousand times smaller: one of three writers has 500 kB of emptyDir, in a cluster that grows to 800 kB. Each
 -- successor fetches the files again, and is evicted in its turn, until after two minutes the limit is 2 MB.

@@ -1,6 +1,6 @@
 -- Kubernetes, "Force Delete StatefulSet Pods"
--- (kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/), and #64869. A machine loses the control
--- plane. After five minutes its pod is marked for deletion, but no other is made, since nobody confirms its end.
+-- (kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/), and #64869. A Node loses the control
+-- plane. After five minutes its pod is marked for deletion, but is not replaced, since no kubelet confirms its end.
 -- `kubectl delete --force --grace-period=0` frees the name. If the old pod still runs and reaches its peers, two
 -- members have one identity, and the page warns of a split brain.
 --

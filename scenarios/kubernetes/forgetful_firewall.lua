@@ -1,6 +1,6 @@
--- Kubeflow Pipelines #4407, and librdkafka #3109. Azure's load balancer forgets a connection after four idle minutes,
--- and tells neither end. A job that sent a request every five minutes ran into time-outs, once a sidecar had changed
--- its keep-alive probes.
+-- Kubeflow Pipelines #4407, and librdkafka #3109. Azure's load balancer drops a connection after four idle minutes,
+-- and notifies neither end. A job that sent a request every five minutes ran into timeouts, once a sidecar had
+-- changed its keep-alive probes.
 --
 -- Here, twelve times faster, because nodes close idle connections within a minute: a firewall between all pods forgets
 -- after 20 s, and a writer that does not lead registers a file every 25 s. Then the set is updated, with 25 s of quiet

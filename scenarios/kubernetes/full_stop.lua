@@ -3,8 +3,8 @@
 -- readiness probe that needs no peers. Kubernetes #92559 measured what comes on top: the names of new pods did not
 -- resolve for 30 s, since DNS had cached that they were absent.
 --
--- Here: three writers, since they have a quorum to lose, and names that lag by 30 s. After five minutes the probe is
--- changed to /healthz, and pod 0 is deleted to take it.
+-- Here: three writers, since they have a quorum to lose, and DNS that lags by 30 s. After five minutes the probe is
+-- changed to /healthz, and pod 0 is deleted so that it gets the new probe.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes

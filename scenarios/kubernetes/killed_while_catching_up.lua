@@ -3,8 +3,8 @@
 -- goes over in about 60 s, the pod was killed, began again, and never finished. Kubernetes documents the cure under
 -- "Configure Liveness, Readiness and Startup Probes": a startup probe of 30 times 10 s.
 --
--- Here: a reader beside a writer, and one file of 1 MiB on a line of 100 kbit/s, which takes 84 s; what a killed
--- process had of it is gone. After five minutes the startup probe is added, and the pod deleted to take it.
+-- Here: a reader, a writer, and one file of 1 MiB on a link of 100 kbit/s, which takes 84 s. A killed process loses its
+-- partial download. After five minutes the startup probe is added, and the pod is deleted so that it gets the probe.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes

@@ -1,9 +1,9 @@
 -- Vault, "Recover from lost quorum" (developer.hashicorp.com/vault/tutorials/raft/raft-lost-quorum). Two of three
 -- servers are lost for good. The third is whole, and can do nothing. The operator turns it into a cluster of one.
 --
--- Here: the machines of two writers are destroyed with their local volumes, the leader's among them. Their pods come
--- back empty, and nobody leads. The survivor has 20 files, and takes five more; after two minutes it is restarted with
--- --force-new-cluster. In the end it is deleted, to see that the other two can do without it.
+-- Here: the Nodes of two writers, including the leader, are destroyed with their local volumes. Their pods come back
+-- empty, and there is no leader. The survivor has 20 files, and flushes five more; after two minutes it is restarted
+-- with --force-new-cluster. In the end it is deleted, to check that the other two can do without it.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes

@@ -2,8 +2,8 @@
 -- each other while they have one key in common. So the new key is added beside the old one and the members are
 -- restarted one at a time, the primary last. A second round of restarts takes the old key away.
 --
--- Here: three writers that are updated OnDelete, so that the story can take the leader last. A node signs with one of
--- its two secrets only, which makes three rounds. A file comes every 2 s, and none may wait for a minute.
+-- Here: three writers are updated OnDelete, so that the scenario can restart the leader last. A node signs with only
+-- one of its two secrets, so three rounds are needed. A file is flushed every 2 s, and none may wait for a minute.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes

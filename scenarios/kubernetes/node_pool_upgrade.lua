@@ -1,8 +1,8 @@
 -- Kubernetes, tutorial "Running ZooKeeper", "Surviving Maintenance"
--- (kubernetes.io/docs/tutorials/stateful-application/zookeeper/). Three pods that may not share a machine, four
--- machines, and a disruption budget of one. The first drain moves its pod to the spare machine, where it runs after
--- 51 s. The second leaves its pod pending, and the third is refused by the budget, until the first machine is back;
--- there the pod was pending for 12 minutes.
+-- (kubernetes.io/docs/tutorials/stateful-application/zookeeper/). It has three pods that may not share a Node, four
+-- Nodes, and a disruption budget of one. The first drain moves its pod to the spare Node, where it runs after 51 s.
+-- The second leaves its pod pending, and the budget refuses the third until the first Node is back. In the tutorial
+-- the pod was pending for 12 minutes.
 --
 -- Here: three writers, a file every 5 s, and a pod that is pending for two minutes.
 --

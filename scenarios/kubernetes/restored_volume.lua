@@ -1,6 +1,6 @@
--- etcd #13509, in its comments. One member of three was given a copy of its data folder from earlier, twice. The first
--- time it caught up. The second time the leader remembered how far it had been, and the member ended with a panic: told
--- to commit entry 216, it had only 114.
+-- etcd #13509, in its comments. One member of three was twice given an earlier copy of its data folder. The first time
+-- it caught up. The second time the leader remembered its former log position, and the member panicked: it was asked to
+-- commit entry 216, and had only 114.
 --
 -- Here: a VolumeSnapshot of the last pod's claim, restored twice while the set is scaled down by one. In place of those
 -- 102 entries, 20 files come after the snapshot, and five of the ten older ones are deleted.
@@ -29,7 +29,7 @@ return {
     local node = set:pod(2)
     local old = c:flush{ files = 10, bytes = "4KiB" }
     c:settle("1m")
-    c:sleep("1m") -- releases that sync nothing have their files on the disk by now
+    c:sleep("1m") -- by now even releases that never sync have their files on disk
     local snapshot = node:snapshot_volume()
     local deleted = { table.unpack(old, 1, 5) }
     for _, path in ipairs(deleted) do c:delete(path) end

@@ -2,10 +2,10 @@
 -- looking for the others. When it is scaled up again, the pods return on their old claims, with a list of members that
 -- is out of date, and are Ready all the same. The operator's cure was to delete the claims on scaling down.
 --
--- Here: three writers. At two pods five files are deleted and the log is cut. At one pod, for a minute, ten files come.
--- Then there are three again. Older releases take each pod that stops out of the quorum, so the last one leads alone.
--- `current` keeps at least two voters, and the files wait. For it that cure is fatal: with `--set claims=Delete` the
--- majority is gone for good.
+-- Here: three writers. At two pods, five files are deleted and the log is truncated. At one pod, for a minute, ten
+-- files are flushed. Then there are three again. Older releases remove each stopping pod from the quorum, so the last
+-- one leads alone. `current` keeps at least two voters, and the files wait. For it, deleting the claims is fatal: with
+-- `--set claims=Delete` the majority is lost permanently.
 --
 -- Verdicts, with seeds 1 to 20:
 --   current    passes

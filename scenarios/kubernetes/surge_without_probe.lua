@@ -3,8 +3,8 @@
 -- copying from it. The issue asks for a probe that waits for the copy: after 30 s, with 10 s for an answer.
 --
 -- Here: two writers, with maxSurge and maxUnavailable at their default of 25%, which is one pod more and none less.
--- Their 20 files of 64 KiB take 10 s on the line, and nobody else has them; the log is kept elsewhere ("ideal"), as the
--- masters keep it there. `--set probe=true` adds the probe. Without it a new pod may first dial
+-- Their 20 files of 64 KiB take 10 s on the link, and no other node has them. The log is kept outside the nodes
+-- ("ideal"), as Elasticsearch's masters keep it. `--set probe=true` adds the probe. Without it a new pod may first dial
 -- the address of a pod that is gone, and join only after the last old one has begun to stop.
 --
 -- Verdicts, with seeds 1 to 20:

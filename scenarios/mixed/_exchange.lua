@@ -1,5 +1,5 @@
--- A writer of one release, readers of both: files reach everybody, and what the origin has lost is found
--- by those that ask others too.
+-- Shared scenario body for a writer of one release and readers of two: files reach every node, and a reader that also
+-- asks other peers finds a file that the origin has lost.
 local within = require("_within")
 
 return function(writer_release, seeker)
@@ -12,8 +12,8 @@ return function(writer_release, seeker)
       c:check(node:holds_all(), node.id .. " (" .. node.release .. ") lacks files of a " .. writer_release)
     end
 
-    -- The origin and a reader lose a file; the reader looks for it again when it starts. (The leader of
-    -- the log brings it the entry once more.)
+    -- The reader loses its volume and the origin loses one file. The reader fetches the files again when it starts,
+    -- because the leader resends the log entries.
     local reader = c:node(seeker)
     reader:stop{ volume = "lost" }
     writer:remove(paths[2])

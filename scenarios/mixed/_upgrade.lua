@@ -1,5 +1,5 @@
--- Every node is rotated to another release, one at a time, while files come in all the time. Registered
--- files must be everywhere afterwards. (What the registrar of arc loses never is: an accepted exception.)
+-- Every node is rotated to another release, one at a time, under steady ingest. Afterwards every registered file must
+-- be on every node. Files whose registration `arc` drops are an accepted exception.
 local within = require("_within")
 
 return function(from, to)
@@ -21,7 +21,7 @@ return function(from, to)
     end)
     c:sleep("10s")
     local before = c:manifest()
-    c:truncate_log() -- so each node begins its next life with a snapshot of the other release
+    c:truncate_log() -- so that each node restarts from a snapshot of the other release
     c:go(function() within(c, 180, "all nodes are rotated", function() return is_over end) end)
     c:rotate{ release = to, nodes = "all", grace = "30s" }
     is_over = true

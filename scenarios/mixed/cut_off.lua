@@ -1,6 +1,6 @@
--- A reader was left behind by an upgrade across the change of the byte that separates signed fields. It
--- asks to be let in for ever and is refused each time; the others go on without it. The result has to
--- say so by name: "not ready" alone sends people looking for a network that is perfectly well.
+-- A reader was left behind by an upgrade that changed the separator byte of signed fields. It keeps asking to join and
+-- is always refused; the others work without it. The result has to name the node as cut off: "not ready" alone would
+-- send operators looking for a network fault that does not exist.
 return {
   name = "mixed-cut-off",
   about = "A phase 3 reader and `arc` nodes refuse each other's MACs; the others go on, and the result names "

@@ -1,6 +1,6 @@
--- `phase3` only logs deletions, so deleted files pile up on its disks. Its snapshots do not remember deletions
--- either. After the upgrade nothing tells such a file from one that a killed writer never got registered: it has to
--- stay as it is, in the first life and in all later ones. What is flushed after the upgrade is safe again.
+-- `phase3` only logs deletions, so deleted files pile up on its disks. Its snapshots do not record deletions either.
+-- After the upgrade, such a file looks like one that a killed writer never registered, so it must be left alone, at the
+-- first start and at all later ones. Files that are flushed after the upgrade are recovered as usual.
 return {
   name = "mixed-deleted-before-the-upgrade",
   about = "Files that were deleted under an older release do not come back after an upgrade.",
@@ -30,7 +30,7 @@ return {
     writer:start()
     c:settle("2m")
     c:check(#c:manifest() == 2, "the file that was flushed last is not registered")
-    for _, node in ipairs(c:nodes{}) do -- an operator does what no node can know to be right
+    for _, node in ipairs(c:nodes{}) do -- only an operator can know that these files may be removed
       for row = 2, #paths do node:remove(paths[row]) end
     end
   end,

@@ -1,6 +1,6 @@
--- `arc-26.09` does not end a pull when its file is deleted. The deletion takes the part file away, so the attempt fails
--- behind its last byte. Before the next one the node looks at the manifest: else it would ask all peers in vain, and
--- report a failure where nothing is missing.
+-- `arc-26.09` does not cancel a pull when its file is deleted. The deletion removes the partial file, so the attempt
+-- fails after its last byte. The node checks the manifest before the next attempt: otherwise it would ask all peers in
+-- vain, and report a failure although nothing is missing.
 return {
   name = "mixed-deleted-during-an-old-pull",
   about = "A node of `arc-26.09` gives up the pull of a deleted file before the next attempt, and counts no failure.",

@@ -1,5 +1,5 @@
--- The way back: a cluster of current becomes one of arc, node by node, under load. Nothing that the new
--- nodes left on disks or in the log may keep the old ones from reading it.
+-- A cluster is rolled back from `current` to `arc`, node by node, under load. Nothing that the new nodes left on disks
+-- or in the log may be unreadable for the old ones.
 local upgrade = require("_upgrade")
 
 return {

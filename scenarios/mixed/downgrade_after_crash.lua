@@ -1,10 +1,10 @@
--- The way back of nodes that died. Nobody heard a goodbye, so to the others they still are what they were, and
--- whoever says otherwise could be somebody who took the second MAC off one of their joins. The node that kept
--- its folder knows the others by it: stopped in order, it says goodbye for the life that could not. The one
--- with an empty folder knows nobody: an operator takes its record away.
+-- Crashed nodes are rolled back to `arc`. They sent no leave notice, so peers still list them as `current`, and a join
+-- without the second MAC could be an attacker's stripped copy. The node that kept its data folder knows its peers from
+-- it: when it is stopped gracefully, it sends the leave notice that the crashed process could not. The node with an
+-- empty folder knows no peer, so an operator removes its member record.
 local within = require("_within")
 
--- What `arc` has given up it does not fetch again, so it takes a new file to show that the node is served.
+-- `arc` never retries a pull that it has given up, so only a new file can show that the node is served.
 local function check_let_in(c, writer, node)
   local path
   within(c, 60, node.id .. " gets a new file", function()
@@ -36,7 +36,7 @@ return {
     c:sleep(c.params.refused_for)
     c:check(not kept:holds_all(), "a node that nobody knows as older was served as one")
     c:check(not emptied:holds_all(), "an empty node that nobody knows as older was let in")
-    -- `arc` asks no more once it knows a leader, so its one join must not go to the other node that is shut out.
+    -- `arc` stops asking once it knows a leader, so its only join must not go to the other locked-out node.
     emptied:kill{ host = false }
     kept:restart{ down = "1s" }
     check_let_in(c, writer, kept)

@@ -1,5 +1,5 @@
--- A writer of `arc-26.09` registers one file at a time, and over a long line it falls behind. Its stop registers what
--- is still queued in batches, and has 4 s for that. There is more than one batch takes.
+-- A writer of `arc-26.09` registers one file at a time, and falls behind on a high-latency link. When it stops, it has
+-- 4 s to register the queued files in batches. Here they need more than one batch.
 return {
   name = "mixed-last-batches",
   about = "A writer of `arc-26.09` that stops with more than a batch of queued registrations registers them all.",

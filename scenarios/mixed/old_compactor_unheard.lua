@@ -1,6 +1,6 @@
--- A compactor of Arc registers its output first; when it hears no answer, it sends the same registration again,
--- together with the deletion of the sources. A leader that knows the output takes that for a repetition, if it does not
--- look further: sources and output stay side by side, and queries count every row twice.
+-- A compactor of Arc registers its output first. If it gets no answer, it sends the same registration again, together
+-- with the deletion of the sources. A leader that checks only the output would drop that batch as a duplicate: sources
+-- and output would both stay, and queries would count every row twice.
 return {
   name = "mixed-old-compactor-unheard",
   about = "A `current` leader carries out a batch that an `arc` compactor repeats with further commands in it.",

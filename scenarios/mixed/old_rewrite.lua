@@ -1,5 +1,5 @@
--- A rewrite by `arc` keeps the origin that the file had. A leader of `current` takes no file in another's name from a
--- node of its own release, but it has to take this one: `arc` proposes it once, and has the new bytes on its disk.
+-- A rewrite by `arc` keeps the file's origin. A `current` leader lets no `current` node register a file under another
+-- origin, but it has to accept this one: `arc` proposes it only once, and has the new bytes on its disk.
 local within = require("_within")
 
 return {

@@ -1,5 +1,5 @@
--- A writer of phase 2 answers without ack codes: its readers of phase 3 have to know by the exact words
--- that it has lost a file, and ask a peer instead.
+-- A writer of phase 2 answers without ack codes. Its readers of phase 3 have to recognize from the exact error text
+-- that it has lost a file, and ask another peer instead.
 local exchange = require("_exchange")
 
 return {

@@ -1,6 +1,6 @@
--- A cluster of arc becomes one of current, node by node, while the writer goes on writing. What the old
--- ones are known to do wrong is theirs; the new ones must do all of it right from their first second,
--- beside neighbours that give them neither nonces to remember nor tombstones.
+-- A cluster is upgraded from `arc` to `current`, node by node, while the writer keeps writing. The known defects of the
+-- old nodes are accepted. The new nodes must be correct from their first second, although their old peers give them
+-- neither nonces to remember nor tombstones.
 local upgrade = require("_upgrade")
 
 return {

@@ -1,6 +1,6 @@
--- Nodes that were upgraded while an older one led are in its table without the bit that demands their second
--- MACs: it does not know the key. They say it again to the first leader that does, without a restart; until
--- then what is stripped off their requests would be missed by nobody.
+-- Nodes that were upgraded under an older leader are recorded without the flag that requires their second MAC, because
+-- that leader does not know the field. They announce the flag again to the first leader that does, without a restart.
+-- Until then, stripping the second MAC from their requests would go unnoticed.
 return {
   name = "mixed-upgrade-binds",
   about = "After a rolling upgrade the second MAC is required of every node, also of those that joined while "

@@ -1,6 +1,6 @@
--- A writer's registration is committed unheard, and the file is deleted. Then the writer gets a snapshot of an older
--- leader, which tells of neither, and the next leader remembers both. It answers that all is done, the writer sees
--- nothing of it, and without a way out both go on like that for ever.
+-- A writer's registration is committed but the answer is lost, and the file is deleted. Then the writer gets a snapshot
+-- from an `arc` leader, which records neither, while the next leader remembers both. That leader answers "already
+-- done", the writer's manifest never shows it, and without a way out the writer would retry forever.
 return {
   name = "mixed-writer-without-memory",
   about = "A `current` writer that got its manifest from an `arc` leader does not repeat its registrations for "

@@ -1,5 +1,5 @@
--- What users do to a cluster all day: flushes from every writer, rewrites, deletes, compactions. What
--- cannot be done at a moment (the node is down, nobody leads) is left out then, and tried anew later.
+-- Everyday load on a cluster: flushes from every writer, rewrites, deletions and compactions. An operation that is
+-- impossible at the moment (the node is down, there is no leader) is skipped, and its next turn comes as usual.
 local load = {}
 
 local function writer(c)
@@ -37,7 +37,7 @@ function load.compact(c)
   pcall(c.compact, c, { inputs = c.rng:int(2, 4) })
 end
 
--- All of it, until that time. `rates` says how often, where that is not as usual.
+-- Runs all kinds of load until `until_s`. `rates` overrides the default intervals.
 function load.begin(c, until_s, rates)
   rates = rates or {}
   local function often(every, what)

@@ -1,5 +1,5 @@
--- Five minutes, seven nodes, two of them down at a time, more trouble at once and smaller queues: what
--- needs three things to go wrong together is found here or nowhere.
+-- Five minutes of random faults on seven nodes, with two down at a time, more concurrent faults than in storm.lua and
+-- smaller queues. This is meant to find bugs that need three things to go wrong together.
 local load = require "_load"
 
 return {

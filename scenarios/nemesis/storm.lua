@@ -1,6 +1,6 @@
--- Three minutes of a small cluster with whatever can go wrong going wrong, one node down at a time.
--- Each seed draws kinds of trouble of its own; all properties are watched meanwhile. When it is over
--- everything must come right by itself, before anybody restarts anything: closing sees to that.
+-- Three minutes of random faults on a small cluster, with one node down at a time. Each random seed picks its own kinds
+-- of faults, and all properties are checked meanwhile. Afterwards the cluster must recover by itself, before any node
+-- is restarted; the final checks verify that.
 local load = require "_load"
 
 return {

@@ -1,6 +1,6 @@
--- Pods come and go all day, and the data with them: three writers flush, files are merged, rewritten and deleted again
--- within seconds, often the same ones, and a merged file needs a while to get anywhere. Meanwhile pods are rotated, also
--- onto new volumes, killed, stopped and cut off. Whatever was committed and not deleted must still be there, once.
+-- Pods and data both turn over quickly: three writers flush, files are merged, rewritten and deleted within seconds,
+-- often the same ones, and merged files replicate slowly. Meanwhile pods are rotated, also onto new volumes, killed,
+-- stopped and cut off. Every row that was committed and not deleted must still exist, exactly once.
 local load = require "_load"
 
 return {

@@ -1,5 +1,5 @@
--- A file on a reader's disk loses its second half. In phases 2 and 3 a name that is there is a file
--- that is there, whatever its size.
+-- A file on a reader's disk loses its second half. In phases 2 and 3 a file counts as present if its
+-- name exists, whatever its size.
 return {
   name = "reference-any-size-is-present",
   about = "Phases 2 and 3 accept any file of the right name, so a truncated one answers queries; `current` "

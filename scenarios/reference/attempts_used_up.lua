@@ -1,5 +1,5 @@
--- For a minute nobody answers a reader's fetches, while the log goes on reaching it. Three attempts take
--- seconds; what failed them is not tried again in that life, although every peer is well afterwards.
+-- For a minute no peer answers a reader's fetches, while it still receives the log. Three attempts take only seconds.
+-- Older releases do not retry such a pull until a restart, although every peer is healthy afterwards.
 return {
   name = "reference-attempts-used-up",
   about = "After a short outage older releases never fetch the missing files before a restart; `current` tries "

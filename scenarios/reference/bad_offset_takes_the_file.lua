@@ -1,5 +1,5 @@
--- The same without a hash: a peer answers that the offset is wrong, though none was asked for. For the
--- reference that is a reason to delete the final file.
+-- As in header_takes_the_file.lua, but without a wrong hash: a peer answers that the offset is wrong, although none was
+-- requested. Arc reacts by deleting the published file.
 return {
   name = "reference-bad-offset-takes-the-file",
   about = "In `arc` a peer that refuses an offset makes a reader delete its own intact copy; `current` deletes "

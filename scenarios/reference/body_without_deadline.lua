@@ -1,6 +1,6 @@
--- The host of the origin loses power in the middle of a body: no reset, no end, nothing more arrives. The
--- reference takes its deadline off before the body: the pull waits for ever, its worker with it, while
--- another peer holds the file.
+-- The origin's host loses power in the middle of a body, so no reset, no close and no more data
+-- arrive. Arc clears its deadline before it reads the body: the pull and its worker wait forever,
+-- although another peer has the file.
 return {
   name = "reference-body-without-deadline",
   about = "In older releases a body that stops arriving blocks its worker for ever, and a few of them end "

@@ -1,5 +1,5 @@
--- Until May 2026 the fields under a MAC are joined by ":". A file whose name has the cluster's name
--- between colons makes two requests one: what was signed for it opens another file too.
+-- Until May 2026, Arc joins the fields under a MAC with ":". If a path contains the cluster's name between colons, two
+-- different requests have the same signed text: the MAC for that file is valid for another file too.
 return {
   name = "reference-colon-in-path",
   about = "Phases 2 and 3 separate signed fields by a colon, so one MAC fits several requests; later releases "
@@ -19,7 +19,7 @@ return {
     c:go(function() cap = a:capture{ type = "FetchFile", from = reader, to = writer } end)
     c:flush{ path = "db/x:prod:" .. other }
     c:sleep("30s")
-    if not cap then return end -- the name was refused
+    if not cap then return end -- the path was refused
     local reply = a:replay(cap, { to = writer, fields = { node_id = "reader-1:prod:db/x", path = other } })
     c:check(not reply or reply.body_bytes == 0, "a file was served that nobody asked for")
   end,

@@ -1,6 +1,6 @@
--- The handler of a fetch works in a context that is made when the stream of the write-ahead log begins. A
--- node that is asked for a file before that, because it has not found its place in the cluster yet,
--- dies of the question. (Asked again and again here, so that one question comes in time.)
+-- The fetch handler uses a context that is created when the write-ahead log stream starts. A node that is asked
+-- for a file before that, because it has not joined the cluster yet, crashes. The request is repeated here, so
+-- that one arrives in that window.
 return {
   name = "reference-crash-before-stream",
   about = "In phases 2 and 3 a fetch that arrives before consensus has started crashes the node.",
@@ -20,7 +20,7 @@ return {
     c:sleep("5s")
     c:check(cap ~= nil, "no fetch passed between reader and origin")
     if not cap then return end
-    -- Back from its own snapshot, the origin knows the files and cannot reach who leads now.
+    -- The origin restarts from its own snapshot, so it knows the files, but it cannot reach the new leader.
     origin:kill{}
     c:wait(function() return c:leader() ~= nil and c:leader() ~= origin end, "30s", "no new leader")
     c.net:partition(origin, c:leader())

@@ -1,5 +1,5 @@
--- The network of a writer's host fails for half a minute. Nobody else notices, until it is back: older releases then
--- elect another leader, and files that come in that moment wait.
+-- A writer's host loses its network for half a minute. The others are unaffected until it is back: older releases then
+-- elect another leader, and files that are flushed in that moment have to wait.
 return {
   name = "reference-cut-off-voter-returns",
   about = "In older releases a writer that was cut off costs the cluster its leader when it comes back.",

@@ -1,5 +1,5 @@
--- The host of the origin is gone, and everybody knows. The reference puts the origin first whatever its
--- health: each file costs a fresh reader a dial that nobody answers before a peer is asked.
+-- The origin's host is gone, and all nodes know that. Arc asks the origin first regardless of its health, so each file
+-- costs a new reader a dial timeout before another peer is asked.
 return {
   name = "reference-dead-origin-first",
   about = "Older releases first connect to an origin that is known to be dead, ten seconds for each file; "

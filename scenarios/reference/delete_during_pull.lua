@@ -1,5 +1,5 @@
--- A file is deleted while a reader pulls it. The puller of the reference does not hear of deletions: it
--- publishes the file afterwards, and nobody ever removes it.
+-- A file is deleted while a reader pulls it. Arc's puller is not notified of deletions: it publishes the file
+-- afterwards, and nothing ever removes it.
 return {
   name = "reference-delete-during-pull",
   about = "In older releases a pull that ends after the deletion leaves a file for ever; `current` checks the "

@@ -1,5 +1,5 @@
--- A reader is down while a file is deleted. The entry is gone from the manifest when it comes back, and
--- nothing in the reference compares the disk with it: the file stays for good.
+-- A reader is down while a file is deleted. The entry is gone from the manifest when it comes back, and Arc never
+-- compares the disk with the manifest, so the file stays forever.
 return {
   name = "reference-delete-slept-through",
   about = "In `arc` a deletion never reaches the disk of a node that was down, and its rows return; `current` "
@@ -7,7 +7,7 @@ return {
   params = {},
   cluster = {
     writers = 1, readers = 2,
-    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    -- Arc keeps 10,240 log entries before a snapshot. This scenario scales that down to ten.
     config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
   },
   closing = "short",

@@ -1,6 +1,6 @@
--- A file is deleted and written again under its name within half a second. The deletion waits that long
--- before it acts and then does not look again: it takes the new file, from its own origin too, and no
--- copy is left anywhere.
+-- A file is deleted and written again under the same name within half a second. Arc delays the
+-- removal by that long and does not check again: it removes the new file, even from its
+-- origin, so no copy is left anywhere.
 return {
   name = "reference-delete-then-write-again",
   about = "In `arc` a late deletion removes the file that was written under the same name since; `current` "

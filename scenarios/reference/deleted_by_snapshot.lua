@@ -1,12 +1,12 @@
--- A reader that is cut off gets a snapshot in place of the log. Files that were deleted meanwhile are not in it, and
--- the reference tells nobody: they stay on the reader's disk, and its queries go on reading them.
+-- A reader that was cut off gets a snapshot instead of the log. Files that were deleted meanwhile are not in it, and
+-- Arc triggers no deletion for them: they stay on the reader's disk, and its queries keep reading them.
 return {
   name = "reference-deleted-by-snapshot",
   about = "In `arc` a node keeps files that were deleted while it was cut off, if a snapshot brings it up to date.",
   params = {},
   cluster = {
     writers = 1, readers = 2,
-    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    -- Arc keeps 10,240 log entries before a snapshot. This scenario scales that down to ten.
     config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
   },
   closing = "short",

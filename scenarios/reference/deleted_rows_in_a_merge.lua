@@ -1,5 +1,5 @@
--- While a compactor writes, the retention deletes one of the files that it has read. The reference never compares what
--- it read with what is there now: the output is registered, and the deleted rows are back in it.
+-- While a compactor writes its output, retention deletes one of the inputs. Arc never checks whether its inputs are
+-- still current: the output is registered, and brings the deleted rows back.
 return {
   name = "reference-deleted-rows-in-a-merge",
   about = "In older releases a merge brings back rows that were deleted while it ran; `current` replaces only what it "

@@ -1,5 +1,5 @@
--- A file is deleted from the manifest. Until phase 4 the nodes write a line in their logs and keep their
--- copies: the disk fills, and whatever reads the folder sees rows that were deleted.
+-- A file is deleted from the manifest. Before phase 4, nodes only log a message and keep their copies: the disk fills
+-- up, and anything that reads the folder sees deleted rows.
 return {
   name = "reference-deletes-only-logged",
   about = "In phases 2 and 3 deleted files stay on every disk, so that disks fill up in spite of retention.",

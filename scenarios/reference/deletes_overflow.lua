@@ -1,6 +1,6 @@
--- A reader was down while more files were deleted than its queue of deletions holds, and the log plays all
--- of them to it at once. What does not fit is dropped with a promise of a later reconciliation that nobody
--- carries out: the entries are gone from the manifest, the files stay.
+-- A reader was down while more files were deleted than its deletion queue holds, and the log replays them all at once.
+-- Deletions that do not fit are dropped and left to a later reconciliation, which never happens: the entries are gone
+-- from the manifest, but the files stay.
 return {
   name = "reference-deletes-overflow",
   about = "In `arc` deletions that do not fit into the queue are lost, and their files stay; `current` loses "

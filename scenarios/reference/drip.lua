@@ -1,5 +1,5 @@
--- A peer that is let in sends its bodies drop by drop. Nothing bounds a body in the reference: each drop
--- keeps the pull alive, for hours, while an honest peer has the same file.
+-- An authenticated peer sends its bodies a few bytes at a time. Arc has no time limit for a body: the trickle keeps the
+-- pull alive for hours, while an honest peer has the same file.
 return {
   name = "reference-drip",
   about = "In older releases a body that arrives very slowly occupies its worker without a limit; in `current` "

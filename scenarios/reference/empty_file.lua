@@ -1,6 +1,6 @@
--- A writer flushes a file of no bytes. The offset check of the reference wants 0 <= offset < size, so
--- not even offset 0 of an empty file passes it: every node that has to pull the file tries in vain.
--- A query there misses a file that is registered and intact. (The older releases serve it.)
+-- A writer flushes an empty file. Arc's offset check requires 0 <= offset < size, so even offset 0 of an empty
+-- file fails it, and no node can pull the file. Queries on those nodes miss a file that is registered and
+-- intact. (Phases 2 and 3 serve it.)
 return {
   name = "reference-empty-file",
   about = "`arc` registers an empty file and cannot serve it, so no reader gets ready; `current` treats it "

@@ -1,6 +1,6 @@
--- The walk goes page by page, and waits when the queue is full. Meanwhile a whole page of files is deleted.
--- The reference takes a page without entries for the end, although it carries on with a cursor: what
--- comes after it is never visited, and the walk is called complete.
+-- Catch-up walks the manifest page by page, and waits when the queue is full. Meanwhile a whole page of files is
+-- deleted. Arc treats an empty page as the end, although that page has a cursor for the next one: the remaining files
+-- are never visited, and the walk is reported as complete.
 return {
   name = "reference-empty-page",
   about = "In `arc` a manifest page whose files are all deleted ends catch-up early, and the following files "

@@ -1,5 +1,5 @@
--- The same, at another door: a request that a reader made to the writer is played to a second reader.
--- The MAC does not say whom it is for, so whoever holds the file serves it to whoever repeats the words.
+-- As in fetch_replay.lua, but at another node: a reader's request to the writer is replayed to a second reader. The MAC
+-- does not cover the recipient, so any holder of the file serves it to whoever replays the request.
 return {
   name = "reference-fetch-for-another",
   about = "In older releases a fetch request that was signed for one node is accepted by the others, so a "

@@ -1,5 +1,5 @@
--- Somebody on the wire repeats a fetch that a reader made, byte for byte. The reference remembers no
--- nonces of fetches: for five minutes each copy of the request gets the whole file.
+-- An on-path attacker replays a reader's fetch, byte for byte. Arc does not remember the nonces of fetches: for five
+-- minutes each copy of the request gets the whole file.
 return {
   name = "reference-fetch-replay",
   about = "In older releases a captured fetch request can be repeated for five minutes, until its time stamp "

@@ -1,5 +1,5 @@
--- The writer is not the leader. Until phase 4 a registration on a follower returns success and does
--- nothing: no file that this writer ever writes is known to anybody.
+-- The writer is not the leader. Before phase 4, a registration on a follower returns success and does nothing: no other
+-- node ever learns of this writer's files.
 return {
   name = "reference-follower-origin",
   about = "In phases 2 and 3 a writer that does not lead registers nothing and reports success, so no other "

@@ -1,5 +1,5 @@
--- Heartbeats carry no MAC until phase 4. Anybody who can reach the port may report a node as leaving:
--- its peers stop asking it for files, and a reader that joins finds no peer that would have them.
+-- Heartbeats carry no MAC before phase 4. Anybody who can reach the port can report a node as leaving: its peers stop
+-- asking it for files, and a joining reader finds no peer that has them.
 return {
   name = "reference-forged-heartbeat",
   about = "Phase 3 heartbeats have no MAC, so anyone who reaches the port can mark healthy nodes as unhealthy.",

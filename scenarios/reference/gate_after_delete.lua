@@ -1,8 +1,8 @@
--- A file that nobody holds any more fails on a reader, which does not say it is ready, or names what it lacks;
--- then the file is deleted from the manifest. The reference clears a failure only by a later success of the same
--- path, so the reader stays shut for the rest of its life though it holds everything there is.
--- (The log is cut first, as in any cluster that has run for a while: a follower's walk of the reference sees only
--- what its snapshot holds.)
+-- A reader fails to pull a file that no node has any more, so it stays unready or reports the missing
+-- file. Then the file is deleted from the manifest. Arc clears a failure only when a later pull of the
+-- same path succeeds, so the reader stays unready until it restarts, although it has every file. (The log
+-- is truncated first, as in any cluster that has run for a while, because in Arc a follower's walk sees
+-- only the files in its snapshot.)
 return {
   name = "reference-gate-after-delete",
   about = "In `arc` a node whose pull of a file failed never becomes ready, not even after that file was "

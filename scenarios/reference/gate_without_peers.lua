@@ -1,6 +1,6 @@
--- A node is the last one up, and one of its files is gone from its disk. With no peer to ask, a pull of
--- the reference ends in neither success nor failure: the gate that waits for failures opens, and the
--- node answers queries without the file. (It leads, as the only voter, so that its walk sees the file.)
+-- A node is the last one up, and one of its files is gone from its disk. With no peer to ask, Arc counts the pull as
+-- neither a success nor a failure. The query gate, which only failures keep closed, opens, and the node answers queries
+-- without the file. (It is the only voter and so the leader, so that its walk sees the file.)
 return {
   name = "reference-gate-without-peers",
   about = "In `arc` a pull that finds no peer to ask does not count as failed, so the node becomes ready "

@@ -1,6 +1,6 @@
--- A file is written again twice in quick succession, with the same size. A reader that holds the first
--- version hears of the second and asks for it when its peers already have the third: their headers
--- disagree. The reference takes that for corruption, and deletes the version that it had.
+-- A file is rewritten twice in quick succession, with the same size. A reader that has the first version learns of the
+-- second and requests it when its peers already have the third, so their acks announce another hash. Arc mistakes that
+-- for corruption, and deletes the version that it had.
 return {
   name = "reference-header-of-another-version",
   about = "In `arc` a reader deletes its own copy when a peer's ack announces a newer version, at every update "

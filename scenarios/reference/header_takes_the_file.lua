@@ -1,6 +1,6 @@
--- A reader holds a file intact, and its disk cannot say so for a moment: the file is pulled once more. A
--- peer answers with another hash in the header, before any byte. The reference then deletes what lies
--- under the final name: the intact copy.
+-- A reader has an intact file, but a brief disk error hides it, so the file is pulled again. A peer answers
+-- with a different hash in the header, before any byte of the body. Arc then deletes the file under the final
+-- name, which is the intact copy.
 return {
   name = "reference-header-takes-the-file",
   about = "In older releases an ack with a wrong hash makes a reader delete its own intact copy before a byte "

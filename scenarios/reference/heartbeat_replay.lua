@@ -1,5 +1,5 @@
--- A reader dies, and somebody goes on sending its last heartbeat. Nonces of heartbeats are not remembered:
--- for five minutes a dead node is healthy to its peers, which go on asking it for files.
+-- A reader dies, and an attacker keeps replaying its last heartbeat. Arc does not remember the nonces of heartbeats:
+-- for five minutes the dead node looks healthy to its peers, which keep asking it for files.
 return {
   name = "reference-heartbeat-replay",
   about = "In `arc` a dead node counts as healthy while someone repeats its last heartbeat, and its peers go "

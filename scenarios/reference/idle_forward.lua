@@ -1,6 +1,6 @@
--- A writer that does not lead forwards its registrations over one kept connection. The leader closes it
--- after half a minute without a request; the reference does not notice, sends the next registration
--- into it, and that one is lost, since nothing is tried twice.
+-- A writer that is not the leader forwards its registrations over one persistent connection. The leader closes it after
+-- half a minute without a request. Arc does not notice and sends the next registration into the closed connection,
+-- where it is lost, since Arc never retries.
 return {
   name = "reference-idle-forward",
   about = "In `arc` the first registration after a pause is sent into a connection that the leader has closed, "

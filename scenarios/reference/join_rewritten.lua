@@ -1,6 +1,6 @@
--- A reader's request to join is seen on the wire, and sent again with another address in it. The MAC is
--- over the name and the time alone, and nobody remembers its nonce: the leader now tells everybody to
--- look for the reader where the attacker says.
+-- An attacker captures a reader's join request and resends it with another address. The MAC covers only
+-- the name and the time, and its nonce is not remembered: the leader now directs all nodes to the
+-- attacker's address for that reader.
 return {
   name = "reference-join-rewritten",
   about = "In older releases a captured join can be sent again with another address, and all nodes then "

@@ -1,5 +1,5 @@
--- A stranger without the secret asks to join, under one cluster name after another. Older releases look at the
--- name first and say that it is wrong, so whoever can dial can find it out; `current` says the same to all.
+-- An attacker without the secret asks to join, trying one cluster name after another. Older releases check the name
+-- first and report that it is wrong, so anyone who can connect can guess it. `current` always gives the same answer.
 return {
   name = "reference-join-tells-name",
   about = "Older releases tell a stranger whether the name of the cluster was right before they check the MAC.",

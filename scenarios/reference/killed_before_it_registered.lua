@@ -1,5 +1,5 @@
--- A writer cannot reach the leader, stores two files, and its process is killed. The files are whole on its disk when
--- it starts again, and nobody ever asks for them.
+-- A writer cannot reach the leader, stores two files, and its process is killed. The files are intact on its disk when
+-- it restarts, but older releases never register them.
 return {
   name = "reference-killed-before-it-registered",
   about = "Older releases never register files that a killed process left on the disk; `current` does at the next "

@@ -1,7 +1,7 @@
--- A writer is stopped in good order while files come in. In the reference the registrar is a hook, and the
--- buffers are a component: all hooks stop before the first component does, so the last flush hands its
--- files to a registrar that is gone. They lie on the disk and are in no manifest. `arc-26.09` flushes first, and
--- loses here only what it takes in after its restart, before it knows a leader.
+-- A writer is stopped gracefully while files come in. In Arc the registrar is a shutdown hook and the buffers are a
+-- component. All hooks stop before the first component does, so the last flush hands its files to a registrar that is
+-- gone: they are on disk but never in the manifest. `arc-26.09` flushes first, and here loses only the files that it
+-- accepts after its restart, before it knows a leader.
 local signal_stop = require "_stop"
 
 return {

@@ -1,6 +1,6 @@
--- Two writers vote, and the one that leads is restarted in good order. Until it is back nobody leads, so nobody
--- can take its join; a moment later it knows the next leader. The reference then stops asking: all others have
--- struck it off at its goodbye, and nobody fetches from it.
+-- Two writers vote, and the leader is restarted gracefully. Until it is back there is no leader to accept its join; a
+-- moment later it knows the next leader, and Arc then stops asking to join. The others removed it from their member
+-- lists when its leave notice arrived, so no node fetches from it.
 return {
   name = "reference-leader-never-listed-again",
   about = "In `arc` a leader that is restarted in good order stays out of the others' lists of members, so nobody "

@@ -1,5 +1,5 @@
--- A reader restarts so fast that its goodbye is still on the way when it comes back. The notice names no life:
--- the others take it for that of the node that has just returned.
+-- A reader restarts so fast that its leave notice is still in transit when it is back. The notice does not identify the
+-- process that sent it, so the others apply it to the node that has just returned.
 return {
   name = "reference-leave-of-a-former-life",
   about = "In older releases a leave notice that arrives after its sender has restarted counts for the new life; "

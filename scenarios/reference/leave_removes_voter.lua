@@ -1,6 +1,6 @@
--- One of three nodes is stopped in good order, another loses its host, and the first comes back. In the
--- reference the goodbye took a voter out of the quorum: of the two that are left both are needed, and one is
--- lost. Nobody leads, although two of three are up and neither has lost anything.
+-- One of three nodes is stopped gracefully, another loses its host, and the first comes back. In Arc the leave notice
+-- removed a voter, so the quorum needs both remaining voters, and one of them is lost. There is no leader, although two
+-- of three nodes are up with all their data.
 return {
   name = "reference-leave-removes-voter",
   about = "In `arc` an orderly stop shrinks the quorum to two nodes, and the loss of one then stops the cluster; "

@@ -1,6 +1,6 @@
--- A reader leaves, comes back, and somebody repeats its goodbye. Leaves are signed, but neither their
--- nonces nor the life that they speak of are remembered: the leader removes a healthy node from the
--- cluster, which then hears no more of new files.
+-- A reader leaves and comes back, and an attacker replays its leave notice. Leave notices are signed, but neither
+-- their nonce nor the process that sent them is remembered: the leader removes a healthy node from the cluster, and
+-- that node learns of no new files.
 return {
   name = "reference-leave-replay",
   about = "In older releases a captured leave notice can be repeated, and removes a healthy node that then "

@@ -1,12 +1,12 @@
--- A reader leaves for good while another one is cut off, which later gets a snapshot in place of the log. The
--- reference tells nobody what a snapshot changes: that node goes on listing the one that left.
+-- A reader leaves permanently while another one is cut off, which later gets a snapshot instead of the log. Arc
+-- triggers no callbacks for changes in a snapshot, so that node keeps listing the one that left.
 return {
   name = "reference-left-while-cut-off",
   about = "In `arc` a node that restores a snapshot goes on listing nodes that left meanwhile, and asks them for files.",
   params = {},
   cluster = {
     writers = 1, readers = 3,
-    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    -- Arc keeps 10,240 log entries before a snapshot. This scenario scales that down to ten.
     config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
   },
   closing = "short",

@@ -1,5 +1,5 @@
--- Three files are merged into one. Older releases answer queries from whatever lies in the folder, and for a moment
--- both the merged file and its sources do: sums are too high, counts are doubled, and nothing tells the user.
+-- Three files are merged into one. Older releases answer queries from all files in the folder, which briefly holds both
+-- the merged file and its sources: sums are too high and counts are doubled, without any warning.
 return {
   name = "reference-merge-beside-its-sources",
   about = "In older releases queries read rows twice while a merge replaces its sources; `current` reads by its "

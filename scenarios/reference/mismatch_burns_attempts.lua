@@ -1,6 +1,6 @@
--- The origin's copy of a file is damaged. After a checksum mismatch the reference leaves the attempt
--- and begins the next at the same first peer: the origin is asked three times, nobody else ever,
--- although another reader holds the file intact.
+-- The origin's copy of a file is damaged. After a checksum mismatch Arc ends the attempt and starts
+-- the next one at the same peer: the origin is asked three times and no other node ever, although
+-- another reader has the file intact.
 return {
   name = "reference-mismatch-burns-attempts",
   about = "In phase 3 and `arc` all attempts go to the one peer whose copy is damaged; `current` asks another "

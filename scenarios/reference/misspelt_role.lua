@@ -1,5 +1,5 @@
--- The configuration of a reader says "raeder". The reference takes that for standalone, which may do everything:
--- the node starts, and can delete files from the manifest. It should not start.
+-- A reader's configuration has the role "raeder". Arc treats that as standalone, which may do everything: the node
+-- starts, and can delete files from the manifest. It should refuse to start.
 return {
   name = "reference-misspelt-role",
   about = "In `arc` a node whose configuration misspells its role starts all the same, and may then change the manifest.",

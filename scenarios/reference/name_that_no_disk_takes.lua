@@ -1,6 +1,6 @@
--- A member registers a file under a name that the manifest admits and no store accepts. `arc-26.09` knows at once
--- that the file cannot be had, and counts it as a pull that failed: a node that starts afterwards does not become
--- ready until somebody deletes the entry.
+-- A member registers a file under a path that the manifest accepts but no store does. `arc-26.09` sees at once
+-- that the file cannot be fetched, and counts a failed pull: a node that starts afterwards does not become
+-- ready until the entry is deleted.
 return {
   name = "reference-name-that-no-disk-takes",
   about = "In `arc-26.09` one entry with a name that no disk takes keeps every restarted node from being ready; "

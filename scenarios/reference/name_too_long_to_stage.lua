@@ -1,6 +1,6 @@
--- A name of 253 bytes is fine for the node that writes the file: its temporary name is a short one. Whoever
--- pulls it stages it under the same name with ".part" behind, which is more than a file system takes for
--- one component; so the file is registered and can be on no other node.
+-- A name of 253 bytes works on the node that writes the file, because its temporary name is short. A node that pulls
+-- the file stages it under the same name plus ".part", which exceeds the file system's limit for one component. So the
+-- file is registered but can never be replicated.
 return {
   name = "reference-name-too-long-to-stage",
   about = "In `arc` the name of a partial file is longer than that of the file, so files with long names are "

@@ -1,6 +1,6 @@
--- A member registers a file with a size below zero and a hash that is none. The reference looks at the path
--- and at the time alone: the entry is in the manifest for good, and every puller refuses it or can
--- never verify it.
+-- A member registers one file with a negative size and one with a malformed hash. Arc
+-- validates only the path and the time: such an entry stays in the manifest, and every puller
+-- refuses it or can never verify it.
 return {
   name = "reference-negative-size",
   about = "The manifest of older releases accepts negative sizes and invalid hashes: entries that no pull can "

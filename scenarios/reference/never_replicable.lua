@@ -1,5 +1,5 @@
--- A path that the manifest admits, and that the origin then refuses to serve, since it is not in its
--- plain form: registered for ever, replicated never.
+-- The manifest accepts a path that is not in canonical form, and the origin refuses to serve such a path. The file
+-- stays registered and is never replicated.
 return {
   name = "reference-never-replicable",
   about = "In older releases the manifest accepts paths that a fetch refuses, so those files are never "

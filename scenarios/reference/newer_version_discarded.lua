@@ -1,7 +1,7 @@
--- A file is written again under its name while a reader still pulls the first version over a slow link.
--- Pulls in progress are known by path alone: the newer version is taken for a duplicate, and nothing
--- brings it once the pull of the old one has failed or, worse, been published. `arc-26.09` looks again after
--- five minutes, but at sizes alone, and both versions have the same.
+-- A file is rewritten while a reader still pulls the first version over a slow link. Pulls in progress are
+-- tracked by path alone, so the newer version is dropped as a duplicate. Nothing fetches it after the old pull
+-- has failed or, worse, been published. `arc-26.09` checks again after five minutes, but compares only sizes, and
+-- both versions have the same size.
 return {
   name = "reference-newer-version-discarded",
   about = "In phase 3 and `arc` a new version that is announced while an older one is fetched is taken for a "

@@ -1,6 +1,6 @@
--- A reader is born after the files. In phase 2 files are pulled when their registration is applied by a
--- running node, and only while their origin answers; here the origin has gone. Nothing ever brings
--- them, although another reader holds every one.
+-- A reader joins after the files were written. Phase 2 pulls a file only when a running node applies
+-- its registration, and only from the origin, which is gone here. The files never arrive, although
+-- another reader has all of them.
 return {
   name = "reference-no-catchup",
   about = "Phase 2 has no catch-up and asks no other peers, so a reader that joins later never gets the old "

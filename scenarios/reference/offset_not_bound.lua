@@ -1,5 +1,5 @@
--- An attacker lets a reader's fetch never arrive, and sends it with another offset. The offset is under
--- no MAC: the tail of the file is served as if the reader had asked for it.
+-- An attacker captures a reader's fetch and resends it with another offset. No MAC covers the offset, so the tail of
+-- the file is served as if the reader had asked for it.
 return {
   name = "reference-offset-not-bound",
   about = "In `arc` no MAC covers the offset of a fetch, so an attacker on the path can change it.",

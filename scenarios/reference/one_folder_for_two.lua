@@ -1,5 +1,5 @@
--- Somebody names a measurement "cpu..load", and there is one that is called "cpu_load". The reference's store keeps
--- both in one folder, and a query of either reads the rows of both.
+-- One measurement is named "cpu..load", and another "cpu_load". Arc's store keeps both in one folder, so a query of
+-- either reads the rows of both.
 return {
   name = "reference-one-folder-for-two",
   about = "The store of older releases keeps two measurements in one folder, where queries mix their rows.",

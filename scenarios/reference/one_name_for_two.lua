@@ -1,5 +1,5 @@
--- Two registered paths, a..b and a_b. The reference's store replaces every ".." by "_" before it opens a
--- file: both paths are one file, and whichever came last has the bytes of both.
+-- Two paths are registered, a..b and a_b. Arc's store replaces every ".." by "_" before it opens a file, so both paths
+-- map to one file, which has the content that was written last.
 return {
   name = "reference-one-name-for-two",
   about = "The store of older releases maps two different paths to one file, so that each overwrites the "

@@ -1,5 +1,5 @@
--- A writer loses one of its own files from its disk; a reader holds it. The reference never pulls what
--- it wrote itself: the writer says it is ready and its own queries miss the file for ever.
+-- A writer loses one of its own files from its disk; a reader has a copy. In Arc a node never pulls a file that it
+-- wrote itself: the writer reports ready, and its queries miss the file forever.
 return {
   name = "reference-own-file-lost",
   about = "In older releases a node never fetches a lost file back that it has written itself; `current` "

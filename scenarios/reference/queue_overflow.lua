@@ -1,6 +1,6 @@
--- A burst of registrations is longer than the pull queue. What does not fit is dropped, and only a
--- restart looks at it again: the walk that catches up was over long before. The reader goes on saying
--- that it is ready.
+-- A burst of registrations exceeds the pull queue. Files that do not fit are dropped, and are
+-- only found again after a restart, because the catch-up walk ended long before. The reader
+-- keeps reporting that it is ready.
 return {
   name = "reference-queue-overflow",
   about = "In older releases files that do not fit into the pull queue are not fetched before a restart; "

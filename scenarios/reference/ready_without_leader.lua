@@ -1,6 +1,6 @@
--- A reader starts while it can reach nobody. The reference waits half a minute for a leader, gives up,
--- walks the empty manifest of a log that it cannot read yet, and says that it is ready: it answers
--- queries as if nothing had ever been written.
+-- A reader starts while it can reach no peer. Arc waits half a minute for a leader, gives up, walks a
+-- manifest that is still empty because it has no log yet, and reports ready: it answers queries as if
+-- nothing had ever been written.
 return {
   name = "reference-ready-without-leader",
   about = "In phase 3 and `arc` a reader that finds no leader for half a minute reports ready without any "

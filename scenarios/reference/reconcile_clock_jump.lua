@@ -1,7 +1,7 @@
--- writer-2 cannot reach the others; what it stores waits to be registered. Its wall clock steps forward
--- by two days, as after a battery change, and reconciliation runs. By that clock a file stored a minute
--- ago is past its grace, and no entry names it yet: the reference deletes the only copy. `current` counts
--- ages by a clock that cannot be stepped, and leaves alone what waits for its registration.
+-- writer-2 cannot reach the others, so its new files wait to be registered. Its wall clock jumps forward by two days,
+-- as after a battery change, and reconciliation runs. By that clock a file stored a minute ago is past its grace period
+-- and has no manifest entry, so Arc deletes the only copy. `current` measures ages with a monotonic clock, and skips
+-- files that wait for registration.
 return {
   name = "reference-reconcile-clock-jump",
   about = "In `arc` fresh files look old after a clock jump, and reconciliation deletes the only copies; "

@@ -1,7 +1,7 @@
--- The writer's disk loses one file. Both readers hold a copy, so nothing is lost yet: any of them could
--- give it back. The reference's reconciliation looks at the origin's own disk only, and takes the
--- entry out of the manifest for everybody; the copies are then deleted as well. `current` asks the
--- other nodes first and keeps what anybody holds.
+-- The writer's disk loses one file. Both readers have a copy, so it could still be restored.
+-- Arc's reconciliation checks only the origin's own disk and deletes the entry from the
+-- manifest; the copies are then deleted as well. `current` asks the other nodes first, and keeps
+-- an entry if any node has the file.
 return {
   name = "reference-reconcile-deletes-held-entry",
   about = "In `arc` reconciliation deletes the entry of a file when only the origin lost its copy; `current` "

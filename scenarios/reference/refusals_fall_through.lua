@@ -1,6 +1,6 @@
--- The origin refuses a reader ("authentication failed", a broken disk, a path that it does not like). What
--- is written of these codes says that they end the attempt; what runs since phase 3 asks the next peer
--- all the same, and that is right: the file is there. Phase 2 has nobody else to ask.
+-- The origin refuses a reader ("authentication failed", a broken disk, an invalid path). As documented, these codes
+-- end the attempt. Since phase 3 the code asks the next peer anyway, which is right, because that peer has the
+-- file. Phase 2 asks only the origin.
 return {
   name = "reference-refusals-fall-through",
   about = "When the origin refuses every fetch, phase 2 never gets the file; later releases fetch it from "

@@ -1,6 +1,6 @@
--- The writer is not the leader, and cut off for half a minute, in which it writes files. The registrar
--- of the reference proposes each once; what fails is counted and forgotten. The files lie on the
--- writer's disk for ever and no query on any reader will see them.
+-- A writer that is not the leader is cut off for half a minute, and writes files meanwhile. Arc's registrar
+-- proposes each file once; a failure is counted and never retried. The files stay on the writer's disk, and no
+-- query on any reader will see them.
 return {
   name = "reference-registered-once",
   about = "In `arc` files that are flushed while the leader is unreachable are never registered; `current` "

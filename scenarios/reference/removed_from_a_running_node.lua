@@ -1,5 +1,5 @@
--- Two files vanish from the disk of a reader that goes on running: a script that tidies up, a hand that slipped. The
--- reader is ready, its manifest lists them, and its queries miss their rows until somebody restarts it.
+-- Two files vanish from the disk of a running reader, removed by a clean-up script or by mistake. The reader stays
+-- ready and its manifest lists them, but its queries miss their rows until it is restarted.
 return {
   name = "reference-removed-from-a-running-node",
   about = "Older releases never notice that files were removed from a running node; `current` fetches them again within "

@@ -1,6 +1,6 @@
--- A reader comes back without its disk, and the log reaches it over a slow link. Backpressure is the walker's
--- alone, and its walk ended over an almost empty manifest: the replay overflows the queue, untagged,
--- and the reader is ready with most files missing.
+-- A reader comes back without its disk, and receives the log over a slow link. Only the catch-up walk has backpressure,
+-- and it ended on an almost empty manifest. The log replay then overflows the pull queue with files that are not
+-- counted as catch-up, and the reader is ready with most files missing.
 return {
   name = "reference-replay-overflow",
   about = "In phase 3 and `arc` an empty reader that replays the log overflows its pull queue, and the dropped "

@@ -1,5 +1,5 @@
--- A bit of a file flips on a reader's disk while the node is down. The reference compares sizes at
--- most: the file counts as present, the reader as ready, and queries read the damage.
+-- A bit of a file flips on a reader's disk while the node is down. Arc compares at most the size: the file counts as
+-- present, the reader as ready, and queries read the damaged data.
 return {
   name = "reference-same-size-is-present",
   about = "In phase 3 and `arc` a damaged file of the right size counts as present at the next start; "

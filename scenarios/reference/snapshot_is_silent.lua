@@ -1,5 +1,5 @@
--- A reader that was cut off for a while gets a snapshot instead of the log, in the middle of its life.
--- Restoring one tells nobody: what is new in it is neither announced to the puller nor walked again.
+-- A running reader that was cut off for a while gets a snapshot instead of the log. Restoring it triggers no callback:
+-- its new files are not announced to the puller, and the manifest is not walked again.
 return {
   name = "reference-snapshot-is-silent",
   about = "In older releases files that a running node learns of from a snapshot are never fetched; `current` "
@@ -7,7 +7,7 @@ return {
   params = { files = 60 },
   cluster = {
     writers = 1, readers = 2,
-    -- Arc keeps 10,240 entries behind a snapshot. Ten stand for them here.
+    -- Arc keeps 10,240 log entries before a snapshot. This scenario scales that down to ten.
     config = { raft_snapshot_threshold = 10, raft_snapshot_interval = 1, raft_trailing_logs = 10 },
   },
   closing = "short",

@@ -1,6 +1,6 @@
--- A reader was down while files were written, and starts again on a slow link. The reference's barrier
--- works on the leader alone: on a follower it fails at once, and the walk goes over whatever the log
--- has brought so far. The reader says that it is ready, and queries on it miss what it has not heard of.
+-- A reader was down while files were written, and restarts behind a slow link. Arc's barrier works only on the leader:
+-- on a follower it fails at once, and the walk covers only the log entries received so far. The reader reports ready,
+-- and its queries miss the files that it has not learned of.
 return {
   name = "reference-stale-walk",
   about = "In phase 3 and `arc` a reader that lags behind the log catches up with an old manifest and reports "

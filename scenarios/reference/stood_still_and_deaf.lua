@@ -1,5 +1,5 @@
--- A reader's machine stands still for twenty seconds, as virtual machines do when they are moved. It goes on as if
--- nothing had happened, answers queries, and never hears of a new file again, until somebody restarts it.
+-- A reader's host freezes for twenty seconds, as a virtual machine does when it is migrated. Afterwards the reader
+-- seems fine and answers queries, but learns of no new file until it is restarted.
 return {
   name = "reference-stood-still-and-deaf",
   about = "In older releases a node that stood still for 12 s hears of no new file until its restart.",

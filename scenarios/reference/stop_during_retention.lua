@@ -1,5 +1,5 @@
--- Pods are updated while retention deletes old files. The reference holds a lock from its goodbye until
--- consensus has ended, consensus ends after the callback of the last deletion, and that wants the lock.
+-- Pods are updated while retention deletes old files, and Arc deadlocks. It holds a lock from its leave notice until
+-- consensus has shut down; consensus waits for the callback of the last deletion, which needs that lock.
 local signal_stop = require "_stop"
 
 return {

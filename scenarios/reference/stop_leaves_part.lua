@@ -1,5 +1,5 @@
--- A reader is stopped in the middle of a pull, and the file is deleted before it comes back. The reference
--- removes final names alone: the half of a file that nobody wants any more stays on the disk.
+-- A reader is killed in the middle of a pull, and the file is deleted before it comes back. Arc removes only files
+-- under their final names, so the partial download stays on the disk.
 return {
   name = "reference-stop-leaves-part",
   about = "In `arc` a partial file stays for ever when its node stops during the pull and the file is then "

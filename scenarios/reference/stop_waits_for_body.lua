@@ -1,5 +1,5 @@
--- A reader is asked to stop while a large file arrives over a slow link. A pull of the reference does not
--- hear of it before its body has ended: the pod is killed at the end of its grace instead of leaving.
+-- A reader is asked to stop while a large file arrives over a slow link. In Arc a pull cannot be cancelled before its
+-- body has ended: the pod is killed at the end of its grace period instead of leaving gracefully.
 return {
   name = "reference-stop-waits-for-body",
   about = "In older releases an orderly stop waits for a slow transfer until the pod is killed; `current` "

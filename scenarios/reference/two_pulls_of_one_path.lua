@@ -1,5 +1,5 @@
--- The same file is announced twice in short order. Phase 2 has no memory of what it is pulling: two
--- workers fetch one path at once, and their writes meet.
+-- The same path is announced twice in quick succession. Phase 2 does not track its pulls in progress: two workers fetch
+-- the path at once, and write to the same file.
 return {
   name = "reference-two-pulls-of-one-path",
   about = "In phase 2 a file that is announced twice is fetched twice at the same time, and both write to one "

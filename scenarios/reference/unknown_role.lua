@@ -1,6 +1,6 @@
--- A node's record says a role that no release knows: a typing error in a deployment, or a member that
--- wants more than a reader may. The reference reads it as standalone, which may do everything, so such
--- a node deletes files from the manifest; it should be able to do no more than a reader.
+-- A node's record has a role that no release knows: a typing error in a deployment, or a member that wants more rights
+-- than a reader has. Arc treats it as standalone, which may do everything, so such a node can delete files from the
+-- manifest. It should have no more rights than a reader.
 return {
   name = "reference-unknown-role",
   about = "In `arc` a node with an unknown role may change the manifest, so a typing error in a configuration "

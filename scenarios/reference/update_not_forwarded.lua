@@ -1,6 +1,6 @@
--- A writer that does not lead changes one of its files. The new entry is a command of a kind that the
--- leader of the reference never came to take from others: it is refused, and the registered hash is
--- that of bytes which exist nowhere any more.
+-- A writer that is not the leader rewrites one of its files. Arc's leader does not accept
+-- forwarded commands of that type, so the update is refused, and the manifest keeps the hash of
+-- content that the writer has replaced.
 return {
   name = "reference-update-not-forwarded",
   about = "In `arc` a change of a file on a writer that does not lead is never registered, and readers keep "

@@ -1,6 +1,6 @@
--- The origin's copy of a file has grown behind its back. The reference announces the size of the manifest
--- and then sends the whole local file, however long: bytes that nobody asked for, until the other side
--- hangs up on it.
+-- The origin's copy of a file has grown without its knowledge. Arc announces the size
+-- from the manifest and then sends the whole local file, however long it is, until the
+-- other side closes the connection.
 return {
   name = "reference-whole-object-served",
   about = "In older releases a server sends more bytes than it has announced; `current` sends exactly the "

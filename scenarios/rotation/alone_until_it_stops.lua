@@ -1,5 +1,5 @@
--- The only node is back for a moment after a crash. A second pod was started meanwhile, and has not asked again whether
--- it may join. The first one cannot know of it, and is stopped with the only copy of a file.
+-- The only node is briefly back after a crash. A second pod was started meanwhile, and has not yet retried its join.
+-- The first node cannot know about it, and is stopped while it has the only copy of a file.
 return {
   name = "rotation-alone-until-it-stops",
   about = "A node that is stopped before a second one has joined waits for it, and hands its files over.",

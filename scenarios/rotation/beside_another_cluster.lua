@@ -1,7 +1,7 @@
--- All readers are replaced by new ones with empty disks while names are stale, and each address that
--- becomes free goes to a pod of another cluster at once, as in a shared pool of addresses. The files
--- must reach the new readers although the old names lead to strangers, and the strangers must not
--- be disturbed.
+-- All readers are replaced by new ones with empty disks while DNS is stale. Each freed
+-- address goes at once to a pod of another cluster, as in a shared address pool. The
+-- files must reach the new readers although the old names resolve to that other
+-- cluster, which must not be disturbed.
 return {
   name = "beside-another-cluster",
   about = "A rotation succeeds while the old addresses of its pods pass to another cluster, and does not "

@@ -1,6 +1,6 @@
--- A writer is to take the vote of a reader, and is cut off just before. The leader has not missed it yet, and the reader
--- helps to commit its promotion. If the reader lost its vote now, the majority would depend on a node that is away and
--- does not even know that it votes.
+-- A writer is about to take over a reader's vote, and is cut off just before. The leader has not noticed yet, and the
+-- reader helps to commit the promotion. If the reader lost its vote now, the majority would depend on a node that is
+-- unreachable and does not even know that it votes.
 return {
   name = "rotation-cut-off-before-its-vote",
   about = "A voter keeps its vote until its successor has confirmed its own, so registrations go on when that one is cut off.",
@@ -10,7 +10,7 @@ return {
   run = function(c)
     local first, second = c:node("writer-1"), c:add{ role = "writer" }
     c:wait(function() return second:ready() end, "10s", "the second writer joins")
-    c:sleep("9500ms") -- votes move after ten seconds of calm
+    c:sleep("9500ms") -- votes move after ten seconds without a change
     c.net:isolate(second)
     c:sleep("5s")
     first:flush{}

@@ -30,7 +30,7 @@ local function round(c)
   end
 end
 
--- The leader stops at the same moment as others, and its successor is cut off before it has let all of them go.
+-- The leader stops together with other nodes, and its successor is cut off before it has allowed them all to leave.
 local function round_with_lost_successor(c)
   local leader, nodes = c:leader(), c:nodes{ up = true }
   local losses_left = (#nodes - 1) // 2 - 1

@@ -1,6 +1,6 @@
--- One node votes. The writer that would be next crashes, and a moment later the voter stops in good order. The leader has
--- not missed the crashed one yet. If that one got a vote, it would be one of two: nobody could lead without it, though a
--- reader is there to go on.
+-- One node votes. The writer that would get the vote next crashes, and a moment later the voter stops gracefully. The
+-- leader has not noticed the crash yet. If the crashed node got a vote, it would be one of two voters: no leader could
+-- be elected without it, although a reader is available.
 return {
   name = "rotation-heir-is-lost",
   about = "The only voter that stops passes its vote to a node that still answers, not to one that has just fallen silent.",

@@ -1,5 +1,5 @@
--- A new pod reaches nobody for minutes, as behind a network policy that is mended late. Its pauses between two tries
--- grow, but not beyond five seconds. The same holds later in its life, when it was cut off until the leader removed it.
+-- A new pod reaches no peer for minutes, as behind a network policy that is fixed late. Its backoff between join
+-- attempts grows, but not beyond five seconds. The same holds later, when it is cut off until the leader removes it.
 return {
   name = "rotation-joins-after-a-long-wait",
   about = "A node that could not join for minutes does so within seconds when the way is free, also the second time.",

@@ -1,6 +1,6 @@
--- A voter stops, and the leader's permission is held up until another node leads. That one knows nothing of the
--- permission, and may let a second voter go because the first still votes. So the voter waits for the word of the new
--- leader, and then tells every member that it goes.
+-- A voter stops, and the leader's permission to leave is delayed until another node leads. The new leader does not know
+-- of that permission, and may let a second voter leave because the first still votes. So the voter waits for the new
+-- leader's permission, and then notifies every member that it leaves.
 local GIVEN, TAKEN = "\4", "\5" -- wire.md 9
 
 return {
@@ -20,7 +20,7 @@ return {
     c:go(function() voter:stop() end)
     local permission = line:capture{ type = "Leave", from = former, to = voter }
     c:transfer_leader(present)
-    c:sleep("300ms") -- the voter hears of it
+    c:sleep("300ms") -- the voter learns of the new leader
     is_held_up = false
     line:replay(permission)
     c:sleep("100ms")

@@ -1,6 +1,6 @@
--- A voter is let go. Its goodbye to one peer is late, so its stop drags on and it still answers. Then the leader stops
--- too, and that peer succeeds it and hears from the voter first. If it counted on that vote, which may be gone at any
--- moment, and let the second go, those that stay would have no majority.
+-- A voter is allowed to leave. Its leave notice to one peer is delayed, so its stop takes longer and it still answers.
+-- Then the leader stops too; that peer succeeds it and hears from the voter first. If it counted on that vote, which
+-- may vanish at any moment, and let the old leader leave, the remaining nodes would have no majority.
 return {
   name = "rotation-let-go-and-still-speaking",
   about = "A new leader does not count on a voter that the leader before it has let go.",

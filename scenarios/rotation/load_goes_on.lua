@@ -1,5 +1,5 @@
--- Load that is spread over time does not end with the process that stores it: the only writer restarts, is
--- killed, freezes, fills its disk and is rescheduled, and every file that was asked for is there in the end.
+-- A flush that is spread over time outlives the process that stores it. The only writer restarts, is killed, freezes,
+-- fills its disk and is rescheduled, and in the end every requested file exists.
 return {
   name = "rotation-load-goes-on",
   about = "A flush of two minutes goes on after five kinds of faults at the only writer, and stores all its "

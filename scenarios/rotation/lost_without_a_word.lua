@@ -1,7 +1,7 @@
--- The machine of a reader loses its power, so nobody hears a goodbye. Only its silence tells the others, and as long as
--- they take it for healthy, pulls may wait for it. When it is back, its first heartbeats undo that verdict; so do those
--- of a node that was only cut off, and does not join again. Neither an earlier goodbye nor an earlier silence counts
--- the next time.
+-- A reader's host loses power, so no leave notice is sent. Its peers can only detect its silence, and while they
+-- consider it healthy, pulls may wait for it. When it is back, its first heartbeats make it healthy again; so do
+-- those of a node that was only cut off, and does not join again. Neither an earlier leave notice nor an earlier
+-- silence counts in the next outage.
 return {
   name = "rotation-lost-without-a-word",
   about = "A silent node counts as unhealthy and then as dead, and as healthy again when it is heard.",

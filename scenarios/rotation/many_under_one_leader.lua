@@ -1,6 +1,6 @@
--- A reader on a scratch volume is replaced again and again, and each of its pods is a new member of consensus. When the
--- leader has heard of 64, it forgets what it knows of those that are members no more. It must keep what it knows of the
--- others: a writer that stalls for a second now and then would seem to have been silent all along.
+-- A reader on a scratch volume is replaced repeatedly, and each of its pods is a new consensus member. Once the leader
+-- has seen 64, it drops its records of former members. It must keep those of current members: otherwise a writer that
+-- sometimes stalls for a second would seem to have been silent all along.
 return {
   name = "rotation-many-under-one-leader",
   about = "A leader that has seen more than sixty members come and go still knows when its voters answered last.",

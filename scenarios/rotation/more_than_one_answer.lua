@@ -1,6 +1,6 @@
--- The only node of a cluster is stopped as soon as two successors have joined, and its disk goes with it. Each
--- lacks more files than an answer can name, so the first answers tell only of the beginning of the manifest. The stop
--- has to go on until the last file is over there, and no longer.
+-- The only node of a cluster is stopped as soon as two successors have joined, and loses its disk. Each successor lacks
+-- more files than one answer can list, so the first answers cover only the start of the manifest. The stop has to last
+-- until the last file is handed over, and no longer.
 return {
   name = "rotation-more-than-one-answer",
   about = "A node hands over all its files to a peer that lacks more than a thousand of them.",

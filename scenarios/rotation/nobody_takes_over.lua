@@ -1,6 +1,6 @@
--- The disks of both readers are full when the writer's pod is evicted from its scratch volume. It cannot hand
--- over what it stored last, however long it waits: it says so, and ends within its grace. The files are lost,
--- and the entries in the manifest name them.
+-- The disks of both readers are full when the writer's pod is evicted from its scratch volume. It cannot hand over its
+-- latest files, however long it waits: it reports that, and exits within its grace period. The files are lost, and
+-- their entries stay in the manifest.
 return {
   name = "rotation-nobody-takes-over",
   about = "A writer leaves while the disks of all readers are full: it ends in time, and its last files are lost.",

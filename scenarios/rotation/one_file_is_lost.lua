@@ -1,6 +1,6 @@
--- The last copy of a file is gone when a rolling update begins. Each pod gets a fresh volume and has to have all files
--- before the next one is replaced: if the lost file counted, the update would end with the first pod, and so would each
--- later one. It is not fetched, or looked for, at the expense of the others either.
+-- The last copy of a file is lost before a rolling update begins. Each pod gets a new volume and needs all files before
+-- the next pod is replaced: if the lost file counted, this and every later update would get stuck at the first pod.
+-- Searching for the lost file must not slow down the other files either.
 return {
   name = "rotation-one-file-is-lost",
   about = "A rolling update onto fresh volumes goes through although nobody has one of the files any more.",

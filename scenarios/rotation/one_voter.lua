@@ -1,9 +1,9 @@
--- voters = 1: one node votes and decides alone, so each registration is as quick as its disk, and the others hold
--- copies of the log. Here every pod is replaced in turn by one of another name with an empty disk. The vote
--- has to move on before its node stops, or the log's only voice is gone for good, though others hold it.
+-- With voters = 1, one node votes and commits alone, so each registration is as fast as its disk, and the others hold
+-- copies of the log. Here every pod is replaced in turn by one with a new name and an empty disk. The vote has to move
+-- before its node stops, or the only voter is lost permanently, although others have the log.
 --
--- An orderly stop moves the vote; a crash cannot. Until the voter is back nothing is registered, and if its
--- disk is lost, nothing ever will be: with more than one node to lose, leave `voters` at five.
+-- A graceful stop moves the vote; a crash cannot. Until the voter is back nothing is registered, and if its disk is
+-- lost, nothing ever will be. So in a cluster of several nodes, leave `voters` at five.
 return {
   name = "one-voter",
   about = "In a cluster with one voter the vote passes on at each stop, so a rotation to pods with empty disks "

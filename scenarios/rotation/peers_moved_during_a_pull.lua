@@ -1,6 +1,6 @@
--- A reader fetches large files from a writer that loses its host in the middle, which closes no connection. Until
--- the time of that try is over, the pods of all other readers are replaced and get new addresses. The next try is
--- dialled where its peer is by then: a dial to each old address would take ten seconds.
+-- A reader fetches large files from a writer whose host fails mid-transfer, which closes no connection. Before that
+-- attempt times out, the pods of all other readers are replaced and get new addresses. The next attempt must dial the
+-- current addresses: each dial to an old one would take ten seconds.
 return {
   name = "peers-moved-during-a-pull",
   about = "A reader finds peers at their new addresses although their pods were replaced while its pull was under way.",

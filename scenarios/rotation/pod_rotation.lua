@@ -36,7 +36,7 @@ return {
       c:check(node:holds_all(), node.id .. " lacks files after the rotation")
     end
 
-    -- Life goes on: the new writer's files reach everyone too.
+    -- The cluster keeps working: the new writer's files are replicated too.
     local more = c:flush{ files = 5, bytes = c.params.bytes }
     c:settle("5m")
     for _, path in ipairs(more) do

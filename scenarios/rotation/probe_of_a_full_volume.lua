@@ -1,6 +1,6 @@
--- A pod moves to another machine with its volume, whose cache is cold. Reading all files takes longer than its startup
--- probe allows, so Kubernetes kills it, again and again. What one life has read, the next one does not read again, and
--- so it gets ready. Meanwhile a file has rotted that the first life had found intact: that shows soon afterwards.
+-- A pod moves to another Node with its volume, so the cache is cold. Reading all files takes longer than its startup
+-- probe allows, so Kubernetes kills it repeatedly. Each process skips the files that earlier ones verified, so the pod
+-- finally gets ready. Meanwhile a file that the first process verified is corrupted, which is detected soon after.
 return {
   name = "rotation-probe-of-a-full-volume",
   about = "A pod that is killed while it checks its files goes on where it was, and finds damage that came "

@@ -1,5 +1,5 @@
--- Who has nothing to hand over does not keep a rollout waiting: not for a list of its files, not for a question
--- about each of them, and not for a pod that left a moment ago and that newer pods still take for healthy.
+-- A node with nothing to hand over must not delay a rollout: not by listing its files, not by asking about each of
+-- them, and not by waiting for a pod that has just left and that newer pods still consider healthy.
 return {
   name = "rotation-quick-farewell",
   about = "Every pod of a cluster at rest stops once its small files are verified, also one that has just taken the place of another.",

@@ -1,6 +1,6 @@
--- An operator in a hurry: every pod is replaced by a new one with an empty disk, the next as soon as
--- the last is ready, faster than silence tells that a voter is gone. Consensus has to take the
--- leave notices at their word, or it hands its votes to pods that no longer run.
+-- Every pod is replaced by a new one with an empty disk, each as soon as the previous one is ready. That is
+-- faster than a timeout can show that a voter is gone. Consensus has to act on the leave notices, or it gives
+-- votes to pods that no longer run.
 return {
   name = "quick-replace",
   about = "Every pod is replaced within seconds, faster than a time-out would show: votes pass on at each "

@@ -1,5 +1,5 @@
--- While a writer is away a reader votes in its place, and comes to lead. A leader cannot take its own vote, so when the
--- writer is back the reader has to hand over first. All this happens twice in the same process.
+-- While a writer is away, a reader votes in its place and becomes the leader. A leader cannot remove its own vote, so
+-- when the writer is back the reader has to hand over leadership first. All this happens twice in the same process.
 return {
   name = "rotation-reader-gives-way",
   about = "A reader that leads hands over when the writer returns whose vote it has, and does so again the next time.",

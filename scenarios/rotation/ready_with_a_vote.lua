@@ -1,4 +1,4 @@
--- A cluster grows from one pod to three, and as soon as the new ones are ready, the first is lost with its machine.
+-- A cluster grows from one pod to three, and as soon as the new ones are ready, the first is lost with its host.
 --
 -- The leader gives out votes one at a time, a moment after a node joined. Were the new pods ready before that, the
 -- lost pod would have had the only vote, and two running pods could never register a file again.
@@ -7,7 +7,7 @@ return {
   about = "A cluster that has just grown to three pods survives the loss of its first one.",
   phase = 3,
   cluster = { writers = 1, readers = 0 },
-  storage = { sync = "20ms" }, -- each vote is an entry of the log, and takes as long
+  storage = { sync = "20ms" }, -- each new vote is a log entry, and takes one sync
 
   run = function(c)
     c:flush{ files = 3, bytes = "64KiB" }

@@ -1,6 +1,6 @@
--- Two of three pods are gone, and the last one takes data in that nobody else can have. Its operator would rather have the
--- sender keep it: after half a minute without a leader the pod refuses new files. It says so, it keeps what it
--- had accepted, and it takes files again as soon as somebody leads.
+-- Two of three pods are gone, and the last one accepts data that it cannot replicate. Its operator prefers that the
+-- sender keeps such data: after half a minute without a leader the pod refuses new files. It gives the reason, keeps
+-- the files that it had accepted, and accepts files again as soon as there is a leader.
 return {
   name = "rotation-refuses-without-a-leader",
   about = "With `flush_leader_timeout` a writer without a majority refuses new files after that time, and "

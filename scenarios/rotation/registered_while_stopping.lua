@@ -1,6 +1,6 @@
 -- A writer without a vote flushes a file while the leader is cut off from the voters, and is stopped right after. The
--- registration lies in the leader's log and is committed seconds later. The disk goes with the pod, so the stop has to
--- wait for the registration, and then for somebody who takes the file.
+-- registration is in the leader's log and is committed seconds later. The disk is lost with the pod, so the stop has to
+-- wait for the registration, and then for a peer to fetch the file.
 return {
   name = "rotation-registered-while-stopping",
   about = "A stop that begins while nothing can be registered waits until the last files are, and hands them over.",

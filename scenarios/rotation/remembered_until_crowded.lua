@@ -1,5 +1,5 @@
--- The machine of a reader is lost. After a minute it is no member of consensus any more, but its record stays for a day:
--- it may come back with the last copy of a file. Only when the node table grows long do ten minutes of silence suffice.
+-- A reader's host is lost. After a minute it is no longer a consensus member, but its record stays for a day, since it
+-- may return with the last copy of a file. Only in a crowded node table is it dropped after ten minutes of silence.
 return {
   name = "rotation-remembered-until-crowded",
   about = "The record of a lost node outlasts ten minutes of silence, unless the node table is crowded.",

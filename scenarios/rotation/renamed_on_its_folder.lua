@@ -1,8 +1,8 @@
--- A pod is killed and comes back under a new name with its old volume, and so with the old raft id; nobody
--- took the old name out. When it leads, everybody looks up the leader's address by that raft id: whoever
--- takes the wrong entry sends its registrations to a pod that is gone, until the old name is removed. Nor do
--- the times of the two joins tell which is the right one: the old pod's host was four minutes fast, which is
--- allowed, so the dead pod seems to have joined last. The log knows the order.
+-- A pod is killed and returns under a new name with its old volume, and so with the old raft id; the old name is
+-- still listed. When it leads, the others look up the leader's address by that raft id. A node that picks the
+-- wrong entry sends its registrations to a dead pod until the old name is removed. The join times do not help:
+-- the old pod's clock was four minutes fast, which is allowed, so the dead pod seems to have joined last. Only
+-- the order in the log is reliable.
 return {
   name = "renamed-on-its-folder",
   about = "A pod returns under another name on its old volume and leads; registrations go to the new name.",
@@ -12,7 +12,7 @@ return {
   run = function(c)
     local old = c:node("writer-1")
     old:clock{ skew = c.params.skew }
-    old:restart{ down = "2s" } -- and joins by that clock
+    old:restart{ down = "2s" } -- it joins again with the fast clock
     c:wait(function() return old:ready() end, "1m", "the old pod is not ready")
     c:flush{ files = c.params.files }
     c:settle("1m")

@@ -1,6 +1,6 @@
--- A rotation waits for a pod; meanwhile somebody else gives that pod a new name (a drained host, an
--- impatient operator). The rotation has to go on with whoever took the pod's place: the old name never
--- comes back, and a controller that waits for it blocks the rotation for ever.
+-- While a rotation waits for a pod, that pod is replaced by one with a new name (a drained host, an impatient
+-- operator). The rotation has to continue with the successor: the old name never comes back, and a controller that
+-- waited for it would block the rotation forever.
 return {
   name = "replaced-meanwhile",
   about = "The scenario replaces pods during a rotation, which goes on with their successors.",

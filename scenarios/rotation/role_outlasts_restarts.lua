@@ -1,6 +1,6 @@
--- The primary writer is restarted again and again, each time for less than the interval of the health checks. At most
--- one check finds it absent, and such checks do not add up. Only a longer absence moves the role, and it does not move
--- back. The heir may miss its very first check: those that its predecessor missed do not count.
+-- The primary writer is restarted repeatedly, each time for less than the health check interval. At most one check in a
+-- row fails, and such failures do not add up. Only a longer absence moves the role, and it does not move back. The
+-- successor may miss its very first check: the failed checks of its predecessor do not count against it.
 return {
   name = "rotation-role-outlasts-restarts",
   about = "A role stays with a holder that is often away for a moment, and moves for good when it is away for longer.",

@@ -1,6 +1,6 @@
--- A rolling update as Kubernetes does it: every pod in turn is stopped, waits, and comes back on its
--- own disk under a new address, while the writer keeps flushing. Nothing may be lost and nobody may
--- end up behind: this is an ordinary Tuesday.
+-- This is a rolling update as Kubernetes does it: every pod in turn is stopped, waits, and comes back on its own
+-- disk with a new address, while the writer keeps flushing. It is a routine operation, so no file may be lost
+-- and no node may end up behind.
 return {
   name = "rolling",
   about = "Every pod is restarted in turn under load, as in a rolling update, and no file is lost or missing.",

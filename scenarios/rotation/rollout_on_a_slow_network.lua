@@ -1,6 +1,6 @@
--- Pods on scratch volumes are exchanged one after the other while the writers take files in, and the network is
--- so slow that the newest files are always on their way. Each pod has to send them before it goes; with one of
--- them lost, no later pod would ever become ready, and the rollout would stand still.
+-- Pods on scratch volumes are replaced one after the other while the writers ingest files. The network is so slow that
+-- the newest files are always in transit. Each pod has to hand them over before it exits; if one were lost, no later
+-- pod would become ready, and the rollout would be stuck.
 return {
   name = "rotation-rollout-on-a-slow-network",
   about = "A rollout onto new scratch volumes under load keeps every file, though the network is slow.",

@@ -1,8 +1,8 @@
--- A cluster that grew for a while becomes small again: ten readers join, and are stopped for good one
--- right after another. Some of them vote. Those that stay must keep a quorum, although ten of twelve are
--- gone and none of them comes back: a voter goes when the others can do without it.
+-- A cluster grows and shrinks again: ten readers join, and are stopped permanently in quick succession. Some of them
+-- vote. The remaining nodes must keep a quorum, although ten of twelve are gone and none comes back: a voter leaves
+-- only when the others can do without it.
 --
--- An orchestrator takes more time between two pods: gap=2s.
+-- An orchestrator waits longer between two pods; `--set gap=2s` models that.
 return {
   name = "scale-down",
   about = "Ten readers of twelve nodes are stopped for good, one right after another; the remaining two have a "

@@ -1,6 +1,6 @@
--- Three writers on scratch volumes take files in. At night two of them are removed, one after the other, and in
--- the morning they come back with empty volumes. A pod that is removed takes its volume along, so what it stored
--- last has to be elsewhere before it goes; the second one also has what the first one handed over.
+-- Three writers on scratch volumes ingest files. At night two of them are removed, one after the other, and in the
+-- morning they return with empty volumes. A removed pod loses its volume, so its latest files have to be on another
+-- node before it exits. The second pod also holds the files that the first one handed over.
 return {
   name = "rotation-scratch-scale-in",
   about = "Of three writers on scratch volumes two are removed right after a flush, and come back: every file stays.",

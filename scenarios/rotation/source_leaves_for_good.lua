@@ -1,5 +1,5 @@
--- A pod is replaced while a new reader copies a file from it over a slow line. Its address goes with it at once, and so
--- does all that still waits for the line. The reader learns of the end by the goodbye alone, if that is not lost too.
+-- A pod is replaced while a new reader copies a file from it over a slow link. Its address disappears at once, along
+-- with all data still queued for the link. Only the leave notice informs the reader, so it must not be lost too.
 return {
   name = "rotation-source-leaves-for-good",
   about = "The goodbye of a pod whose address goes with it arrives, and transfers from it go on elsewhere in seconds.",
@@ -11,14 +11,14 @@ return {
     local source = c:node("writer-1")
     local path = source:flush{ bytes = "512KiB" }[1]
     c:settle("1m")
-    c:transfer_leader(c:node("reader-1")) -- else handing on the lead would give the goodbye its time
+    c:transfer_leader(c:node("reader-1")) -- otherwise the handover would give the leave notice time to arrive
     local reader = c:add{}
     c:sleep("1s..3s")
     c:check(not reader:has(path), "the copy is not under way any more")
     source:replace{ identity = "new", volume = "keep" }
     c:wait(function() return not source:up() end, "1m", "the old pod ends")
     local ended = c:now()
-    c:sleep("500ms") -- seconds later the leader would tell of it too
+    c:sleep("500ms") -- check before the leader reports the departure too, seconds later
     c:check(reader:members()[source.id] == "leaving", "the goodbye was lost")
     c:wait(function() return reader:has(path) end, "5m", "the reader has the file")
     c:check(c:now() - ended < 15, "the copy took another " .. (c:now() - ended) .. " s")

@@ -1,6 +1,6 @@
--- An update of a StatefulSet with three nodes: one after another, the last one first, is stopped in order, started again on
--- its disk, and must be ready before the next one's turn. Meanwhile the writer is given ten files a second, at no fixed
--- pace: else it would beat with that of the heartbeats. tests/uv/real_and_simulated.sh plays the same story with real
+-- A StatefulSet of three nodes is updated: each node, the last one first, is stopped gracefully, restarted on its disk,
+-- and must be ready before the next one's turn. Meanwhile the writer gets ten files a second, at random intervals so
+-- that they do not fall into step with the heartbeats. tests/uv/real_and_simulated.sh runs the same scenario with real
 -- processes, and compares the lag.
 return {
   name = "stateful-set",
@@ -25,7 +25,7 @@ return {
       local node = c:node(id)
       c:sleep(c.params.calm)
       node:restart{ down = c.params.down, grace = "45s" }
-      c:sleep("200ms") -- from one probe to the next
+      c:sleep("200ms") -- the interval between two probes
       c:wait(function() return node:ready() end, "1m", id .. " is ready again")
     end
     c:wait(function() return flushed == c.params.files end, "5m", "all files are flushed")

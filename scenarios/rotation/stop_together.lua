@@ -1,7 +1,7 @@
--- A deployment is exchanged with its pods in parallel: two new nodes join, and when they hold everything, all
--- nodes of before are stopped for good in the same moment, the leader and every voter among them. Each
--- asks for leave before it goes, so the two that stay have got the votes by then, and register what is
--- flushed next.
+-- All pods of a deployment are replaced in parallel: two new nodes join, and when they have all
+-- files, all old nodes are stopped permanently at the same moment, including the leader and every
+-- voter. Each asks for permission before it leaves, so the two new nodes have the votes by then,
+-- and can register the next flush.
 return {
   name = "stop-together",
   about = "All voters are stopped at the same moment and do not return; the two remaining nodes take over "

@@ -1,6 +1,6 @@
--- A writer dies while its files are on their way to the readers, comes back, and is evicted the moment it runs
--- again: its host is being drained. The new life has flushed nothing, and knows nothing of what it owes; the
--- files on its disk are the only copies all the same.
+-- A writer dies while its files are being copied to the readers. It restarts and is evicted at once, because its
+-- host is being drained. The new process has flushed nothing and has no record of unreplicated files, yet the files
+-- on its disk are the only copies.
 return {
   name = "rotation-stopped-after-a-crash",
   about = "A writer is evicted right after its restart, and hands over the files that an earlier life stored.",

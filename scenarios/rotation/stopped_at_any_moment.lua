@@ -1,7 +1,7 @@
--- A pod is deleted again and again, each time a little later after its start: while it joins, waits for its barrier,
--- walks, pulls, pauses between attempts, and keeps deleted files for their grace. Files come and go meanwhile, and its
--- line is slow, so commits reach it in every step of the stop. An impatient operator repeats each order.
--- Whatever was under way must end with the stop, and nothing new may begin.
+-- A pod is deleted repeatedly, each time a little later after its start: while it joins, waits for its barrier, walks
+-- the manifest, pulls, backs off, and keeps deleted files for their grace period. Files are added and deleted
+-- meanwhile, and its link is slow, so commits reach it in every step of the stop. Each stop is requested twice. All
+-- work in progress must end with the stop, and no new work may begin.
 return {
   name = "rotation-stopped-at-any-moment",
   about = "A node is told twice to stop, at many moments of its start and under load: it ends in time and leaves "

@@ -1,5 +1,5 @@
--- A pod is deleted in the moment in which it starts, as when a second rollout overtakes the first. Its join is on its way
--- into the log. A goodbye that overtook the join would be forgotten when the join is applied.
+-- A pod is deleted just as it starts, as when a second rollout overtakes the first. Its join is not committed yet. A
+-- leave notice that overtook the join would be forgotten when the join is applied.
 return {
   name = "rotation-stopped-while-joining",
   about = "A node that is stopped while its join is being committed counts as having left, not as dead.",

@@ -1,5 +1,5 @@
--- A rollout without a probe ends both old pods before a new one has joined. The first has left, so the second
--- is alone with the files, on a volume that goes with it. The log is kept elsewhere ("ideal").
+-- A rollout without a probe stops both old pods before a new one has joined. The first has left, so the second has the
+-- only copies, on a volume that is lost with it. The log is kept outside the nodes ("ideal").
 return {
   name = "rotation-successor-joins-late",
   about = "A node whose last peer has just left waits for a successor, and hands its files over to it.",

@@ -1,6 +1,6 @@
--- A cluster that is never the same for long: each of its five pods in turn loses its name and its
--- volume, and then all of them again, ten times over. No node and no disk of the beginning is left,
--- yet consensus goes on and every file ever flushed is there: this is what membership is for.
+-- Each of five pods in turn is replaced by one with a new name and an empty volume, and that is repeated for ten
+-- rounds. No original node or disk is left, yet consensus keeps working and every file that was ever flushed still
+-- exists. This is the purpose of the membership protocol.
 return {
   name = "ten-times",
   about = "Every pod is replaced ten times by one with an empty disk: no file is lost, and the cluster is "
@@ -12,7 +12,7 @@ return {
 
   run = function(c)
     local flushed = {}
-    local victim -- whose disk goes next: what only it has would go with it
+    local victim -- the node that loses its disk next; it gets no flushes, which could be lost with it
     local is_rotating = true
     c:go(function()
       while is_rotating do

@@ -1,5 +1,5 @@
--- An operator upgrades Arc as always, pod by pod. From 26.09.2 on joins and heartbeats are signed in another
--- way: the old leader lets no new pod in, so the rollout gets stuck, and the summary names the releases.
+-- An operator upgrades Arc as usual, pod by pod. From 26.09.2 on, joins and heartbeats are signed differently: the old
+-- leader admits no new pod, so the rollout gets stuck, and the summary names the releases.
 return {
   name = "rotation-to-arc-26-09-rolling",
   about = "A rolling upgrade from `arc` to `arc-26.09` gets stuck at its first pod, because the releases make "

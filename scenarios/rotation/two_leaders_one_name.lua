@@ -1,5 +1,5 @@
--- The pod of the leader is deleted by force, and its kubelet never hears of that; the network is fine. So the second
--- pod asks its own namesake to let it in. Both take files. Then the new one dies, and the old one carries on.
+-- The leader's pod is force-deleted, and its kubelet never learns of that; the network is fine. So the new pod asks a
+-- leader of the same name to admit it. Both flush files. Then the new one dies, and the old one carries on.
 return {
   name = "two-leaders-one-name",
   about = "A second pod joins with the name of the leader, which runs on; both write, and either may end.",

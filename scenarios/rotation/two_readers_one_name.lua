@@ -1,6 +1,6 @@
--- A reader's machine is cut off. Its pod is deleted by force and starts elsewhere under the same name, while the old
--- process runs on. When the network heals, the two must not take the name from each other for ever. Later the old
--- one is stopped, and its goodbye must not count for the new one.
+-- A reader's host is cut off. Its pod is force-deleted and starts elsewhere under the same name, while the old process
+-- keeps running. When the network heals, the two must not keep taking the name from each other. Later the old one is
+-- stopped, and its leave notice must not be applied to the new one.
 return {
   name = "two-readers-one-name",
   about = "A reader runs on behind a partition while a second pod of its name starts; both stay members.",

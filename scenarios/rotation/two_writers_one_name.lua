@@ -1,5 +1,5 @@
--- A writer is cut off and takes files, while a second pod gets its name. Back again, it goes on under an alias. The
--- registrations that it queued before still name the former origin, and the leader has to take them.
+-- A writer is cut off and flushes files, while a second pod gets its name. When it reconnects, it continues under an
+-- alias. Its queued registrations still have the old name as their origin, and the leader has to accept them.
 return {
   name = "two-writers-one-name",
   about = "A writer that lost its name behind a partition has the files registered that it took there.",
@@ -14,7 +14,7 @@ return {
     local new = c:add{ id = old.id }
     c:wait(function() return new:ready() end, "2m", "the second pod is ready")
     local a = c:attacker{ on_path = { old, "all" } }
-    a:drop{ type = "ForwardApply" } -- so that none gets through under the name
+    a:drop{ type = "ForwardApply" } -- so that no registration gets through under the old name
     c.net:heal()
     c:wait(function() return old.goes_by ~= old.id end, "1m", "the first pod takes an alias")
     a:stop()

@@ -1,7 +1,7 @@
--- One reader is being rescheduled when another loses its disk, and with it its vote. The one that is
--- away comes back at once, the other as a new member: with the writer they are a majority at any time
--- but for half a second. If the leader counts the dead vote as one to rely on, because it was heard a
--- moment ago, it puts out the reader that came back, and nobody can ever be elected again.
+-- One reader is being rescheduled when another loses its disk, and with it its vote. The first returns at once,
+-- the second as a new member; with the writer they are a majority except for half a second. If the leader relied
+-- on the lost vote because that node answered a moment ago, it would remove the reader that came back, and no
+-- leader could ever be elected again.
 return {
   name = "vote-lost-in-a-rotation",
   about = "A reader loses its disk, and so its vote, while another is restarted: the remaining voters are "
@@ -19,7 +19,7 @@ return {
     c:node("reader-1"):replace{ identity = "stable", volume = "lost", grace = "0s",
                                 start_delay = "50ms" }
     c:sleep("200ms") -- the new reader has asked to join
-    c.net:refuse("writer-1") -- the other one answers consensus before its own join gets through
+    c.net:refuse("writer-1") -- reader-2 answers consensus messages before its own join gets through
     c:sleep("1500ms")
     c.net:refuse("writer-1", false)
     c:sleep("10s")

@@ -1,10 +1,10 @@
--- Three writers on machines of their own, six readers on spot instances, and an ordinary rolling update of the
--- writers. Each is away for longer than a crash goes unnoticed, so a reader votes in its place. A while
--- later the spot instances are withdrawn, all at once. Five nodes vote, and writers come first: when they
--- are back they get their votes back, so three of five are up and the cluster goes on. Were the votes left
--- where the update put them, it would stand still with every writer running.
+-- Three writers run on their own hosts and six readers on spot instances. The writers get an ordinary rolling
+-- update. Each is down long enough to count as failed, so a reader votes in its place. Later all spot instances are
+-- reclaimed at once. Five nodes vote, and writers have priority: they get their votes back when they return, so
+-- three of five voters are up and the cluster keeps working. If the votes stayed where the update put them, it would
+-- be stuck with every writer running.
 --
--- Withdrawn right after the update, the readers still have the votes: calm=0s.
+-- With `--set calm=0s` the readers are reclaimed right after the update, while they still have the votes.
 return {
   name = "votes-return",
   about = "After a rolling update the writers vote again, so the cluster survives the loss of all readers.",
@@ -21,7 +21,7 @@ return {
     c:wait(function() return c:leader() ~= nil end, "1m", "all writers are up, and nobody leads")
     local before = #c:manifest()
     c:flush{ files = 5, bytes = "64KiB" }
-    c:settle("5m") -- a pull may try each reader first: nobody knows yet that they are gone
+    c:settle("5m") -- a pull may try each reader first, since their failure is not yet detected
     c:check(#c:manifest() == before + 5, "what was flushed afterwards is not registered")
   end,
 }

@@ -1,6 +1,6 @@
--- All pods of a cluster are exchanged while a writer takes in a file a second. In older releases some of these files stay on
--- the writer that took them: their registration was tried once, in a moment without a leader. Nobody else gets them,
--- and without a persistent volume they are gone with the pod. Who stops writing ten seconds before loses nothing.
+-- All pods are replaced while a writer ingests a file per second. In older releases some files stay on the writer that
+-- stored them, because their only registration attempt came while there was no leader. No other node gets them, and
+-- without a persistent volume they are lost with the pod. Pausing writes ten seconds before avoids the loss.
 return {
   name = "rotation-written-during-a-rotation",
   about = "Files that are written during a rotation reach all nodes; in older releases some stay where they were "

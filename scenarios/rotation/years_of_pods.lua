@@ -1,8 +1,8 @@
--- Each batch job and each pod with a name of its own leaves that name in the cluster's node table. A node
--- knows a thousand others; when that many names had come and gone, the next pod got every file and was
--- ready, and nobody took a file from it. And a cluster that had been well for years no longer knew its own
--- members after an ordinary restart. So current members take precedence over departed pods, and the table
--- forgets those after a day, or sooner when it grows long.
+-- Every batch job and uniquely named pod leaves its name in the cluster's node table, and a node can track only a
+-- thousand peers. If departed pods filled that limit, a new pod would get every file and be ready, but no peer
+-- would fetch from it; and a cluster that had run well for years would no longer know its own members after an
+-- ordinary restart. So current members take precedence over departed pods, and the table drops departed pods after
+-- a day, or sooner when it is crowded.
 return {
   name = "years-of-pods",
   about = "After a thousand pods that came and went a new writer registers its files, also when every node was "
@@ -14,7 +14,7 @@ return {
   limit = "3h",
 
   run = function(c)
-    for i = 1, c.params.names do -- as joins leave them
+    for i = 1, c.params.names do -- add records like those that joins leave behind
       local id = "job-" .. i
       c:leader():propose{ type = "AddNode", node = { id = id, name = id, role = "reader", cluster_name = "prod",
         address = "", state = "healthy", version = "x", core_count = 1 } }
@@ -25,7 +25,7 @@ return {
     c:settle("2m")
     c:check(#c:manifest() == c.params.files, "the new writer's files are not registered")
 
-    c:truncate_log() -- so that the restarted read the table from a snapshot, by name
+    c:truncate_log() -- so that restarted nodes load the table from a snapshot, ordered by name
     c:rotate{}
     for _, writer in ipairs(c:writers()) do writer:flush{ files = c.params.files } end
     c:settle("2m")

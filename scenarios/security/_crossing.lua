@@ -1,5 +1,5 @@
--- Counts, by message type, the pairs of nodes between which a message of one cluster reaches the other.
--- Listeners on all paths take the first of each type; they change nothing.
+-- Counts, by message type, the pairs of nodes between which a message of one cluster reaches the other. Passive
+-- listeners on all links capture the first message of each type.
 return function(c, from, to, types)
   local seen = {}
   for _, x in ipairs(from:nodes()) do

@@ -1,5 +1,5 @@
--- One kind of hostile answer, judged. writer-1, the origin, lies; reader-1 holds its files honestly;
--- reader-2, which slept through them, starts and asks.
+-- Helpers that test one kind of hostile answer. writer-1, the origin, lies; reader-1 has honest copies of its files;
+-- reader-2, which was down while they were written, starts and requests them.
 local M = {}
 
 local function sum_of(c, paths)
@@ -11,7 +11,7 @@ local function sum_of(c, paths)
   return bytes
 end
 
--- Counts what reader-2 asks of writer-1, and keeps the answers that are acks at all.
+-- Counts the requests of reader-2 to writer-1, and keeps the first answer that is a well-formed ack.
 local function listen(c, saw)
   local liar, reader = c:node("writer-1"), c:node("reader-2")
   local a = c:attacker{ on_path = { liar, reader } }
@@ -54,8 +54,8 @@ local function round(c, kind, options)
   return saw
 end
 
--- Until the liar was asked; gives what reader-2 saw of it: .asked, .ack (the first), .took_s, .size_bytes
--- (of the files), and how far each counter of the puller moved.
+-- Repeats rounds until the liar was asked. Returns what reader-2 saw: .asked, .ack (the first), .took_s, .size_bytes
+-- (of the files), and the change of each puller counter.
 function M.ask(c, kind, options)
   for _ = 1, 10 do
     local saw = round(c, kind, options)

@@ -1,5 +1,5 @@
--- A chart fills the second secret from a value that is not set, and leaves a blank. That is no secret: whoever guesses
--- it gets nothing.
+-- A chart fills the second secret from an unset value, which leaves a single space. That must not count as a secret: an
+-- attacker who guesses it gets nothing.
 return {
   name = "security-blank-second-secret",
   about = "A second secret of blanks counts as none: requests that are signed with it are refused.",

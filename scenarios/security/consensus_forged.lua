@@ -1,5 +1,5 @@
--- Votes, entries and orders to stand for election, from somebody without the secret, with terms far above
--- the cluster's. None of them may reach the library: the leader stays, and ingest goes on.
+-- An attacker without the secret sends RequestVote, AppendEntries and TimeoutNow with terms far above the cluster's.
+-- None of them may reach the consensus library: the leader stays, and ingest continues.
 return {
   name = "security-consensus-forged",
   about = "Forged consensus messages of an attacker without the secret change no term and no leader.",

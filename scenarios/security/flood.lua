@@ -1,5 +1,5 @@
--- Somebody without the secret opens connections as fast as it can: silent ones, garbage, frames that grow by
--- a byte a second. Each may hold a slot for ten seconds. Ingest goes on, and afterwards nothing is left.
+-- An attacker without the secret floods a node with connections: silent ones, garbage, frames that grow by a byte a
+-- second. Each may hold a slot for ten seconds. Ingest continues, and afterwards no resource is leaked.
 return {
   name = "security-flood",
   about = "Thousands of silent, garbage or slow connections of a stranger slow registrations down for a while, "

@@ -1,6 +1,6 @@
--- A stranger and a member send requests of every kind that are refused, for every reason, before and after their MAC is
--- checked: to the leader, and to a follower that has lost files and fails to read others for a while. They hang
--- up, reset, repeat themselves or wait. No refusal may leave a connection, slot, buffer or entry of a table behind.
+-- An unauthenticated peer and a member send every kind of request that is refused, before or after the MAC check, to
+-- the leader and to a follower that has lost files and has read errors for a while. The senders close, reset, repeat or
+-- wait. No refusal may leak a connection, slot, buffer or table entry.
 return {
   name = "security-flood-refused",
   about = "Floods of requests that are refused for all kinds of reasons leave nothing behind.",

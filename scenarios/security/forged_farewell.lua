@@ -1,6 +1,6 @@
--- A stopping node leaves when the others say that they have its files. An attacker on the path says so in their
--- name, and the only copies would go with the pod's scratch volume. No forged answer counts, so the node asks
--- until a true one comes.
+-- A stopping node exits when its peers confirm that they have its files. An on-path attacker forges that confirmation,
+-- so the only copies would be lost with the pod's scratch volume. A forged answer must not count: the node keeps
+-- asking until a real one arrives.
 return {
   name = "security-forged-farewell",
   about = "An attacker tells a stopping writer that the others have its files; it stays until they do.",

@@ -1,6 +1,6 @@
--- The same, but the leadership moves in between. The new leader has never seen the nonce: it was told to the
--- old one. A command that says whom it is for is worth nothing here; one that does not is taken once more,
--- and a file that retention deleted is registered again, with nobody left who has it.
+-- As in forward_replayed.lua, but the leader changes in between, and the new leader has never seen the nonce. A command
+-- that names its recipient is refused there. One that does not is accepted again, and a file that retention deleted is
+-- registered again, although no node has it.
 return {
   name = "security-forward-at-new-leader",
   about = "A forwarded command that the old leader has carried out is not carried out again by the next one.",

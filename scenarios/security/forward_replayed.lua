@@ -1,6 +1,6 @@
--- A registration travels to the leader as a signed command. Retention deletes the file; then somebody repeats
--- the command, at once, again and again, and after nearly as long as its stamp is good. Were it taken once
--- more, the deleted file would be back in the manifest, and no query would ever be complete again.
+-- A registration is forwarded to the leader as a signed command. Retention deletes the file; then an attacker replays
+-- the command, at once and repeatedly while its timestamp is still valid. If it were accepted again, the deleted file
+-- would be back in the manifest, and no query would ever be complete again.
 return {
   name = "security-forward-replayed",
   about = "A forwarded command is carried out once: a replay is refused, and registers no deleted file again.",

@@ -1,6 +1,6 @@
--- A stranger sends what is no request: lengths just outside the limits and far outside, every type byte that no request
--- has, JSON that is none. Each is answered at once by closing the connection. A frame as long as a frame may be is
--- waited for, and costs no memory until its bytes come.
+-- An unauthenticated peer sends invalid frames: lengths just outside and far outside the limits, every type byte that
+-- is not a request, and malformed JSON. The node closes the connection at once each time. It does wait for a frame of
+-- the maximum length, and allocates no memory for it until its bytes arrive.
 local LENGTH_MAX = 1048576
 local REQUESTS = { [0x01] = true, [0x04] = true, [0x06] = true, [0x20] = true, [0x30] = true }
 

@@ -1,6 +1,6 @@
--- Heartbeats and joins pass all the time, signed over the same fields as a goodbye. An attacker takes the
--- nonce, stamp and MAC of one of them for a goodbye. Where the kind of message is not under the MAC, that
--- is believed: phases 2 and 3 sign joins and goodbyes alike, and know no label.
+-- Heartbeats and joins are frequent, and are signed over the same fields as a leave notice. An attacker reuses the
+-- nonce, timestamp and MAC of one of them in a leave notice. That works if the MAC does not cover the message type:
+-- phases 2 and 3 sign joins and leave notices alike, without a type label.
 return {
   name = "security-heartbeat-as-leave",
   about = "The MAC of a heartbeat or join is not valid for a leave notice; in phases 2 and 3 it is, and "
@@ -30,7 +30,7 @@ return {
       a:send(writer, { type = "LeaveNotify", node_id = f.node_id, reason = "bye", auth_nonce = f.auth_nonce,
         auth_timestamp = f.auth_timestamp, auth_hmac = f.auth_hmac })
     end
-    -- Whoever is believed to have left gets no more of the log, until it joins anew.
+    -- A node that is believed to have left receives no more log entries until it joins again.
     c:sleep("1s")
     local paths = c:flush{ files = 2 }
     c:sleep("2s")

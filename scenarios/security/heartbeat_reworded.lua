@@ -1,7 +1,7 @@
--- A heartbeat's MAC covers who sent it and when, but not the state that it reports, and nobody in particular is its
--- addressee. Somebody without the secret, who sees one link between the primary writer and a reader, shows each
--- heartbeat from there to the leader, with "leaving" in it. Where that is believed the writer loses its role, and
--- readers stop asking it for files. Who really leaves says so in a notice that is signed as one.
+-- A heartbeat's MAC covers its sender and time, but neither the reported state nor a recipient. An attacker without the
+-- secret taps the link between the primary writer and a reader, and relays each heartbeat to the leader with the state
+-- "leaving". If the leader believes that, the writer loses its role, and readers stop asking it for files. A node that
+-- really leaves sends a signed leave notice.
 return {
   name = "security-heartbeat-reworded",
   about = "An attacker who changes the heartbeats of the primary writer cannot take it out of service; in "
@@ -14,7 +14,7 @@ return {
 
   run = function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
-    c:transfer_leader(c:nodes{ votes = true }[2]) -- neither of the two
+    c:transfer_leader(c:nodes{ votes = true }[2]) -- the leader is neither end of the tapped link
     c:sleep("20s")
     local leader = c:leader()
     c:check(leader ~= writer and leader ~= reader, "the story lost its point: the leader is on the link")

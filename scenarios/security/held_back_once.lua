@@ -1,6 +1,6 @@
--- The same request, delivered late but in time by somebody else than its sender: nothing on the wire can tell
--- that from a slow network, so it may be served. Once: the second delivery is a replay, wherever it comes
--- from, and however close together the two are.
+-- An attacker holds a request back and delivers it late, while it is still valid. The server cannot distinguish that
+-- from a slow network, so it may serve the request, but only once: a second delivery is a replay, wherever it comes
+-- from and however soon it follows.
 return {
   name = "security-held-back-once",
   about = "A request that an attacker held back is answered at most once while it is fresh, however often it "

@@ -1,5 +1,5 @@
--- A transfer breaks off half-way, so its rest is asked for with an offset; the peer answers that no such
--- offset exists. The puller may forget what it has staged. It must not loop, nor touch a published file.
+-- A transfer breaks off half-way, so the rest is requested with an offset; the peer answers that no such offset exists.
+-- The puller may discard what it has staged. It must not loop, nor touch a published file.
 return {
   name = "security-hostile-bad-offset-lie",
   about = "A member that falsely refuses offsets costs a reader at most a partial file: published files stay, "

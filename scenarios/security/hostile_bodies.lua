@@ -1,6 +1,6 @@
--- A member's ack is right, or right for another file, and its bodies are not: changed, forged as a whole,
--- too short, too long. A reader that asks it first must notice by the manifest's hash alone, publish
--- nothing of it, and have the files from an honest peer within a second. Afterwards the member's lies are over.
+-- A hostile member sends a plausible ack, and then a body that is corrupted, entirely forged, too short or too long. A
+-- reader that asks it first must detect that by the manifest's hash alone, publish none of it, and get the files from
+-- an honest peer within seconds. Afterwards the member stops lying.
 local hostile = require "_hostile"
 return {
   name = "security-hostile-bodies",

@@ -1,6 +1,6 @@
--- The origin of some files has the secret and serves wrong bytes. Two readers got the files in time; a
--- third one is born now, and asks the origin first. Every body that it takes from there must fail by
--- its hash, nothing of it may become visible, and the honest copies must be found within the attempts.
+-- The origin of some files has the secret and serves wrong bytes. Two readers got the files earlier; a third one joins
+-- now, and asks the origin first. Every body from the origin must fail its hash check and stay invisible, and the pull
+-- must find an honest copy within its attempts.
 return {
   name = "security-hostile-corrupt-body",
   about = "A member that serves wrong bytes costs retries, but no file; older releases ask it until they give "

@@ -1,5 +1,5 @@
--- Every way to answer a fetch badly, one after another, and one honest holder beside the liar. Each new
--- reader must get every file, whatever it was told first; nothing may stay open or staged at the end.
+-- A hostile member answers fetches in every wrong way, one after another, while an honest peer has the same files. Each
+-- new reader must get every file, whatever answer it got first; nothing may stay open or staged at the end.
 return {
   name = "security-hostile-every-kind",
   about = "A hostile member answers in every wrong way, one after another, and each new reader still gets "
@@ -21,7 +21,7 @@ return {
       c:flush{ files = c.params.files, bytes = "1KiB..400KiB" }
       c:settle("2m")
       writer:hostile{ kind = kind, after_bytes = c.rng:chance(0.5) and "1B..1KiB" or nil }
-      -- Another new reader comes when this one asked an honest holder first and got everything there.
+      -- Try another new reader if this one asked an honest holder first and got every file there.
       for try = 1, 5 do
         local asked = 0
         local fresh = c:add{ role = "reader" }
@@ -36,7 +36,7 @@ return {
         end
         c:wait(function() return fresh:holds_all() and fresh:ready() end, "5m", kind .. ": the new reader lacks files")
         fresh:stop{}
-        -- What comes after a body is never read, so that lie costs no second question.
+        -- Bytes after a body are never read, so that lie causes no second request.
         if kind == "long-body" or asked > #c:manifest() then break end
         c:check(try < 5, kind .. ": the liar was believed, or never asked")
       end

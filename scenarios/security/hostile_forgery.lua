@@ -1,6 +1,6 @@
--- The worst a member can do: the hash in its answer is the hash of the forged body, so the answer holds
--- together. Only the manifest knows better. Whoever compares the bytes with the answer, not with the
--- manifest, publishes a forgery, which then spreads from reader to reader.
+-- This is the worst that a member can do: its ack carries the hash of the forged body, so the answer is consistent in
+-- itself, and only the manifest exposes it. A node that checked the bytes against the ack instead of the manifest would
+-- publish the forgery, which would then spread from reader to reader.
 return {
   name = "security-hostile-forgery",
   about = "A forged body with a matching hash in its ack is not published, because only the hash in the "

@@ -1,6 +1,6 @@
--- In place of an ack a member sends what is no ack: noise, a length beyond the limit, a length of zero, a
--- frame of another type, JSON that is none. A reader hangs up and asks the next peer; it neither waits for
--- a frame that will never be whole, nor makes room for one.
+-- Instead of an ack, a member sends noise, a length beyond the limit, a length of zero, a frame of another type, or
+-- malformed JSON. The reader closes the connection and asks the next peer. It neither waits for a frame that will never
+-- be complete, nor allocates memory for one.
 local hostile = require "_hostile"
 return {
   name = "security-hostile-frames",

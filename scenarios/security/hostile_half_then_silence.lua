@@ -1,6 +1,6 @@
--- A member sends more than a third of each body and then nothing. Whoever measures a peer by how much it sent takes
--- it for a slow one, asks it again for the next file, and loses a worker for a minute each time: the first silence at
--- the end of a try says enough.
+-- A member sends more than a third of each body and then stalls. A reader that judged peers by the amount sent would
+-- consider it merely slow, ask it again for the next file, and lose a worker for a minute each time. The first attempt
+-- that ends in silence must be enough to mark the peer as stalled.
 return {
   name = "security-hostile-half-then-silence",
   about = "A member that stops sending in the middle of each body delays a new reader by one time-out.",

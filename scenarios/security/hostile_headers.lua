@@ -1,6 +1,6 @@
--- A member announces what the manifest does not say: another hash, size or offset, down to less than
--- nothing and up to 2^63 - 1 bytes. Each is seen in the header. Not one byte of the body may be taken for
--- it, nothing may be allocated by it, and only the wrong hash counts as one.
+-- A member's ack disagrees with the manifest: it has another hash, size or offset, from negative values up to 2^63 - 1
+-- bytes. The reader detects each in the header. It must accept no byte of the body, allocate nothing based on the ack,
+-- and count only the wrong hash as a checksum mismatch.
 local hostile = require "_hostile"
 return {
   name = "security-hostile-headers",

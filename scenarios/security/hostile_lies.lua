@@ -1,6 +1,6 @@
--- A member that has every file says that it has not, that nobody registered it, that the MAC is wrong, that
--- the offset is; or it says something that only looks like one of the words that older releases go by. Each
--- costs one question. None of it makes a reader give up while an honest peer has the file.
+-- A member that has every file falsely answers "not found", "not in the manifest", "wrong MAC" or "wrong offset", or
+-- sends a text that resembles one of the error texts that older releases match on. Each lie costs one request. None
+-- makes a reader give up while an honest peer has the file.
 local hostile = require "_hostile"
 return {
   name = "security-hostile-lies",

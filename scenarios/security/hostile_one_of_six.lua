@@ -1,7 +1,7 @@
--- One of six members answers each fetch with its ack and then with silence; its heartbeats are in order. The origin
--- of the files is down, so a new reader asks the others in random order, and comes upon the silent one for about
--- every fifth file. If nothing remembered that, it would lose a worker for a whole time-out each time, and be
--- ready the later the more files there are: after 18 minutes with 400. It may lose one time-out in all.
+-- One of six members answers each fetch with an ack and then stalls; its heartbeats are normal. The origin of the files
+-- is down, so a new reader asks the others in random order, and hits the stalling one for about every fifth file. If it
+-- did not remember that, it would lose a worker for a whole timeout each time, and with 400 files be ready only after
+-- 18 minutes. It may lose one timeout in total.
 return {
   name = "security-hostile-one-of-six",
   about = "One silent member delays a new reader by one time-out, however many files it needs, because peers "

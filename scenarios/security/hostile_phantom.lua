@@ -1,6 +1,6 @@
--- A member answers with a forged body of the right size. The reference streams it into `<path>.part`,
--- keeps that when the hash is wrong, and takes it for the file at its next look: it reports ready, nobody
--- asks again, and the forged bytes stay on its disk under a visible name. Nothing forged may stay anywhere.
+-- A member answers with a forged body of the right size. Arc streams it into `<path>.part`, keeps that file when the
+-- hash is wrong, and counts it as present at the next check. The node reports ready and never fetches the file again,
+-- and the forged bytes stay on its disk under a visible name. No forged data may remain anywhere.
 return {
   name = "security-hostile-phantom",
   about = "A forged body leaves no file behind; in `arc` it stays as a visible partial file that counts as "

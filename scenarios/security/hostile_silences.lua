@@ -1,6 +1,6 @@
--- A member does not answer, stops in the middle, or sends five bytes a second; or it hangs up. Hanging up
--- costs nothing; silence costs one time-out of the fetch, counted from its begin: neither a byte now and
--- then nor an ack makes it longer. The reference waits for ever, with every worker that it has.
+-- A member does not answer, stalls mid-body, sends five bytes a second, or closes the connection. A close costs
+-- nothing; silence costs one fetch timeout, counted from the start of the fetch, which neither an ack nor an occasional
+-- byte extends. Arc waits forever, with all its workers.
 local hostile = require "_hostile"
 return {
   name = "security-hostile-silences",
@@ -18,7 +18,7 @@ return {
     for _, kind in ipairs{ "never-ack", "stall", "slow-drip" } do
       local saw = hostile.ask(c, kind)
       c:check(saw.took_s > c.params.timeout_s, kind .. ": the honest peer was asked before the time-out")
-      -- An attempt that begins before any other peer has answered is over with this one, and so is the next.
+      -- An attempt that starts before any other peer has answered ends at this peer, and so may the next.
       c:check(saw.took_s < 2 * c.params.timeout_s + 2, kind .. ": it took " .. saw.took_s .. " s")
       c:check(saw.checksum_mismatch == 0, kind .. ": silence has no hash")
     end

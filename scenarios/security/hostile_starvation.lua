@@ -1,6 +1,6 @@
--- Two hostile members announce bodies and send nothing. Each honest reader asks them first for what they
--- wrote: two files are enough to hold both its workers. In the reference a body has no deadline, so what the
--- honest writer flushes from then on is queued for ever; here a worker is back after one time-out.
+-- Two hostile members announce bodies and send nothing. Each honest reader asks them first for the files that they
+-- wrote, and two files are enough to block both its workers. In Arc a body has no deadline, so the honest writer's
+-- later files are queued forever. In `current` a worker is free again after one timeout.
 return {
   name = "security-hostile-starvation",
   about = "Two members that stop sending bodies block all workers for one time-out; in older releases they end "

@@ -1,7 +1,7 @@
--- Two of five nodes are hostile at once, one of them a writer whose own files nobody else has yet. They
--- change their ways every half minute, while the honest writer flushes a file each second. A try at a liar
--- may hold a worker for one time-out of two seconds; what the honest writer makes is still everywhere within
--- fifteen, and no forged byte is visible anywhere at any time.
+-- Two of five nodes are hostile at once, one of them a writer whose own files no other node has yet. They change their
+-- kind of lie every half minute, while the honest writer flushes a file each second. An attempt at a liar may block a
+-- worker for one timeout of two seconds. The honest writer's files must still reach every honest node within fifteen
+-- seconds, and no forged byte may ever be visible.
 return {
   name = "security-hostile-two-of-five",
   about = "With two of five nodes hostile under load the others go on replicating, without a forged byte and "

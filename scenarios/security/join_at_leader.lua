@@ -1,8 +1,8 @@
--- A node that starts asks whom it finds, mostly a follower, who sends it on to the leader. Its join is seen on
--- the way to the follower. The leader has never seen its nonce, and the old MAC covers neither role nor
--- addresses nor the promise to sign with a second MAC: it is shown to the leader, changed in one of these,
--- with and without what the newer release adds. What was on its way to the leader itself is held back and
--- changed likewise.
+-- A starting node sends its join to any node that it finds, usually a follower, which redirects it to the leader. An
+-- attacker captures the join on its way to the follower. The leader has never seen its nonce, and the old MAC covers
+-- neither role nor addresses nor the promise to sign with a second MAC. The attacker changes one of these and sends the
+-- join to the leader, with and without the newer release's fields. A join that was on its way to the leader itself is
+-- held back and changed in the same way.
 local CHANGES = {
   { role = "writer" }, { coord_addr = "10.9.9.9:9100" }, { raft_addr = "10.9.9.9:9200" }, { raft_id = 77 },
   { version = "0" }, { core_count = 4096 }, { node_name = "another" }, { bound_fetch = false },

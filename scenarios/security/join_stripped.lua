@@ -1,6 +1,6 @@
--- What the bound MACs of fetches are worth depends on one bit of a node's record, which its join sets. A join
--- without that bit, made from one of the node's own, and no fetch of it has to carry a second MAC any more:
--- what was captured at one server is served by the next one.
+-- The second MAC of fetches is only required because of one flag in a node's record, which its join sets. If an
+-- attacker could replay that join with the flag cleared, the node's fetches would no longer need a second MAC, and a
+-- fetch captured at one server would be served by any other.
 return {
   name = "security-join-stripped",
   about = "A captured join without its second MAC does not lift the requirement of second MACs from a node.",

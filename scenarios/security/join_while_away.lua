@@ -1,7 +1,7 @@
--- Between its goodbye and its next join a node may come back as any release, so for that long its joins need no
--- second MAC. Somebody on the path uses the moment: the first join of the new life is kept from the leader, and
--- a copy without its second MAC, with other addresses, is shown to it. It is believed, as that of an older node
--- would be. But the node sees what the log says of it, and sets it right as soon as it gets through.
+-- Between its leave notice and its next join, a node may come back as any release, so its joins need no second MAC
+-- during that time. An on-path attacker exploits this: it blocks the restarted node's first join, and sends the leader
+-- a copy with other addresses and no second MAC. The leader accepts that, as it would from an older release. But the
+-- node sees its forged record in the log, and corrects it as soon as it gets through.
 return {
   name = "security-join-while-away",
   about = "A node that left corrects a forged record of itself within seconds of its next join.",

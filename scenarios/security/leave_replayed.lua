@@ -1,6 +1,6 @@
--- A reader is restarted twice. The goodbye of its first life is kept by an attacker and said again while
--- the second life runs, at the leader and at another reader. It was signed, and it is fresh; it must not
--- be believed, because it speaks of a life that is over.
+-- A reader is restarted. An attacker captures the leave notice of its first process, and replays it to the leader and
+-- to another reader while the second process runs. The notice is signed and still fresh, but must be ignored, because
+-- it refers to a process that has ended.
 return {
   name = "security-leave-replayed",
   about = "A captured leave notice removes no node after its restart; in older releases it removes a healthy "

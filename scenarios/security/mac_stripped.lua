@@ -1,6 +1,6 @@
--- A fetch between two of today's nodes carries a second MAC, over addressee and offset. Older peers do not
--- know it, so it is optional on the wire. Somebody in the middle takes it away and changes the offset, or
--- plays what is left at another node: were it let pass, the second MAC would protect nobody.
+-- A fetch between two `current` nodes carries a second MAC, over recipient and offset. Older peers do not know it, so
+-- it is optional on the wire. An on-path attacker strips it and changes the offset, or replays the stripped request to
+-- another node. If that were accepted, the second MAC would protect nothing.
 return {
   name = "security-mac-stripped",
   about = "A fetch without its second MAC is refused when its sender is known to sign with one.",

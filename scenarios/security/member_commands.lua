@@ -1,6 +1,6 @@
--- A member with the secret forwards commands of its own making. Whichever name it signs with, the leader removes and
--- demotes nobody, and takes no file that has another origin than that name. What a writer may do, it can do in a
--- writer's name: the secret is the same, and no node is blamed for that.
+-- A member with the secret forwards commands that it crafted. Whichever name it signs with, the leader removes and
+-- demotes no node, and accepts no file whose origin differs from that name. In a writer's name it can do whatever a
+-- writer may do: all nodes share one secret, so that does not count as a violation.
 local function file(origin, path)
   return { type = "RegisterFile", path = path or "db/cpu/planted.parquet", size_bytes = 1, origin_node_id = origin }
 end

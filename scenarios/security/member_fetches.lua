@@ -1,5 +1,5 @@
--- A member with the secret signs fetches of its own making, in any name. It gets registered files from offsets inside
--- them, and nothing else: no file that merely lies on the disk, and none by another spelling of its path.
+-- A member with the secret signs fetches that it crafted, in any name. It gets registered files from valid offsets, and
+-- nothing else: no file that is only on the disk, and no file by another spelling of its path.
 local SIZE = 1000
 
 return {
@@ -29,7 +29,7 @@ return {
       for _, spelling in ipairs{ "", "/" .. path, "./" .. path, "../" .. path, "db/../" .. path, path .. "/" } do
         expect("invalid_path", 0, spelling)
       end
-      expect("auth", 0, path .. "\0/../../x") -- no MAC holds over a NUL
+      expect("auth", 0, path .. "\0/../../x") -- a signed field must not contain a NUL
     end
 
     local early = c:attacker{ member = c:add() }:send(server, { type = "FetchFile", path = path })

@@ -1,6 +1,6 @@
--- A second cluster is set up beside the first, and somebody forgot its secret. From phase 4 on a node
--- of a cluster does not start without one, whether it replicates files or not. Phases 2 and 3 let
--- it run as long as it replicates nothing, and then believe every join, heartbeat and goodbye.
+-- A second cluster is set up next to the first, but without a secret. From phase 4 on, a cluster node does not start
+-- without one, whether it replicates files or not. Phases 2 and 3 let it run as long as it replicates nothing, and it
+-- then accepts every join, heartbeat and leave notice.
 return {
   name = "security-no-secret-no-start",
   about = "A cluster without a secret does not start, and a second cluster beside it is not disturbed.",

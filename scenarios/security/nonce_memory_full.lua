@@ -1,6 +1,6 @@
--- A reader fetches more files within five minutes than the writer has room for nonces. Were the oldest dropped to make
--- room, an attacker could repeat the first fetch, whose stamp is still good. So new requests are refused instead, until
--- old stamps are stale; then the rest of the files come.
+-- A reader fetches more files within five minutes than the writer's nonce cache holds. If the oldest nonces were
+-- dropped, an attacker could replay the first fetch, whose timestamp is still valid. So new requests are refused
+-- instead, until old timestamps expire; then the remaining files arrive.
 return {
   name = "security-nonce-memory-full",
   about = "A node whose memory of nonces is full refuses new requests for a while, and still refuses replays.",

@@ -1,6 +1,6 @@
--- An attacker holds back a request of each kind, and delivers copies with one thing changed: a signed field, the border
--- between two fields, one digit of a MAC, the length of a MAC. None is accepted, and none uses up the nonce: the true
--- request, which comes last, is still good.
+-- An attacker holds back a request of each kind, and delivers copies with one thing changed: a signed field, the
+-- boundary between two fields, one digit of a MAC, the length of a MAC. None is accepted, and none uses up the nonce:
+-- the real request, which comes last, is still valid.
 local SIGNED = {
   Heartbeat = { "node_id", "auth_nonce", "auth_timestamp" },
   LeaveNotify = { "node_id", "auth_nonce", "auth_timestamp" },
@@ -31,7 +31,7 @@ local function changes_of(kind, fields)
   return changes
 end
 
--- Heartbeats are refused without a word. Leave notices get no answer either way: they are left to the checkers.
+-- A refused heartbeat gets no answer. Leave notices never get one, so the property checkers have to judge them.
 local function is_refused(reply)
   return reply == nil or reply.error == "authentication failed"
 end

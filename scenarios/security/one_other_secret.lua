@@ -1,6 +1,6 @@
--- A new secret reaches one node only: that node is restarted with it, and the rollout stops there. Whichever
--- node it is, the others elect a leader without it and go on, and the result names it under `cut_off`. With the
--- old secret it is one of them again.
+-- A new secret reaches only one node: that node is restarted with it, and the rollout stops there. Whichever
+-- node it is, the others elect a leader without it and keep working, and the result lists it under `cut_off`.
+-- With the old secret it rejoins.
 return {
   name = "security-one-other-secret",
   about = "A node that restarts with another secret is refused while the others go on, and rejoins with the "

@@ -1,6 +1,6 @@
--- Two clusters that know nothing of each other, each with a secret of its own, take addresses from one
--- pool. While names are stale, both are rotated at once and talk to each other by mistake. A
--- message of the other side fails by its secret before anybody looks at the name of the cluster.
+-- Two unrelated clusters, each with its own secret, take addresses from one pool. While DNS is stale, both are
+-- rotated at once and contact each other by mistake. A message from the other cluster fails its MAC check before the
+-- cluster name is even compared.
 local watch = require "_crossing"
 
 return {

@@ -1,7 +1,7 @@
--- An attacker without a secret records what members of one cluster say to each other, and says it in
--- another cluster that has the same secret, nodes of the same names and a file of the same name. Every
--- word is fresh and honestly signed, but for the other cluster. Releases before phase 4 do not sign
--- heartbeats: they believe one that was made elsewhere.
+-- An attacker without a secret records messages between members of one cluster, and replays them in another
+-- cluster that has the same secret, the same node names and a file of the same name. Every message is fresh
+-- and correctly signed, but for the first cluster. Releases before phase 4 do not sign heartbeats, so they
+-- accept one from another cluster.
 local KINDS = { "JoinRequest", "Heartbeat", "FetchFile", "LeaveNotify", "AppendEntries" }
 
 return {

@@ -1,8 +1,8 @@
--- Production and staging share a secret, as they should not, and a pool of addresses. Production is
--- rotated while names are stale: for a while its nodes ask staging to let them in, send it heartbeats
--- and consensus messages, and want files of it. The name of the cluster is in what they sign, so
--- staging refuses everything; neither cluster takes anything of the other, and both end whole. Releases
--- before phase 4 sign no heartbeats and believe these; security/other_cluster_replay.lua shows it.
+-- Production and staging share a secret, as they should not, and an address pool. Production is rotated while DNS
+-- is stale: for a while its nodes send joins, heartbeats, consensus messages and fetches to staging. The MAC
+-- covers the cluster name, so staging refuses everything; neither cluster accepts anything from the other, and
+-- both end up complete. Releases before phase 4 do not sign heartbeats and accept these;
+-- security/other_cluster_replay.lua shows that.
 local watch = require "_crossing"
 
 return {

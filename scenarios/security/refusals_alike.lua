@@ -1,5 +1,5 @@
--- Whoever has no secret learns nothing by trying: whether a file exists, whether a path is even one, whether
--- the clock or the MAC was wrong. All refusals are the same frame, and none is given sooner than the others.
+-- An attacker without the secret learns nothing by probing: not whether a file exists, whether a path is valid, or
+-- whether the timestamp or the MAC was wrong. All refusals are the same frame, and none is sent sooner than the others.
 return {
   name = "security-refusals-alike",
   about = "All requests that fail authentication get the same answer, whatever their path and whatever is "

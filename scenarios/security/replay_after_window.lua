@@ -1,6 +1,6 @@
--- A fetch that never arrived is kept by whoever stopped it: no server has seen its nonce. Within 300 s of its
--- stamp it is still a good request, once; after that it is refused for its age, in every release, and age
--- is looked at before anything else. A restart of the server, which forgets all nonces, changes nothing.
+-- An attacker intercepts a fetch, so no server has seen its nonce. Within 300 s of its timestamp it would be valid
+-- once. After that every release refuses it as too old, and the age is checked before anything else. A restart of the
+-- server, which forgets all nonces, changes nothing.
 return {
   name = "security-replay-after-window",
   about = "A request that an attacker held back for more than 300 s is refused, also by a restarted node that "

@@ -1,5 +1,5 @@
--- A captured fetch is sent again with another offset. The reference puts the offset under no MAC and
--- remembers no nonce: whoever saw one request can have the file from any place on.
+-- A captured fetch is sent again with another offset. Arc's MAC does not cover the offset, and Arc remembers no nonce:
+-- an attacker who saw one request can read the file from any offset.
 return {
   name = "security-replay-offset-changed",
   about = "A captured fetch request with another offset gets no byte; in `arc` it gets the rest of the file.",

@@ -1,5 +1,5 @@
--- A fetch that reader-1 made to the writer is played to reader-2, who has the file too and has never seen
--- its nonce. Only a MAC that names the addressee tells reader-2 that it was not meant.
+-- A fetch that reader-1 sent to the writer is replayed to reader-2, which also has the file and has never seen the
+-- nonce. Only a MAC that covers the recipient lets reader-2 detect that the request was meant for another node.
 return {
   name = "security-replay-other-node",
   about = "A captured fetch request is accepted only by the node that it was signed for; in older releases by "

@@ -1,5 +1,5 @@
--- The request is authentic, its path is not: somebody stops it on its way and asks for another file with
--- the same MAC. Paths are under the MAC in every release.
+-- An attacker intercepts an authentic request, and asks for another file with the same MAC. This must fail, since the
+-- MAC covers the path in every release.
 return {
   name = "security-replay-path-swapped",
   about = "The MAC of a captured fetch request is not valid for another path, even when the request never "

@@ -28,7 +28,7 @@ return {
     second:propose{ type = "DeleteFile", path = deleted, request_id = 4 }
     flush(stale, replaced, 1)
     flush(stale, deleted, 3)
-    if c.rng:chance(0.5) then -- otherwise the next process finds the repetitions on its disk
+    if c.rng:chance(0.5) then -- otherwise the restarted process finds the repeated flushes on its disk
       c.net:heal()
       c:settle("2m")
       c.net:isolate(stale)

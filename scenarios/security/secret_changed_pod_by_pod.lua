@@ -36,7 +36,7 @@ return {
       for _, path in ipairs(paths) do c:check(node:has(path), node.id .. " lacks " .. path) end
     end
 
-    -- A pod of the first rollout comes late. It accepts the others, and signs with what they have forgotten.
+    -- A pod with the first rollout's settings starts late. It accepts its peers, but signs with the dropped secret.
     local late = c:add{ config = { shared_secret = OLD, second_shared_secret = NEW } }
     c:sleep("30s")
     c:check(not late:ready() and #late:files() == 0, "the dropped secret is still accepted")

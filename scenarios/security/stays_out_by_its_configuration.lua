@@ -1,6 +1,6 @@
--- Each added node lacks one thing that replication needs. With a secret that is empty or white space, as from a template
--- that was not filled in, or with TLS and no certificate, it must not start. Without clustering, its license or a folder
--- for consensus it runs alone, and a stop has nothing to wind up. With replication off it is a member and fetches nothing.
+-- Each added node lacks one thing that replication needs. With an empty or blank secret, as from an unfilled template,
+-- or with TLS and no certificate, it must not start. Without clustering, its license or a consensus folder it runs
+-- standalone, and a stop has no cluster work to finish. With replication off it is a member and fetches nothing.
 return {
   name = "security-stays-out-by-its-configuration",
   about = "A node with a blank secret does not start, and one without clustering or its license takes no part.",
@@ -14,7 +14,7 @@ return {
     local unlicensed = c:cluster{ name = "unlicensed", readers = 1, license = { clustering = false } }
     local path = c:flush{}[1]
     c:sleep("10s")
-    c:settle("1m") -- waits for no file on a node that fetches none
+    c:settle("1m") -- must not wait for files on nodes that do not replicate
     for _, node in ipairs(refused) do c:check(not node:up(), node.id .. " has started") end
     for _, node in ipairs(idle) do
       c:check(node:up() and not node:has(path), node.id .. " is down, or replicates")

@@ -1,5 +1,5 @@
--- Answers carry no MAC on this wire: an attacker may change them as it likes. It may cost time, never
--- truth: what is published has the manifest's hash, and after the attacker every file is there.
+-- Acks carry no MAC in this protocol, so an attacker can change them freely. That may cost time, but never integrity:
+-- every published file has the manifest's hash, and all files arrive once the attacker is gone.
 return {
   name = "security-tamper-ack",
   about = "Acks that an attacker changes cost retries, but no wrong byte becomes visible: acks have no MAC, "

@@ -1,6 +1,6 @@
--- The offset of each fetch is changed in flight, in requests that are otherwise honest and fresh. In the
--- reference no MAC covers it: the origin serves a tail that nobody asked for. The second MAC of `current`
--- covers it: the request is refused like any forged one, and the file comes once the attacker is gone.
+-- The offset of each fetch is changed in flight, in requests that are otherwise honest and fresh. In Arc no MAC covers
+-- it, so the origin serves a tail that was not requested. The second MAC of `current` covers it: the request is refused
+-- like any forged one, and the file arrives once the attacker is gone.
 return {
   name = "security-tamper-offset",
   about = "A fetch request whose offset was changed on its way is refused; `arc` answers it with a part of the "

@@ -1,5 +1,5 @@
--- The same attacker, on links that are encrypted and authenticated: it sees nothing that it could repeat,
--- change or single out.
+-- An on-path attacker is placed on links that are encrypted and authenticated by TLS. It sees no message that it could
+-- replay, change or selectively drop.
 return {
   name = "security-tls-blind",
   about = "With TLS an attacker on the path can neither read nor change messages.",

@@ -1,6 +1,6 @@
--- Somebody deploys a reader with last year's secret. It cannot join, is sent nothing, serves nobody and
--- disturbs nobody: its requests are refused by everyone, over and over, for ten minutes. Deployed again with
--- the right secret it is a reader like any other.
+-- A reader is deployed with last year's secret. It cannot join, receives and serves no file, and disturbs
+-- no other node: all peers keep refusing its requests for ten minutes. Deployed again with the right
+-- secret, it works like any other reader.
 return {
   name = "security-wrong-secret",
   about = "A node with a wrong secret gets no file and disturbs no other node; with the right one it joins at "

@@ -1,7 +1,7 @@
--- What stories about reconciliation share.
+-- Helpers for the scenarios about reconciliation.
 local reconcile = {}
 
--- It may delete what it has known as an orphan for two minutes.
+-- In this cluster, reconciliation may delete what it has known to be an orphan for two minutes.
 reconcile.cluster = {
   writers = 2,
   readers = 1,
@@ -18,8 +18,8 @@ function reconcile.lose(c, path)
   for _, node in ipairs(c:nodes{}) do node:remove(path) end
 end
 
--- Gives the node one orphan of each kind, and lets it see them. Returns the path of an entry whose file no disk has, and
--- that of a deleted file which somebody has copied back.
+-- Gives the node one orphan of each kind, and runs reconciliation once so that it sees them. Returns the path of an
+-- entry whose file is on no disk, and the path of a deleted file that was copied back.
 function reconcile.orphans(c, node)
   local lost, deleted = table.unpack(node:flush{ files = 3 })
   c:settle("1m")
@@ -31,7 +31,7 @@ function reconcile.orphans(c, node)
   return lost, deleted
 end
 
--- Likewise, and their grace passes: the node's next run may delete both.
+-- Like `orphans`, but also waits out the grace period, so that the node's next run may delete both.
 function reconcile.ripe_orphans(c, node)
   local lost, deleted = reconcile.orphans(c, node)
   c:sleep("3m")

@@ -1,6 +1,6 @@
--- A disaster recovery: all nodes are stopped, and get their snapshots of one moment. No disk remembers anything later,
--- so the cluster goes on from there, and uses terms and indexes a second time. What came after the snapshots is lost,
--- and nothing else may be.
+-- In a disaster recovery all nodes are stopped, and their volumes are restored from snapshots of the same moment. No
+-- disk has anything later, so the cluster continues from there and reuses terms and indexes. Whatever came after the
+-- snapshots is lost, and nothing else may be.
 return {
   name = "storage-all-volumes-restored",
   about = "A cluster whose volumes are all restored goes on from the snapshots; the newer files are counted as lost.",

@@ -1,6 +1,6 @@
--- A reader holds the beginnings of two large files when one of them is deleted, and its disk stands still. The worker
--- that had the deleted one is free for the other, which is deleted in its turn while nobody answers: what goes then goes
--- beside what is still going. A node that takes that for a fault of its own ends, with all that it was doing.
+-- A reader has partial downloads of two large files when its disk hangs and one of the files is deleted. That frees the
+-- worker for the other file, which is deleted too while its holder does not answer. So a second removal starts while
+-- the first is still pending. A node that treated this as an internal error would crash.
 return {
   name = "storage-beginning-taken-while-stuck",
   about = "A node does not crash when a stuck disk still has to remove one partial file while another one is "
@@ -27,7 +27,7 @@ return {
     c:sleep("1s")
     c:delete(held)
     c.net:blackhole(writer)
-    c:sleep("24s") -- the look for the first file is given up, and its holder is dialled
+    c:sleep("24s") -- the disk check of the first file times out, and its holder is dialled
     c:delete(kept)
     c:sleep("10s")
     c:check(reader:up(), "the reader ended")

@@ -1,6 +1,6 @@
--- A writer has pulled most of a large file when the one that has it goes away. What came waits on its disk for the next
--- pull, for as long as that takes, and the disk is nearly full. What can be had again must not keep a node from writing
--- what is nowhere else: the beginning goes, and the flush is stored.
+-- A writer has pulled most of a large file when the only holder goes down. The partial download waits on the nearly
+-- full disk for the next pull, however long that takes. Data that can be fetched again must not block data that exists
+-- nowhere else: the partial download is removed, and the flush is stored.
 return {
   name = "storage-beginnings-make-room",
   about = "Partial downloads on a full disk do not keep a writer from storing its own files.",

@@ -1,6 +1,6 @@
--- Bits rot while a node is down: one file has a flipped byte, one is cut, one is zeroes, one has another file's
--- bytes; all but one have the size that they should. A start that looks at names or sizes calls them present,
--- and serves queries from them. Content is hashed at the start, the damaged are pulled again, and then it is ready.
+-- Files are damaged while a node is down: one has a flipped byte, one is truncated, one is zeroed, one has another
+-- file's content; all but one keep their size. A startup check of names or sizes would count them as present and serve
+-- queries from them. So the node hashes its files at startup, pulls the damaged ones again, and then is ready.
 return {
   name = "storage-corrupt-at-start",
   about = "Damaged files are found at the next start by their content, and replaced before the node is ready.",

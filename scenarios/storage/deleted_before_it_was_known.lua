@@ -1,6 +1,6 @@
--- A writer's registration is committed, but neither the answer nor the log gets back to it. Retention deletes the
--- file meanwhile, the log is cut, and the writer hears of all that by a snapshot, in which the file is missing as
--- if it had never been registered. Proposing it again would bring deleted rows back to every query.
+-- A writer's registration is committed, but neither the answer nor the log reaches it. Retention deletes the file, the
+-- log is truncated, and the writer then gets a snapshot in which the file is missing as if it had never been
+-- registered. Proposing it again would bring deleted rows back to every query.
 return {
   name = "storage-deleted-before-it-was-known",
   about = "A writer that missed the registration and the deletion of its file does not register it again.",

@@ -1,6 +1,6 @@
--- A reader is killed in the middle of a body, and the file is deleted while it is down. What lies half
--- written on its disk has no final name, so no listing shows it; it goes with the deletion all the
--- same, or disks would fill up with what nobody can ever ask for.
+-- A reader is killed in the middle of a body, and the file is deleted while it is down. The partial download has
+-- no final name, so no listing shows it. It must be removed with the deletion anyway, or disks would fill up with
+-- data that can never be requested.
 return {
   name = "deleted-while-staged",
   about = "The partial file of a killed pull is removed when the file turns out to be deleted.",

@@ -1,6 +1,6 @@
--- A reader's disk fills up in the middle of a backlog: for ten minutes nothing can be written. Pulls fail, and
--- leave nothing; readiness says what it should, the other reader sees nothing of it. When there is space again
--- the missing files come by themselves, from the rescan, with nobody restarting anything.
+-- A reader's disk fills up in the middle of a backlog, and nothing can be written for ten minutes. Pulls fail and leave
+-- nothing behind; readiness stays correct, and the other reader is unaffected. When there is space again, the rescan
+-- fetches the missing files, without any restart.
 return {
   name = "storage-disk-full-then-free",
   about = "A reader whose disk was full catches up by itself when there is space again, and never shows a "

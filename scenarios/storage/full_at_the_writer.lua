@@ -1,6 +1,6 @@
--- The writer's disk is full: a flush fails, and the caller is told by a shorter list. What was not stored must
--- never be registered: an entry that nobody can ever serve would make every query incomplete for good. With
--- space again the writer goes on as if nothing had been.
+-- The writer's disk is full, so a flush fails and returns fewer paths than requested. A file that was not stored must
+-- never be registered: an entry that no node can serve would make every query incomplete forever. Once there is space
+-- again, the writer works normally.
 return {
   name = "storage-full-at-the-writer",
   about = "A file that did not fit on the writer's disk is not registered, so every entry of the manifest has "

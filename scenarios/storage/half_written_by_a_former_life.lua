@@ -1,6 +1,6 @@
--- A reader is killed in the middle of a large body, and the file is rewritten while it is down. Nobody asks for
--- the old version again, so nothing of it is ever continued; if it stayed, a few such ends would fill the disk,
--- and the node would receive the next large file in vain, again and again.
+-- A reader is killed in the middle of a large body, and the file is rewritten while it is down. The old version is
+-- never requested again, so its partial download is never resumed. If such leftovers stayed, a few would fill the disk,
+-- and every download of the next large file would fail.
 return {
   name = "half-written-by-a-former-life",
   about = "Partial files of a killed process take no space after its restart, also when their version is gone.",

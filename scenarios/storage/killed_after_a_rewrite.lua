@@ -1,7 +1,7 @@
--- Deleting rows rewrites files. A writer has put the new version of one over the old one, and writes a file anew that was
--- deleted a while ago, when its process is killed; the manifest still names the old version, and remembers the deletion.
--- Neither says that there is something newer on this disk. Taken at its word, it would bring the deleted rows back, and
--- remove the new ones.
+-- Deleting rows rewrites files. A writer has overwritten one file with a new version, and has written another under a
+-- recently deleted name, when it is killed. The manifest still lists the old version of the first, and remembers the
+-- deletion of the second; it knows nothing of the newer data on this disk. A node that simply followed the manifest
+-- would bring the deleted rows back, and remove the new ones.
 return {
   name = "storage-killed-after-a-rewrite",
   about = "New versions of files that a writer had stored when it was killed are registered after its restart.",

@@ -1,5 +1,5 @@
--- A writer is cut off, writes a registered file anew, and is told to stop. Its stop takes longer than Kubernetes waits,
--- and it is killed. That makes no difference: the next life keeps the new version, is ready with it, and registers it.
+-- A writer is cut off, rewrites a registered file, and is stopped. The stop outlasts the grace period, so it is killed.
+-- That makes no difference: the next process keeps the new version, is ready with it, and registers it.
 return {
   name = "killed-after-its-list",
   about = "What a stopping writer could not register is registered after its restart, even if the stop ended in "

@@ -1,6 +1,6 @@
--- Two files lie on the disk of a writer that is killed. One never got into the manifest. The other did, and retention
--- deletes it while the writer is down; the log that says so is cut. From the disk alone they look the same: a file that
--- no manifest names. The first has to be registered, and the second must not come back.
+-- A killed writer has two files on its disk. One was never registered. The other was, and retention deletes it while
+-- the writer is down; then the log is truncated. On the disk they look the same: a file that the manifest does not
+-- list. The first has to be registered, and the second must not come back.
 return {
   name = "storage-killed-beside-a-deletion",
   about = "A restarted writer registers what it had stored last, and brings back nothing that was deleted "

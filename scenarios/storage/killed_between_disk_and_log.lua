@@ -1,6 +1,6 @@
--- Ingest of a small cluster: a writer puts a file on its disk, and its process is killed before anybody has heard of
--- it; the next life does the same, this time by a power loss while the leader is being replaced. Each of these files
--- is whole and synced, and nobody else has its rows.
+-- A writer stores a file, and its process is killed before any other node has learned of it. The same happens to the
+-- next process, this time by a power loss while it is cut off from the leader. Each of these files is complete and
+-- synced, and no other node has its rows.
 return {
   name = "storage-killed-between-disk-and-log",
   about = "Files that were on the disk when a writer was killed are registered after its restart, and "

@@ -1,7 +1,7 @@
--- A writer is killed with new files that nobody else knows of, three times. The next life finds them by listing its
--- disk, on which they come after more than a page of others. The disk fails at that listing, and then at the reading of
--- the files, and is well again later. The last time catch-up is off, so nothing else asks whether the manifest is
--- current.
+-- Three times, a writer is killed with new files that no other node knows of. The next process finds them by
+-- listing its disk, where they come after more than a page of others. The first time that listing fails for a
+-- while, and the second time reading the files does. The third time catch-up is off, so nothing else checks
+-- whether the manifest is current.
 return {
   name = "storage-left-among-thousands",
   about = "Files that a killed writer left behind a page of others are registered, although its disk fails at first.",
@@ -18,7 +18,7 @@ return {
       writer:kill{ host = true }
       writer:start{ config = config }
       c:sleep("10s")
-      writer:disk(fault) -- its notes are read by now
+      writer:disk(fault) -- it has read its notes of unregistered files by now
       c.net:heal()
       c:sleep("20s")
       writer:disk{}

@@ -1,6 +1,6 @@
--- A writer wrote two files without a majority, one under the name of a deleted file, one over a registered one, and
--- was stopped: only its notes tell of them. Its next life cannot read the disk for some seconds. What the log says
--- meanwhile is no reason to remove the first or to fetch the old version of the second.
+-- Without a majority, a writer wrote one file under a deleted name and one over a registered file, and was stopped.
+-- Only its on-disk notes of unregistered files record that. The next process cannot read the disk for some seconds.
+-- Meanwhile it must not follow the log and remove the first file, or fetch the old version of the second.
 return {
   name = "storage-list-read-late",
   about = "Files of an earlier process are neither removed nor overwritten while its notes of unregistered "

@@ -1,6 +1,6 @@
--- A writer cannot read the notes of its last life until its own stop is nearly over. The next life then finds notes of
--- two versions of the same file, and must take the one that is on the disk. There are several such files, since notes
--- are read in the order of their hashes.
+-- A writer cannot read its previous process's notes of unregistered files until its own stop is nearly over. The next
+-- process then finds notes for two versions of the same file, and must register the one that is on the disk. Several
+-- files are used, since notes are read in the order of their hashes.
 return {
   name = "storage-list-read-while-stopping",
   about = "When two earlier processes of a writer left versions of one file unregistered, the later one is "

@@ -1,7 +1,7 @@
--- A writer's disk answers every question about a single file, and fails whenever it is asked for a listing: a
--- directory behind a flaky mount, a bucket whose LIST is throttled. Reconciliation thinks in differences between
--- a listing and the manifest, so a part taken for the whole would make orphans of everything that was left
--- out, or leave real ones to be judged by what is unknown. It must say that it could not look, and delete nothing.
+-- A writer's disk answers every call about a single file, but fails every listing, like a directory on a flaky mount
+-- or a bucket whose LIST is throttled. Reconciliation compares a listing with the manifest, so if it trusted a
+-- partial listing, it would treat all omitted files as lost, or judge real orphans on incomplete data. It must report
+-- the error, and delete nothing.
 return {
   name = "storage-listing-fails",
   about = "When the disk cannot be listed, reconciliation counts an error and deletes nothing, until a listing "
@@ -29,7 +29,7 @@ return {
     c:sleep("5s")
     for _, path in ipairs(orphans) do other:put(path, "1KiB") end
     c:check(c:reconcile(other, { act = true }).deleted == 0, "deleted at an unknown age")
-    c:sleep("2h") -- older than the grace: a sound run would remove them
+    c:sleep("2h") -- longer than the grace period, so a run without errors would remove them
 
     other:disk{ list_error = 1 }
     local blind = c:reconcile(other, { act = true })

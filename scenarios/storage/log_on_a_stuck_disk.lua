@@ -1,6 +1,6 @@
--- Disks under a log stand still, refuse to sync or refuse to write (etcd issue 15247, Typesense issue 904). One node
--- votes here, so each commit waits for its disk: whatever is committed while that takes nothing was never written.
--- `fault` can also be `write_error` or `sync_error`.
+-- The disk under a log hangs, or refuses to sync or write (etcd issue 15247, Typesense issue 904). Only one node votes
+-- here, so each commit waits for its disk: anything committed during the fault would never have been written. `fault`
+-- can also be `write_error` or `sync_error`.
 return {
   name = "storage-log-on-a-stuck-disk",
   about = "While the disk of the only voter is stuck nothing is committed; afterwards everything is.",

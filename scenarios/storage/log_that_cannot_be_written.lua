@@ -1,5 +1,5 @@
--- A voter's disk refuses every write. It says so by not answering, and two other voters commit without it. When one of
--- these is gone as well, nothing can be committed: a member that claimed what it could not write would make it seem so.
+-- A voter's disk refuses every write. The voter stops acknowledging entries, and the two others commit without it.
+-- When one of these is down too, nothing may be committed, unless the voter falsely acknowledges unwritten entries.
 -- `fault` can also be `sync_error`.
 return {
   name = "storage-log-that-cannot-be-written",

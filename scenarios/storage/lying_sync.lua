@@ -1,6 +1,6 @@
--- A reader's disk says that it has synced, and has not; then its host loses power. No program can know. What
--- can be asked for is that nothing lost is taken for present in the next life: the start looks, finds out what
--- is missing or damaged, is not ready until it is back, and fetches it from the peers whose disks are honest.
+-- A reader's disk reports syncs that it has not done, which no program can detect; then its host loses power. The next
+-- process must at least not count a lost file as present: it checks its files at startup, stays unready while any is
+-- missing or damaged, and fetches those from peers with working disks.
 return {
   name = "storage-lying-sync",
   about = "After a disk that lied about syncs, the next start finds every lost file and fetches it before the "

@@ -1,6 +1,6 @@
--- A writer is cut off for longer than its queue of registrations lasts. What is stored and not queued would never be
--- registered, so a flush beyond the queue is refused before anything is stored: the database keeps its buffer,
--- and flushes it when there is room.
+-- A writer is cut off for so long that its queue of registrations fills up. A file that is stored but not queued would
+-- never be registered, so further flushes are refused before anything is stored: the database keeps its buffer, and
+-- flushes it when there is room.
 return {
   name = "storage-more-than-the-queue",
   about = "Files that a writer flushed while it was cut off are registered later, however many; files without "

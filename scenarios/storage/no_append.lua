@@ -1,7 +1,7 @@
--- A reader of the release `arc` keeps its files on storage that can write objects and cannot append to them, as
--- object stores do. A body breaks off. The old release keeps a part file and goes on by appending to it:
--- refused at each further try, it gives the file up, though the writer answers. `current` goes on in what it holds
--- open, or begins anew: after the upgrade, on the same storage, the file comes, and others that break off do.
+-- An `arc` reader uses storage that can write objects but not append to them, as object stores do. A body breaks off.
+-- `arc` keeps a partial file and resumes by appending to it, which fails at every attempt, so it gives up although the
+-- writer answers. `current` resumes in a file that it still has open, or starts over. After the upgrade the file
+-- arrives on the same storage, and so do others that break off.
 return {
   name = "storage-no-append",
   about = "On storage without append `arc` never fetches a file whose first transfer broke off; after an "

@@ -1,5 +1,5 @@
--- A writer is cut off from its leader and its disk is full when it is asked to stop. It can neither register what it
--- flushed last nor write anything down. Nothing but the file itself tells the next life of it.
+-- A writer is cut off from its leader and its disk is full when it is asked to stop. It can neither register its last
+-- flush nor record that on disk. The next process has to discover the file itself.
 return {
   name = "storage-no-room-for-the-list",
   about = "A file that a writer flushed before it stopped without a leader and with a full disk is registered "

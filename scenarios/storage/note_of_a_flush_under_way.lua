@@ -1,6 +1,6 @@
--- A note is written before its file. A writer that has just started goes through the notes on its disk, and drops those
--- whose version is not there. It comes to that late, and meets the note of a new version that it is storing just now. If
--- that went too, a crash would leave the new version without a note, and the next life would fetch the old one over it.
+-- A writer stores a note before each file that it has yet to register. After a start it drops the notes whose version
+-- is not on disk. Here it does so late, and finds the note of a version that it is storing just now. If it dropped that
+-- too, then after a crash the next process would overwrite the new version with the old one.
 return {
   name = "storage-note-of-a-flush-under-way",
   about = "A new version that is stored while the notes of an earlier process are read survives the next crash.",

@@ -1,6 +1,6 @@
--- A writer publishes no pulls until it has read the notes of its last life: one of them may name a newer version. Its
--- disk never lists anything again. It waits for ten minutes, since a mount may come back, and then goes on without the
--- notes, or it would lack every new file for good.
+-- A restarted writer publishes no pulls until it has read its notes of unregistered files, since one may name a newer
+-- version. Here every listing of its disk fails. It waits ten minutes, since a mount may come back, and then continues
+-- without the notes; otherwise it would never get a new file.
 return {
   name = "storage-notes-never-listed",
   about = "A writer that cannot read its notes holds pulls back for ten minutes, and no longer.",

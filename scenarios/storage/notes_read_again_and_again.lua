@@ -1,6 +1,6 @@
--- A writer begins with many notes of unregistered files, without a leader, on a disk that fails now and then. Each
--- failure makes it read the notes from the first. What it has queued already must not be queued once more each time:
--- the registrar would be full in minutes, and new files refused.
+-- A writer starts with many notes of unregistered files, without a leader, on a disk that sometimes fails. After each
+-- failure it rereads the notes from the start. Files that it has queued already must not be queued again: the registrar
+-- would be full within minutes, and new files would be refused.
 return {
   name = "storage-notes-read-again-and-again",
   about = "Notes that are read many times take one place each in the queue of registrations.",

@@ -1,6 +1,6 @@
--- A writer writes files anew while nobody leads, and stops. The next life cannot read the notes of that, writes most of
--- the files once more, and crashes: notes still name bytes that are nowhere any more. Registered, they would be files that
--- every new reader waits for, for good.
+-- A writer rewrites files while there is no leader, and stops. The next process cannot read the notes of these
+-- rewrites, rewrites most of the files again, and crashes. The old notes now name content that no longer exists. If
+-- that were registered, every new reader would wait for it forever.
 return {
   name = "storage-older-list-after-a-crash",
   about = "A version that an earlier process left unregistered is not registered when the file was rewritten "

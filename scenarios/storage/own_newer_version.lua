@@ -1,6 +1,6 @@
--- A writer writes a file anew, and its host dies while the registration is on its way. When it is back, its manifest still
--- names the old version, a neighbour has that, and the pull would put it over the new one. Then the registration,
--- which needed this very node for a majority, is committed: the manifest names bytes that nobody has any more.
+-- A writer rewrites a file, and its host dies while the registration is in flight. After the restart its manifest still
+-- lists the old version, which a peer has, and a pull would overwrite the new one. Then the registration, which needed
+-- this very node for a majority, is committed: the manifest would list content that no node has.
 return {
   name = "storage-own-newer-version",
   about = "A restarted node keeps its files until its manifest is known to be current, because they may be "
@@ -14,7 +14,7 @@ return {
     c:transfer_leader(leader)
     local path = writer:flush{ bytes = "10KiB" }[1]
     c:settle("1m")
-    c:snapshot(writer) -- so that it knows its neighbours at once
+    c:snapshot(writer) -- so that it knows its peers right after the restart
     c:node("reader-1"):kill{} -- the third vote
     c.net:link(leader, writer, { latency = c.params.distance })
     writer:rewrite(path, { bytes = "20KiB" })

@@ -1,6 +1,6 @@
--- A peer sends a whole body with a wrong byte in it. The reference keeps the bytes under `<path>.part`,
--- finds them there at its next attempt, of the right size, and calls the file present: nothing is
--- under its name, nobody will pull it again, and the reader reports ready.
+-- A peer sends a complete body with one wrong byte. Arc keeps it as `<path>.part`, finds that file with the right size
+-- at its next attempt, and counts the file as present. Nothing exists under the final name, the file is never pulled
+-- again, and the reader reports ready.
 return {
   name = "storage-part-file-counts-as-present",
   about = "After a corrupt body `arc` takes a partial file of the right size for the file; `current` fetches "

@@ -1,6 +1,6 @@
--- A reader dies while a body is on the way, and the file is deleted before it is asked for
--- again. The reference's partial stays on the disk as a visible `<path>.part`, for ever: no delete,
--- no start removes it.
+-- A reader dies during a transfer, and the file is deleted before it is requested again.
+-- Arc's partial download stays on the disk forever as a visible `<path>.part`: neither the
+-- deletion nor a restart removes it.
 return {
   name = "storage-part-file-left-behind",
   about = "In `arc` an interrupted pull leaves a visible partial file for ever; `current` keeps partial files "
@@ -15,7 +15,7 @@ return {
     c.net:link("all", reader, { bandwidth = "4Mbit/s" })
     local path = writer:flush{ files = 1, bytes = c.params.bytes }[1]
     c:sleep("1s")
-    reader:kill{} -- an orderly stop would wait for the body
+    reader:kill{} -- a graceful stop would wait for the body
     c:sleep("1s")
     reader:start{}
     c:delete(path)

@@ -1,6 +1,6 @@
--- A query opens a file that the node believes it has, and there is none, or its bytes make no sense. The database knows
--- that at once, and tells the node: the next query, seconds later, is complete. What else has vanished is found as well,
--- whatever the query asked for.
+-- A query opens a file that the node believes it has, but the file is missing or damaged. The database notices at once
+-- and notifies the node, so the next query, seconds later, is complete. The node also finds other missing files, even
+-- those that the query did not touch.
 return {
   name = "storage-query-meets-a-gap",
   about = "A file that a query finds missing or damaged is pulled again at once, and so is what else vanished.",

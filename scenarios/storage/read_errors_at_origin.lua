@@ -1,6 +1,6 @@
--- The origin's disk cannot read some of what it holds, first at every second read, then at all. It must not
--- send anything in its place, nor a short body that looks whole; readers go to each other. A file that only the
--- origin had and could not read is missing for as long, and comes when the disk is well.
+-- The origin's disk fails half of all reads, and later all of them. The origin must not send wrong bytes instead, nor a
+-- short body that looks complete; readers fetch from each other. A file that only the origin has is missing while the
+-- fault lasts, and arrives when the disk has recovered.
 return {
   name = "storage-read-errors-at-origin",
   about = "An origin that cannot read its files sends no wrong byte, and other peers serve them instead.",

@@ -1,8 +1,8 @@
--- Both kinds of orphan, for real. A file is lost on every disk: its entry makes every query on every
--- node incomplete for ever, until reconciliation takes it out. And somebody copies a deleted file back from a
--- backup: no manifest names it any more, so it only fills the disk until reconciliation removes it. Neither
--- happens before a whole grace went by in one life, and a file that anybody still holds stays in the manifest.
--- A file that was never registered is no orphan: it may be the only copy of its rows.
+-- Reconciliation deletes both kinds of orphan. A file is lost on every disk: its entry makes every query on every node
+-- incomplete until reconciliation deletes it. A deleted file is copied back from a backup: the manifest no longer lists
+-- it, so it wastes space until reconciliation removes it. Neither happens before one process has seen the orphan for a
+-- whole grace period, and a file that any node still has stays in the manifest. A file that was never registered is not
+-- an orphan: it may be the only copy of its rows.
 return {
   name = "reconcile-act",
   about = "Reconciliation deletes entries without a file and copies of deleted files after a grace period, and "
@@ -27,15 +27,15 @@ return {
     local paths = c:flush{ files = c.params.files }
     c:settle("1m")
 
-    -- Retention deletes a file, and somebody copies it back. The other file has a name that tells nothing of its rows.
+    -- Retention deletes a file, and it is copied back. A second file, with an unusual name, was never registered.
     local deleted, strange = paths[c.params.files], "db/cpu/strange.parquet"
     c:delete(deleted)
     c:sleep("5s")
     other:put(deleted, "10KiB")
     other:put(strange, "10KiB")
 
-    -- paths[1] is lost everywhere, paths[2] on its origin only, which pulls it again within minutes: so it is taken away
-    -- before each run.
+    -- paths[1] is lost everywhere. paths[2] is lost only on its origin, which pulls it again within minutes, so
+    -- it is removed before each run.
     for _, node in ipairs(c:nodes{}) do node:remove(paths[1]) end
     local function reconcile_without_second()
       if writer:has(paths[2]) then writer:remove(paths[2]) end

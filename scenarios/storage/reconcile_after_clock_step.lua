@@ -1,5 +1,5 @@
--- A writer has just seen orphans of both kinds for the first time, and its wall clock steps forward by a day. No time has
--- passed by that. Once the clock is right again and the grace is really over, they go.
+-- A writer has just seen orphans of both kinds for the first time, and its wall clock jumps forward by a day. That must
+-- not age them. They are deleted once the clock is corrected and the grace period has really passed.
 local reconcile = require("_reconcile")
 
 return {

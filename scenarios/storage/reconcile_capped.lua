@@ -1,5 +1,5 @@
--- A run may delete one thing only, and a writer has an orphan of each kind. The limit is for entries and files together:
--- the first run takes the entry and ends there, and the next one takes the file.
+-- A run may delete only one item, and a writer has an orphan of each kind. The limit covers entries and files together:
+-- the first run deletes the entry and ends, and the next one deletes the file.
 local reconcile = require("_reconcile")
 
 reconcile.cluster.config["reconciliation.max_deletes_per_run"] = 1

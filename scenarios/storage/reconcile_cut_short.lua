@@ -1,5 +1,5 @@
--- Runs end before their work is done: the disk hangs in the listing, a peer is slow to answer, the node is stopped. Each
--- says why and deletes nothing, and none stands in the way of the next. While one is under way, no second one begins.
+-- Reconciliation runs end early: the listing hangs, a peer answers slowly, the node is stopped. Each reports its reason
+-- and deletes nothing, and none blocks the next run. While one is in progress, no second one starts.
 local reconcile = require("_reconcile")
 
 reconcile.cluster.config["reconciliation.per_prefix_timeout_seconds"] = 1

@@ -1,5 +1,5 @@
--- A writer's orphans are ripe and its disk can be listed, but it fails when it is asked for one file, and when it is to
--- remove one. An error is no proof that a file is gone, and no removal. Both orphans go once the disk is well again.
+-- A writer's orphans are past their grace period. Its disk can be listed, but fails to stat or remove a file. An error
+-- proves neither that a file is gone nor that it was removed. Both orphans are deleted once the disk recovers.
 local reconcile = require("_reconcile")
 
 return {

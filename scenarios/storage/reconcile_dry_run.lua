@@ -1,6 +1,6 @@
--- Reconciliation compares the manifest with a disk and, as it is delivered, only tells: files that the
--- manifest never heard of, and entries whose file is gone. An operator looks at the numbers before
--- letting it delete anything; nothing may change until both the configuration and the request say so.
+-- Reconciliation compares the manifest with a disk, and by default only reports: files that the manifest does not list,
+-- and entries whose file is gone. An operator reviews the numbers before letting it delete anything. Nothing may change
+-- unless both the configuration and the request allow it.
 return {
   name = "reconcile-dry-run",
   about = "A dry run of reconciliation counts both kinds of orphans and changes neither manifest nor disk.",
@@ -40,7 +40,7 @@ return {
     c:check(not asked.acted, "acted although the configuration says dry run")
     c:check(asked.orphan_manifest == 1 and asked.deleted == 0, "a dry run deleted something")
 
-    -- A reader's copies of the writer's files are no orphans.
+    -- A reader's copies of the writer's files are not orphans.
     local copies = c:reconcile(reader)
     c:check(copies.orphan_manifest + copies.orphan_storage == 0, "copies were taken for orphans")
     c:check(#c:manifest() == c.params.files, "the manifest lost an entry")

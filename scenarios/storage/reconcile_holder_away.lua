@@ -1,5 +1,5 @@
--- A file is left on one disk only, and its node is down for longer than the grace. The origin misses the file, and all who
--- answer lack it too. Silence is no such answer: the entry stays, and everybody pulls the file when its holder is back.
+-- The only copy of a file is on a node that is down for longer than the grace period. The origin and all peers that
+-- answer lack the file. The silent node may still have it, so the entry stays, and all pull the file when it is back.
 local reconcile = require("_reconcile")
 
 return {

@@ -1,6 +1,6 @@
--- A merged file is lost with both disks that had it, while readers behind slow lines still keep the files that it was made
--- of. The compactor that comes back finds an entry of its own without a file, and nobody has that file. If reconciliation
--- deleted the entry, the readers would have no reason any more to keep the only copies of these rows.
+-- A merged file is lost with both disks that had it, while readers behind slow links still keep its sources. The
+-- restarted compactor finds one of its own entries without a file, and no node has that file. If reconciliation deleted
+-- the entry, the readers would remove the sources, which are the only copies of these rows.
 return {
   name = "storage-reconcile-keeps-what-was-merged",
   about = "A reconciliation that finds a merged file nowhere leaves the files alone that it was made of.",

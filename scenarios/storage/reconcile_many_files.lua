@@ -1,6 +1,6 @@
--- Manifest and disk are read in pages of 1,000 names. Orphans lie at both ends and on both sides of a page's border, more
--- of them than fit into one command or are looked at together. Copies of deleted files also lie in databases of which the
--- manifest has nothing left, before and behind the one that it has.
+-- Manifest and disk are read in pages of 1,000 names. There are orphans at both ends and on both sides of a page
+-- boundary, more than fit into one command or are checked concurrently. Copies of deleted files are also in databases
+-- that have no manifest entries left, and that sort before and after the one that has.
 local reconcile = require("_reconcile")
 
 local cluster = reconcile.cluster

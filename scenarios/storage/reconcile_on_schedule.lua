@@ -1,5 +1,5 @@
--- Nobody asks for a run: the schedule has one every five minutes. The first one sees the orphans and the second deletes
--- them, and so it goes on with later ones. A writer that is configured to report only does not delete on schedule either.
+-- Reconciliation runs only by its schedule, every five minutes. The first run sees the orphans and the second deletes
+-- them, and likewise for later orphans. A writer that is configured for dry runs does not delete on schedule either.
 local reconcile = require("_reconcile")
 
 reconcile.cluster.config["reconciliation.schedule"] = "*/5 * * * *"

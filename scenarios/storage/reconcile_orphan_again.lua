@@ -1,6 +1,6 @@
--- A name is an orphan more than once in a life. An entry gets a new version, which is lost too; a deleted file is copied
--- back a second time, with the same size. Later a file that was missing is found, and lost once more. Each time the grace
--- begins anew: what was seen of the former orphan says nothing of this one.
+-- A path becomes an orphan more than once in one process. An entry gets a new version, which is lost too; a deleted
+-- file is copied back a second time, with the same size. Later a missing file is recovered, and lost again. Each time
+-- the grace period starts over: the age of the earlier orphan does not count.
 local reconcile = require("_reconcile")
 
 local function check_grace(c, writer, count)

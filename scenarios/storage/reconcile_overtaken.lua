@@ -1,6 +1,6 @@
--- A reconciliation has listed its disk and found orphans of both kinds. Then it waits for the answer of a slow node, and
--- meanwhile the other writer flushes new files under both names. What the listing says is no longer true: the new file
--- has replaced the old copy, and the entry is that of a file which is still on its way.
+-- A reconciliation run has listed its disk and found orphans of both kinds. While it waits for a slow node's answer,
+-- the other writer flushes new files under both names. The listing is now outdated: one new file has replaced the old
+-- copy, and the other entry belongs to a file that is still being transferred.
 local reconcile = require("_reconcile")
 
 return {

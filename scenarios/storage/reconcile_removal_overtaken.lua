@@ -1,5 +1,5 @@
 -- A slow disk is removing an orphan when the other writer flushes a new file under that name. The removal might hit the
--- new file, so it has to be called back.
+-- new file, so it has to be cancelled.
 local reconcile = require("_reconcile")
 
 return {

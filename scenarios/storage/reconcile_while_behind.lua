@@ -1,5 +1,5 @@
--- The disks of a writer and a reader are full, so for longer than the grace they lack the files of the other writer. They
--- reconcile all the same. That a node has not pulled a file says nothing of that file: only its origin may miss it.
+-- The disks of a writer and a reader are full, so they lack the other writer's files for longer than the grace period.
+-- They run reconciliation anyway. A file that a node has not pulled is not lost: only its origin may decide that.
 local reconcile = require("_reconcile")
 
 return {

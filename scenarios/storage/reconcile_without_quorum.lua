@@ -1,6 +1,6 @@
--- A writer has orphans of both kinds, and all nodes answer its questions. But the others cannot write their logs, so the
--- entry's deletion is not committed. A node that cannot change the manifest cannot be sure that its own is current
--- either: the run ends there, and leaves the disk alone.
+-- A writer has orphans of both kinds, and all nodes answer its requests. But the others cannot write their logs, so the
+-- entry's deletion is not committed. A node that cannot change the manifest cannot be sure that its own copy is current
+-- either, so the run ends there and removes no file.
 local reconcile = require("_reconcile")
 
 return {

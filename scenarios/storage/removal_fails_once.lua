@@ -1,6 +1,6 @@
--- A file is deleted, and when its copy is due to go a reader's disk refuses to remove anything for a
--- while. Nobody else will ever ask for that removal again: if the node tries once, the copy stays until
--- the next start, and every query until then still finds the deleted rows.
+-- A file is deleted, and just when a reader is to remove its copy, its disk refuses removals for a while. Nothing will
+-- request that removal again: if the node tried only once, the copy would stay until the next start, and every query
+-- until then would still find the deleted rows.
 return {
   name = "removal-fails-once",
   about = "A deletion that fails on the disk is repeated when the disk has recovered: else queries find "

@@ -1,5 +1,5 @@
--- Both other voters are down, so what a writer flushes has to wait. Somebody tidies up by hand meanwhile, and takes one of
--- these files along. Registered all the same, it would be a file that nobody has: every query would be incomplete, and
+-- Both other voters are down, so a writer's flushes wait for registration. Meanwhile a manual clean-up removes
+-- one of these files. If it were registered anyway, no node would have it: every query would be incomplete, and
 -- each new reader would wait for it.
 return {
   name = "storage-removed-before-it-was-registered",

@@ -1,6 +1,6 @@
--- The one holder of a large file is cut off while its body is on the way: the connection breaks, dials
--- fail for a while, then the peer answers again. A pull that began at zero each time would never get
--- through a link that breaks often enough; one that goes on where it stopped repeats no byte.
+-- The only holder of a large file is cut off during the transfer: the connection breaks, dials fail for a while, then
+-- the peer answers again. A pull that restarted at offset 0 each time would never get through a link that breaks often
+-- enough; one that resumes transfers no byte twice.
 return {
   name = "storage-resume-repeats-nothing",
   about = "An interrupted transfer is resumed at the same peer where it stopped, so large files get through "

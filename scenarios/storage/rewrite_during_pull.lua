@@ -1,6 +1,6 @@
--- A writer is pulling a large file when it rewrites it under the same name. Until the new version is
--- registered, the manifest still asks for the old one: if the pull goes by the manifest alone, it puts
--- the old bytes over the new ones a moment before everybody is told to fetch these, and nobody has them.
+-- A writer is pulling a large file when it rewrites that file. Until the new version is registered, the manifest still
+-- lists the old one. A pull that followed the manifest alone would overwrite the new content just before all nodes
+-- start to fetch it, and then no node would have it.
 return {
   name = "rewrite-during-pull",
   about = "A file that is rewritten on a node while that node fetches the former version keeps its new "

@@ -1,6 +1,6 @@
--- A writer was killed with a rewrite that only its note tells of. The next life hashes the file to see whether that
--- version is still there, which takes a while, and meanwhile the file is rewritten once more. The reading goes on in
--- the old bytes and finds them right. Registered, they would take the place of the newest version, and be on no disk.
+-- A writer was killed with a rewrite that only its on-disk note records. The next process hashes the file to check that
+-- this version is still there, and meanwhile the file is rewritten again. The check keeps reading the old bytes, and
+-- succeeds. If they were registered, they would replace the newest version, although no disk has them.
 return {
   name = "storage-rewritten-while-its-note-is-checked",
   about = "A version that an earlier process left unregistered is not registered when the file is rewritten while "
@@ -20,7 +20,7 @@ return {
     c:sleep("3s")
     writer:flush{ path = path, bytes = "10MiB" }
     local newest = writer:sha256(path)
-    -- The log tells of the first version before the newest is registered, so the node doubts what it has just stored.
+    -- The first version arrives from the log before the newest is registered, so the node doubts its new copy.
     c:attacker{ on_path = { writer, "all" } }:drop{ type = "ForwardApply", for_ = "3s" }
     c.net:heal()
     c:sleep("1m")

@@ -1,7 +1,7 @@
--- A full disk holds the beginnings of two files: one waits for the next pull, the other for its next bytes. Three
--- flushes fail, and the first beginning goes. The second file is deleted just then, so a removal is still under way when
--- the flushes have cleared up behind themselves: its end has to wake them. Later a rewrite finds no room even for its
--- note.
+-- A full disk holds two partial downloads: one waits for the next pull, the other for its next bytes. Three
+-- flushes fail, and the first partial download is removed. The second file is deleted just then, so a removal is
+-- still in progress when the flushes have cleaned up: its completion has to wake them. Later a rewrite finds no
+-- room even for the note that records it.
 return {
   name = "storage-room-comes-late",
   about = "Flushes and rewrites that a full disk has refused go on when the last partial download is gone.",

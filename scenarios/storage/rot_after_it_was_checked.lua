@@ -1,6 +1,6 @@
--- A reader comes back and is not ready for minutes, because a large file is on its way. It has read all others and written
--- down that they are whole when one of them rots. The scrub finds that out, and the pod is killed before the file could be
--- fetched anew. The next life may not rely on what was written down.
+-- A restarted reader is unready for minutes, because it is fetching a large file. It has verified all other files and
+-- recorded that on disk when one of them is corrupted. The scrub detects this, but the pod is killed before the file is
+-- fetched again. The next process must not rely on the recorded verification.
 return {
   name = "storage-rot-after-it-was-checked",
   about = "Damage that a node finds before it is ready is not forgotten when it is killed.",

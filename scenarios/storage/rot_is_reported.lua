@@ -1,7 +1,7 @@
--- A bit flips in a copy, and the scrub is a day away. A new reader fetches that copy and reports the wrong checksum.
--- The holder checks its copy at once, and pulls the file again. Of a second file every copy is damaged: the holders
--- stop offering it, so the new reader learns that it is lost and becomes ready. A member that repeats false reports
--- makes a holder read no more than that has sent.
+-- A bit flips in a copy, and the next scrub is a day away. A new reader fetches that copy and reports the wrong
+-- checksum. The holder checks its copy at once, and pulls the file again. Every copy of a second file is damaged: the
+-- holders stop offering it, so the new reader learns that it is lost and becomes ready. Repeated false reports cannot
+-- make a holder read more bytes than it has sent.
 return {
   name = "storage-rot-is-reported",
   about = "A holder that receives a report of a checksum mismatch repairs its copy, or admits the loss.",

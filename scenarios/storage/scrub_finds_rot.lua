@@ -1,7 +1,7 @@
--- Bits rot on nodes that keep running, and nothing tells them: no start, no update, no fetch. The slow scrub in
--- the background reads and hashes every file once in its interval, finds the damage, and has the file pulled
--- again from a peer; nothing else is fetched for it. With the scrub switched off the damage stays until the next
--- start, and queries read it.
+-- Files are corrupted on running nodes, and no restart, update or fetch reveals it. The slow
+-- background scrub hashes every file once per interval, finds the damage, and has the file pulled
+-- again from a peer; nothing else is fetched. With the scrub switched off, the damage stays until the
+-- next start, and queries read it.
 return {
   name = "storage-scrub-finds-rot",
   about = "The scrub of a running node finds a damaged file within its interval, and the node fetches it "

@@ -1,6 +1,6 @@
--- The scrub comes to a file while the disk gives read errors for a while. It could not tell whether the bytes are
--- whole, and they are not. Passing on to the next file would leave the damage for another day: what cannot be
--- read is as good as damaged, and is pulled again once that is possible.
+-- The scrub reaches a damaged file while the disk has temporary read errors, so it cannot verify the file.
+-- Skipping it would leave the damage for another day. An unreadable file therefore counts as damaged, and is
+-- pulled again as soon as that is possible.
 return {
   name = "storage-scrub-meets-read-errors",
   about = "A damaged file that the scrub could not read at first is fetched again without waiting for the next "

@@ -1,6 +1,6 @@
--- An operator has a disk checked while the cluster goes on writing. The names of new files sort before that of the
--- missing one, so the list grows in front of the scrub as it reads: a scrub that ends after as many files as there were
--- when it began stops short of the end, and finds nothing.
+-- An operator starts a scrub while the cluster keeps writing. The new files sort before the missing one, so the
+-- list grows ahead of the scrub. A scrub that ended after the initial number of files would stop before the end
+-- of the list, and find nothing.
 return {
   name = "storage-scrub-while-files-come",
   about = "A scrub finds a removed file although new files are registered before it in the list.",

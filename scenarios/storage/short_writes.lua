@@ -1,6 +1,6 @@
--- The operating system may take fewer bytes than it was given, at every write. Programs that do not look write
--- files with holes at the places where it did. Bodies are pulled and flushed through such disks, with failing
--- syncs in between: what is published is whole, and a failed sync is a failed pull, not a file.
+-- The operating system may write fewer bytes than requested, at any write. A program that ignores this leaves holes in
+-- its files. Files are pulled and flushed on such disks, and some syncs fail: every published file must be complete,
+-- and a failed sync must fail the pull.
 return {
   name = "storage-short-writes",
   about = "Short writes and failed syncs never leave a visible file with wrong bytes.",

@@ -1,6 +1,6 @@
--- A reader is killed in the middle of two bodies. One of the files is deleted while it is down, and the log
--- behind that is dropped: it hears of the deletion by a snapshot alone. A list of its disk does not show what
--- lies there half written, as it has no final name; it goes all the same, and the other file is pulled anew.
+-- A reader is killed in the middle of two transfers. One file is deleted while it is down, and the log is truncated, so
+-- it learns of the deletion only from a snapshot. A disk listing does not show the partial download, which has no final
+-- name. It must be removed anyway, and the other file is pulled again.
 return {
   name = "staged-behind-a-snapshot",
   about = "The partial file of a killed pull is removed when a snapshot, instead of the log, shows that the "

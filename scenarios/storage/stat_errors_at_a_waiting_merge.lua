@@ -1,5 +1,5 @@
--- A reader that is not ready yet checks its files, and the disk fails at the output of a merge that is not in force. The
--- reader fetches it again, but must not count it among the files that it waits for: no query reads it.
+-- A reader that is not ready yet checks its files, and the disk fails on the output of an uncommitted merge. The reader
+-- fetches that output again, but must not wait for it to become ready, because no query reads it.
 local REGISTRATION = [[{"replaces":1,"file":{"path":%q,"sha256":%q,"size_bytes":1024,"database":"db",
   "origin_node_id":"writer-1","created_at":"2026-04-11T16:00:00Z"}}]]
 

@@ -1,5 +1,5 @@
--- The only node that has some files cannot tell whether it has them, just when a reader starts and asks for them.
--- "I do not know" is not "I do not have it": the reader must go on waiting, and not be ready without them.
+-- The only holder of some files cannot check whether it has them, just when a reader starts and requests them. A disk
+-- error is not the same as "not found": the reader must keep waiting, and not become ready without the files.
 return {
   name = "storage-stat-errors-at-the-origin",
   about = "A reader waits for files whose only holder fails to look them up.",

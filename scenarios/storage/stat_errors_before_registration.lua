@@ -1,6 +1,6 @@
--- A writer looks at its disk before it registers a file that has waited, and after a crash before it takes up what the
--- last life left. The disk fails just then. Nobody else knows of these files: whoever takes the error for "it is gone"
--- forgets them for good, and whoever goes on with an empty answer registers an empty file.
+-- A writer checks its disk before it registers a file that has waited, and before it recovers the files of a crashed
+-- process. The disk fails just then. No other node knows these files: treating the error as "the file is gone" would
+-- forget them forever, and continuing with an empty result would register an empty file.
 return {
   name = "storage-stat-errors-before-registration",
   about = "Files that wait for their registration get it, although the writer's disk fails to look them up.",
@@ -26,11 +26,11 @@ return {
 
     local path = c:flush{ bytes = "4KiB" }[1]
     c:settle("1m")
-    while_cut_off(function() -- the next life finds a new file by its name
+    while_cut_off(function() -- the next process finds a new file by its name
       writer:flush{ bytes = "4KiB" }
       crash()
     end)
-    while_cut_off(function() -- and a rewrite by its note
+    while_cut_off(function() -- the next process finds a rewrite by its on-disk note
       writer:rewrite(path)
       crash()
     end)

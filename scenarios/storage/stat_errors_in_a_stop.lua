@@ -1,5 +1,5 @@
--- A writer stops, and its volume goes with it. Before it hands over the files that only it has, it looks whether they
--- are still there, and the disk fails to say. It must wait for their copies all the same.
+-- A writer stops, and loses its volume. Before it hands over the files that only it has, it checks that they still
+-- exist, and that check fails with a disk error. It must wait for peers to copy them anyway.
 return {
   name = "storage-stat-errors-in-a-stop",
   about = "A node that stops hands over files that its disk fails to look up for a moment.",

@@ -1,6 +1,6 @@
--- A reader's disk cannot say whether it has a file, always or now and then, while files come and are rewritten, and
--- while it checks those that it has. Nothing follows from such an error. Taken for "it is here", the file is never
--- fetched. Taken for "it is damaged", a sound copy goes, although no other may be within reach.
+-- A reader's disk fails to stat files, always or sometimes, while files are added, rewritten and checked. The node must
+-- conclude nothing from such an error. If it assumed "present", it would never fetch the file. If it assumed "damaged",
+-- it would remove an intact copy, although no other may be reachable.
 return {
   name = "storage-stat-errors-while-pulling",
   about = "A disk that fails to tell whether it has a file makes the node neither skip that file nor remove it.",

@@ -1,5 +1,5 @@
--- SIGTERM comes while a large file is on its way to the disk. The file is accepted: it is stored whole, and then it has
--- to be registered, though the node takes no new ones any more. Every rolling update under ingest has this moment.
+-- SIGTERM arrives while a large file is being written. The file was accepted, so it is stored completely and has to be
+-- registered, although the node accepts no new ones. This happens in every rolling update under ingest.
 return {
   name = "storage-stop-while-storing",
   about = "A file that a writer is storing when its stop begins is registered.",

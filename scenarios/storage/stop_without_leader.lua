@@ -1,6 +1,6 @@
--- The leader's host fails, and a writer that has just flushed is told to stop before there is another. It may not wait
--- for an election that may never end, so it stops with files that no manifest knows, on its disk and invisible to every
--- query. Its next life registers them.
+-- The leader's host fails, and a writer that has just flushed is stopped before a new leader is elected. It cannot
+-- wait for an election that may never end, so it stops with unregistered files on its disk, invisible to every query.
+-- Its next process registers them.
 return {
   name = "storage-stop-without-leader",
   about = "Files that a writer flushed before an orderly stop without a leader are registered after its "

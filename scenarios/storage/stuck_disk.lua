@@ -1,7 +1,7 @@
--- A disk stops completing anything for a minute, first a reader's, then the origin's while it serves. Nothing
--- is lost by waiting; fetches from the stuck origin run into their time-outs and go to the other reader. A node
--- that is told to stop meanwhile stops in time: no operation of a disk is waited for without a limit. The origin does
--- not lead then: a leader commits nothing while its own log cannot be written.
+-- A disk hangs for a minute or more: first a reader's, then the origin's while it serves. Waiting loses nothing;
+-- fetches from the stuck origin time out and go to the other reader. A node that is stopped meanwhile stops in
+-- time, because every wait for the disk has a limit. The origin is not the leader then: a leader commits nothing
+-- while its own log cannot be written.
 return {
   name = "storage-stuck-disk",
   about = "A stuck disk delays its own node only: peers fetch elsewhere, and an orderly stop is still in time.",

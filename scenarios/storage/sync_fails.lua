@@ -1,6 +1,6 @@
--- Syncs fail by chance on a writer and on a reader, and then both hosts lose their power. A file whose sync failed is
--- not stored, whatever was written: its flush fails, its download is tried again. All that was confirmed is there
--- afterwards.
+-- Syncs fail at random on a writer and on a reader, and then both hosts lose power. A file whose sync
+-- failed does not count as stored, whatever was written: its flush fails, or its download is retried.
+-- Every confirmed file must survive.
 return {
   name = "storage-sync-fails",
   about = "A flush or download whose sync failed is no success, and a loss of power takes nothing that was one.",

@@ -1,7 +1,7 @@
--- A file on a reader's disk loses its second half while the node is down, and at its start nobody
--- answers for a few seconds. The reference's second attempt finds the short file under the final name,
--- hashes it, asks for the rest, appends it to a part file that the first attempt left empty, and
--- publishes the tail alone, over the half that was there. It counts as pulled.
+-- A file on a reader's disk loses its second half while the node is down, and after the start no peer answers for a few
+-- seconds. Arc's second attempt finds the short file under the final name, hashes it, requests the rest, and appends
+-- that to a partial file that the first attempt left empty. It publishes only the tail, over the half that was there,
+-- and counts the file as pulled.
 return {
   name = "storage-tail-published-alone",
   about = "`arc` resumes a download over a truncated file and publishes only its end; `current` fetches the "
@@ -15,7 +15,7 @@ return {
     local writer, reader = c:node("writer-1"), c:node("reader-1")
     local path = c:flush{ files = 1 }[1]
     c:settle("1m")
-    c.net:refuse(writer) -- it does not hear the goodbye either, so the reader stays a member
+    c.net:refuse(writer) -- it misses the leave notice too, so the reader stays a member
     reader:stop{}
     reader:corrupt(path, { kind = "truncate" })
     reader:start{}

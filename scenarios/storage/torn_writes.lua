@@ -1,6 +1,6 @@
--- The host loses power while files are pulled and flushed; what was not synced is gone, or half there with
--- garbage behind it. Whoever trusts a name, or a size, has damaged files from then on. What was published
--- had been synced before it got its name; what had not is missing, and comes again.
+-- The host loses power while files are pulled and flushed; unsynced data is lost, or torn and followed by garbage. A
+-- node that trusted names or sizes would keep damaged files. So a file is synced before it is published under its name;
+-- any other file is missing afterwards, and is fetched again.
 return {
   name = "storage-torn-writes",
   about = "Files that a power loss left half-written are never taken for whole ones, on readers and writers.",

@@ -1,6 +1,6 @@
--- A writer loses power seconds after it wrote and registered files that nobody could fetch yet. Who syncs
--- before it registers finds them on its disk again. The reference syncs nothing: the manifest goes on
--- naming files that exist nowhere any more.
+-- A writer loses power seconds after it wrote and registered files that no peer could fetch yet. A release that
+-- syncs before it registers finds them on its disk again. Arc syncs nothing, so the manifest keeps listing files
+-- that no longer exist anywhere.
 return {
   name = "storage-unsynced-file-lost",
   about = "In older releases a power loss soon after a flush loses registered files; `current` syncs a file "

@@ -1,6 +1,6 @@
--- The names on a disk are compared with the manifest in pages of 1000, and the pages of the two need not end at the
--- same name: files that are gone make the listing reach further, those that nobody registered less far. More files may
--- be gone than the queue takes, and a listing may fail. None of this may end the comparison, or those that follow.
+-- A disk listing is compared with the manifest in pages of 1000, and their pages need not end at the same name: with
+-- missing files the listing reaches further, with unregistered files less far. More files may be missing than the queue
+-- holds, and a listing may fail. None of this may end this comparison, or prevent later ones.
 return {
   name = "storage-vanished-among-thousands",
   about = "Files that vanish from a running node are pulled again wherever they stand in a manifest of several pages.",

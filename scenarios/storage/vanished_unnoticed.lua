@@ -1,6 +1,6 @@
--- A clean-up job with a wrong path takes half of the files of a node that runs. No process restarts, no program asks for
--- them, and the daily scrub is hours away. A list of names costs little, so the node compares the names on its disk with
--- the manifest every few minutes; it reads no contents for that, and pulls only what is gone.
+-- A clean-up job with a wrong path removes half of a running node's files. No process restarts, no query needs them,
+-- and the daily scrub is hours away. A listing is cheap, so the node compares the names on its disk with the manifest
+-- every few minutes. It reads no contents for that, and pulls only the missing files.
 return {
   name = "storage-vanished-unnoticed",
   about = "Files that other programs remove from the disk of a running node are pulled again within ten minutes.",

@@ -1,5 +1,5 @@
--- A leader dies while every disk takes 300 ms for each operation. Votes are promises, so each voter writes its own
--- down before anybody hears of it: the election takes longer by those writes, and commits by theirs.
+-- A leader dies while every disk takes 300 ms for each operation. Each voter has to persist its vote before it sends
+-- it, so these writes delay the election, and log writes delay each commit.
 return {
   name = "storage-voters-on-slow-disks",
   about = "With slow disks everywhere a leader is still elected within seconds, and files are registered, both "
@@ -17,7 +17,7 @@ return {
     old:kill{}
     c:wait(function() return c:leader() and c:leader() ~= old end, "20s", "slow disks keep a leader from being elected")
     c:nodes{ role = "writer", up = true }[1]:flush{ path = "db/slow.parquet", bytes = "1KiB" }
-    local began_s = c:now() -- the file is stored; what follows is the log's time
+    local began_s = c:now() -- the file is stored; the remaining time is spent on the log
     c:wait(function() return #c:manifest() == 6 end, "1m", "nothing is committed on slow disks")
     c:check(c:now() - began_s >= 0.3, "committed after " .. c:now() - began_s .. " s: the log did not wait for its disk")
     old:start()

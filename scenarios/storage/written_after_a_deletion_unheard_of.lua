@@ -1,6 +1,6 @@
--- A writer is down while retention deletes one of its files, and the log that tells of it is cut. It starts, and
--- the first thing it does is to write that file anew. Then the snapshot comes, with the deletion of the old version:
--- taken for the new one's, it ends the registration, and the only copy of fresh rows is removed.
+-- A writer is down while retention deletes one of its files and the log is truncated. Right after its start it writes
+-- that file again. Then the snapshot arrives, with the deletion of the old version. If that were applied to the new
+-- version, the registration would be cancelled and the only copy of the new rows removed.
 return {
   name = "storage-written-after-a-deletion-unheard-of",
   about = "A file that is written right after a restart survives a deletion of its former version that the "
@@ -24,7 +24,7 @@ return {
     c:sleep("1s")
     c.net:heal()
     c:settle("3m")
-    c:sleep("1m") -- more than the grace of the deletion
+    c:sleep("1m") -- longer than the grace period before deleted files are removed
     c:check(writer:has(path), "the writer removed what it wrote after the deletion")
     c:check(c:node("reader-1"):has(path), "the new version was never registered")
   end,
