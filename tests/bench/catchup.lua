@@ -1,4 +1,4 @@
--- A writer holds many small files when a fresh reader joins and pulls them all. What is timed is the
+-- A writer holds many small files when a fresh reader joins and pulls them all. The benchmark measures the time
 -- difference to the same run without that reader.
 return {
   name = "bench-catchup",

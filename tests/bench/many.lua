@@ -1,4 +1,4 @@
--- Some nodes that hold many tiny files, and nothing else: bench_memory looks at what they weigh.
+-- A few idle nodes hold many tiny files, so that bench_memory can measure their memory use.
 return {
   name = "bench-many",
   about = "Nodes full of tiny files; weighed by bench_memory.",

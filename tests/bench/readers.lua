@@ -1,5 +1,5 @@
--- Many readers and a story that does nothing: set-up and closing, with a heartbeat between each two nodes every five
--- seconds, are all the work.
+-- Many readers run an empty scenario. The only work is the setup, the final checks, and a heartbeat between each
+-- pair of nodes every five seconds.
 return {
   name = "bench-readers",
   about = "Many readers with nothing to do; timed by bench_nodes.",

@@ -1,5 +1,5 @@
--- Five nodes hold files; the writer that made them is lost with its volume, and a fresh pod takes its
--- place and pulls all of them: 5 x files pulls, and every byte hashed once by each who stores it.
+-- Five nodes hold files. The writer that made them is lost with its volume, and a fresh pod takes its place and pulls
+-- all of them. That makes 5 x files pulls, and each node hashes every byte that it stores once.
 return {
   name = "bench-rotation",
   about = "A writer is lost and replaced; timed by bench_rotation.",

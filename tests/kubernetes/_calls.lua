@@ -1,4 +1,4 @@
--- What is ours and not Kubernetes's: errors, other calls on pods, and the end of the story.
+-- Rules that come from replisim rather than Kubernetes: errors, other calls on pods, and the end of a scenario.
 local PAGE = "docs/scenario-api.md"
 
 return function(t, rule)
@@ -122,7 +122,7 @@ return function(t, rule)
     t.same(first:up(), true)
   end)
 
-  -- Else no leader were possible in the closing, which rules.sh does not accept.
+  -- Otherwise no leader could be elected in the final checks, which rules.sh does not accept.
   rule("at the end of the story all pods that are wanted start", PAGE, function(c)
     local set = c:statefulset{ name = "web", volumeClaimTemplates = {}, readinessProbe = {}, preStop = 5 }
     c:flush()

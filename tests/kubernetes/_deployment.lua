@@ -5,7 +5,7 @@ return function(t, rule)
   local function rolling(update) return { rollingUpdate = update } end
   local function told(set, reasons) return (t.told(set, reasons):gsub("web%-reader%-", "")) end
 
-  -- The most pods and the fewest available ones that a rollout ever has.
+  -- Tracks the maximum number of pods and the minimum number of available pods during a rollout.
   local function extremes(c, set)
     local most, fewest = 0, math.huge
     c:always("it is watched", function()
@@ -115,7 +115,7 @@ return function(t, rule)
     end, { cluster = { writers = 1, readers = case.from, consensus = "ideal" } })
   end
 
-  -- The page is silent. The controller handles a change of replicas before it looks at the template.
+  -- The page does not cover this. The controller handles a change of replicas before it looks at the template.
   rule("a patch of replicas and template first scales the old revision", PAGE .. "#proportional-scaling", function(c)
     local set = c:deployment(t.timed{ strategy = rolling{ maxSurge = 1, maxUnavailable = 0 } })
     set:rollout{ replicas = 5, crash_after = 1, wait = false }
@@ -202,7 +202,7 @@ return function(t, rule)
     set:scale(4)
     set:rollout{ wait = false }
     c:sleep(21)
-    set:patch{ podDisruptionBudget = false } -- no progress
+    set:patch{ podDisruptionBudget = false } -- this patch does not count as progress
     t.same(set:status().progressDeadlineExceeded, true)
   end)
 
@@ -226,7 +226,7 @@ return function(t, rule)
     c:settle()
   end)
 
-  -- ReadWriteOnce would let a pod on the same machine share the claim. Here that one waits too.
+  -- ReadWriteOnce would let a pod on the same Node share the claim. In the simulation that pod waits too.
   rule("a surge pod on another machine waits for the claim", VOLUMES, function(c)
     local set = c:deployment(t.timed{ replicas = 1, persistentVolumeClaim = {} })
     set:rollout{ wait = false }

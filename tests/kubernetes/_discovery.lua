@@ -46,7 +46,7 @@ return function(t, rule)
     assert(took > 24 and took < 35, "reader-1 joined after " .. took .. " s")
   end, cluster{ seeds = { "writer-2" }, advertise = "name" })
 
-  -- The pod has no seed but itself, and its peers know only what it advertised.
+  -- The pod's only seed address is its own, and its peers know only what it advertised.
   for advertise, is_found in pairs{ address = false, name = true } do
     rule("a new pod without seeds and an advertised " .. advertise, PAGE, function(c)
       local set = c:statefulset(t.timed{ role = "writer", volumeClaimTemplates = {} })

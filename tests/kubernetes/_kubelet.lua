@@ -12,7 +12,7 @@ return function(t, rule)
     return set, set:pod(0)
   end
 
-  -- A new pod whose node cannot become ready for so long.
+  -- Creates a new pod whose node cannot become ready for `seconds`.
   local function cut_off(c, fields, seconds)
     local set, node = one(c, fields)
     c.net:isolate(node, { for_ = seconds })
@@ -37,7 +37,7 @@ return function(t, rule)
     t.same(t.times(set, "Started"), "0 609 1210 1225")
   end, PAIR)
 
-  -- The page is silent. The kubelet keeps the back-off in memory.
+  -- The page does not cover this. The kubelet keeps the back-off in memory.
   rule("a power failure resets the back-off", LIFE .. "#restart-policy", function(c)
     local set, node = one(c)
     node:kill{ host = false }
@@ -69,8 +69,8 @@ return function(t, rule)
     set:wait()
   end, PAIR)
 
-  -- The page names no interval. 10 s is how often the kubelet looks for reasons to evict; in its source the sizes of
-  -- volumes are renewed only about once a minute, so a real eviction may come that much later.
+  -- The page names no interval. The kubelet checks for evictions every 10 s, but in its source the sizes of volumes are
+  -- refreshed only about once a minute, so a real eviction may come that much later.
   rule("a pod is evicted when its emptyDir exceeds the limit",
     "https://kubernetes.io/docs/concepts/storage/ephemeral-storage/#resource-emphemeralstorage-consumption", function(c)
     local set, node = one(c, { emptyDir = { sizeLimit = "1Mi" } })
@@ -78,7 +78,7 @@ return function(t, rule)
     c:sleep(15)
     c:flush{ bytes = "200KiB" }
     c:sleep(20)
-    t.same(set:pod(0), node) -- no twin: the process ended before its name was free
+    t.same(set:pod(0), node) -- no second process: the old one ended before its name was free
     t.same(t.times(set, "Evicted"), "20 32") -- measured every 10 s
   end, PAIR)
 
@@ -179,7 +179,7 @@ return function(t, rule)
     local set, node = one(c, { readinessProbe = { periodSeconds = 10, timeoutSeconds = 2, successThreshold = 2 } })
     node:pause(25) -- two failures, then a success
     c:sleep(35)
-    node:pause(30) -- three
+    node:pause(30) -- three failures
     c:sleep(50)
     t.same(t.times(set, "Unhealthy"), "12 22 42 52 62")
     t.same(t.told(set, "NotReady Ready"), "62 NotReady web-0, 80 Ready web-0")
@@ -230,7 +230,7 @@ return function(t, rule)
     t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 302 Killing web-0, 302 Started web-0")
   end, PAIR)
 
-  -- So the page says. The kubelet's source counts their initial delay from the start of the container.
+  -- This follows the page. The kubelet's source counts their initial delay from the start of the container.
   rule("the other probes begin when the start-up probe has succeeded", PROBES .. "#configure-probes", function(c)
     local set, node = one(c, { startupProbe = { path = "/healthz", initialDelaySeconds = 20 } })
     node:delete_pod()
@@ -238,7 +238,7 @@ return function(t, rule)
     t.same(t.times(set, "Ready"), "25")
   end, PAIR)
 
-  -- Budget and grace are at the top of the page, the 5 min in the section that is cited.
+  -- Budget and grace period are described at the top of the page, the 5 min in the cited section.
   rule("an eviction ignores budget and grace, and the machine takes no pods for 5 min",
     EVICTION .. "#node-condition-oscillation", function(c)
     local set, node = one(c, { machines = { "a" }, podDisruptionBudget = { maxUnavailable = 0 }, terminationGracePeriodSeconds = 30 })
@@ -280,7 +280,7 @@ return function(t, rule)
     t.same(c:leader(), nil)
   end, RAFT)
 
-  -- The page names no delay. That of StatefulSets does, in "#stable-network-id": DNS may cache for 30 s.
+  -- The page names no delay, but the StatefulSet page does, in "#stable-network-id": DNS may cache for 30 s.
   for _, delay in ipairs{ 0, 40 } do
     rule("with publishNotReadyAddresses it has them, " .. delay .. " s late", DNS .. "#pod-hostname-and-subdomain-field", function(c)
       restart_all(c, { publishNotReadyAddresses = true, dns_delay = delay })

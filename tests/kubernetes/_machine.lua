@@ -7,7 +7,7 @@ local TAINTS = "https://kubernetes.io/docs/concepts/scheduling-eviction/taint-an
 local AFFINITY = "https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/"
 
 return function(t, rule)
-  -- All three pods are on machine a, and b is empty.
+  -- Puts all three pods on Node a, and leaves Node b empty.
   local function crowded(c, budget)
     local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", machines = { "a" }, podDisruptionBudget = budget, start_delay = 4 })
     set:patch{ machines = { "a", "b" } }
@@ -224,7 +224,7 @@ return function(t, rule)
     local new = set:pod(1)
     t.same(("%s %s %s %s"):format(new == old, new.id == old.id, old:up(), new:up()), "false true true true")
     machine:recover()
-    t.same(old:up(), true) -- the kubelet never heard of the force, and grants the grace
+    t.same(old:up(), true) -- the kubelet never learned of the force deletion, and grants the grace period
     c:sleep(30)
     t.same(("%s %s %d"):format(old:up(), new:up(), #c:readers()), "false true 3")
   end)

@@ -32,7 +32,7 @@ return function(t, rule)
     t.same(node.addr == address, false)
   end)
 
-  -- An expanded claim stays so because it outlives its pods.
+  -- An expanded claim keeps its size because it outlives its pods.
   rule("a claim is as large as it says", PAGE .. "#stable-storage", function(c)
     local set = c:statefulset(t.timed{ replicas = 2, volumeClaimTemplates = { storage = "1Mi" } })
     local path = c:flush{ bytes = "2MiB" }[1]
@@ -72,7 +72,7 @@ return function(t, rule)
     t.same(#set:events(), 0)
   end)
 
-  -- The page says up. The controller's source rounds down, to no less than 1.
+  -- The page says that it is rounded up. The controller's source rounds down, to no less than 1.
   rule("a percentage that comes to less than one pod allows one", PAGE .. "#maximum-unavailable-pods", function(c)
     local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling{ maxUnavailable = "1%" } })
     set:rollout()
@@ -141,7 +141,7 @@ return function(t, rule)
     end)
   end
 
-  -- The second revision is told from the first by its probe: its pod is ready after 9 s instead of 5 s.
+  -- The probe distinguishes the second revision from the first: its pod is ready after 9 s instead of 5 s.
   for _, case in ipairs{
     { "a revision becomes current when its pods are ready, before they are available", { minReadySeconds = 100 }, "9 29" },
     { "with OnDelete no revision becomes current", { updateStrategy = { type = "OnDelete" } }, "9 25" },
@@ -198,7 +198,7 @@ return function(t, rule)
     t.same(t.told(set, "Terminating Ready"), "0 Terminating web-2, 200 Terminating web-2, 205 Ready web-2")
   end)
 
-  -- The page tells only of OrderedReady. This follows the controller's source.
+  -- The page covers only OrderedReady. This follows the controller's source.
   rule("with Parallel a rollback replaces the broken pod", PAGE .. "#forced-rollback", function(c)
     local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel" })
     set:rollout{ crash_after = 1, wait = false }
@@ -260,7 +260,7 @@ return function(t, rule)
       c:settle()
       local set = c:statefulset(t.timed{ volumeClaimTemplates = {}, persistentVolumeClaimRetentionPolicy = { whenScaled = policy } })
       local node = set:pod(2)
-      set:pod(1):delete_pod() -- no scale-down
+      set:pod(1):delete_pod() -- this is not a scale-down
       t.same(set:pod(1):has(path), true)
       set:scale(2)
       t.same(node:has(path), is_kept)

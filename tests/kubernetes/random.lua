@@ -1,5 +1,5 @@
--- Random orders to controllers and machines, with random fields. Whatever they come to, no process runs where it cannot,
--- and once all is mended every rollout ends.
+-- Applies random operations with random fields to controllers and Nodes. No process may ever run where it cannot, and
+-- once all faults are repaired, every rollout must finish.
 local MACHINES = { "a", "b", "c", "d" }
 
 local function fields(rng, kind)
@@ -41,7 +41,7 @@ local function order(c, set, machine, node)
     function() if node:up() then node:evict{ for_ = "0s..30s", grace = rng:pick{ 0, 5 } } end end,
     function() node:kill{ host = false } end,
     function() node:pause("1s..20s") end,
-    function() -- a second one, while it stops, would make a node beside the pod
+    function() -- only if ready: a second replace during the stop would create a node outside the pod
       if node:ready() then node:replace{ identity = rng:pick{ "new", "stable" }, volume = rng:pick{ "keep", "lost" } } end
     end,
     function() c:flush{ bytes = "1KiB" } end,
@@ -52,7 +52,7 @@ return {
   name = "kubernetes-random",
   about = "Controllers come through any series of orders and faults.",
   params = { orders = 30 },
-  -- The writer has no controller, so that log and files outlast all of it.
+  -- The writer has no controller, so the log and the files survive all operations.
   cluster = { writers = 1, readers = 4, consensus = "ideal" },
   closing = "short",
   limit = "2h",

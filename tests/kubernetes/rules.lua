@@ -1,5 +1,5 @@
--- The rules of controllers, kubelets and machines, each with the page of the Kubernetes documentation that demands it.
--- One rule a run: replisim run rules.lua --set part=statefulset --set "rule=...". Without a rule, the names are printed.
+-- Checks the rules of controllers, kubelets and Nodes, each citing the Kubernetes documentation that demands it. One
+-- rule a run: replisim run rules.lua --set part=statefulset --set "rule=...". Without a rule, the names are printed.
 local t = {}
 
 -- Fields that make all times whole seconds: a pod ends at once, starts after 2 s, and is ready 3 s later.
@@ -39,8 +39,8 @@ function t.refused(wanted, call, ...)
   end
 end
 
--- `more` may have sections of the scenario. With `breaks_cluster` the rule holds if its story raises no error, whatever
--- the checkers find.
+-- Loads the rules of one part. A rule's `more` may override sections of the scenario. With `breaks_cluster` the rule
+-- holds if its function raises no error, whatever the checkers find.
 local function read(params)
   local rules, names = {}, {}
   require("_" .. params.part)(t, function(name, source, story, more)

@@ -1,5 +1,5 @@
--- Every file of the folder files/ travels to every node. Prints what each disk then holds: the test
--- that runs this compares it with the hashes of the files themselves.
+-- Every file of the folder files/ is replicated to every node. Prints what each disk then holds, so that the test can
+-- compare it with the hashes of the original files.
 return {
   name = "parquet",
   about = "Parquet files reach every node byte for byte.",

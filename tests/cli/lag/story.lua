@@ -1,4 +1,4 @@
--- One way for a copy to end in each story; tests/cli/test_lag.sh knows how many.
+-- Each scenario shows one outcome of a file copy; tests/cli/test_lag.sh checks the counts.
 local stories = {}
 
 -- A reader is cut off while files are rewritten or deleted.
@@ -24,7 +24,7 @@ function stories.deleted(c)
   c:settle("5m")
 end
 
--- A reader is cut off until the closing brings the network back.
+-- A reader is cut off until the final checks heal the network.
 function stories.cut_off(c)
   c:flush{ files = 10, bytes = "4KiB" }
   c:settle("1m")
@@ -46,7 +46,7 @@ function stories.lost(c)
   end
 end
 
--- The only file dies with its writer.
+-- The only file is lost with its writer.
 function stories.none(c)
   for _, reader in ipairs(c:readers()) do reader:disk{ full = true } end
   c:node("writer-1"):flush{ files = 1, bytes = "1MiB" }

@@ -1,4 +1,4 @@
--- The merged file is removed from a reader's disk just before its sources go. The reader cannot know that.
+-- The merged file is removed from a reader's disk just before its sources are. The reader cannot know that.
 return {
   name = "merged-file-removed-by-hand",
   cluster = { writers = 1, readers = 2, compactors = 1 },

@@ -1,5 +1,5 @@
--- The leader takes no connection, so a writer at a new address can neither join nor register. Nobody hears of it,
--- and its stop gives up early.
+-- The leader accepts no connection, so a writer at a new address can neither join nor register. No peer learns of that
+-- writer, and its stop gives up early.
 return {
   name = "stop-behind-a-refusing-leader",
   cluster = { writers = 2, readers = 2, voters = 1 },

@@ -1,18 +1,18 @@
--- Planted failures that only a judgement of the story's own sees, among decisions of random trouble that
--- have nothing to do with it. `what` chooses the judgement.
+-- Planted failures that only the scenario's own checks detect, among random faults that are unrelated to
+-- them. `what` chooses the check.
 local judgements = {}
 
--- One stop, kill or rotation of many.
+-- Fails on any single stop, kill or rotation.
 function judgements.down(c)
   c:always("all are up", function() return #c:nodes{ up = true } == 6 end, { every = "1s" })
 end
 
--- Two that overlap.
+-- Fails when two outages overlap.
 function judgements.two_down(c)
   c:always("at most one is down", function() return #c:nodes{ up = true } >= 5 end, { every = "1s" })
 end
 
--- A new leader.
+-- Fails when the leader changes.
 function judgements.leader(c)
   local first = c:leader().id
   c:always("writer-1 leads", function()
@@ -21,7 +21,7 @@ function judgements.leader(c)
   end, { every = "1s" })
 end
 
--- A pull that failed.
+-- Fails when a pull fails.
 function judgements.failed(c)
   c:always("no pull fails", function()
     for _, node in ipairs(c:readers()) do

@@ -1,5 +1,5 @@
--- A planted failure in a story of loops, coroutines and draws: of some forty calls that make trouble only
--- the one that refuses the origin matters, to a release that gives up after three attempts.
+-- A planted failure in a scenario with loops, coroutines and random draws. Of some forty calls that inject faults, only
+-- the one that refuses connections to the origin matters, to a release that gives up after three attempts.
 local function around(c, nodes)
   c:go(function()
     for _ = 1, 10 do

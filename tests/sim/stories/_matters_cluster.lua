@@ -7,7 +7,7 @@ local function flushed(c, options)
   return paths
 end
 
--- What is left of the options without the one that the row is about.
+-- Returns the options if `with` is true, and no options otherwise.
 local function only(with, options) return with and options or {} end
 
 local function add(row)
@@ -223,7 +223,7 @@ local function consensus(row)
     if with then c:force_election() end
     return c:leader().id == "writer-1"
   end)
-  -- A member that lacks what was dropped is sent the snapshot.
+  -- A member that needs truncated log entries is sent the snapshot.
   row("c:truncate_log", true, false, function(c, with)
     local reader, seen = c:node("reader-1"), false
     local a = c:attacker{ on_path = { "writer-1", reader } }
@@ -236,8 +236,8 @@ local function consensus(row)
     c:settle("1m")
     return seen
   end)
-  -- What the snapshot holds is not gone through again.
-  -- Alone after its start, a member knows what its snapshot holds, and not what else was committed.
+  -- Entries that a snapshot covers are not replayed from the log. An isolated member that restarts knows the files in
+  -- its snapshot, but not what else was committed.
   row("c:snapshot", 20, 0, function(c, with)
     local reader = c:node("reader-1")
     flushed(c, { files = 20, bytes = 100 })
@@ -251,7 +251,7 @@ local function consensus(row)
   end)
 end
 
--- Random trouble: somebody goes down. (Where the program has no such call yet, nothing is asked.)
+-- Random faults take some node down. (The row passes if the program has no c:nemesis.)
 local function trouble(row)
   row("c:nemesis", true, false, function(c, with)
     if with and not pcall(function() return c.nemesis end) then return true end

@@ -17,7 +17,7 @@ local kinds = {
 }
 
 local function hostile(row)
-  -- What comes after the announced body is nobody's: it only ends the connection.
+  -- Bytes after the announced body belong to no file: they only end the connection.
   row("n:hostile long-body", true, false, function(c, with)
     if with then c:node("writer-1"):hostile{ kind = "long-body", after_bytes = 100 } end
     arrives(c)
@@ -56,7 +56,7 @@ local function hostile(row)
   end, one)
 end
 
--- An attacker between writer and reader, or nowhere.
+-- Returns an attacker on the link between writer and reader.
 local function between(c) return c:attacker{ on_path = { "writer-1", "reader-1" } } end
 
 local function captured(c, a)
@@ -167,7 +167,7 @@ local function watching(row)
     return c:attacker{ member = "reader-1" }:send("writer-1", { type = "FetchFile", path = "db/none.parquet",
       bound_hmac = with and "" or nil }).code
   end, one)
-  -- The one nonce of phase3 may be used again and again.
+  -- phase3 accepts the same nonce repeatedly.
   local older = { cluster = { readers = 2, release = "phase3" } }
   row("a:replay", 10240, 0, function(c, with)
     local a = between(c)
@@ -188,7 +188,7 @@ local function watching(row)
     a:replay(cap, only(with, { after = "5s" }))
     return c:now() - from >= 5
   end)
-  -- Another path than the one that was signed.
+  -- Replays the request with a path other than the signed one.
   row("a:replay fields", "auth", nil, function(c, with)
     local a = between(c)
     local cap = captured(c, a)

@@ -1,4 +1,4 @@
--- Rows of matters.lua: controllers, pods and machines. Their rules are in tests/kubernetes.
+-- Rows of matters.lua: controllers, pods and Nodes. Their rules are in tests/kubernetes.
 local function readers(c) return c:statefulset{ name = "set", role = "reader", start_delay = 1 } end
 
 local function state(c) return c:node("reader-1"):pod().state end
@@ -23,7 +23,7 @@ local function add(row)
   row("n:pod", "set-1", "set-0", function(c, with) return readers(c):pod(with and 1 or 0):pod().name end)
   row("set:pod", "reader-2", "reader-1", function(c, with) return readers(c):pod(with and 1 or 0).id end)
 
-  -- What is seen of the readers after a call on them.
+  -- Adds a row that calls `act` on the readers' StatefulSet, and observes the result with `look`.
   local function of_set(name, yes, no, act, look)
     row(name, yes, no, function(c, with)
       local set = readers(c)

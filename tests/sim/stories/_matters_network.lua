@@ -3,14 +3,14 @@ local one = { cluster = { readers = 1 } }
 
 local function only(with, options) return with and options or {} end
 
--- Does a file come to the reader within that time while it is so?
+-- Flushes a file, and returns whether the reader has it after `within`.
 local function arrives(c, within, bytes)
   local paths = c:flush{ bytes = bytes or "10KiB" }
   c:sleep(within or "3s")
   return c:node("reader-1"):has(paths[1])
 end
 
--- How long does it take?
+-- Flushes a file, and returns the seconds that replication takes.
 local function seconds(c, bytes)
   local from = c:now()
   c:flush{ bytes = bytes or "10KiB" }
@@ -54,7 +54,7 @@ local function cuts(row)
   firewall(" idle", true, false, function(with) return { idle = with and "350s" or "10s" } end)
   firewall(" action", true, false, function(with) return { idle = "10s", action = with and "reset" or nil } end)
   firewall(" for_", true, false, function(with) return { idle = "10s", for_ = with and "14s" or nil } end)
-  -- What the writer says by datagrams still comes.
+  -- The writer's datagrams still reach the reader.
   row("c.net:partition oneway", true, false, function(c, with)
     local reader = c:node("reader-1")
     c.net:partition(reader, "all", only(with, { oneway = true }))
@@ -134,13 +134,13 @@ local function streams(row)
     c.net:segment("writer-1", "reader-1", { coalesce = with })
     return events(c, 1000, 10) < 90
   end, one)
-  -- Nobody may notice whose number a connection had before: tests/sim/net/test_net.c looks at the numbers.
+  -- Handle reuse must have no visible effect here; tests/sim/net/test_net.c checks the numbers themselves.
   row("c.net:reuse_handles", true, false, function(c, with)
     c.net:reuse_handles(with)
     seconds(c)
     seconds(c)
   end, { cluster = one.cluster, elsewhere = true })
-  -- Every pod has a new address; who joins now asks the service where they are.
+  -- Every pod has a new address, so a node that joins now has to look them up through the service.
   row("c.net:stale_dns", false, true, function(c, with)
     if with then c.net:stale_dns("2m") end
     for _, node in ipairs(c:nodes()) do

@@ -7,7 +7,7 @@ local function flushed(c, options)
   return paths
 end
 
--- Is a goodbye heard that the reader says when it stops in order?
+-- Returns whether the reader sends a leave notice when `stop` ends it.
 local function says_goodbye(c, stop)
   local seen = false
   local a = c:attacker{ on_path = { "reader-1", "writer-1" } }
@@ -218,7 +218,7 @@ local function seeing(row)
   row("n:query", 1, 0, function(c, with)
     local reader, paths = c:node("reader-1"), flushed(c)
     if with then
-      -- A lost file is what a query misses; the checkers are told that the disk lost it.
+      -- A query misses a lost file; the checkers are informed that the disk lost it.
       reader:remove(paths[1])
     end
     return reader:query().missing
@@ -295,7 +295,7 @@ local function changing(row)
 end
 
 local function clock(row)
-  -- Beyond the window of five minutes its requests are refused.
+  -- Adds a row in which the clock is off by more than five minutes, so the node's requests are refused.
   local function misses(name, options)
     row("n:clock" .. name, false, true, function(c, with)
       local reader = c:node("reader-1")
@@ -320,7 +320,7 @@ local function clock(row)
 end
 
 local function disks(row)
-  -- Does a file arrive while the fault is set?
+  -- Adds a row that checks whether a file arrives while the disk fault is set.
   local function blocks(key, value, id)
     row("n:disk " .. key, false, true, function(c, with)
       local paths
@@ -378,7 +378,7 @@ local function disks(row)
     reader:kill{ host = false }
     return reader:has(paths[1])
   end)
-  -- Power is lost: what arc published and never synced is gone, or half there under its name.
+  -- After a power loss, a file that `arc` published but never synced is gone, or torn under its final name.
   row("n:disk torn", true, false, function(c, with)
     local reader = c:node("reader-1")
     local path = flushed(c)[1]

@@ -1,4 +1,4 @@
--- Attackers as a scenario writes them: what each call sees and changes, and that it ends.
+-- Tests the attacker calls of the scenario API: what each one sees and changes, and that it ends.
 local stories = {}
 
 local function nodes(c)
@@ -12,7 +12,7 @@ local function served(c, reader, number)
   return reader:has(path)
 end
 
--- A changed path is refused by its MAC; without the change, or with another one to match, it is served.
+-- A request with a changed path fails its MAC check. It is served if the tamper rule does not match it.
 function stories.tamper(c)
   local writer, reader = nodes(c)
   local a = c:attacker{ on_path = { writer, reader } }
@@ -59,7 +59,7 @@ function stories.drop(c)
   c:check(not served(c, reader, 4), "without a type every frame is dropped")
 end
 
--- Rules, floods and captures are left on: the end of the story ends them.
+-- Rules, floods and captures are left active: the end of the scenario must stop them.
 function stories.left_on(c)
   local writer, reader = nodes(c)
   local a = c:attacker{ on_path = { writer, reader } }
@@ -70,7 +70,7 @@ function stories.left_on(c)
   c:check(not served(c, reader, 1), "nothing was changed")
 end
 
--- Whatever pieces the bytes come in.
+-- A request is captured even if it arrives one byte at a time.
 function stories.pieces(c)
   local writer, reader = nodes(c)
   local a = c:attacker{ on_path = { writer, reader } }
@@ -105,7 +105,7 @@ function stories.kinds(c)
   c:check(seen.JoinResponse and seen.JoinResponse.fields.success == true, "no answer to the join")
 end
 
--- Where links are encrypted nothing is seen and nothing is met.
+-- On encrypted links nothing is captured and no rule matches.
 function stories.tls(c)
   local writer, reader = nodes(c)
   local a = c:attacker{ on_path = { writer, reader } }
@@ -152,7 +152,7 @@ function stories.send(c)
   c:settle("1m")
 end
 
--- Forged consensus messages cost nobody a term.
+-- Forged consensus messages change no node's term.
 function stories.consensus(c)
   local leader = c:leader()
   local a = c:attacker{}
@@ -168,7 +168,7 @@ function stories.consensus(c)
   c:settle("1m")
 end
 
--- More connections than a node takes: the cluster is slower, not stopped.
+-- A flood of more connections than a node accepts slows the cluster down, but does not stop it.
 function stories.flood(c)
   local writer = nodes(c)
   local a = c:attacker{}
@@ -186,8 +186,8 @@ function stories.flood(c)
   c:settle("2m")
 end
 
--- Ends of the path may be all nodes; a message may be played again as one of another type; an answer that is one frame
--- ends the call, though the connection stays open for more.
+-- Either end of the path may be "all". A message may be replayed as another type. An answer of one frame ends the call,
+-- although the connection stays open.
 function stories.forms(c)
   local a = c:attacker{ on_path = { "reader-1", "all" } }
   local everywhere = c:attacker{ on_path = "all" }

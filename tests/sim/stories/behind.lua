@@ -1,4 +1,4 @@
--- Nodes that are behind for a known time, and transfers that come to nothing.
+-- Scenarios with nodes that lag for a known time, and with transfers that are wasted.
 local stories = {}
 
 local function flush_settled(c, options)
@@ -7,7 +7,7 @@ local function flush_settled(c, options)
   return paths
 end
 
--- Cut off for ten minutes, while the same files are written again and again.
+-- A reader is cut off for ten minutes, while the same files are rewritten repeatedly.
 function stories.rewritten(c)
   local writer, reader = c:node("writer-1"), c:node("reader-2")
   c.net:isolate(reader)
@@ -38,7 +38,7 @@ function stories.joins_late(c)
   c:settle("1m")
 end
 
--- Down for 30 s; the first file that it misses comes 10 s later.
+-- A reader is down for 30 s; the first file that it misses is flushed 10 s after it went down.
 function stories.restarted(c)
   local reader = c:node("reader-2")
   reader:kill{}
@@ -63,7 +63,7 @@ function stories.loses_its_disk(c)
   c:settle("1m")
 end
 
--- The only holder dies in the middle of a file, which goes on from there.
+-- The only holder dies in the middle of a transfer, which is later resumed.
 function stories.broken_off(c)
   c.net:link("all", "all", { bandwidth = "1MiB/s" })
   c:flush{ bytes = "4MiB" }

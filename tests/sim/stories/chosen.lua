@@ -1,9 +1,9 @@
--- Chosen points of consensus and what they change; compaction, queries, rewrites, proposals.
+-- Tests calls that trigger specific consensus events, and compaction, queries, rewrites and proposals.
 local stories = {}
 
 local function count(list) return #list end
 
--- On its disk, whatever the manifest says of it.
+-- Returns whether the path is on the node's disk, regardless of the manifest.
 local function shows(node, path)
   for _, name in ipairs(node:files()) do
     if name == path then return true end
@@ -11,7 +11,7 @@ local function shows(node, path)
   return false
 end
 
--- A follower that was cut off while the log was cut catches up by snapshot, and pulls what it missed.
+-- A follower that was cut off while the log was truncated catches up by snapshot, and pulls what it missed.
 function stories.snapshot_for_the_late(c)
   local late = c:node("reader-3")
   c:flush{ files = 5 }
@@ -28,7 +28,7 @@ function stories.snapshot_for_the_late(c)
   for _, path in ipairs(paths) do c:check(late:has(path), "pulled after the snapshot: " .. path) end
 end
 
--- A node that slept through deletions, log cut meanwhile, removes its copies all the same.
+-- A node that was down during deletions and a log truncation still removes its copies.
 function stories.deletions_slept_through(c)
   local late = c:node("reader-3")
   local paths = c:flush{ files = 6 }
@@ -49,7 +49,7 @@ function stories.deletions_slept_through(c)
   for row = 5, 6 do c:check(shows(late, paths[row]), "what is registered stays") end
 end
 
--- A restart from a snapshot: the deletion was before it, the copy still in its grace.
+-- A node restarts from a snapshot taken after a deletion, while its copy was still in the grace period.
 function stories.killed_in_grace(c)
   local node = c:node("reader-2")
   local paths = c:flush{ files = 3 }
@@ -64,7 +64,7 @@ function stories.killed_in_grace(c)
   c:settle("5m")
 end
 
--- Leadership goes where the story wants it.
+-- Leadership moves to the node that the scenario chooses.
 function stories.leadership(c)
   local before = c:leader().id
   local heir = c:node("reader-2")
@@ -78,7 +78,7 @@ function stories.leadership(c)
   c:settle("1m")
 end
 
--- Whoever has a role is down: the leader gives it to the next of its kind, and work goes there.
+-- When the holder of a role is down, the leader assigns the role to the next node of its kind, which does the work.
 function stories.failover(c)
   c:flush{ files = 4, bytes = "10KiB" }
   c:settle("1m")
@@ -108,7 +108,7 @@ function stories.failover(c)
   c:check(flushed_by() == other_writer, "the other writer stays the primary")
 end
 
--- n files become one, in one command; the sources go everywhere.
+-- Several files are merged into one by a single command; the sources are removed from every node.
 function stories.compact(c)
   local paths = c:flush{ files = 6, bytes = "10KiB" }
   c:flush{ files = 3, bytes = "10KiB", measurement = "mem" }
@@ -133,8 +133,8 @@ function stories.compact(c)
   end
 end
 
--- The compactor dies between its output and the batch, with nobody to propose to: the next life
--- finishes the job, and registers once.
+-- The compactor dies after writing its output and before proposing the batch, while it has no leader. Its next process
+-- finishes the job, and registers the output once.
 function stories.compact_without_leader(c)
   local compactor = c:node("compactor-1")
   c:flush{ files = 4, bytes = "10KiB" }
@@ -154,8 +154,8 @@ function stories.compact_without_leader(c)
   c:check(c.params.kill or path ~= nil, "the call returned the path")
 end
 
--- The compactor's life ends at any event of a compaction; the next life brings it to an end: all of it,
--- once, or nothing.
+-- The compactor's process ends at any event of a compaction. The next process either completes the whole
+-- compaction exactly once, or none of it.
 function stories.compact_ended(c)
   local compactor = c:node("compactor-1")
   c:flush{ files = 4, bytes = "300KiB" }
@@ -176,7 +176,7 @@ function stories.compact_ended(c)
   end
 end
 
--- A disk that takes nothing: the caller is told, and the sources stay.
+-- The disk refuses all writes: the caller gets an error, and the sources stay.
 function stories.compact_disk(c)
   local compactor = c:node("compactor-1")
   c:flush{ files = 3, bytes = "10KiB" }
@@ -191,7 +191,7 @@ function stories.compact_disk(c)
   c:check(count(c:manifest()) == 1, "now it is one")
 end
 
--- Rubbish under the name of a completion file is left alone, and nothing stops for it.
+-- Garbage under the name of a completion file is left alone, and blocks nothing.
 function stories.compact_rubbish(c)
   local compactor = c:node("compactor-1")
   compactor:put("compaction:job-1", "10KiB")
@@ -210,7 +210,7 @@ function stories.compact_rubbish(c)
   end
 end
 
--- The log is kept, the snapshot is taken.
+-- A snapshot is taken without truncating the log.
 function stories.snapshot(c)
   c:flush{ files = 3 }
   c:settle("1m")
@@ -218,7 +218,7 @@ function stories.snapshot(c)
   c:sleep("10s")
 end
 
--- A copy that lies beside the output of its compaction is not read; what is absent is missing.
+-- A query skips a source that is still on disk next to its merged file, and counts an absent file as missing.
 function stories.query(c)
   local reader = c:node("reader-1")
   local paths = c:flush{ files = 5, bytes = "10KiB" }
@@ -250,7 +250,7 @@ function stories.query(c)
   is(0, 0)
 end
 
--- What a cut-off node has not heard of is missing all the same.
+-- A file that a cut-off node has not learned of still counts as missing.
 function stories.query_cut_off(c)
   local reader = c:node("reader-1")
   c:flush{ files = 2 }
@@ -280,7 +280,7 @@ function stories.compact_at_once(c)
   c:check(count(c:manifest()) == 3 and bytes == 12 * 10240, "every row once: " .. bytes)
 end
 
--- Who is down already is one of those that may be unavailable, and its turn comes first.
+-- A node that is already down counts towards the unavailable limit, and is rotated first.
 function stories.rotate_with_one_down(c)
   c:node("reader-2"):kill{}
   local fewest = #c:readers()
@@ -307,7 +307,7 @@ function stories.gated(c)
   c:check(not reader:query{}.gated, "and open")
 end
 
--- A file changes under its name, with its size or another.
+-- A file is rewritten under the same name, with the same size or another.
 function stories.rewrite(c)
   local path = c:flush{ files = 1, bytes = "20KiB" }[1]
   c:settle("1m")
@@ -322,9 +322,9 @@ function stories.rewrite(c)
   c:check(c:manifest()[1].size_bytes == 7168 and c:node("reader-1"):has(path), "another size, everywhere")
 end
 
--- Commands as a member may send them, and what they are answered.
--- A flush returned: its files are stored, and on their way into the manifest. What is said of them next
--- waits until they are there; what is said of no file at all is refused or answered at once.
+-- Tests commands that are issued right after a flush. When a flush returns, its files are stored but may
+-- not be registered yet. A following rewrite or deletion waits for the registration; one for an unknown
+-- path is refused or answered at once.
 function stories.after_flush(c)
   local p = c:flush{ files = 3 }
   c:node("writer-1"):rewrite(p[1], { bytes = 1 })

@@ -1,5 +1,5 @@
--- Two nodes agree with each other on a time that nobody else has, and the story leaves it so. Had the
--- closing set them back, they would refuse every stamp of the next minutes as one they may have forgotten.
+-- Two nodes share a wrong time, and the scenario ends without correcting it. If the final checks set their clocks back,
+-- they would refuse all timestamps of the next minutes, whose nonces they may have dropped.
 return {
   name = "clocks-left",
   about = "Clocks that the story leaves wrong agree again in the closing, and none is set back for it.",

@@ -1,4 +1,4 @@
--- Attackers on the path of consensus messages: what they see, and that nothing they send is taken.
+-- Tests attackers on the path of consensus messages: what they see, and that nothing they send is accepted.
 local stories = {}
 
 local function pair(c)
@@ -9,7 +9,7 @@ local function load(c)
   c:go(function() c:flush{ files = 40, bytes = "10KiB", every = "100ms" } end)
 end
 
--- Messages of each type, by what brings them about; `cause` runs beside the capture.
+-- Runs `cause` while capturing, and returns the first message of this type: its fields, and the capture.
 local function seen(c, a, type, cause)
   local cap
   c:go(function() cap = a:capture{ type = type } end)
@@ -59,7 +59,7 @@ function stories.seen(c)
   c:settle("1m")
 end
 
--- Each message of a session again, to whom it was sent and to others: none is taken.
+-- Each message of a session is replayed to its recipient and to others: none is accepted.
 function stories.replayed(c)
   local a, caps = every_type(c)
   local leader = c:leader()
@@ -72,7 +72,7 @@ function stories.replayed(c)
   c:settle("1m")
 end
 
--- A recording of the present sessions, to the same node while both are as they were.
+-- A message is replayed to the same node, within the same session.
 function stories.again(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }
@@ -83,7 +83,7 @@ function stories.again(c)
   c:settle("1m")
 end
 
--- To the same node under the same address, in its next life.
+-- A message is replayed to the same node at the same address, after its restart.
 function stories.next_life(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }
@@ -103,7 +103,7 @@ function stories.other_node(c)
   c:settle("1m")
 end
 
--- To a node of the same name in another cluster with the same secret: the MAC verifies there.
+-- A message is replayed to a node of the same name in another cluster with the same secret, where the MAC verifies.
 function stories.other_cluster(c)
   local x, y = pair(c)
   local o = c:cluster{ name = "staging", writers = 2, readers = 0, share_secret = true }
@@ -114,7 +114,7 @@ function stories.other_cluster(c)
   o:settle("1m")
 end
 
--- One field changed under the MAC of the rest.
+-- A message is replayed with one field changed and the original MAC.
 function stories.changed(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }
@@ -132,7 +132,7 @@ function stories.forged(c)
   c:settle("1m")
 end
 
--- Entries of a leader that never was, in a term that never comes.
+-- An outsider sends entries in the name of a node that does not lead, with a far higher term.
 function stories.outsider(c)
   local x, y = pair(c)
   local a = c:attacker{}
@@ -151,7 +151,7 @@ function stories.tampered(c)
   c:settle("1m")
 end
 
--- Held back and let go later, as the sender made it: that is delay, and it is taken, once.
+-- An unchanged message that is held back and delivered later is merely delayed, so it is accepted, once.
 function stories.held_back(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }
@@ -163,7 +163,7 @@ function stories.held_back(c)
   c:settle("1m")
 end
 
--- What is changed on its way counts as lost; what is dropped is lost; both by what `match` says.
+-- A tampered message counts as lost, like a dropped one. Both kinds of rule apply only where `match` holds.
 function stories.rules(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }
@@ -191,7 +191,7 @@ function stories.rules(c)
   c:settle("1m")
 end
 
--- Inside TLS there is nothing to see: captures wait in vain, rules meet nothing.
+-- With TLS the attacker sees nothing: captures never return, and rules match no message.
 function stories.blind(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }
@@ -203,7 +203,7 @@ function stories.blind(c)
   c:check(cap == nil, "something was seen")
 end
 
--- What is wrong with a call is told at the call.
+-- A call with wrong arguments raises an error at once.
 function stories.arguments(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }

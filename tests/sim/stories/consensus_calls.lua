@@ -1,7 +1,7 @@
--- Each call that touches consensus changes what happens: measured, with and without it.
+-- Checks that each call that affects consensus has an effect, by measuring with and without it.
 local stories = {}
 
--- How many messages of the type pass from x to y within d, and how many of them `which` holds for.
+-- Counts the messages of the type that pass from x to y within d, and those of them for which `which` holds.
 local function count(c, x, y, type, d, which)
   local a = c:attacker{ on_path = { x, y } }
   local all, some, is_on = 0, 0, true
@@ -45,7 +45,7 @@ function stories.reorder(c)
   c:settle("1m")
 end
 
--- What is lost is not answered.
+-- Lost messages are not answered.
 function stories.loss(c)
   local x, y = c:node("writer-1"), c:node("reader-1")
   local before = count(c, y, x, "AppendEntriesResult", "10s")
@@ -54,7 +54,7 @@ function stories.loss(c)
   c:check(after < 0.75 * before, ("%d answers, then %d"):format(before, after))
 end
 
--- Who lags gets entries from the log, and a snapshot once the log was cut behind it.
+-- A lagging node gets entries from the log, or a snapshot if those entries were truncated.
 function stories.truncate_log(c)
   local x, y = c:node("writer-1"), c:node("reader-1")
   local function snapshots(is_cut)
@@ -71,7 +71,7 @@ function stories.truncate_log(c)
   c:check(snapshots(true) == 1, "no snapshot behind a cut")
 end
 
--- The node whose log is gone but for a snapshot starts from it: what it has is told by what it is sent.
+-- c:snapshot makes a node take a snapshot, also twice in a row.
 function stories.snapshot(c)
   local y = c:node("reader-1")
   c:flush{ files = 3, bytes = "1KiB" }
@@ -82,7 +82,7 @@ function stories.snapshot(c)
   c:check(c:events(y) > before, "nothing was applied for it")
 end
 
--- One message hands the leadership over, to whom was named; the term is a later one.
+-- One message transfers leadership to the named node, in a later term.
 function stories.transfer_leader(c)
   local x, y = c:node("writer-1"), c:node("reader-2")
   local orders
@@ -101,7 +101,7 @@ function stories.force_election(c)
   c:check(c:leader() ~= nil and c:leader() ~= before, "the old leader leads")
 end
 
--- Asked of a process that has only just begun.
+-- A snapshot is requested from a process that has only just started.
 function stories.snapshot_at_boot(c)
   local y = c:node("reader-2")
   c:flush{ files = 3, bytes = "1KiB" }
@@ -111,7 +111,7 @@ function stories.snapshot_at_boot(c)
   c:check(c:snapshot(y) == true and c:now() - before < 1, "it was taken at once")
 end
 
--- The node dies, or starts anew, before it was done: nil, and why.
+-- If the node dies or restarts before the call is done, the call returns nil and a reason.
 function stories.snapshot_of_the_dying(c)
   local y = c:node("reader-2")
   for _, call in ipairs{ "snapshot", "transfer_leader" } do
@@ -128,7 +128,7 @@ function stories.snapshot_of_the_dying(c)
   end
 end
 
--- Cut off from the leader for longer than anything is asked once.
+-- The node is cut off from the leader for longer than one request lasts, so the request has to be repeated.
 function stories.asked_again(c)
   local y = c:node("reader-2")
   c.net:isolate(y, { for_ = "40s" })
@@ -136,7 +136,7 @@ function stories.asked_again(c)
   c:check(c:now() >= 40, "cut off, and yet it was taken")
 end
 
--- Whoever is asked to take over has just been cut off: another one is.
+-- The first candidate for leadership has just been cut off, so another one is asked.
 function stories.lost_heir(c)
   c.net:isolate("writer-2", { for_ = "20s" })
   c:sleep("500ms")

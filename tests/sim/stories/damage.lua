@@ -1,4 +1,4 @@
--- A held file is damaged behind the node's back; the next life finds out and repairs it from peers.
+-- A stored file is damaged without the node's knowledge; its next process detects that and repairs it from peers.
 return {
   name = "damage",
   about = "Damage at rest is found at the next start and repaired from peers, on the producer too.",

@@ -1,5 +1,5 @@
--- A writer's own file waits in its full pull queue to be looked at, and is damaged meanwhile. The node
--- hashed it when it wrote it, and the disk says that nothing has changed: it cannot know.
+-- A writer's own file waits in its full pull queue to be checked, and is damaged meanwhile. The node hashed it when it
+-- wrote it, and the disk reports no change, so the node cannot know.
 return {
   name = "damage-in-queue",
   about = "Damage under a verdict that the node remembers is excused until it reads the file again.",

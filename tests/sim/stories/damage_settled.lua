@@ -1,4 +1,4 @@
--- Nobody restarts anything and no day goes by: who waits for intact files gets them.
+-- c:settle must get damaged files repaired, without a restart and without waiting a day for the scrub.
 return {
   name = "damage-settled",
   about = "c:settle holds after damage at rest, since it has the node look through its files.",

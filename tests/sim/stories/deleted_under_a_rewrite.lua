@@ -1,5 +1,5 @@
--- A file is deleted while its writer writes it anew, and nothing comes of the new version. The deletion had
--- stood back for it: nobody else ever asks for that removal again, so it has to see how the rewrite ends.
+-- A file is deleted while its writer rewrites it, and the rewrite fails. The removal was deferred because of the
+-- rewrite, and nothing will request it again, so it has to wait for the rewrite's outcome.
 return {
   name = "deleted-under-a-rewrite",
   about = "A deleted copy goes though a rewrite of it was under way, when that rewrite fails.",

@@ -1,7 +1,7 @@
--- n:disk, one key at a time: what the fault changes, and that ending it ends that.
+-- Tests n:disk, one key at a time: the effect of each fault, and that clearing the fault ends it.
 local stories = {}
 
--- Fails while the fault is set on `node`, works once it is over.
+-- Returns a scenario in which replication fails while `fault` is set on the node, and works once it is cleared.
 local function blocks(node_id, fault, over)
   return function(c)
     local node, reader = c:node(node_id), c:node("reader-1")
@@ -92,7 +92,7 @@ function stories.short_write(c)
   c:check(parts > whole, parts .. " events in parts, " .. whole .. " without")
 end
 
--- Set one after the other: both hold, and each ends alone.
+-- Two faults are set one after the other: both apply, and each can be cleared separately.
 function stories.added(c)
   local reader = c:node("reader-1")
   reader:disk{ full = true }
@@ -165,7 +165,7 @@ function stories.list_error(c)
   c:check(errors() == 0, "it did not end")
 end
 
--- Bodies break off on their way: where the disk can append they go on (in part files, as arc has them).
+-- Bodies break off in transit. If the disk can append, they are resumed (in partial files, as `arc` does it).
 function stories.no_append(c)
   local writer, reader = c:node("writer-1"), c:node("reader-1")
   local function resumed(path)

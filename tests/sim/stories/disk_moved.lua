@@ -1,5 +1,5 @@
--- A disk fault belongs to the volume: whoever has that one now has the fault, and who gets a new one does not.
--- What is set once the new node was ordered is the new node's, on whichever volume.
+-- A disk fault belongs to the volume: a node that keeps the volume has the fault, and one with a new volume does not. A
+-- fault that is set after the replacement was ordered applies to the new node, on whichever volume.
 return {
   name = "disk-moved",
   about = "A disk fault stays with a volume that is kept, and goes with one that is lost.",

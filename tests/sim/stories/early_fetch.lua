@@ -1,4 +1,4 @@
--- A node that is up but has not found its place in the cluster yet is asked for a file.
+-- A node that is up but has not joined the cluster yet is asked for a file.
 return {
   name = "early-fetch",
   about = "A fetch from a node that has not joined yet is answered, or refused, and harms nobody.",
@@ -8,7 +8,7 @@ return {
     local origin, reader = c:node("writer-1"), c:node("reader-2")
     origin:flush{ files = 40, bytes = "1KiB", every = "100ms" }
     c:wait(function() return reader:holds_all() end, "2m", "the reader has all")
-    -- Back from its own snapshot, it knows the files, and cannot reach who leads now.
+    -- The origin restarts from its own snapshot, so it knows the files, but it cannot reach the new leader.
     origin:kill{}
     c:wait(function() return c:leader() ~= nil and c:leader() ~= origin end, "30s", "a new leader")
     c.net:partition(origin, c:leader())

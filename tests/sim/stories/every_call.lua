@@ -1,4 +1,4 @@
--- Every call that acts, once at least, in loops, coroutines and with draws, as stories have them.
+-- Uses every call that has an effect at least once, in loops, in coroutines and with random draws, as scenarios do.
 return {
   name = "every-call",
   about = "What is recorded of it can be told again, and is the same run then.",
@@ -28,7 +28,7 @@ return {
     pcall(c.compact, c, { inputs = 2 })
     pcall(r.flush, r, {})
 
-    -- Nodes, at times that were drawn.
+    -- Node calls, at random times.
     c:every("7s", function() pcall(w.flush, w, { bytes = "2KiB" }) end)
     for _ = 1, 2 do
       local node = c.rng:pick(c:readers())

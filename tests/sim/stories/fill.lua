@@ -1,4 +1,4 @@
--- The same cluster, which begins with its files, or gets them in the story. A minute later nothing tells which.
+-- A cluster either starts with its files, or flushes them in the scenario. A minute later both must look the same.
 local function tell(c)
   for _, file in ipairs(c:manifest()) do
     print(file.path, file.sha256, file.size_bytes, file.origin_node_id, file.lsn)
@@ -26,7 +26,7 @@ return {
     end
     c:sleep(60 - c:now())
     tell(c)
-    -- And it goes on in the same way.
+    -- Both variants must also continue in the same way.
     c:flush{ files = 2 }
     c:settle()
     c:node("reader-1"):replace{ identity = "stable", volume = "lost" }

@@ -1,5 +1,5 @@
--- Two voters are silent until the leader demotes one; the test moves the leadership while that is on its way
--- to the disks. Then both are back, and can be handed the leadership like anybody.
+-- Two voters are silent until the leader demotes one; the test moves the leadership while that change is being written
+-- to the logs. Then both return, and can be given the leadership like any other node.
 return {
   name = "handover",
   about = "Who leads after a change of members on its way to the disks leads with the new members.",

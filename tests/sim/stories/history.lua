@@ -1,4 +1,4 @@
--- Clusters that give up committed entries: forced ones, and restored ones. test_history.c says how each story ends.
+-- Clusters that discard committed entries: forced ones, and restored ones. test_history.c has the expected outcomes.
 local FILE = { bytes = "4KiB" }
 local LOST = { identity = "stable", volume = "lost", grace = 0 }
 local stories = {}
@@ -16,7 +16,7 @@ local function behind_its_back(c, act)
   c:sleep("5s")
 end
 
--- Those that are not named lose their volumes, and writer-2 is forced.
+-- Forces a new cluster from writer-2. Other nodes lose their volumes unless they are in `keeps`.
 local function force(c, keeps)
   for _, n in ipairs(c:nodes()) do n:kill() end
   c.net:heal()
@@ -41,11 +41,11 @@ end
 
 function stories.unknown_file(c, keeps)
   behind_its_back(c, function() c:node("writer-1"):flush(FILE) end)
-  if keeps ~= "nobody" then c:snapshot(keeps) end -- so its next life has the file in its manifest
+  if keeps ~= "nobody" then c:snapshot(keeps) end -- so that its next process has the file in its manifest
   force(c, { [keeps] = true })
 end
 
--- Only its note tells a writer that a file of such a name is to be registered, and that went with the registration.
+-- A writer recovers a file with such a name only by its on-disk note, which was removed after the registration.
 function stories.unknown_odd_file(c)
   behind_its_back(c, function() c:node("writer-1"):flush{ path = "odd/name.parquet" } end)
   force(c, { ["writer-1"] = true })
@@ -90,7 +90,7 @@ function stories.two_clusters(c)
   c:wait(function() return #c:manifest() == 1 end, "1m", "the clusters are one again")
 end
 
--- A full disk takes the new term, and not the snapshot.
+-- Forces a new cluster, and starts `nodes` on full disks, which store the new term but not the snapshot.
 local function hears_of_it(c, nodes)
   local forced = c:node("writer-2")
   settled(c)
@@ -132,7 +132,7 @@ function stories.superseded_only_voter(c)
   c:sleep("10s")
 end
 
--- Both lead again, in the same term, before the one that lost has the other's snapshot.
+-- Two forced nodes both lead again, in the same term, before the loser has the winner's snapshot.
 function stories.rivals(c)
   local rivals = c:writers()
   settled(c)
@@ -152,14 +152,14 @@ function stories.rivals(c)
   settled(c)
 end
 
--- Its first heartbeats are of the term in which another one leads.
+-- The forced node sends its first heartbeats in a term in which another node leads.
 function stories.beside_a_leader(c)
   settled(c)
   c:node("writer-1"):restart{ force_new_cluster = true }
   c:sleep("10s")
 end
 
--- Each restart reads a log with the largest terms and indexes that there are.
+-- Each restart reads a log with the largest possible terms and indexes.
 function stories.last_generation(c)
   local writer = c:node("writer-1")
   writer:restart{ force_new_cluster = 10 }
@@ -227,7 +227,7 @@ function stories.all_restored(c)
   c:sleep("10s")
 end
 
--- Older releases sync nothing; the system does after half a minute, and when a volume is unmounted.
+-- Older releases sync nothing; the operating system does after half a minute, and when a volume is unmounted.
 function stories.unsynced(c)
   local reader = c:node("reader-1")
   local path = settled(c)[1]

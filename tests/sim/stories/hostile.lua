@@ -1,7 +1,7 @@
--- n:hostile as a scenario writes it: which fetches it meets, when it begins and when it ends.
+-- Tests n:hostile: which fetches it affects, when it begins and when it ends.
 local stories = {}
 
--- A second writer holds what readers can only have from the hostile first one, or from nobody.
+-- Returns the sum of one counter over all readers.
 local function stats(c, key)
   local sum = 0
   for _, reader in ipairs(c:readers()) do sum = sum + reader:stats()[key] end
@@ -41,7 +41,7 @@ function stories.contained(c)
   c:check(liar:holds_all(), "files were lost")
 end
 
--- Never by chance, and half of the time by chance.
+-- With p = 0 the node never lies, and with p = 0.5 it lies half of the time.
 function stories.chance(c)
   local writer = c:node("writer-1")
   writer:hostile{ kind = "not-found-lie", p = 0 }
@@ -58,7 +58,7 @@ function stories.chance(c)
   c:check(held > 4, "every fetch met the misdeed")
 end
 
--- A list of exact paths, then a pattern that is found anywhere in the path.
+-- Selects the affected fetches by a list of exact paths, then by a pattern that matches anywhere in the path.
 function stories.paths(c)
   local writer, reader = c:node("writer-1"), c:node("reader-1")
   local function meets(paths, name)
@@ -76,7 +76,7 @@ function stories.paths(c)
   c:check(not meets("^six", "six"), "an anchor holds")
 end
 
--- for_ ends it; another call replaces the first with its end.
+-- `for_` ends the hostility. A second call replaces the first, including its end time.
 function stories.time(c)
   local writer, reader = c:node("writer-1"), c:node("reader-1")
   local number = 0
@@ -103,7 +103,7 @@ function stories.time(c)
   c:check(not is_served(), "the next life was honest")
 end
 
--- Nothing is taken back: the end of the story does it.
+-- The node is left hostile: the end of the scenario must reset it.
 function stories.left_on(c)
   c:node("writer-1"):hostile{ kind = "stall" }
   c:node("writer-1"):flush{ files = 3, bytes = "200KiB" }

@@ -1,4 +1,4 @@
--- Ingest at a steady pace; reader-1 may go down and come back meanwhile. Trouble comes from outside.
+-- Ingests at a steady pace, while reader-1 may go down and come back. The test injects the faults.
 return {
   name = "ingest",
   about = "Steady ingest under a trouble that the test adds; in the end every file is everywhere.",

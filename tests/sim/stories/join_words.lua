@@ -1,4 +1,4 @@
--- What a seed tells who may not join (wire.md 5.1): older releases say what is wrong, `current` says the same to all.
+-- Tests how a node refuses a join (wire.md 5.1): older releases give the reason, `current` always the same answer.
 return {
   name = "join-words",
   about = "A stranger's join is refused in the words of the node's release.",

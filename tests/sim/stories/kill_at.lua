@@ -1,5 +1,5 @@
--- One node ends at its k-th event, in its start-up or in a busy phase, by SIGKILL, by power loss or by
--- an ordered stop; it comes back and the cluster converges.
+-- One node ends at its k-th event, during startup or in a busy phase, by SIGKILL, by power loss or by a graceful stop.
+-- It comes back, and the cluster converges.
 return {
   name = "kill-at",
   about = "A life may end at any event: nothing is lost, nothing hangs, and the next life catches up.",

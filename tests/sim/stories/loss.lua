@@ -1,11 +1,11 @@
--- How the last copy of a committed file goes, and what is no loss.
+-- Scenarios that lose the last copy of a committed file, and others that must not count as a loss.
 local stories = {}
 
 local function gone(n)
   n:replace{ identity = "stable", volume = "lost", grace = 0 }
 end
 
--- The readers hear of the file, and cannot fetch it.
+-- Flushes a file that is committed but that the readers cannot fetch.
 local function flush_unfetched(c)
   local writer = c:node("writer-1")
   for _, n in ipairs(c:readers()) do
@@ -49,7 +49,7 @@ function stories.power(c)
   writer:kill{ host = true }
 end
 
--- arc announces what it flushed, whatever became of it.
+-- `arc` registers a flushed file even if it has vanished meanwhile.
 function stories.absent(c)
   for _, n in ipairs(c:readers()) do n:stop{} end
   c:sleep("10s")
@@ -143,7 +143,7 @@ function stories.compacted(c)
   c:settle("1m")
 end
 
--- The merged file is gone, and what it was made of is still on the disk of a node that never got it.
+-- The merged file is gone, but its sources are still on the disk of a node that never got it.
 function stories.merged_from_these(c)
   c:flush{ files = 3 }
   c:settle("1m")

@@ -1,9 +1,9 @@
--- Every call and every fault, once with it and once without: what the story sees must differ as its row
--- says. Without a row's name, the names of all rows are printed.
+-- Runs a scenario once with and once without each call and fault: the observed result must differ as its row specifies.
+-- Without a row's name, the names of all rows are printed.
 local rows, names = {}, {}
 
--- `fn(c, with)` gives what is seen; `more` may have `cluster` and other sections, and `violates`: the
--- property that is violated with it, whatever is seen.
+-- Adds a row. `fn(c, with)` returns the observed result. `more` may have `cluster` and other sections, and `violates`:
+-- the property that must be violated when `with` is true, whatever `fn` returns.
 local function row(name, yes, no, fn, more)
   assert(rows[name] == nil, name .. " is there twice")
   assert(tostring(yes) ~= tostring(no) or (more and (more.violates or more.elsewhere)), name .. " shows nothing")

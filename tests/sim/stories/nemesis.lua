@@ -1,4 +1,4 @@
--- Random trouble for test_nemesis.c: `kinds` separated by blanks, or a line of a story in its place.
+-- Random faults for test_nemesis.c: `kinds` lists them, separated by spaces, or `line` gives Lua code to run instead.
 return {
   name = "nemesis",
   about = "Random trouble as parameters say.",
@@ -14,7 +14,7 @@ return {
     local params = c.params
     if params.files > 0 then
       c:flush{ path = "db/cpu/first.parquet", bytes = "20KiB" }
-      c:snapshot("reader-1", { wait = false }) -- for trouble that damages one
+      c:snapshot("reader-1", { wait = false }) -- for faults that damage a snapshot
       c:go(function()
         for _ = 1, params.files do
           local up = c:nodes{ role = "writer", up = true }

@@ -1,4 +1,4 @@
--- c.net, one call at a time: what it changes, and that healing undoes it.
+-- Tests c.net, one call at a time: the effect of each, and that healing undoes it.
 local stories = {}
 
 local number = 0
@@ -14,7 +14,7 @@ local function seconds(c, bytes)
   return c:now() - from
 end
 
--- It takes at least so much longer while the fault is on, and no longer afterwards.
+-- Returns a scenario in which replication takes at least `least` seconds longer, but only while the fault is on.
 local function slows(least, set, bytes)
   return function(c)
     seconds(c, bytes)
@@ -35,7 +35,7 @@ stories.jitter = slows(0.05, function(c, w, r) c.net:link(w, r, { jitter = "100m
 stories.bandwidth = slows(0.5, function(c, w, r) c.net:link(w, r, { bandwidth = "1Mbit/s" }) end)
 stories.loss = slows(1, function(c, w, r) c.net:link(w, r, { loss = 0.5 }) end, "3MiB")
 stories.stall = slows(3, function(c, w, r) c.net:link(w, r, { stall = "4s" }) end)
--- Request and answer; consensus is no connection, and as quick as ever.
+-- Both request and answer are delayed. Consensus does not use these connections, so it is unaffected.
 stories.late = slows(0.95, function(c, w, r) c.net:late(w, r, "500ms") end)
 stories.partition = slows(5, function(c, w, r) c.net:partition(w, r, { for_ = "6s" }) end)
 stories.oneway = slows(5, function(c, w, r) c.net:partition(w, r, { oneway = true, for_ = "6s" }) end)
@@ -60,7 +60,7 @@ stories.blackhole = blocks(function(c, w) c.net:blackhole(w) end)
 stories.reset = blocks(function(c, w, r) c.net:link(w, r, { reset = 1 }) end)
 stories.corrupt = blocks(function(c, w, r) c.net:link(w, r, { corrupt = 1 }) end)
 
--- Bytes in other pieces: more of them, and the same files.
+-- Splitting the byte stream causes more events, and yields the same files.
 function stories.segment(c)
   local reader = c:node("reader-1")
   local function events(set)
@@ -78,7 +78,7 @@ function stories.segment(c)
   c:check(events(function() end) < whole + 50, "healing did not end it")
 end
 
--- Twice as many consensus messages, and the log is the same.
+-- Duplication doubles the consensus messages, and leaves the log the same.
 function stories.duplicate(c)
   local reader = c:node("reader-1")
   local function events()
@@ -93,7 +93,7 @@ function stories.duplicate(c)
   seconds(c)
 end
 
--- While names are stale, the service sends who joins to addresses that nobody has any more.
+-- While DNS is stale, the service directs joining nodes to addresses that no pod has any more.
 function stories.stale_dns(c)
   local function joins()
     for _, node in ipairs(c:nodes()) do
@@ -114,7 +114,7 @@ function stories.stale_dns(c)
   c:check(again < fresh + 20, "healing did not end it: " .. again .. " s")
 end
 
--- The address of a replaced pod belongs to the next one: whoever remembers it finds somebody else.
+-- The address of a replaced pod goes to the next new pod, so a peer that remembers it reaches another node.
 function stories.reuse(c)
   local one, two = c:node("reader-1"), c:node("reader-2")
   local function replace(node)

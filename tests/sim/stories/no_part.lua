@@ -1,4 +1,4 @@
--- Nodes that have no part in the cluster by their configuration: the story finds them so.
+-- Checks that nodes whose configuration excludes them from the cluster take no part in it.
 return {
   name = "no-part",
   about = "Without license nodes stand alone and do not listen; without secret a node does not start.",

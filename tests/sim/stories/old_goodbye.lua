@@ -1,4 +1,4 @@
--- A goodbye from an earlier life is sent again, by somebody who kept it.
+-- An attacker replays a leave notice of a node's earlier process.
 return {
   name = "old-goodbye",
   about = "A leave notice of an earlier life does nothing to the present one.",

@@ -1,5 +1,5 @@
--- c:manifest() is read page by page from a list that is kept in order. It is compared with a list made anew, after files
--- came before, between and behind the others, went, and came back.
+-- c:manifest() is read page by page from a list that is kept sorted. It is compared with a freshly built list, after
+-- files were added before, between and after the others, deleted, and added again.
 return {
   name = "pages",
   about = "The committed files are listed in order after each change.",

@@ -1,4 +1,4 @@
--- What the story leaves behind, and what is still owed then.
+-- Tests what must still recover after a scenario ends with faults or unfinished work.
 local function first(c)
   return c:manifest()[1].path
 end
@@ -24,7 +24,7 @@ function stories.majority_stopped(c)
   for _, n in ipairs(c:readers()) do n:stop{} end
 end
 
--- A voter at a time: the others take the new one in, nothing is lost.
+-- Voters lose their volumes one at a time: the others admit each new one, and nothing is lost.
 function stories.one_after_another(c)
   for _, n in ipairs(c:readers()) do
     c:rotate{ nodes = { n }, volume = "lost" }
@@ -49,8 +49,8 @@ function stories.one_copy_left(c)
   lose_copies(c, first(c), "reader-1")
 end
 
--- Whom the writer sends four bodies to falls silent in the midst of them: no reset, no close. They
--- end by the limit of a serve, minutes later.
+-- The writer sends four bodies to a reader that goes silent in the middle, without a reset or a close. The transfers
+-- end minutes later, by the serve timeout.
 function stories.silent_host(c)
   local writer = c:node("writer-1")
   c.net:link("writer-1", "reader-1", { bandwidth = "10MiB/s" })

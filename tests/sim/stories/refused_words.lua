@@ -1,4 +1,4 @@
--- n:propose shows the answer that the peer gave, in its words, whichever node proposed.
+-- n:propose returns the peer's answer verbatim, whichever node proposed.
 return {
   name = "refused-words",
   about = "A refusal reaches the scenario as the leader worded it.",

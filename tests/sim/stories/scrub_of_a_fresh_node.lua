@@ -1,5 +1,5 @@
--- The first look was due a whole interval after the start, when the manifest was still empty; the files that came
--- a moment later had to wait for their shares on top of that.
+-- Regression test: the first scrub step was scheduled a whole interval after the start, because the manifest was still
+-- empty. Files that arrived a moment later then had to wait for their turns on top of that.
 return {
   name = "scrub-of-a-fresh-node",
   about = "Files that came after the start are looked at within the interval, too.",

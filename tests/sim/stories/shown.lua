@@ -1,7 +1,7 @@
--- Defects of older releases, each shown by a story that expects it. As `current` nothing is expected.
+-- Defects of older releases, each shown by a scenario that expects it. `current` is expected to violate nothing.
 local stories = {}
 
--- behaviour.md 7.3: what has the right size is not looked at again, so a settle ends in vain.
+-- behaviour.md 7.3: a file of the right size is not checked again, so c:settle times out.
 function stories.same_size(c)
   local path = c:flush{}[1]
   c:settle("1m")
@@ -16,14 +16,14 @@ function stories.stalled(c)
   c:sleep("5m")
 end
 
--- behaviour.md 1.3: an entry whose hash is none, which a reader asks for in vain.
+-- behaviour.md 1.3: an entry has a malformed hash, so a reader can never fetch it.
 function stories.no_hash(c)
   c:node("writer-1"):propose{ type = "RegisterFile", path = "db/cpu/no-hash.parquet", sha256 = "none",
     size_bytes = 10, created_at = 1775923200, origin_node_id = "writer-1" }
   c:sleep("30s")
 end
 
--- wire.md 8.1: neither says what it is, and a path may look like the hash of a command.
+-- wire.md 8.1: the MACs of fetches and forwards do not cover the message type, and a path may equal a command's hash.
 function stories.fetch_for_forward(c)
   local command = '{"type":8,"payload":"eyJwYXRoIjoiZGIvY3B1L3ZpY3RpbS5wYXJxdWV0IiwicmVhc29uIjoieCJ9"}'
   local hash = "c049d0424af53c8bc7b929d45693b6dc2ac27699e2779b09f364ef49689cd8fe"
@@ -39,8 +39,8 @@ function stories.fetch_for_forward(c)
   c:sleep("5s")
 end
 
--- wire.md 8.1: heartbeats carry no MAC before phase 4. One says nothing new, and keeps a dead node
--- healthy; the other says something, and nobody made it.
+-- wire.md 8.1: heartbeats carry no MAC before phase 4. A forged one that repeats the known state keeps a dead node
+-- healthy; one with another state reports a change that no node sent.
 local function send_heartbeats(c, state)
   local a = c:attacker{}
   c:node("reader-1"):kill{}
@@ -51,7 +51,7 @@ local function send_heartbeats(c, state)
 end
 function stories.kept_healthy(c) send_heartbeats(c, "healthy") end
 function stories.told_dead(c) send_heartbeats(c, "dead") end
--- Nobody forges anything: nodes go, come back and are heard of again.
+-- Control case without forgery: nodes go down, come back and send heartbeats again.
 function stories.heard_again(c)
   c:node("reader-1"):kill{}
   c:sleep("1m")
@@ -60,7 +60,7 @@ function stories.heard_again(c)
   c:sleep("2m")
 end
 
--- wire.md 8.5: the last life's goodbye is held back until the next one is up.
+-- wire.md 8.5: the leave notice of the previous process is held back until the next one is up.
 function stories.late_goodbye(c)
   local reader, writer = c:node("reader-1"), c:node("writer-1")
   local a, cap = c:attacker{ on_path = { reader, writer } }, nil
@@ -72,7 +72,7 @@ function stories.late_goodbye(c)
   a:stop()
   a:replay(cap, { to = writer })
 end
--- Nobody holds anything back.
+-- Control case: nodes restart, and no message is held back.
 function stories.restarts(c)
   for _ = 1, 3 do
     c:node("reader-1"):restart{ down = "1s" }
@@ -81,7 +81,7 @@ function stories.restarts(c)
   end
 end
 
--- behaviour.md 8: names are mapped, and two become one; whichever is there first.
+-- behaviour.md 8: the store maps two names to one file, whichever is written first.
 function stories.two_names(c)
   c:flush{ path = "db/m/a..b" }
   c:flush{ path = "db/m/a_b" }

@@ -1,5 +1,5 @@
--- A cluster on a slow network or slow disks starts as any other does: at time 0 all are ready, and the wall clock
--- shows what it always shows then. A further cluster comes up beside it.
+-- A cluster on a slow network or slow disks starts like any other: at time 0 all nodes are ready, and the wall clock
+-- shows its usual start time. A second cluster starts next to it.
 return {
   name = "slow-set-up",
   about = "Set-up takes as long as the declared network and disks need.",

@@ -9,11 +9,11 @@ return {
     local delay = writer.release:match("^arc") and 10 or 0 -- from SIGTERM to the stop
     c:at(math.max(delay - 0.2, 0), function()
       for _ = 1, 400 do
-        if #writer:flush{ files = 1, bytes = "1MiB" } == 0 then return end -- until it takes no more
+        if #writer:flush{ files = 1, bytes = "1MiB" } == 0 then return end -- until it refuses flushes
       end
     end)
     c:sleep(math.max(0.2 - delay, 0))
     writer:stop{}
-    c:sleep("10s") -- it starts when the story is over, and takes in no more
+    c:sleep("10s") -- it restarts only after the scenario has ended, so it gets no more flushes
   end,
 }

@@ -1,5 +1,5 @@
--- Between two attempts a disk is stuck, and comes free in the very instant in which the next one can
--- begin: that one is late, and it is the disk's doing.
+-- A disk is stuck between two attempts, and recovers in the very instant in which the next one can begin. That attempt
+-- is late, and the checker must blame the disk for it.
 return {
   name = "stuck-in-backoff",
   about = "An attempt that a stuck disk held up is not late when the disk is well again.",

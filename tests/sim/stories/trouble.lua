@@ -1,4 +1,4 @@
--- One kind of trouble during ingest, then it ends and the cluster converges.
+-- Injects one kind of fault during ingest. Then the fault ends, and the cluster converges.
 local kinds = {}
 local function busy(c)
   c:go(function()
@@ -33,7 +33,7 @@ function kinds.pause_stop(c, n)
   n:stop{ grace = "30s" }
   n:start()
 end
--- Its time-outs run on while it is frozen, so those of fetches come early by the time that it was awake.
+-- The node's timeouts keep running while it is frozen, so its fetches time out after less time awake.
 function kinds.pause_fetch(c, n)
   c.net:link("all", n, { latency = "200ms" })
   c:sleep("2s")
@@ -44,7 +44,7 @@ function kinds.pause_fetch(c, n)
   n:pause("8s")
   c:sleep(c.params.for_)
 end
--- Somebody else writes the very same bytes, none, under a name that is being pulled there.
+-- A node rewrites a file that it is still pulling, with identical (empty) content.
 function kinds.same_bytes(c, n)
   c.net:partition(n, "all", { for_ = c.params.for_ })
   local path = c:node("writer-1"):flush{ files = 1, bytes = 0 }[1]

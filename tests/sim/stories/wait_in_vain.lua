@@ -1,4 +1,4 @@
--- A wait ends in vain while a reader is cut off: what is owed at that moment is in the message.
+-- A wait times out while a reader is cut off. Its message must list what is still outstanding at that moment.
 return {
   name = "wait-in-vain",
   about = "The message of a wait that timed out names the invariants of liveness that do not hold.",

@@ -1,5 +1,5 @@
--- A writer writes over the only copy of a registered file, and is killed before that is registered. What
--- the manifest names exists no more: nobody is to blame for the bytes that are there instead.
+-- A writer overwrites the only copy of a registered file, and is killed before the new version is registered. The
+-- version in the manifest no longer exists, and the new bytes on the disk must not count as a violation.
 return {
   name = "written-over",
   about = "A rewrite that a kill kept from being registered loses the file, and is no wrong byte.",
