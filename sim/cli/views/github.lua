@@ -1,4 +1,4 @@
--- What GitHub Actions shows of a sweep: annotations, and the summary page of the job.
+-- Reports a sweep to GitHub Actions: annotations, and the summary page of the job.
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
 local count, head = terminal.count, terminal.head

@@ -21,7 +21,7 @@ struct shrink_small {
     char *text;                    /* owned; NULL: none. Without a heading */
     struct shrink_failure failure; /* what it is about */
     struct shrink_report first, last;
-    size_t fault_count, kept_count; /* decisions of trouble in the first run; in the last */
+    size_t fault_count, kept_count; /* random faults in the first run, and in the last */
     uint64_t try_count, run_count;
     double wall_s;
     char *record; /* owned; the record of the first run (recording.lua) */
