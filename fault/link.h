@@ -5,7 +5,7 @@
 #define REPLISIM_FAULT_LINK_H
 
 /* X(name, key, kind of value, member, low, high, about). The kind is CHANCE or DURATION, and zero disables the fault.
- * Random faults draw from low to high, in 1024ths or in milliseconds. Append only: random draws hold the numbers. */
+ * Random faults draw from low to high, in 1024ths or in milliseconds. Append only: random faults use row numbers. */
 #define FAULT_LINK_TABLE(X)                                                                        \
     X(RESET, "reset", CHANCE, reset, 1, 40, "a packet resets its connection at both ends")         \
     X(CORRUPT, "corrupt", CHANCE, corrupt, 1, 20,                                                  \

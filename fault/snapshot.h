@@ -3,11 +3,11 @@
 #ifndef REPLISIM_FAULT_SNAPSHOT_H
 #define REPLISIM_FAULT_SNAPSHOT_H
 
-/* X(name, text). Append only: random draws hold the numbers.
+/* X(name, text). Only append rows: random faults choose a kind by its row number.
  *
  *   flip, truncate   one bit is wrong, or the end is missing
  *   unfinished       the end is missing, and the checksum is right for what is left
- *   the others       it is well-formed, and has entries among the good ones that no command could have made: with bad
+ *   the others       the snapshot is well-formed, but has some entries that no command could have made: with bad
  *                    paths, with nothing in them, or without a valid hash, size or creation time */
 #define FAULT_SNAPSHOT_TABLE(X)                                                                    \
     X(FLIP, "flip")                                                                                \

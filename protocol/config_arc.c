@@ -78,7 +78,7 @@ static double cast_number(enum rp_toml_kind kind, const char *text)
     return is_scalar && *end == '\0' && text[0] > ' ' ? number : 0;
 }
 
-/* A string is an integer literal of Go, which may end in ".0". */
+/* Converts a value to an integer as Arc does. A string is parsed as a Go integer literal, which may end in ".0". */
 static int64_t cast_integer(enum rp_toml_kind kind, const char *text)
 {
     if (kind != RP_TOML_STRING) {
@@ -149,7 +149,7 @@ static void read_scalar(struct rp_arc_setting *setting, const struct rp_config_k
         (void)snprintf(setting->number, sizeof setting->number, "%" PRId64, integer);
         is_same = is_decimal && meant == (double)integer;
     } else {
-        /* The only fractional key is a share. A value outside 0 to 1 selects its default. */
+        /* The only non-integer key is a fraction. A value outside 0 to 1 selects its default. */
         double number = cast_number(kind, text);
         bool is_share = number > 0 && number < 1;
         int length =

@@ -19,7 +19,7 @@ struct rp_arc_setting {
     enum rp_config_kind kind;
     /* "true", "false", a decimal number or the string, as rp_config_set_text takes them. Borrowed from the input. */
     struct rp_view value;
-    uint32_t line; /* 0 for a variable */
+    uint32_t line; /* line in the file; 0 for an environment variable */
     /* Empty, or "KEY: ..." where Arc's value is not the one that was written, or is not simulated exactly. It never
      * quotes a secret. */
     char warning[RP_ARC_WARNING_BYTES];
@@ -32,7 +32,7 @@ bool rp_arc_read_entry(const struct rp_toml_entry *entry, struct rp_arc_setting 
 bool rp_arc_read_variable(const char *name, struct rp_view value,
                           struct rp_arc_setting *setting_out);
 
-/* The setting is borrowed for the call. */
+/* Callback for each setting of a file. The setting is valid only during the call. */
 typedef void (*rp_arc_take)(void *context, const struct rp_arc_setting *setting);
 /* Calls `take` for each setting of a file, in order. Errors: RP_ERR_NOMEM, RP_ERR_SYNTAX (the text is not TOML, so Arc
  * would not start). `note_out` then begins with the line number, as in "12: ...". */

@@ -13,7 +13,7 @@
 struct reading {
     rp_config_take take;
     void *context;
-    const struct rp_config_key *seen[SEEN_MAX]; /* with their line numbers */
+    const struct rp_config_key *seen[SEEN_MAX]; /* keys read so far; see `lines` */
     uint32_t lines[SEEN_MAX];
     size_t seen_count;
 };

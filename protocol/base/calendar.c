@@ -6,7 +6,7 @@
  * equally many days. */
 #define DAYS_PER_ERA      146097
 #define YEARS_PER_ERA     400
-#define DAYS_BEFORE_1970  719468 /* since 0000-03-01 */
+#define DAYS_BEFORE_1970  719468 /* counted from 0000-03-01 */
 #define DAYS_PER_5_MONTHS 153
 
 int64_t rp_days_of_date(struct rp_date date)

@@ -8,7 +8,7 @@
 
 struct rp_date {
     int64_t year;
-    int64_t month, day; /* from 1 */
+    int64_t month, day; /* both start at 1 */
 };
 
 int64_t rp_days_of_date(struct rp_date date);

@@ -51,7 +51,7 @@ static int grow(struct rp_handles *handles)
     return 0;
 }
 
-/* There are twice as many chains as entries, since every entry that a search passes lies elsewhere in memory. */
+/* Keep twice as many hash buckets as entries, since each entry that a lookup passes may be a cache miss. */
 int rp_handles_add(struct rp_handles *handles, struct rp_handle *handle)
 {
     if (2 * handles->count >= handles->chain_count && grow(handles) != 0) {

@@ -6,7 +6,7 @@
 #include "protocol/base/types.h"
 
 struct rp_handle {
-    uint64_t number;        /* unchanged while it is in a table */
+    uint64_t number;        /* must not change while the entry is in a table */
     struct rp_handle *next; /* the next entry in its chain */
 };
 

@@ -35,7 +35,7 @@ RP_MUST_USE int rp_quantity_share(struct rp_view text, double *share_out);
 /* Parses "true" or "false" in either case, or "1" or "0". */
 RP_MUST_USE int rp_quantity_flag(struct rp_view text, bool *flag_out);
 
-/* The accepted forms, to follow "is not" in a message. */
+/* Descriptions of the accepted formats, which follow the words "is not" in an error message. */
 #define RP_QUANTITY_DURATION_FORMS "a duration such as \"200ms\", \"5s\" or \"1m30s\" (m: minutes)"
 #define RP_QUANTITY_SIZE_FORMS                                                                     \
     "a size such as \"64KiB\", \"100M\" (10^8 bytes) or \"100Mi\" (100 times 2^20)"

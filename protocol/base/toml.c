@@ -368,7 +368,7 @@ static bool take_separator(struct rp_toml *toml, int closing)
                             : "an inline table has no closing }, or no comma between two keys");
 }
 
-/* An inline table gets here only within an array, where its keys are checked and dropped. */
+/* Parses a value. An inline table gets here only inside an array; its keys are then validated and discarded. */
 static bool take_value(struct rp_toml *toml, size_t depth, enum rp_toml_kind *kind_out)
 {
     if (sign(toml) == '"' || sign(toml) == '\'') {
@@ -431,7 +431,7 @@ static bool take_table(struct rp_toml *toml)
     return take_end(toml);
 }
 
-/* Returns false after an error, and after it has opened an inline table. */
+/* Parses "key = value". Returns false after an error, and also when the value opens an inline table. */
 static bool take_assignment(struct rp_toml *toml, struct rp_toml_entry *entry)
 {
     toml->key_bytes =
@@ -448,7 +448,8 @@ static bool take_assignment(struct rp_toml *toml, struct rp_toml_entry *entry)
         return false;
     }
     if (!take_value(toml, 0, &entry->kind) || !take_end(toml)) {
-        toml->line = sign(toml) == END ? entry->line : toml->line; /* report where it was opened */
+        toml->line =
+            sign(toml) == END ? entry->line : toml->line; /* report the value's first line */
         return false;
     }
     entry->key = rp_view_make(toml->key, toml->key_bytes);

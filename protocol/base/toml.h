@@ -13,10 +13,10 @@
 #define RP_TOML_NOTE_BYTES 192
 
 enum rp_toml_kind {
-    RP_TOML_STRING, /* without quotes and escapes */
-    RP_TOML_NUMBER, /* in decimal digits */
+    RP_TOML_STRING, /* the value has quotes and escapes removed */
+    RP_TOML_NUMBER, /* the value is written in decimal digits */
     RP_TOML_BOOLEAN,
-    RP_TOML_DATE,  /* or a time, as written */
+    RP_TOML_DATE,  /* a date or a time, as written */
     RP_TOML_ARRAY, /* the elements are joined by commas */
     RP_TOML_NESTED /* an array that holds arrays or tables; the value is empty */
 };

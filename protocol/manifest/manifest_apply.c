@@ -101,8 +101,8 @@ static const struct rp_file_entry *find_file(const struct rp_state *state, struc
     return rp_tree_find(&tree, state->files, key);
 }
 
-/* Returns true if an output may wait under this name. It may not replace a current file, whose rows it would hide.
- * It may not wait a second time either: that registration is late, and nobody may have the file any more. */
+/* Returns true if a merge output may be pending at this path. It must not replace a live file and hide its rows.
+ * Nor may it become pending twice: that registration is late, and perhaps no node has the file any more. */
 static bool may_wait(const struct change *change, const struct rp_command_operation *operation)
 {
     const struct rp_file_entry *entry = operation->entry;
@@ -180,7 +180,7 @@ static int delete_file(struct change *change, struct rp_view path, struct rp_vie
 
 /* ---- Merges (manifest_merge.h) --------------------------------------------------------------- */
 
-/* An empty hash stands for any version. */
+/* Returns true if the manifest has the path with this hash. An empty hash matches any version. */
 static bool is_registered(const struct rp_state *state, struct rp_view path, struct rp_view sha256)
 {
     const struct rp_file_entry *entry = find_file(state, path);
@@ -226,7 +226,7 @@ static int apply_delete(struct change *change, const struct rp_command_operation
     return rp_merge_name(change->next, operation->path, operation->replaced_by, change->index);
 }
 
-/* Deletes the files that named the output, as they were listed before the first deletion. */
+/* Deletes the source files of a merge output, as they were listed before the first deletion. */
 static int delete_merged(struct change *change, struct rp_view output, struct rp_view reason)
 {
     struct rp_tree tree = rp_state_tree(change->next, RP_TREE_BY_PATH);
@@ -392,7 +392,7 @@ static int apply_demote(struct change *change, struct rp_view id)
     return error;
 }
 
-/* An empty id leaves the role empty. */
+/* Assigns the active compactor. An empty id leaves the role vacant. */
 static int apply_assign(struct change *change, struct rp_view id)
 {
     if (id.length_bytes > 0 && rp_state_node(change->next, id) == NULL) {

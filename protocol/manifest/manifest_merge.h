@@ -18,12 +18,12 @@
 /* Returns true if the release supports merges. */
 bool rp_merge_is_known(const struct rp_traits *traits);
 bool rp_merge_is_waiting(const struct rp_state *state, struct rp_view path);
-/* Returns the output that a registered file has named, or an empty view. */
+/* Returns the path of the merge output that will replace this registered file, or an empty view. */
 struct rp_view rp_merge_successor(const struct rp_state *state, struct rp_view path);
 /* Returns the first waiting output after `cursor` in path order, or NULL. */
 const struct rp_file_entry *rp_merge_next(const struct rp_state *state, struct rp_view cursor);
 
-/* These functions change a state that is not shared yet. Errors: RP_ERR_NOMEM. */
+/* These functions modify a manifest state in place, so it must not be shared yet. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_merge_begin(struct rp_state *state, struct rp_view path, uint64_t file_count,
                                uint64_t index);
 RP_MUST_USE int rp_merge_name(struct rp_state *state, struct rp_view path, struct rp_view successor,
@@ -31,7 +31,7 @@ RP_MUST_USE int rp_merge_name(struct rp_state *state, struct rp_view path, struc
 /* Takes a path out of its merge because it was registered again or deleted. If the path is an output, the files that
  * named it leave the merge too. */
 RP_MUST_USE int rp_merge_leave(struct rp_state *state, struct rp_view path);
-/* Returns true if all files that this output waits for have named it. */
+/* Returns true if all source files of this merge output have been marked as replaced by it. */
 bool rp_merge_is_complete(const struct rp_state *state, struct rp_view path);
 
 /* Restores one entry of `merging` from a snapshot. */

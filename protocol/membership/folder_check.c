@@ -3,7 +3,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* After a verdict, finish that round and try three more. One failed dial must not clear a foreign folder. */
+/* After a peer rejects the data folder, finish this round of seed addresses and try three more, so that one failed
+ * connection cannot make another cluster's folder pass the check. */
 #define ROUNDS_AFTER_VERDICT 4u
 #define ID_RANDOM_BITS       20u
 #define NUMBER_DIGITS        16u
@@ -90,7 +91,7 @@ struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint
     return rp_view_text(text);
 }
 
-/* Returns the row of that raft id, or else that of the oldest record. */
+/* Returns the index in `members` of that raft id, or else the index of the oldest record. */
 static size_t row_of(const struct rp_folder_check *check, uint64_t raft_id)
 {
     size_t found = 1;
@@ -129,7 +130,7 @@ uint64_t rp_folder_check_id(const struct rp_folder_check *check)
     return check->applied_id != 0 ? check->applied_id : check->tentative_id;
 }
 
-/* A cluster that has records already was formed by an earlier version, so its id is lower than any with a time. */
+/* A cluster with node records but no id was formed by an earlier version, so it gets an id below all time-based ids. */
 void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns, uint64_t raft_id)
 {
     const uint64_t formed_ms = (uint64_t)wall_unix_ns / RP_NS_PER_MS;

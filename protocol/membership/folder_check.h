@@ -23,7 +23,7 @@
 
 enum rp_folder_verdict {
     RP_FOLDER_ACCEPTED,
-    RP_FOLDER_UNRELATED, /* the two share no history, but the peer may be the misplaced one */
+    RP_FOLDER_UNRELATED, /* node and peer share no history; either may be misplaced */
     RP_FOLDER_FOREIGN,   /* no shared history, and the peer's cluster takes precedence */
     RP_FOLDER_IN_USE,    /* an earlier process with this raft id still runs */
     RP_FOLDER_REPLACED,  /* a later process with this raft id has taken part in consensus */
@@ -43,7 +43,7 @@ struct rp_folder_record {
     bool is_own, is_applied;
 };
 
-/* The state of the check. It starts zeroed. */
+/* The state of the data folder check. A zeroed struct is the initial state. */
 struct rp_folder_check {
     uint64_t applied_id, applied_index; /* the cluster id of the latest applied record with one */
     uint64_t tentative_id; /* read from the stored log or drawn, so perhaps never committed */
@@ -59,20 +59,20 @@ struct rp_folder_check {
         RP_FOLDER_REDIRECT_SKIPPED,
         RP_FOLDER_REDIRECT_FOLLOWED
     } redirects;
-    uint32_t rounds_due;   /* rounds that must end without a verdict to clear the folder */
+    uint32_t rounds_due;   /* join rounds without a rejection until the folder passes */
     rp_time_ns refusal_ns; /* when a final verdict refuses the folder; 0 if none came */
 };
 
 void rp_folder_check_record(struct rp_folder_check *check, const struct rp_folder_record *record);
-/* Returns 0 while the cluster has no id. */
+/* Returns the cluster id, or 0 while the cluster has none. */
 uint64_t rp_folder_check_id(const struct rp_folder_check *check);
-/* A leader calls this before it writes a record. It does nothing if the cluster has an id. */
+/* Generates a cluster id unless there is one. A leader calls this before it writes a node record. */
 void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns, uint64_t raft_id);
 
 /* Returns the `version` text in `text`: the whole claim for a join, or only the cluster id if `session` is 0. */
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
                                        char text[RP_FOLDER_VERSION_BYTES]);
-/* Parses a claim. Any bytes are accepted. */
+/* Parses the cluster id, session and member ids from the `version` text of a join. Any bytes are accepted. */
 struct rp_folder_claim rp_folder_claim_parse(struct rp_view version);
 
 /* Returns true if the folder is refused now. `is_active`: the node leads, or consensus has received a message since
@@ -80,10 +80,10 @@ struct rp_folder_claim rp_folder_claim_parse(struct rp_view version);
 bool rp_folder_check_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
                              bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns);
 void rp_folder_check_round_ended(struct rp_folder_check *check);
-/* Clears the folder, because the node has joined or a member of its own cluster has asked to join. */
+/* Marks the data folder as accepted, because the node has joined or a member of its own cluster has asked to join. */
 void rp_folder_check_clear(struct rp_folder_check *check);
 
-/* Return the word on the wire (wire.md 5.1), and the advice for the operator. */
+/* These return a verdict's name on the wire (wire.md 5.1), and the advice to show to the operator. */
 const char *rp_folder_verdict_name(enum rp_folder_verdict verdict);
 const char *rp_folder_verdict_advice(enum rp_folder_verdict verdict);
 

@@ -72,7 +72,7 @@ uint64_t node_random_u64(struct rp_node *node, enum rp_random_purpose purpose)
     return value;
 }
 
-/* behaviour.md 6.2, 5.1 */
+/* behaviour.md 6.2, 5.1: the release decides whether running transfers react to cancellation. */
 bool node_transfers_hear_cancel(const struct rp_node *node, bool is_stop)
 {
     enum rp_cancel_rule rule = node->traits->cancel_rule;
@@ -96,12 +96,12 @@ static const char *kind_text(enum rp_auth_kind kind)
     }
 }
 
-/* wire.md 8.2, 8.4, 8.5 */
+/* Checks a request's MAC, timestamp and nonce (wire.md 8.2, 8.4, 8.5). */
 bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, struct rp_view mac,
                        bool is_proven_besides)
 {
     if (node->auth == NULL) {
-        return true; /* wire.md 8.6: without any check */
+        return true; /* wire.md 8.6: without a shared secret, every request is accepted */
     }
     int64_t now_unix_s = node_wall_s(node);
     enum rp_auth_verdict verdict =

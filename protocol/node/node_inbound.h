@@ -12,7 +12,7 @@ struct node_session_type {
     struct node_link_owner events; /* the connection's events, once the session has taken over */
     /* Called when the connection is aborted. The session ends without an answer. */
     void (*cancel)(void *session);
-    bool is_transfer; /* it sends a body */
+    bool is_transfer; /* the session sends a file's contents */
 };
 
 /* The session gets all further events. It ends with node_inbound_end, or is cancelled. */

@@ -119,7 +119,7 @@ static void forget_snapshot(struct rp_bridge *bridge)
     memset(&bridge->forcing, 0, sizeof bridge->forcing);
 }
 
-/* The io fails only when it is closed. */
+/* Starts consensus once the snapshot is stored. Storing fails only when the raft_io is closed. */
 static void on_stored(struct raft_io_snapshot_put *request, int status)
 {
     struct rp_bridge *bridge = request->data;

@@ -112,7 +112,7 @@ int rp_guards_started(const struct rp_guards *guards)
     return raft->state == RAFT_LEADER ? begin_term(raft) : 0;
 }
 
-/* Without its new term a member does not lead; it tries again at the next tick. */
+/* A sole voter must store a new term before it leads. If that fails, it tries again at the next tick. */
 void rp_guards_tick(const struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;
@@ -340,7 +340,7 @@ static void receive_entries(struct rp_guards *guards, struct raft_message *messa
         if (count == request->n_entries) {
             break;
         }
-        if (!hand_over_first(guards, message, count)) { /* lost, as a message may be */
+        if (!hand_over_first(guards, message, count)) { /* out of memory: drop the message */
             raft_free(request->entries[0].batch);
             raft_free(request->entries);
             return;

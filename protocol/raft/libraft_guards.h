@@ -16,20 +16,20 @@ struct rp_guards {
         raft_time at;
     } sent[RP_GUARDS_SENT_MAX];
     raft_time leader_heard_at; /* the last message from a current leader */
-    bool votes_without_log;    /* as a member of Arc's consensus does (behaviour.md 15.1) */
+    bool votes_without_log;    /* vote even with an empty log, as Arc does (behaviour.md 15.1) */
     raft_io_tick_cb tick;      /* the library's tick callback */
     raft_io_recv_cb receive;
     int (*send)(struct raft_io *io, struct raft_io_send *request,
                 const struct raft_message *message, raft_io_send_cb done);
 };
 
-/* Call this once the library is initialised. */
+/* Sets up the guards. Call this after libraft is initialised. */
 void rp_guards_init(struct rp_guards *guards, struct raft *raft);
-/* Call this once the library has started. Errors: those of the io when it cannot write a term. */
+/* Call this after libraft has started. Errors: those of the raft_io when it cannot write a term. */
 int rp_guards_started(const struct rp_guards *guards);
-/* Advances the library's time. */
+/* Runs libraft's periodic tick. */
 void rp_guards_tick(const struct rp_guards *guards);
-/* Hands a message to the library, which takes over its payload. */
+/* Passes a received message to libraft, which takes ownership of its payload. */
 void rp_guards_receive(struct rp_guards *guards, struct raft_message *message);
 /* As raft_assign with RAFT_VOTER, but the change is submitted at once, whatever the member's log lacks. */
 int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id id,
@@ -40,7 +40,7 @@ void rp_guards_step_down(struct rp_guards *guards);
 bool rp_guards_is_contradiction(const struct rp_guards *guards, const struct raft_message *message);
 /* Frees the payload of a message that is withheld from the library. */
 void rp_guards_drop(struct raft_message *message);
-/* Replaces the io's send function. */
+/* Replaces raft_io's send function, and corrects outgoing messages before they are sent. */
 int rp_guards_send(struct rp_guards *guards, struct raft_io_send *request,
                    const struct raft_message *message, raft_io_send_cb done);
 /* Runs the callbacks of the requests that the library has completed. Call this after each call into the library, and

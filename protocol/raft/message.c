@@ -192,7 +192,7 @@ void rp_raft_field_set(struct rp_raft_message *message, size_t field, uint64_t v
     }
 }
 
-/* ---- Proofs ------------------------------------------------------------------------------------ */
+/* ---- MACs -------------------------------------------------------------------------------------- */
 
 struct rp_raft_signer {
     const struct rp_alloc *alloc;
@@ -280,7 +280,7 @@ static bool is_signed_by(struct rp_raft_signer *signer, const char *key, struct 
     return CRYPTO_memcmp(expected, mac, MAC_BYTES) == 0;
 }
 
-/* wire.md 8.10: both are always computed, so the timing does not reveal which secret signed. */
+/* wire.md 8.10: the MACs of both secrets are always computed, so the timing does not reveal which secret signed. */
 bool rp_raft_verify(struct rp_raft_signer *signer, struct rp_view bytes,
                     const uint8_t mac[MAC_BYTES])
 {

@@ -13,7 +13,7 @@
 struct rp_raft_message {
     enum rp_raft_kind kind;
     uint64_t source, target; /* raft ids */
-    uint64_t number;         /* see message_guard.h */
+    uint64_t number;         /* sequence number against replays; see message_guard.h */
     uint64_t source_session; /* identifies the sender's process */
     uint64_t session;        /* identifies the target's process */
     struct rp_view source_address, cluster_name;
@@ -41,11 +41,11 @@ bool rp_raft_field_is_flag(const struct rp_raft_message *message, size_t field);
 uint64_t rp_raft_field_get(const struct rp_raft_message *message, size_t field);
 void rp_raft_field_set(struct rp_raft_message *message, size_t field, uint64_t value);
 
-/* ---- Proofs ---------------------------------------------------------------------------------- */
+/* ---- MACs ------------------------------------------------------------------------------------ */
 
 /* A signer uses a key that is derived from the shared secret and differs from the keys of the peer channel. */
 struct rp_raft_signer;
-/* Keeps no view of the secret. Errors: RP_ERR_NOMEM. */
+/* Creates a signer, which keeps no pointer to the secret. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_raft_signer_new(const struct rp_alloc *alloc, struct rp_view secret,
                                    struct rp_raft_signer **signer_out);
 /* Accepts MACs of a second secret too, but never signs with it. An empty secret means none. Keeps no view. */
@@ -60,7 +60,7 @@ bool rp_raft_verify(struct rp_raft_signer *signer, struct rp_view bytes,
 /* Appends the message, with room for its MAC. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
 RP_MUST_USE int rp_raft_message_encode(const struct rp_raft_message *message,
                                        struct rp_buffer *bytes_out);
-/* Appends what comes before the bytes of `data`; they and the MAC follow. Errors: as above. */
+/* Appends the message up to, but without, the bytes of `data` and the MAC. Errors: as rp_raft_message_encode. */
 RP_MUST_USE int rp_raft_message_encode_head(const struct rp_raft_message *message,
                                             struct rp_buffer *bytes_out);
 /* Writes the target's session into the head, and signs head and data. Call it once the session is known. The head

@@ -32,7 +32,7 @@ struct rp_raft_guard_row {
 
 struct rp_raft_guard {
     const struct rp_alloc *alloc;
-    uint64_t raft_id, session; /* our own */
+    uint64_t raft_id, session; /* this node's raft id and session */
     struct rp_view cluster_name;
     struct rp_raft_guard_row *rows; /* owned; sorted by raft id */
     size_t count, capacity;
@@ -47,7 +47,7 @@ bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
 /* Returns false if the message was accepted before, comes from an earlier process of its sender, or is too old to
  * check, or if memory is short. Pass only authenticated messages, because each sender takes a row. */
 bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_message *message);
-/* Returns the latest session from which a message of that member was taken, or 0. */
+/* Returns the latest session from which a message of that member was accepted, or 0. */
 uint64_t rp_raft_guard_session(const struct rp_raft_guard *guard, uint64_t raft_id);
 void rp_raft_guard_clear(struct rp_raft_guard *guard);
 

@@ -12,8 +12,8 @@ enum rp_raft_kind {
     RP_RAFT_VOTE_RESULT,
     RP_RAFT_SNAPSHOT,
     RP_RAFT_TIMEOUT_NOW,
-    RP_RAFT_AUX,  /* not libraft's: for a read index */
-    RP_RAFT_LEAVE /* not libraft's: sent before a stop */
+    RP_RAFT_AUX,  /* our extension to libraft: read-index messages */
+    RP_RAFT_LEAVE /* our extension to libraft: sent before a member stops */
 };
 
 /* Returns the name that docs/wire.md uses, such as "RequestVote" or "AppendEntries". */

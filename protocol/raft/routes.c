@@ -52,7 +52,7 @@ void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct 
     }
     char *text = rp_raft_text(routes->alloc, address);
     if (text == NULL || (!is_at(routes, place, raft_id) && !insert(routes, place, raft_id))) {
-        rp_release(routes->alloc, text); /* this hint is lost, but another will come */
+        rp_release(routes->alloc, text); /* out of memory: the address will be reported again */
         return;
     }
     rp_release(routes->alloc, routes->rows[place].address);

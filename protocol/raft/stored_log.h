@@ -6,7 +6,7 @@
 
 #include "protocol/manifest/manifest.h"
 
-/* All memory is the library's (raft_malloc). */
+/* A loaded snapshot and log. All their memory comes from libraft's allocator (raft_malloc). */
 struct rp_stored_log {
     struct raft_snapshot *snapshot; /* owned; may be NULL */
     raft_index start_index;         /* the index of entries[0] */

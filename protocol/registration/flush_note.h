@@ -29,7 +29,7 @@ struct rp_flush_note {
 void rp_flush_note_name(const struct rp_flush_note *note, char name_out[RP_FLUSH_NOTE_NAME_BYTES]);
 /* Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM, RP_ERR_UNENCODABLE. */
 RP_MUST_USE int rp_flush_note_encode(const struct rp_flush_note *note, struct rp_buffer *json);
-/* Texts live in the arena. Errors: RP_ERR_SYNTAX, RP_ERR_TYPE, RP_ERR_INVALID (no path, a negative size),
+/* Decodes a note into the arena. Errors: RP_ERR_SYNTAX, RP_ERR_TYPE, RP_ERR_INVALID (no path, a negative size),
  * RP_ERR_NOMEM. */
 RP_MUST_USE int rp_flush_note_decode(struct rp_view json, struct rp_arena *arena,
                                      struct rp_flush_note *note_out);

@@ -15,7 +15,7 @@ struct checked_file {
 struct rp_progress {
     const struct rp_alloc *alloc;
     struct rp_presence *known;  /* owned: files that earlier processes checked */
-    struct checked_file *files; /* owned array: their files and this process's */
+    struct checked_file *files; /* owned array: files checked by any process so far */
     size_t count, count_max;
 };
 

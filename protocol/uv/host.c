@@ -58,14 +58,14 @@ struct host {
     rp_time_ns stopping_ns; /* when the stop began */
     int error;              /* the result of the run */
     bool has_met_foreign_peer;
-    rp_time_ns foreign_peer_ns; /* when it was last logged */
+    rp_time_ns foreign_peer_ns; /* when a non-replisim peer was last logged */
     char *note;
-    char last_error[160]; /* the last error that any part has logged */
+    char last_error[160]; /* the last error that any component has logged */
 };
 
 /* ---- The log ----------------------------------------------------------------------------------- */
 
-/* Keeps the last error, because the parts only log why they failed and do not return it. */
+/* Logs a line and saves the last error text, because components log why they failed but do not return it. */
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct host *host = state;
@@ -113,7 +113,7 @@ static int advertise(struct host *host, const char *key, const char *listen_addr
     return rp_config_set_text(&host->config, rp_view_text(key), rp_view_text(text), note);
 }
 
-/* Derives a node id that stays the same as long as the node runs at the same place. */
+/* Derives a default node id from the host name and the coordinator port, so that it survives restarts. */
 static int name_node(struct host *host)
 {
     char name[REAL_HOST_BYTES], text[REAL_HOST_BYTES + 16], note[160];
@@ -201,7 +201,7 @@ static void on_signal(uv_signal_t *handle, int number)
     rp_time_ns now_ns = host->ports.clock.now_ns(host->ports.clock.state);
     (void)number;
     if (host->is_stopping && now_ns - host->stopping_ns < ORDER_NS) {
-        return; /* `timeout` signals the process and then its group */
+        return; /* timeout(1) signals the process and then its group */
     }
     if (host->is_stopping) {
         host->error = RP_ERR_CANCELLED;
@@ -331,7 +331,7 @@ static void open_signals(struct host *host)
     }
 }
 
-/* Keeps freed memory. Otherwise each block of a body would go back to the system, which must zero the next one. */
+/* Makes malloc keep freed memory. Otherwise each file buffer would return to the kernel, which must zero the next. */
 static void keep_memory(void)
 {
 #ifdef __GLIBC__
@@ -383,7 +383,7 @@ static int listens_already(void *state)
     return 0;
 }
 
-/* Listens before the node exists, which needs its own address. Nothing is accepted until the loop runs. */
+/* Listens first, because creating the node needs the bound address. Nothing is accepted until the loop runs. */
 static int open_net(struct host *host)
 {
     const char *address = host->config.coordinator_addr;
@@ -447,7 +447,7 @@ static int open_consensus(struct host *host)
                               rp_view_text(real_consensus_address(host->consensus)), note);
 }
 
-/* wire.md 5.6: the node did not join this peer. A member of a cluster only skips it. A new node ends, since waiting
+/* wire.md 5.6: handles a peer that is not a replisim node. A cluster member skips it. A new node exits, since waiting
  * would not correct its seed addresses. */
 static void on_foreign_peer(struct host *host, struct rp_view address)
 {
@@ -477,7 +477,7 @@ static void on_foreign_peer(struct host *host, struct rp_view address)
     }
 }
 
-/* behaviour.md 17. The node does not stop gracefully: a leave notice would be taken for that of a member. */
+/* behaviour.md 17: exit without a graceful stop, since peers would mistake our leave notice for a member's. */
 static void on_folder_refused(struct host *host, const struct rp_observation *seen)
 {
     host->error = RP_ERR_INVALID;

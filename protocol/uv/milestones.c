@@ -5,7 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/uv/ports/log.h"
 
-/* Logs the leader. If this node has no record of it yet, that happens once the record arrives. */
+/* Logs a new leader. If the leader is not in this node's member list yet, it is logged once it appears there. */
 static void tell_leader(struct real_milestones *milestones)
 {
     struct rp_consensus_status status = milestones->consensus->status(milestones->consensus->state);
@@ -87,7 +87,7 @@ void real_milestones_begin(struct real_milestones *milestones, struct rp_node *n
     clock->arm(clock->state, &milestones->timer, now_ns + RP_NS_PER_S);
 }
 
-/* A seed may be this node: by its address, or by a name that leads here, and then it gets its own join. */
+/* Detects a seed address that is this node: it equals our address, or we receive our own join request. */
 static void note_own(struct real_milestones *milestones, const struct rp_observation *seen)
 {
     bool is_own =

@@ -59,7 +59,7 @@ static struct real_refusals_file *find_file(struct real_refusals *refusals, stru
     return file;
 }
 
-/* Adds a cause unless the pull has met it before. `source` is a peer or the local disk. */
+/* Records why a pull failed, skipping duplicates. `source` is a peer or the local disk. */
 static void add_cause(struct real_refusals *refusals, struct rp_view path, struct rp_view source,
                       const char *cause)
 {
@@ -104,7 +104,7 @@ static void see_fetch_end(struct real_refusals *refusals, const struct rp_observ
         seen->error != 0 ? rp_strerror(seen->error) : "sent an invalid or incomplete response";
     if (seen->value == RP_FETCH_OK || seen->value == RP_FETCH_NOT_ON_PEER ||
         is_class(seen, RP_FETCH_CLASS_REJECTED)) {
-        return; /* the acknowledgement had the cause */
+        return; /* any cause was already recorded from the ack */
     }
     if (is_class(seen, RP_FETCH_CLASS_SINK)) {
         add_disk_cause(refusals, seen);

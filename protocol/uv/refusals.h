@@ -11,7 +11,7 @@
 
 struct real_refusals_file {
     uint64_t path_hash; /* 0 if the slot is unused */
-    bool is_damaged;    /* it was logged as damaged, and not yet as repaired */
+    bool is_damaged;    /* the copy was logged as damaged, and not yet as repaired */
     char causes[400];   /* why the current pull has failed so far */
 };
 

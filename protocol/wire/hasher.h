@@ -8,7 +8,7 @@ struct rp_hasher;
 
 /* Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_hasher_new(const struct rp_alloc *alloc, struct rp_hasher **hasher_out);
-void rp_hasher_free(struct rp_hasher *hasher); /* close its hashes first; NULL is allowed */
+void rp_hasher_free(struct rp_hasher *hasher); /* close all hashes first; NULL is allowed */
 struct rp_hash_port rp_hasher_port(struct rp_hasher *hasher);
 
 #endif

@@ -9,7 +9,7 @@ struct rp_sha256;
 
 /* Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_sha256_new(const struct rp_alloc *alloc, struct rp_sha256 **hash_out);
-void rp_sha256_free(struct rp_sha256 *hash); /* wipes it */
+void rp_sha256_free(struct rp_sha256 *hash); /* also wipes the hash state */
 void rp_sha256_begin(struct rp_sha256 *hash);
 void rp_sha256_update(struct rp_sha256 *hash, struct rp_view bytes);
 /* Finishes the hash and writes it as lowercase hex without a NUL. */
@@ -18,10 +18,10 @@ void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX]);
 /* A prepared key, and one running MAC. */
 struct rp_hmac;
 
-/* Keeps no view of the key. Errors: RP_ERR_NOMEM. */
+/* Keeps no pointer to `key`. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_hmac_new(const struct rp_alloc *alloc, struct rp_view key,
                             struct rp_hmac **hmac_out);
-void rp_hmac_free(struct rp_hmac *hmac); /* wipes it */
+void rp_hmac_free(struct rp_hmac *hmac); /* also wipes the key material */
 void rp_hmac_begin(struct rp_hmac *hmac);
 void rp_hmac_update(struct rp_hmac *hmac, struct rp_view bytes);
 void rp_hmac_end(struct rp_hmac *hmac, uint8_t mac_out[RP_SHA256_SIZE]);

@@ -87,7 +87,7 @@ static void assign_runs(struct many_set *set)
     }
 }
 
-/* Names stay raw while reading, because they are compared with the rows of the database. */
+/* Makes node names printable. They stay raw while reading, because they are compared with database rows. */
 static void make_names_printable(struct many_set *set, struct many_group *group)
 {
     for (size_t i = 0; i < group->node_count; i++) {

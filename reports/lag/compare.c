@@ -7,10 +7,10 @@
 #include "reports/lag/many_internal.h"
 
 #define DEFAULT_FACTOR 1.05
-/* Below these values a factor means little, so the difference is reported. A smaller difference counts as none. */
+/* Noise floors by unit: below them a change is reported as a difference, not a ratio. Smaller differences are 0. */
 static const double floors[] = {
     [SIM_UNIT_SECONDS] = 1e-3, [SIM_UNIT_BYTES] = 1024, [SIM_UNIT_COUNT] = 1};
-/* Nobody would run more seeds. A change that needs more is about as large as the limit. */
+/* The largest number of random seeds to suggest. A change that needs more is about as large as the gate's limit. */
 #define SEEDS_MAX 10000
 
 const char *many_verdict_name(enum many_verdict verdict, enum sim_measure measure)
@@ -38,7 +38,7 @@ static void sides_clear(struct sides *sides)
     free(sides->differences);
 }
 
-/* Factors become differences of logarithms. */
+/* Takes the logarithm if the gate is a factor, so that ratios can be compared as differences. */
 static double scale(const struct many_gate *gate, double value)
 {
     return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->measure)])) : value;
@@ -81,7 +81,7 @@ static void scale_all(const struct many_gate *gate, double *values, size_t count
     }
 }
 
-/* Replaces a percentage of a tiny value by an amount. `before` is the old median. */
+/* Turns a percentage gate into an absolute one if the old median, `before`, is below the noise floor. */
 static void choose_gate(struct many_gate *gate, double before)
 {
     double floor = floors[sim_measure_unit(gate->measure)];

@@ -38,7 +38,7 @@ struct many_comparison {
     size_t count;
     size_t verdicts[MANY_VERDICT_COUNT];
     size_t failed_gates;
-    bool is_unpaired;          /* The user asked for it, or a side has traces and so no seeds. */
+    bool is_unpaired;          /* --unpaired was given, or a side has traces and so no seeds. */
     bool is_old_unfinished;    /* A sweep of the old side has not ended. */
     size_t only_new, only_old; /* groups that the other side lacks */
     struct many_difference differences[MANY_DIFFERENCES_MAX]; /* from all compared groups */

@@ -1,4 +1,4 @@
--- A table that can be shown on a terminal, in Markdown and on a page. Text from users is never interpreted in any.
+-- A table that can be shown on a terminal, in Markdown and on a page. User text is never treated as markup.
 local html = require "reports.run.html"
 
 local grid = {}

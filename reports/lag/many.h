@@ -25,7 +25,7 @@ struct many_bin {
 struct many_run {
     uint64_t seed;
     double values[SIM_MEASURE_COUNT];
-    uint64_t copies; /* Counts the copies behind the quantiles, whether arrived or missing. */
+    uint64_t copies; /* Counts the file copies that the lag quantiles cover, arrived or missing. */
     double wall_s;
     const char *repeat; /* the command that reproduces the run, or NULL */
     const char *loss;   /* the first lost file and how it was lost, or NULL */
@@ -90,7 +90,7 @@ struct many_group {
     uint32_t number_end;           /* Every run's `number` is below this. */
     size_t unmeasured;             /* Counts runs without a result: crashes, timeouts, errors. */
     uint64_t unmeasured_seed;      /* the lowest seed among those runs */
-    const char *unmeasured_repeat; /* the command for that seed, or NULL */
+    const char *unmeasured_repeat; /* the command that reproduces that run, or NULL */
     size_t unsorted_index;         /* the group's index before many_arrange sorted the groups */
     bool has_namesake;      /* Another file of the same kind uses the name of this scenario. */
     bool is_also_simulated; /* These are traces that have the name of a simulated scenario. */

@@ -23,7 +23,7 @@ struct many_reader {
     const struct many_query *query;
     const struct many_source *source;
     size_t *runs;           /* owned; maps a run's id to its index in the set, or to SIZE_MAX */
-    size_t run_id_end;      /* Every id is below this. */
+    size_t run_id_end;      /* Every run id is below this. */
     struct rp_table files;  /* a record for each scenario file of each sweep */
     size_t first_group_end; /* 1 + the index of the first run's group, or 0 */
     size_t last_node, last_transfer; /* Each search starts near its previous match. */
@@ -52,7 +52,7 @@ const char *many_column_copy(struct many_reader *reader, sqlite3_stmt *row, int 
 const char *many_column_copy_or_null(struct many_reader *reader, sqlite3_stmt *row, int column);
 /* Returns a column as a number, or `otherwise` for null. */
 double many_column_number(sqlite3_stmt *row, int column, double otherwise);
-/* Older databases lack some tables and columns. */
+/* Returns true if the column exists. Older databases lack some tables and columns. */
 bool many_has_column(const struct many_reader *reader, const char *table, const char *column);
 
 /* Gives the group the settings of one run. `digest` is that of its scenario file, or NULL. */

@@ -10,7 +10,7 @@ local markdown = {}
 local CHARACTERS_MAX = 65536 -- GitHub's limit for a comment
 local COMMAND_MAX = 4000 -- A longer command is of no use in a comment.
 local INLINE_MAX = 1000 -- the limit for a command or a reason inside a sentence
-local WARNINGS_MAX = 6000 -- room for the first warnings, and as much for the others
+local WARNINGS_MAX = 6000 -- characters for the leading warnings, and again for the rest
 local HEADINGS_MAX = 4000 -- room for the text between tables
 
 local function add_warnings(paragraphs, report, is_first)

@@ -13,7 +13,7 @@ static const char *file_of(const char *path)
     return slash != NULL ? slash + 1 : path;
 }
 
-/* The folders of the two sides may differ. Traces have no scenario, but their folder may be named after one. */
+/* Compares scenario and file name, ignoring folders. Traces have no scenario file, so only their name counts. */
 static bool is_same_scenario(const struct many_group *left, const struct many_group *right)
 {
     if (left->is_traced || right->is_traced) {
@@ -85,7 +85,7 @@ static bool has_common_seed(const struct many_set *old, const struct many_set *n
     return i < old_end && j < new_end;
 }
 
-/* Writes "1..50". */
+/* Formats the group's range of random seeds, such as "1..50". */
 static void seeds_text(const struct many_set *set, const struct many_group *group,
                        char text_out[48])
 {

@@ -97,7 +97,7 @@ struct entry {
     const char *digest; /* the digest of a file, or NULL */
 };
 
-/* Returns the entry of a key, which it frees. */
+/* Finds or adds the table entry for `key`, and frees `key`. */
 static struct entry *find_entry(struct many_set *set, struct rp_table *table, char *key)
 {
     struct entry *entry = sim_arena_record(&set->arena, table, rp_view_text(key), sizeof *entry);
@@ -133,7 +133,7 @@ static void take_group(struct many_reader *reader, sqlite3_stmt *row)
     if (group.value == NULL && reader->query->by != NULL) {
         group.value = many_setting(&group, reader->query->by);
     }
-    /* The parts are single lines, so a line end separates them. */
+    /* Path, parameters and value contain no newline, so newlines separate them in the key. */
     struct entry *known = find_entry(
         set, &set->group_indices,
         group.value != NULL ? sim_format("%s\n%s\n%s", group.path, group.params, group.value)
@@ -153,7 +153,7 @@ static void take_group(struct many_reader *reader, sqlite3_stmt *row)
 
 /* ---- Runs -------------------------------------------------------------------------------------- */
 
-/* Older files do not record lost files. */
+/* Selects all runs. `lost` supplies the columns on lost files, which older databases lack. */
 #define RUNS(lost)                                                                                 \
     "SELECT id, sweep, path, seed, fingerprint, repeat, wall_seconds, bytes_replicated, "          \
     "lag_count,"                                                                                   \
@@ -363,7 +363,7 @@ int many_read(struct many_set *set, const struct many_source *source,
         rp_table_init(&set->group_indices, sim_libc_alloc());
     }
     rp_table_init(&reader.files, sim_libc_alloc());
-    (void)sqlite3_exec(source->handle, "BEGIN", NULL, NULL, NULL); /* A sweep may still write. */
+    (void)sqlite3_exec(source->handle, "BEGIN", NULL, NULL, NULL); /* A running sweep may write. */
     const bool has_label = many_has_column(&reader, "sweep", "label");
     const bool has_lost = many_has_column(&reader, "run", "lost_files");
     many_for_each_row(&reader, DIGESTS, NULL, take_digest);

@@ -78,7 +78,7 @@ static double quantile(const uint64_t *lags, uint64_t missing, double share)
     return count > 0 ? INFINITY : NAN;
 }
 
-/* The table `run` covers the whole run, so the measures of a window are computed from its histograms. */
+/* The table `run` covers the whole run, so the metrics of a time window are computed from the window's histograms. */
 static void measure_window(struct many_run_lags *current)
 {
     static const double shares[MANY_QUANTILES - 1] = {0.5, 0.9, 0.99};
@@ -131,7 +131,7 @@ static void add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
     }
 }
 
-/* The columns are run, node, kind, the six ends, max and buckets. */
+/* The columns are run, node, kind, the six copy outcomes (enum sim_lag_end), max and buckets. */
 static void take_part(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
     struct many_run_lags *current = &reader->current;
@@ -162,7 +162,7 @@ static void take_part(struct many_reader *reader, struct many_run *run, sqlite3_
     add_buckets(many_column_text(row, 10), current->lags, node->lags);
 }
 
-/* Older programs recorded only run, node, count, unbounded and max. */
+/* Older versions of replisim recorded only run, node, count, unbounded and max. */
 static void take_older_lag(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
     struct many_node *node = find_node(reader, run, row);
@@ -274,7 +274,7 @@ static void take_slow(struct many_reader *reader, struct many_run *run, sqlite3_
 
 /* ---- Remarks ----------------------------------------------------------------------------------- */
 
-/* The columns are run, reason, releases, warnings and warnings_first. Runs of older programs have nulls, and get the
+/* The columns are run, reason, releases, warnings and warnings_first. Older results have nulls, and get the
  * release of their group. */
 static void take_remark(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
@@ -291,7 +291,7 @@ static void take_remark(struct many_reader *reader, struct many_run *run, sqlite
     }
 }
 
-/* The first violation stands in for the reason of a run of an older program. */
+/* Older versions of replisim stored no failure reason, so the run's first violation is used instead. */
 #define FIRST_VIOLATION                                                                            \
     "CASE end WHEN 'fail' THEN (SELECT property || ': ' || detail FROM violation"                  \
     " WHERE violation.run = run.id AND NOT tolerated ORDER BY violation.number) END"

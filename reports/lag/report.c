@@ -12,7 +12,7 @@
 
 #define NAME_BYTES_MAX 255
 
-/* The bulky parts of the document are included only for the forms that show them. */
+/* The large parts of the JSON document are included only for the output formats that show them. */
 enum bulk { NO_BULK, HISTOGRAMS, SLOW_COPIES_AND_TRANSFERS };
 
 void many_report_init(struct many_report *report, const struct many_set *set,
@@ -74,7 +74,7 @@ static json_t *make_gate(const struct many_gate *gate)
  * scenario was also simulated. The caller frees the result. */
 static char *base_name_of(const struct many_group *group)
 {
-    /* Long paths tend to differ at their ends. */
+    /* Keep the end of a long path, where paths tend to differ. */
     const size_t length = strlen(group->path);
     const char *slash = length > 60 ? strchr(group->path + length - 60, '/') : NULL;
     const char *path = slash != NULL ? slash + 1 : group->path;
@@ -86,7 +86,7 @@ static char *base_name_of(const struct many_group *group)
 /* Returns the base name, with the parameters if several groups come from one file. */
 static json_t *make_name(const struct many_report *report, const struct many_group *group)
 {
-    const struct many_group *groups = report->set->groups; /* They are sorted by path. */
+    const struct many_group *groups = report->set->groups; /* Groups are sorted by path. */
     const bool shares_file =
         (group > groups && strcmp(group[-1].path, group->path) == 0) ||
         (group + 1 < groups + report->set->group_count && strcmp(group[1].path, group->path) == 0);
@@ -107,7 +107,7 @@ static json_t *make_name(const struct many_report *report, const struct many_gro
 
 /* ---- Scenarios --------------------------------------------------------------------------------- */
 
-/* Returns [bound, copies within it] for the bounds that exporters commonly use. */
+/* Returns [lag bound, copies within it] pairs for the bucket bounds that metrics exporters commonly use. */
 static json_t *make_histogram(const struct many_node *node)
 {
     static const double bounds_s[] = {0.001, 0.0025, 0.005, 0.01, 0.025, 0.05,   0.1,
@@ -306,7 +306,7 @@ static json_t *make_limit(const struct many_report *report, const struct many_li
                      "gate", make_gate(&limit->limit));
 }
 
-/* ---- The document and its forms ---------------------------------------------------------------- */
+/* ---- The document and its output formats ------------------------------------------------------- */
 
 static json_t *make_document(const struct many_report *report, enum bulk bulk)
 {

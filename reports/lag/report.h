@@ -1,4 +1,4 @@
-/* Writes a report over many runs. Each form is a Lua module that reads one document (document.lua). */
+/* Writes a report over many runs. Each output format is a Lua module that reads one document (document.lua). */
 #ifndef REPLISIM_REPORTS_LAG_REPORT_H
 #define REPLISIM_REPORTS_LAG_REPORT_H
 
@@ -22,7 +22,7 @@ void many_report_clear(struct many_report *report);
 
 enum many_form { MANY_TERMINAL, MANY_MARKDOWN, MANY_CSV, MANY_OPENMETRICS, MANY_JSON };
 
-/* Escape sequences for the terminal. `plain` ends each of the others. */
+/* Escape sequences for the terminal. `plain` resets the colour. */
 struct many_colours {
     const char *plain, *good, *bad, *warn;
 };
@@ -34,7 +34,7 @@ void many_report_print(const struct many_report *report, enum many_form form,
 /* The outcome of running a group's worst run again. Databases keep no curves, but runs are deterministic. */
 struct many_rerun {
     char folder[256]; /* Holds the plots of report_run_draw_staleness; empty if there are none. */
-    char note[256];   /* Says why there are none, or that the run has changed; may be empty. */
+    char note[256];   /* Why plots are absent, or that the run has changed; may be empty. */
 };
 
 /* Writes the pages and report.csv into `folder`, which must exist. `reruns` has an entry for each group. The other
@@ -43,7 +43,7 @@ RP_MUST_USE int many_report_write_pages(const struct many_report *report,
                                         const struct many_rerun *reruns, const char *folder,
                                         const char *plots_folder, char note_out[REPORT_NOTE_BYTES]);
 
-/* Returns "5 %" or "200 ms", which the caller frees. */
+/* Returns the gate's threshold as text, such as "5 %" or "200 ms", which the caller frees. */
 char *many_gate_text(const struct many_gate *gate);
 
 #endif

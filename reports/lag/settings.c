@@ -10,7 +10,7 @@
 /* ---- Reading ----------------------------------------------------------------------------------- */
 
 #define TEXT_OF_VALUE "CASE type WHEN 'true' THEN 'true' WHEN 'false' THEN 'false' ELSE value END"
-/* Older results have no `config`, but the keys of --config among the parameters. */
+/* Older results have no `config` member; they store the keys of --config among the parameters. */
 #define IS_NEWER "json_type(result, '$.config') IS NOT NULL"
 
 /* Selects the kind, name and value of each setting of one run. */
@@ -90,7 +90,7 @@ static const char *value_of(const struct many_group *group, const struct many_se
 {
     switch (like->kind) {
     case MANY_CONFIG: return find_config(group, like->name);
-    case MANY_FILE: /* The file may be in another folder. */
+    case MANY_FILE: /* Ignore the path: the scenario file may have moved. */
         for (size_t i = 0; i < group->setting_count; i++) {
             if (group->settings[i].kind == MANY_FILE) {
                 return group->settings[i].value;
@@ -120,7 +120,7 @@ size_t many_differences(const struct many_group *old, const struct many_group *n
         for (size_t i = 0; i < group->setting_count && count < MANY_DIFFERENCES_MAX; i++) {
             const struct many_setting *setting = &group->settings[i];
             if (side == 1 && find(new, setting->kind, setting->name) != NULL) {
-                continue; /* The first pass compared it. */
+                continue; /* The first pass compared this setting. */
             }
             list_out[count] = (struct many_difference){.kind = setting->kind,
                                                        .name = setting->name,

@@ -4,7 +4,7 @@
 
 #include "reports/lag/many.h"
 
-/* Further differences are ignored. */
+/* At most this many differing settings are listed. */
 #define MANY_DIFFERENCES_MAX 32
 
 struct many_difference {
@@ -19,7 +19,7 @@ const char *many_setting(const struct many_group *group, const char *name);
 /* Lists the settings in which two groups of one scenario differ, and returns their number. */
 size_t many_differences(const struct many_group *old, const struct many_group *new,
                         struct many_difference list_out[MANY_DIFFERENCES_MAX]);
-/* Writes "replication_pull_workers: 4 -> 8". */
+/* Formats a difference as text, such as "replication_pull_workers: 4 -> 8". */
 void many_difference_text(const struct many_difference *difference, char text_out[256]);
 
 #endif

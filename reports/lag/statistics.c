@@ -205,7 +205,7 @@ void many_holm_correct(double *probabilities, size_t count)
 
 double many_student(size_t count)
 {
-    /* The table starts at one degree of freedom. */
+    /* Student's t values by degrees of freedom, starting at one. */
     static const double factors[] = {12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306,
                                      2.262,  2.228, 2.201, 2.179, 2.160, 2.145, 2.131, 2.120,
                                      2.110,  2.101, 2.093, 2.086, 2.080, 2.074, 2.069, 2.064,

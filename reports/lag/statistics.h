@@ -27,7 +27,7 @@ double many_subtract(double from, double amount);
 /* Returns the median of sorted values, with a confidence interval of at least 95 %. */
 struct many_interval many_median(const double *sorted, size_t count);
 
-/* Returns the median of `new` minus that of `old`, with such an interval. Both are sorted, and not paired. */
+/* Returns the median of `new` minus that of `old`, with a 95 % interval. The samples are sorted and unpaired. */
 struct many_interval many_median_difference(const double *old, size_t old_count, const double *new,
                                             size_t new_count);
 

@@ -60,7 +60,7 @@ static void pool_init(struct pool *pool, const struct many_set *set, const struc
     }
 }
 
-/* Returns the first bound within which `count` copies arrived, or infinity. */
+/* Returns the lowest bucket bound within which `count` copies arrived, or infinity. */
 static double bound_of(const struct pool *pool, double count)
 {
     double sum = 0;
@@ -134,7 +134,7 @@ static void pool_all(const struct many_set *set, struct many_summary *summary)
 
 /* ---- Over runs --------------------------------------------------------------------------------- */
 
-/* Ignores unknown values. */
+/* Returns the median of a metric over the group's runs. Unknown values are ignored. */
 static struct many_interval median_of(const struct many_set *set, const struct many_group *group,
                                       enum sim_measure measure, double *values)
 {

@@ -1,4 +1,4 @@
--- The tables of a report over many runs. Bad news comes first, since a narrow screen shows only the first columns.
+-- The tables of a report over many runs. Failures come first, since a narrow screen shows only the first columns.
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
 local grid = require "reports.lag.grid"

@@ -1,4 +1,4 @@
--- The summary of a report over many runs on the terminal. The answer comes first.
+-- The summary of a report over many runs on the terminal. The conclusion comes first.
 local document = require "reports.lag.document"
 local grid = require "reports.lag.grid"
 local remarks = require "reports.run.remarks"

@@ -1,4 +1,4 @@
--- The quantities and sentences that all forms of a report over many runs share. An unknown number gives "".
+-- The quantities and sentences that all formats of a report over many runs share. An unknown number gives "".
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
 
@@ -7,7 +7,7 @@ local words = {}
 --- With fewer copies than this, p99 is the greatest lag.
 words.P99_COPIES_MIN = 100
 
---- Returns "22,044".
+--- Formats a count with thousands separators: "22,044".
 ---@param count number|string a seed above the range of integers is a string
 ---@return string
 function words.count(count)
@@ -15,7 +15,7 @@ function words.count(count)
   return (digits:reverse():gsub("%d%d%d", "%0,"):reverse():gsub("^,", ""))
 end
 
---- Returns "1 run" or "22,044 runs".
+--- Formats a count with its noun: "1 run" or "22,044 runs".
 ---@param count integer
 ---@param noun string
 ---@return string
@@ -64,7 +64,7 @@ function words.worst_run(scenario)
   return (arguments.path:match("^.*/([^/]+)$") or arguments.path):sub(1, 255)
 end
 
---- Returns a power of ten that is at least `within_s`, so that similar runs say the same.
+--- Returns a power of ten that is at least `within_s`, so that similar runs print the same precision.
 ---@param within_s number
 ---@return string
 function words.clock_precision(within_s)
@@ -80,7 +80,7 @@ function words.clocks_agree(within_s)
     words.clock_precision(within_s))
 end
 
---- Returns "5 %" or "200 ms".
+--- Formats the threshold of a gate: "5 %" or "200 ms".
 ---@param gate { factor: number, amount: number, unit: string } a factor of 0 selects the amount
 ---@return string
 function words.gate(gate)
@@ -99,7 +99,7 @@ local function one_change(value, gate)
   return (percent < 9.95 and "%s%.1f %%" or "%s%.0f %%"):format(value < 1 and "-" or "+", percent)
 end
 
---- Returns "+18 % to +22 %" or "+200 ms".
+--- Formats the change of a metric: "+18 % to +22 %" or "+200 ms".
 ---@param change table a member of `changes`
 ---@return string
 function words.change(change)
@@ -109,7 +109,7 @@ function words.change(change)
   return low == high and low or low .. " to " .. high
 end
 
---- Returns "2 slower, 1 cannot tell, 5 same".
+--- Counts the compared metrics by verdict: "2 slower, 1 cannot tell, 5 same".
 ---@param report lag.Report
 ---@return string
 function words.verdicts(report)
@@ -123,7 +123,7 @@ end
 
 local DIFFERENCES_MAX = 6
 
---- Returns "replication_pull_workers: 4 -> 8; release: arc -> current".
+--- Lists the settings that differ: "replication_pull_workers: 4 -> 8; release: arc -> current".
 ---@param report lag.Report
 ---@return string
 function words.differences(report)
@@ -147,7 +147,7 @@ function words.unmatched(comparison)
   return parts[1] and ("Scenarios without a counterpart: %s."):format(table.concat(parts, ", "))
 end
 
---- Says how much real time the simulator took, unless a side consists of real nodes.
+--- Says how much real time the simulator took, unless one of the compared results is from real nodes.
 ---@param comparison table
 ---@return string?
 function words.wall_time(comparison)

@@ -86,7 +86,7 @@ function Script:run()
   return ("gnuplot failed (exit code %d): the report has no plots"):format(code)
 end
 
--- These parts of an SVG file mean nothing, or something else, when several files are in one page.
+-- These SVG parts are removed, because they are useless or conflict when one page embeds several SVG files.
 local DROPPED = { "<defs>.-</defs>", "<title>.-</title>", "<desc>.-</desc>", ' id=".-"' }
 
 local function put_svg(page, text, class, description)

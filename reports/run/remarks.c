@@ -6,7 +6,7 @@
 
 #include "sim/base/memory.h"
 
-/* A result may come from anywhere, so control characters become spaces.  */
+/* Result files are untrusted input, so control characters become spaces. */
 static char *copy_line(const char *text)
 {
     char *copy = sim_copy_text(text);

@@ -1,4 +1,4 @@
-/* The releases and warnings of any number of runs, which every form of a verdict shows. */
+/* The releases and warnings of any number of runs, which every output format shows with the verdict. */
 #ifndef REPLISIM_REPORTS_RUN_REMARKS_H
 #define REPLISIM_REPORTS_RUN_REMARKS_H
 
@@ -19,7 +19,7 @@ struct report_warning {
 struct report_remarks {
     char releases[REPORT_RELEASES_MAX][32]; /* in the order in which they were added */
     size_t release_count;
-    struct report_warning warnings[REPORT_WARNINGS_MAX]; /* those with `is_first` lead */
+    struct report_warning warnings[REPORT_WARNINGS_MAX]; /* `is_first` warnings first */
     size_t warning_count;
     size_t run_count;
     bool has_dropped_warnings;

@@ -1,4 +1,4 @@
--- Words for the releases and warnings of any number of runs, which remarks.c collects.
+-- Formats the releases and warnings of any number of runs, which remarks.c collects.
 local remarks = {}
 
 ---@class remarks.Remarks the result of report_remarks_document
@@ -7,7 +7,7 @@ local remarks = {}
 ---@field runs integer
 ---@field has_dropped_warnings boolean
 
---- Returns "arc (a model of Arc), current (replisim's own implementation, not Arc)".
+--- Lists the releases: "arc (a model of Arc), current (replisim's own implementation, not Arc)".
 ---@param collected remarks.Remarks
 ---@return string
 function remarks.release(collected)

@@ -12,7 +12,7 @@
 #include "sim/base/lua/host.h"
 #include "sim/base/process/spawn.h"
 
-/* The C side of the table `output`. */
+/* The C state behind the Lua table `output`, through which a report writes its files. */
 struct output {
     const char *module, *function, *folder, *plots_folder;
     json_t *document;

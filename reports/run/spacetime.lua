@@ -77,7 +77,7 @@ local function wrap(text, letters_max)
   return lines
 end
 
--- Rows of one moment: a fault comes before its effects, and the violation after its causes.
+-- The order of rows with the same time: a fault comes before its effects, and the violation after its causes.
 local RANKS = { begin = 1, sent = 2, arrived = 2, point = 2, finish = 2, violation = 3 }
 
 --- Returns the moments to draw in the order of time. Each has its kind, its item of the diagram, a column and a label.
@@ -101,7 +101,7 @@ local function make_rows(diagram)
     local lines = wrap(band.label, BAND_LETTERS_MAX)
     for number = 1, math.max(#lines, 1) do
       add("begin", band.begin_s, index, number == 1 and band or {}, band.column, lines[number])
-      rows[#rows].letters = #lines > 1 and BAND_LETTERS_MAX -- All lines go to the same side.
+      rows[#rows].letters = #lines > 1 and BAND_LETTERS_MAX -- Keep a label's lines on one side.
     end
     if band.end_s and band.end_s <= diagram.violated_s then
       add("finish", band.end_s, index, band)

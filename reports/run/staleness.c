@@ -5,9 +5,9 @@
 
 #include "sim/base/memory.h"
 
-/* Up to this many nodes have a lane each. With more, only the coloured ones do, and the others share one. */
+/* Up to this many nodes get their own lane (timeline row). With more, the nodes without a colour share one lane. */
 #define LANES_MAX 12
-/* A lane has this many slots, and a slot shows the worst state in it. */
+/* A node's timeline has this many time slots. Each slot shows the node's worst state during that time. */
 #define SLOT_COUNT 1000
 
 struct node {
@@ -81,7 +81,7 @@ static size_t slot_of(double time_s, double end_s)
     return slot >= SLOT_COUNT ? SLOT_COUNT : (size_t)slot;
 }
 
-/* Keeps the first, the highest, the lowest and the last corner of each slot. */
+/* Downsamples a curve: keeps the first, highest, lowest and last point of each time slot. */
 static json_t *make_points(const struct report_corner *corners, size_t count, double end_s)
 {
     json_t *points = json_array();
@@ -103,7 +103,7 @@ static json_t *make_points(const struct report_corner *corners, size_t count, do
     return points;
 }
 
-/* Sorts the nodes by rank, and gives the first ones a colour and a curve. */
+/* Sorts the nodes, most behind first, and gives the first ones a colour and a curve. */
 static void add_curves(const struct report_run *run, struct nodes *nodes, double end_s,
                        struct report_coloured *coloured, json_t *plot)
 {
@@ -140,7 +140,7 @@ static void fill_slots(double from_s, double to_s, double end_s, enum report_sta
     }
 }
 
-/* Expects the nodes sorted by rank. Those that have a lane of their own return to the order of the files. */
+/* Expects the nodes sorted most behind first. Nodes with their own lane are re-sorted as in the result files. */
 static void add_lanes(const struct report_run *run, struct nodes *nodes, double end_s, json_t *plot)
 {
     char slots[LANES_MAX + 2][SLOT_COUNT];

@@ -13,9 +13,9 @@
 enum manner {
     MANNER_HANGS_UP, /* closes at once */
     MANNER_RESETS,   /* resets at once */
-    MANNER_REPEATS,  /* sends it again, then acts as MANNER_ORDINARY */
+    MANNER_REPEATS,  /* sends the request again, then acts as MANNER_ORDINARY */
     MANNER_LINGERS,  /* never closes first */
-    MANNER_ORDINARY  /* half of all: closes when the answer begins, unless the node must */
+    MANNER_ORDINARY  /* 50 %: closes when the response begins, unless the node must close */
 };
 
 struct connection {
@@ -105,7 +105,7 @@ void sim_flood_stop_all(struct sim_attacker *attacker)
 
 /* ---- Sending --------------------------------------------------------------------------------- */
 
-/* The bytes always fit into the window of a new connection. */
+/* The send cannot block: the bytes always fit into the send window of a new connection. */
 static void send_bytes(struct sim_flood *flood, rp_conn conn, struct rp_view bytes)
 {
     struct rp_block *block = NULL;

@@ -28,7 +28,7 @@ struct sim_flood_spec {
 RP_MUST_USE int sim_flood_begin(struct sim_attacker *attacker, struct sim_pod *target,
                                 const struct sim_flood_spec *spec);
 /* Ends all floods of the attacker. A connection that its node has to close is left to that node: if the attacker
- * closed it, nobody would see that the node forgets to. */
+ * closed it, a node that leaks the connection would go unnoticed. */
 void sim_flood_stop_all(struct sim_attacker *attacker);
 
 #endif

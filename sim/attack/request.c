@@ -138,7 +138,7 @@ static void finish(struct sim_request *request, enum flaw flaw, struct rp_messag
         rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), message, &request->frame));
 }
 
-/* Half of a member's requests are in its own name. */
+/* Picks the sender id. An attacker that is a cluster member uses its own id in half of its requests. */
 static struct rp_view draw_sender(struct sim_request *request)
 {
     size_t choice = below(request, 8);
@@ -172,7 +172,7 @@ static const struct sim_truth_file *draw_file(struct sim_request *request)
     return file;
 }
 
-/* Returns one of the first names on the target's disk, counted from the start or from `near`. */
+/* Returns a random unregistered path among the first files on the target's disk, from the start or from `near`. */
 static struct rp_view draw_unregistered(struct sim_request *request, struct rp_view near)
 {
     struct rp_view paths[LISTED_MAX];
@@ -320,7 +320,7 @@ static int encode_about_file(struct sim_request *request, struct rp_view sender,
     return rp_command_encode_batch(&request->text, operations, ROWS(operations));
 }
 
-/* Every release that takes forwarded commands refuses these (behaviour.md 1.4). */
+/* Every release that accepts forwarded commands refuses these paths (behaviour.md 1.4). */
 static int encode_bad_path(struct sim_request *request, struct rp_view sender)
 {
     static const struct rp_view paths[] = {
@@ -371,7 +371,7 @@ static int encode_nonsense(struct sim_request *request)
     return rp_buffer_append_text(&request->text, commands[below(request, ROWS(commands))]);
 }
 
-/* Draws a command that must be refused. */
+/* Encodes a random command that the node must refuse. */
 static int encode_any(struct sim_request *request, struct rp_view sender)
 {
     bool is_origin_judged = target_traits(request)->forward_origin == RP_FORWARD_ORIGIN_SENDER;
@@ -434,7 +434,7 @@ static void make_forward(struct sim_request *request, enum flaw flaw, bool is_id
     struct rp_forward_apply *forward = &message.as.forward_apply;
     forward->node_id = draw_sender(request);
     rp_buffer_reset(&request->text);
-    /* An idle command changes nothing if it is accepted. */
+    /* With `is_idle` the command is a no-op: it deletes a file that does not exist. */
     sim_must_succeed(is_idle ? rp_command_encode_delete(&request->text, rp_view_text(NO_FILE),
                                                         rp_view_text("retention"))
                              : encode_any(request, forward->node_id));
@@ -443,7 +443,7 @@ static void make_forward(struct sim_request *request, enum flaw flaw, bool is_id
     finish(request, flaw, &message);
 }
 
-/* Half of a member's requests have no flaw. */
+/* An attacker that is a cluster member authenticates half of its requests correctly. */
 static enum flaw draw_flaw(struct sim_request *request)
 {
     if (request->attacker->member == NULL) {

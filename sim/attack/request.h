@@ -1,4 +1,4 @@
-/* Requests that an attacker makes up for a flood, drawn from its own random stream.
+/* Requests that an attacker generates for a flood, drawn from its own random stream.
  *
  * None of them changes a cluster that behaves as its releases should. So a flood fits into any scenario, and any
  * violation after one is the node's fault. Requests that would damage an older release are not sent to it;

@@ -4,7 +4,7 @@
 
 #include "sim/base/printable.h"
 
-/* Apostrophes before a formula are guarded too, so that a reader can always remove exactly one. */
+/* A formula that already follows apostrophes gets one more, so that a reader can always remove exactly one. */
 static bool needs_guard(const char *text)
 {
     char first = text[strspn(text, "'")];

@@ -22,7 +22,7 @@ struct sim_json_member {
     const char *key;
     json_t *value;
 };
-/* Sets the members up to one without a key, and takes their values. A NULL value is skipped. Returns the object. */
+/* Sets `members`, which end at a NULL key, and takes over their values. Skips NULL values. Returns the object. */
 json_t *sim_json_set(json_t *object, const struct sim_json_member *members);
 
 /* These functions read a member of an object. They return "" or 0 if it is missing, of another type or negative. */

@@ -49,11 +49,11 @@ extern const struct sim_lag_stage_names sim_lag_stages[SIM_LAG_STAGE_COUNT];
 /* Returns the bound of a bucket of `lag_parts`. The first is 1 us, and all are the same on every host. */
 double sim_lag_bound_s(size_t bucket);
 
-/* The database's table `lag` has every eighth of those bounds. Its last bucket also holds all longer lags. */
+/* The database's table `lag` keeps every eighth bucket bound. Its last bucket also holds all longer lags. */
 #define SIM_LAG_COARSE_STEP         8
 #define SIM_LAG_COARSE_BUCKET_COUNT 161
 
-/* Reports merge stored histograms on a scale that starts at 1 ns, so that it fits the bounds of any program. */
+/* Reports merge stored histograms on a scale that starts at 1 ns, which fits the bounds of any replisim version. */
 #define SIM_LAG_MERGED_BUCKET_COUNT 1920
 double sim_lag_merged_bound_s(size_t bucket);
 /* Returns the bucket whose bound is nearest. */

@@ -80,7 +80,7 @@ void sim_make_printable(char **text)
     }
 }
 
-/* Returns the length of the character at `at` if it may stand in one line, else 0. */
+/* Returns the length of the character at `at` if it is safe in single-line output, else 0. */
 static size_t one_line_length(const char *text, const char *at, const char *end)
 {
     bool is_command = strncmp(at, "##[", 3) == 0 ||

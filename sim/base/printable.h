@@ -10,7 +10,7 @@
 
 #include "protocol/base/types.h"
 
-/* One byte becomes at most this many. */
+/* Escaping turns one byte into at most this many bytes. */
 #define SIM_PRINTABLE_GROWTH 4u
 
 /* Writes the escaped text without a terminator and returns its length. The output needs room for

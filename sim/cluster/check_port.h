@@ -15,19 +15,19 @@ struct rp_manifest;
 /* A node's request whose effect other nodes can see. */
 enum sim_effect { SIM_EFFECT_PROPOSAL, SIM_EFFECT_MEMBERSHIP };
 
-/* The true facts about a consensus message that the pod's Raft library received. */
+/* The simulator's ground truth about a consensus message that the pod's Raft library received. */
 struct sim_check_consensus {
     const char *kind;
     uint64_t term;
     uint64_t source;        /* raft id */
-    bool is_pre_vote;       /* it only asks whether the pod would grant a vote */
+    bool is_pre_vote;       /* the message only asks whether the pod would grant a vote */
     bool is_call;           /* a leader asks the pod to start an election */
     bool is_authentic;      /* a member produced exactly these bytes */
     bool has_other_secret;  /* signed with none of the pod's secrets */
-    bool is_of_cluster;     /* it comes from the pod's own cluster */
+    bool is_of_cluster;     /* the message comes from the pod's own cluster */
     bool is_across_folders; /* exactly one of sender and pod has another cluster's volume */
-    bool is_addressed_here; /* it is addressed to the pod's raft id */
-    bool is_of_session;     /* it was sent to the process that received it */
+    bool is_addressed_here; /* the message is addressed to the pod's raft id */
+    bool is_of_session;     /* the message was sent to the process that received it */
     bool is_resent;         /* the sender's transport retransmitted it */
     uint64_t bytes_hash;    /* hash of an attacker's bytes; 0 if it arrived untouched */
     uint64_t identity[3];   /* unique: sender's session, addressee and number */

@@ -87,7 +87,7 @@ static void follow_log(struct sim_pod *leader)
     rp_entry_pool_free(pool);
 }
 
-/* A restored pod that has met a leader is part of the present history again. */
+/* A pod restored from a volume snapshot stops counting as restored once it has seen a leader. */
 static void on_leader(struct sim_pod *pod, const struct rp_observation *seen)
 {
     if (pod->is_restored && seen->value2 != 0 && is_all_restored(pod->world)) {

@@ -17,7 +17,7 @@ void sim_history_force(struct sim_pod *pod, uint32_t generation);
 /* Returns the generation that a starting process must force, or 0. */
 uint32_t sim_history_take_order(struct sim_pod *pod);
 
-/* Handles an observation. Call it before the true state and the checkers see it. */
+/* Handles an observation. Call this before the ground truth (truth.h) and the checkers receive the observation. */
 void sim_history_see(struct sim_pod *pod, const struct rp_observation *seen);
 
 #endif

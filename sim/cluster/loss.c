@@ -25,7 +25,7 @@ static void note_loss(struct sim_copies *copies, const struct sim_pod *pod, rp_t
     copies->was_stopped = pod != NULL && pod->was_stopped;
 }
 
-/* A fault of the whole volume is the cause for all its copies, whatever the disk reports for each. */
+/* A fault of the whole volume overrides the cause that the disk reports for each lost copy. */
 static enum sim_loss_cause cause_on(const struct sim_pod *pod, enum sim_loss_cause cause)
 {
     return pod->harm != SIM_LOSS_NONE ? pod->harm : cause;

@@ -34,7 +34,7 @@ struct sim_world;
 
 /* The copies of one version of a file. */
 struct sim_copies {
-    size_t count;              /* disks that have it now */
+    size_t count;              /* disks that have the version now */
     size_t count_max;          /* most copies at one time since its registration */
     enum sim_loss_cause cause; /* why the last copy went; NONE if nothing is lost */
     rp_time_ns lost_ns;        /* true virtual time */

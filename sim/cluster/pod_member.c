@@ -64,7 +64,7 @@ static rp_time_ns draw_handshake(struct sim_pod *pod, sim_site from)
     return total_ns;
 }
 
-/* An answer uses the connection of its request. */
+/* Returns true for a Raft response, which uses the connection of its request. */
 static bool is_answer(const struct sim_raft_message *message)
 {
     const enum rp_raft_kind kind = sim_raft_message_kind(message);

@@ -5,7 +5,7 @@
 #include "sim/cluster/world.h"
 #include "sim/store/store.h"
 
-/* A name identifies its file unless it has been reused. Then only the bytes identify the file. */
+/* Returns true if the pod's disk has this version. The path decides, unless it was reused: then the bytes do. */
 static bool is_visible(const void *context, const struct rp_file_entry *version)
 {
     struct sim_pod *pod = *(struct sim_pod *const *)context;

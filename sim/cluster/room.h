@@ -1,4 +1,4 @@
-/* Explains that a volume is too small. No property excuses such a node, but its violations name the cause. */
+/* Explains that a volume is too small. Such a node still violates properties, but the messages name the cause. */
 #ifndef REPLISIM_SIM_CLUSTER_ROOM_H
 #define REPLISIM_SIM_CLUSTER_ROOM_H
 

@@ -12,7 +12,7 @@ static void *with_room(const struct rp_alloc *alloc, void *array, size_t count)
     return array;
 }
 
-/* Sources may share rows if an earlier merge went wrong. */
+/* Adds the rows to the version only once: merge sources may share rows if an earlier merge went wrong. */
 static void hold(const struct rp_alloc *alloc, struct sim_version *version, struct sim_rows *rows)
 {
     if (rows->holder_count > 0 && rows->holders[rows->holder_count - 1] == version) {
@@ -75,7 +75,7 @@ void sim_rows_undone(const struct sim_version *version)
     }
 }
 
-/* Later holders come last in the list. */
+/* Searches from the end, because the newest versions that contain the rows come last. */
 static bool is_holder(const struct sim_rows *rows, const struct sim_version *version)
 {
     size_t row = rows->holder_count;

@@ -16,7 +16,7 @@ struct sim_version {
     uint64_t length_bytes;
     uint64_t origin_pod;      /* the pod's number */
     bool is_known;            /* false if a member's own command registered it without a flush */
-    bool was_registered;      /* it was registered at some time */
+    bool was_registered;      /* the version was registered at some time */
     bool has_others;          /* other bytes were flushed under this path, too */
     struct sim_copies copies; /* how the last copy was lost; the counts are unused */
     /* Set if the cluster continued from a log without this version while it was current, and it was not registered
@@ -38,10 +38,10 @@ static inline bool sim_version_is_merge(const struct sim_version *version)
 struct sim_rows {
     const struct sim_version **holders; /* oldest first */
     size_t holder_count;
-    bool is_accepted;  /* a node acknowledged their flush */
-    bool is_committed; /* some version that contains them was registered */
-    bool is_deleted;   /* they were deleted on purpose */
-    bool is_undone;    /* their registration was undone and not repeated */
+    bool is_accepted;  /* a node acknowledged the flush of the rows */
+    bool is_committed; /* some version that contains the rows was registered */
+    bool is_deleted;   /* the rows were deleted on purpose */
+    bool is_undone;    /* the rows' registration was rolled back and not repeated */
 };
 
 /* Returns true if the cluster must still have these rows. */

@@ -55,18 +55,18 @@ struct sim_raft_connection {
 
 struct sim_pod {
     struct sim_world *world;
-    struct check_pod *checked; /* the checkers' record of it; borrowed */
-    uint64_t number;           /* order of birth, over all clusters of the run */
+    struct check_pod *checked; /* the checkers' record of this pod; borrowed */
+    uint64_t number;           /* order of creation, over all clusters of the run */
     char *id, *role, *zone;    /* these texts are held by the world */
     char *label;               /* its id, prefixed in further clusters by their name */
     size_t id_bytes, label_bytes;
     char *rank_name;         /* "reader-2#1" for the first pod with its id */
     const char *own_label;   /* the end of `label`, without the cluster's name */
     struct sim_alias *alias; /* its node's latest alias, or NULL; owned by the world */
-    bool has_twin;           /* another pod has its id, or had it */
+    bool has_twin;           /* another pod has or had the same node id */
     enum sim_pod_state state;
     bool is_gone, is_bootstrap;
-    bool is_in_service;                  /* its keeper sends it queries */
+    bool is_in_service;                  /* the pod's supervisor routes queries to it */
     enum sim_serving serving;            /* as last marked in the trace */
     struct sim_pod *successor;           /* borrowed: its replacement with a new identity, if any */
     const struct sim_pod_keeper *keeper; /* borrowed; or NULL */
@@ -227,10 +227,10 @@ struct sim_world {
     struct sim_rng identities; /* draws raft ids */
     struct rp_table cut_offs;  /* see world_cut_off.c */
     bool has_mixed_macs;       /* some pods run releases that cannot authenticate each other */
-    bool has_namesakes;        /* a pod has a twin or an alias, or had one */
-    struct sim_pod **pods;     /* in order of birth */
+    bool has_namesakes;        /* two pods share a node id, or a pod has an alias, now or earlier */
+    struct sim_pod **pods;     /* in order of creation */
     size_t pod_count, pod_max;
-    struct rp_table pods_by_id;        /* for twins, the first one */
+    struct rp_table pods_by_id;        /* of pods that share an id, the first one */
     struct sim_raft_founder *founders; /* NULL if nodes join one by one */
     size_t founder_count;
     bool is_formed; /* all declared nodes have come up once */
@@ -247,7 +247,7 @@ struct sim_world {
 /* Returns zeroed memory. If nobody releases it earlier, it is freed with the world. */
 void *sim_world_hold(struct sim_world *world, size_t size_bytes);
 void sim_world_let_go(struct sim_world *world, void *block);
-/* Returns a formatted text in such memory. */
+/* Returns a formatted text in memory from sim_world_hold. */
 char *sim_world_format(struct sim_world *world, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 /* Schedules an event of this kind after a delay. */
@@ -276,9 +276,9 @@ RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_
 void sim_world_sum_up_cut_offs(struct sim_world *world);
 void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
 
-/* ---- For keepers ------------------------------------------------------------------------------ */
+/* ---- For supervisors -------------------------------------------------------------------------- */
 
-/* NULL removes the keeper. */
+/* Sets the pod's supervisor. NULL removes it. */
 void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper);
 /* Records whether the pod is ready in Kubernetes and not terminating. */
 void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service);

@@ -51,7 +51,7 @@ static void op_free(struct raft_disk *disk, struct raft_disk_op *op)
 
 /* ---- Starting writes and reads --------------------------------------------------------------- */
 
-/* An earlier write no longer makes entries durable that have been replaced since. */
+/* Shortens pending appends, so that they do not mark entries as durable that have been overwritten since. */
 static void forget_replaced(struct raft_disk *disk, uint64_t first_index)
 {
     for (struct raft_disk_op *op = disk->taken.first; op != NULL; op = op->next) {
@@ -124,7 +124,7 @@ static void begin(struct raft_disk *disk, struct raft_disk_op *op)
 static void log_turn(void *context);
 static void metadata_turn(void *context);
 
-/* Asks for a disk turn for the log. All waiting entries are written in that turn, and later ones in the next. */
+/* Queues for access to the disk. All log entries waiting now are written then, and later ones at the next access. */
 static void ask_log_turn(struct raft_disk *disk)
 {
     if (disk->asked_count > 0 || disk->waiting.first == NULL || disk->is_metadata_waiting) {

@@ -67,7 +67,7 @@ static void ask_for_huge_pages(uint8_t *memory, size_t size_bytes)
 
 /* ---- Large blocks ------------------------------------------------------------------------------ */
 
-/* `block` may be NULL. */
+/* Resizes a block that comes from libc, or allocates one if `block` is NULL. */
 static void *large_resize(uint8_t *block, size_t size_bytes)
 {
     if (size_bytes > SIZE_MAX - STEP_BYTES) {
@@ -122,7 +122,7 @@ static void *allocate(void *state, size_t size_bytes)
         return small_cut(heap, size_class);
     }
     heap->released[size_class] = block->next;
-    __builtin_prefetch(block->next, 1); /* it may have been released long ago */
+    __builtin_prefetch(block->next, 1); /* the next free block may have left the CPU cache */
     return block;
 }
 

@@ -35,7 +35,7 @@ const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number)
     return paths->last;
 }
 
-/* Guesses by the address of the text first. A node keeps a path at one address while it works on it, and a comparison
+/* Tries a cache keyed by the text's address first. A node keeps a path at one address while using it, and a comparison
  * costs less than a search. */
 const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text)
 {

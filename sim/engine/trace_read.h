@@ -10,7 +10,7 @@
 struct sim_trace_entry {
     rp_time_ns time_ns;
     struct rp_view node;
-    struct rp_view mark, note; /* their names; both are empty for an observation */
+    struct rp_view mark, note; /* the name of a mark or note; both are empty for an observation */
     struct rp_view text;       /* the text of a mark or note */
     bool
         is_observation; /* `seen` is valid; if not, and without mark or note, the line is unknown */

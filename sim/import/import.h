@@ -41,7 +41,7 @@ struct import_result {
     char error[IMPORT_ERROR_BYTES]; /* "FILE:LINE: cause" */
 };
 
-/* These return false for invalid input. The result then has an error and no texts. `pods` may be NULL. */
+/* Both importers return false for invalid input. The result then has an error and no texts. `pods` may be NULL. */
 RP_MUST_USE bool import_incident(const struct import_file *events, const struct import_file *pods,
                                  const struct import_options *options,
                                  struct import_result *result_out);

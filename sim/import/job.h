@@ -44,7 +44,7 @@ struct import_job {
     struct sim_alloc_watch arrays; /* counts the memory of arrays */
     struct rp_arena arena;
     size_t kept_bytes; /* an estimate of all other memory in use */
-    json_t *values;    /* owned; the values of import_keep */
+    json_t *values;    /* owned; the JSON values passed to import_keep */
     json_t *sources;   /* the ConfigMaps and Secrets; see workload/container.c */
     struct rp_table names, notes_by_text;
     SIM_ARRAY(struct import_note *) notes[IMPORT_SECTION_COUNT];
@@ -58,7 +58,7 @@ bool import_job_end(struct import_job *job);
 
 /* ---- Errors ---------------------------------------------------------------------------------- */
 
-/* These record an error unless the job has one already, and return false. IMPORT_REFUSE blames the input as a whole. */
+/* Both calls record the job's first error and return false. IMPORT_REFUSE names the whole input instead of a line. */
 bool import_fail(struct import_job *job, struct import_place place, const char *format, ...)
     IMPORT_PRINTF(3);
 #define IMPORT_REFUSE(job, ...)                                                                    \
@@ -102,7 +102,7 @@ void import_append_unique(struct import_job *job, import_texts *texts, const cha
 
 /* ---- Notes: texts from the input must have passed import_name -------------------------------- */
 
-/* Adds a line to a section. A warning is added only once. */
+/* Adds a line to a section of the import's summary. A warning is added only once. */
 void import_note(struct import_job *job, enum import_section section, const char *format, ...)
     IMPORT_PRINTF(3);
 /* Adds "SUBJECT: TEXT". Subjects with the same text share one line. */

@@ -67,7 +67,7 @@ bool import_is_among(const char *text, const char *words)
 
 /* ---- Times ----------------------------------------------------------------------------------- */
 
-/* In a shape, "0" stands for any digit, and "T" also matches a space. */
+/* Returns true if the text starts with the pattern `shape`, where "0" is any digit and "T" also matches a space. */
 static bool has_shape(const char *text, const char *shape)
 {
     for (; *shape != '\0'; shape += 1, text += 1) {

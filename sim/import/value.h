@@ -7,7 +7,7 @@
 
 #define IMPORT_DIGITS "0123456789"
 
-/* For an absent value, these return NULL, false, "" and "". import_name_at applies import_name. */
+/* For an absent value, the next four getters return NULL, false, "" and "". The fourth applies import_name. */
 json_t *import_get(const json_t *object, const char *path);
 bool import_has(const json_t *object, const char *path);
 const char *import_text(const json_t *object, const char *path);

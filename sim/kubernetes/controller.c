@@ -102,7 +102,7 @@ static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordina
     return pod;
 }
 
-/* A StatefulSet reuses the identity, even while a force-deleted pod still runs with it. */
+/* Finds or creates a new pod's node. A StatefulSet reuses the node id, even while a force-deleted pod still has it. */
 static int find_node(struct sim_controller *controller, const struct kube_member *member,
                      struct sim_pod **node_out)
 {

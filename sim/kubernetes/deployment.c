@@ -71,7 +71,7 @@ static void sync_replica_set(struct sim_controller *deployment, struct kube_revi
     }
 }
 
-/* "Max Surge" is rounded up. */
+/* Returns replicas plus maxSurge. A percentage is rounded up. */
 static uint32_t total_max_of(const struct sim_controller_spec *spec)
 {
     return spec->replicas + kube_amount_up(spec->max_surge, spec->replicas);
@@ -145,7 +145,7 @@ static int64_t share_of(const struct kube_revision *revision, int64_t total, int
     return rest > 0 ? least(share, rest) : -least(-share, -rest);
 }
 
-/* "Proportional scaling". A change of replicas goes before a rollout, even one that the same patch starts. */
+/* "Proportional scaling": a change of replicas is applied before a rollout, even one that the same patch starts. */
 static void scale(struct sim_controller *deployment)
 {
     const struct sim_controller_spec *spec = &deployment->spec;
@@ -186,7 +186,7 @@ static void shrink_old(struct sim_controller *deployment, int64_t count, bool sp
     }
 }
 
-/* "Max Unavailable" is rounded down. If it and the surge both come to 0, one pod may be unavailable. */
+/* Advances a rolling update. maxUnavailable is rounded down; if it and maxSurge are 0, one pod may be unavailable. */
 static void roll(struct sim_controller *deployment)
 {
     const struct sim_controller_spec *spec = &deployment->spec;
@@ -236,7 +236,7 @@ static void note_progress(struct sim_controller *deployment)
         now.available_count == replicas) {
         deployment->is_progressing = false;
     }
-    (void)sim_controller_is_late(deployment); /* wake up whoever waits for the deadline */
+    (void)sim_controller_is_late(deployment); /* schedules a sync at the progress deadline */
 }
 
 void kube_deployment_sync(struct sim_controller *deployment)

@@ -35,7 +35,7 @@ uint32_t kube_disruptions_allowed(const struct sim_controller *controller)
     return healthy > required && controller->spec.budget.count <= 1 ? healthy - required : 0;
 }
 
-/* The API answers such an eviction with an error that kubectl does not retry. */
+/* Evicting a pod that several disruption budgets select fails with an API error that kubectl does not retry. */
 static bool has_ambiguous_budget(const struct kube_pod *pod)
 {
     return pod->controller->spec.budget.count > 1 && pod->has_run && !pod->is_deleted;

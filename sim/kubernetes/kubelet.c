@@ -37,7 +37,7 @@ void kube_set_ready(struct kube_pod *pod, bool is_ready)
 
 void kube_kubelet_init(struct kube_pod *pod)
 {
-    /* A running process counts as newly started. */
+    /* If the process already runs, store the previous incarnation, so that the next sync sees a start. */
     pod->life = pod->node->life - sim_pod_is_up(pod->node);
     pod->start_at_ns = pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
 }
@@ -192,7 +192,7 @@ void sim_kube_pod_evict(struct sim_pod *node, const char *reason, rp_time_ns gra
     kube_sync(kube_of(pod));
 }
 
-/* The sizeLimit of an emptyDir refuses no write. The kubelet measures, and evicts. */
+/* The sizeLimit of an emptyDir refuses no write. The kubelet measures usage periodically and evicts the pod. */
 static void measure_volume(struct kube_pod *pod)
 {
     uint64_t limit_bytes = pod->revision->template.size_limit_bytes;
@@ -255,7 +255,7 @@ static void release(struct kube_pod *pod)
     sim_pod_start(pod->node);
 }
 
-/* Only its kubelet can confirm that the process is gone. A deletion by force does not wait for that. */
+/* Only the pod's kubelet can confirm that the process is gone. A forced deletion does not wait for confirmation. */
 static bool is_finished(const struct kube_pod *pod)
 {
     bool is_confirmed = pod->machine == NULL || is_connected(pod) || pod->is_unlisted;

@@ -59,7 +59,7 @@ bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns)
     return false;
 }
 
-/* This is called from within the node's start or stop, so it must not change the node. */
+/* This callback runs within the node's start or stop, so it only schedules a sync and must not change the node. */
 static void on_node_changed(void *context)
 {
     struct sim_kubernetes *kube = context;
@@ -80,7 +80,7 @@ static void sync_pods(struct sim_kubernetes *kube)
         if (goes_on) {
             link = &pod->next;
         } else {
-            *link = pod->next; /* its memory stays: events point to its name */
+            *link = pod->next; /* the pod is not freed: events point to its name */
         }
     }
 }

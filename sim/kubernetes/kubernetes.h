@@ -42,7 +42,7 @@ enum sim_probe_kind { SIM_PROBE_STARTUP, SIM_PROBE_READINESS, SIM_PROBE_LIVENESS
 /* The condition that a probe's path tests. */
 enum sim_probe_test {
     SIM_PROBE_ANSWERS,  /* /healthz and /health: the process answers */
-    SIM_PROBE_SERVES,   /* /ready: it has also not received SIGTERM */
+    SIM_PROBE_SERVES,   /* /ready: the process answers and has not received SIGTERM */
     SIM_PROBE_CAUGHT_UP /* /readyz: the node has also finished its catch-up */
 };
 
@@ -55,14 +55,14 @@ struct sim_probe_spec {
 
 /* The pod template. Changing it creates a new revision. */
 struct sim_pod_template {
-    bool has_release; /* if unset, like a NULL config, the node keeps its own */
+    bool has_release; /* if false, the node keeps its release; likewise for a NULL config */
     enum rp_release release;
     const struct rp_config *config; /* copied when the template is stored */
     struct sim_probe_spec probes[SIM_PROBE_COUNT];
     rp_time_ns grace_ns, pre_stop_ns, toleration_ns;
     uint64_t size_limit_bytes; /* the emptyDir's sizeLimit, or 0 */
     bool has_anti_affinity;
-    rp_time_ns crash_after_ns; /* RP_TIME_NEVER if its containers do not crash */
+    rp_time_ns crash_after_ns; /* RP_TIME_NEVER if the containers do not crash */
 };
 
 struct sim_disruption_budget {
@@ -157,7 +157,7 @@ const struct sim_kube_event *sim_controller_events(const struct sim_controller *
 
 struct sim_kube_pod_status {
     const char *name, *state;    /* the state is the STATUS of `kubectl get pods` */
-    struct sim_machine *machine; /* NULL if it is not scheduled */
+    struct sim_machine *machine; /* NULL if the pod is not scheduled */
     bool is_ready;
     uint32_t restart_count;
 };
@@ -203,9 +203,9 @@ bool sim_machine_say_left(const struct sim_machine *machine, char text_out[SIM_K
 enum sim_machine_fault {
     SIM_MACHINE_SOUND,
     SIM_MACHINE_DISCONNECTED, /* the kubelet cannot reach the control plane; pods keep running */
-    SIM_MACHINE_ISOLATED,     /* in addition, its pods cannot reach others */
+    SIM_MACHINE_ISOLATED,     /* disconnected, and its pods cannot reach other pods */
     SIM_MACHINE_OFF,          /* without power */
-    SIM_MACHINE_DESTROYED     /* permanently, with its local volumes; Kubernetes knows */
+    SIM_MACHINE_DESTROYED     /* gone for good with its local volumes; the control plane knows */
 };
 /* Replaces the Node's fault for `duration_ns` (0: no end). A destroyed Node stays destroyed. */
 void sim_machine_set_fault(struct sim_machine *machine, enum sim_machine_fault fault,

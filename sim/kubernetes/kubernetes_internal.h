@@ -33,7 +33,7 @@ struct sim_machine {
     bool is_cordoned;
     enum sim_machine_fault fault;
     rp_time_ns silent_since_ns, recovers_at_ns;
-    bool is_not_ready; /* the control plane has noticed its silence */
+    bool is_not_ready; /* the control plane has noticed that the Node is silent */
     rp_time_ns pressure_until_ns;
     bool is_draining;
     rp_time_ns drain_until_ns, evict_at_ns;
@@ -52,13 +52,13 @@ struct kube_revision {
 
 /* The state that outlives pods: one ordinal of a StatefulSet, or a whole Deployment. */
 struct kube_member {
-    struct kube_pod *pod;          /* StatefulSet: its pod, or NULL */
+    struct kube_pod *pod;          /* StatefulSet: the ordinal's pod, or NULL */
     struct sim_pod *node;          /* holds the claim's volume; NULL until there is one */
     struct sim_machine *machine;   /* the Node of a pinned claim; NULL until it is bound */
     const struct sim_store *sized; /* the volume that was given the size of the claim */
     size_t ordinal;
     const char *role;
-    enum rp_release release; /* with `config`, the default for templates */
+    enum rp_release release; /* used, like `config`, if the template sets none */
     struct rp_config config; /* owned */
 };
 
@@ -70,7 +70,7 @@ struct sim_controller {
     char name[SIM_KUBE_NAME_BYTES];
     const char *role;
     struct sim_controller_spec spec;
-    struct sim_machine **machines; /* the spec points to them */
+    struct sim_machine **machines; /* the array that spec.machines points to */
     struct kube_revision *revisions;
     struct kube_revision *update;   /* the desired revision */
     struct kube_revision *previous; /* the previous revision, or NULL */
@@ -101,22 +101,22 @@ struct kube_pod {
     struct kube_member *member;
     struct kube_revision *revision;
     struct sim_pod *node;
-    struct sim_machine *machine; /* NULL if it is not scheduled */
+    struct sim_machine *machine; /* NULL if the pod is not scheduled */
     char name[SIM_KUBE_NAME_BYTES];
 
     /* The pod's state in the API. */
     bool is_deleted;  /* Terminating */
     bool is_unlisted; /* force-deleted or finished; controllers do not see it */
     bool is_ready, is_unschedulable;
-    rp_time_ns ready_since_ns; /* 0 if it was ready long before it had a controller */
+    rp_time_ns ready_since_ns; /* 0 if the pod was ready long before it had a controller */
     rp_time_ns grace_ns;
-    struct sim_pod *published; /* its node, while it is published as an endpoint */
+    struct sim_pod *published; /* the pod's node, while the pod is published as an endpoint */
     char published_host[SIM_ADDRESS_BYTES_MAX];
 
     /* The pod's state in its kubelet. */
-    bool is_admitted, is_ending; /* the kubelet knows the pod, and its deletion */
+    bool is_admitted, is_ending; /* the kubelet knows of the pod; it knows of the deletion */
     bool is_released;            /* set by sim_kubernetes_end */
-    struct sim_pod *cut_off;     /* its node, while the pod's Node is isolated */
+    struct sim_pod *cut_off; /* the database node, while the pod's Kubernetes Node is isolated */
     bool has_volume, is_running, has_run, passes_readiness;
     uint64_t life; /* the node's incarnation at the last sync */
     uint32_t restart_count;
@@ -132,7 +132,7 @@ struct kube_pod {
 
 void kube_sync(struct sim_kubernetes *kube);
 rp_time_ns kube_now(const struct sim_kubernetes *kube);
-/* Returns true if that moment has come. Otherwise schedules a sync for it. */
+/* Returns true if `at_ns` has been reached. Otherwise schedules a sync for that time. */
 bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns);
 /* Records an event and a trace mark, which counts as a change. The texts must live as long as the world. */
 void kube_record_event(struct kube_pod *pod, const char *reason, const char *message);
@@ -141,7 +141,7 @@ void kube_record_event(struct kube_pod *pod, const char *reason, const char *mes
 
 /* Iterates over the controller's listed pods, oldest first. Pass NULL to get the first. Returns NULL after the last. */
 struct kube_pod *kube_next_pod(const struct sim_controller *controller, const struct kube_pod *pod);
-struct kube_pod *kube_pod_of(const struct sim_pod *node); /* NULL if it has no pod */
+struct kube_pod *kube_pod_of(const struct sim_pod *node); /* NULL if the node has no pod */
 uint32_t kube_amount_up(struct sim_kube_amount amount, uint32_t replicas);
 uint32_t kube_amount_down(struct sim_kube_amount amount, uint32_t replicas);
 /* Returns NULL if the run has no room for another node. */
@@ -200,7 +200,7 @@ bool kube_mount_volume(struct kube_pod *pod);
 void kube_unmount_volume(struct kube_pod *pod);
 /* Wipes pinned claims whose Node was destroyed. */
 void kube_claims_sync(struct sim_controller *controller);
-void kube_endpoint_adopt(struct kube_pod *pod); /* DNS already lists its running node */
+void kube_endpoint_adopt(struct kube_pod *pod); /* for a running node that DNS lists */
 void kube_endpoint_sync(struct kube_pod *pod);
 void kube_dns_sync(struct sim_controller *controller);
 

@@ -5,7 +5,7 @@
 #include "sim/kubernetes/kubernetes_internal.h"
 
 /* --node-monitor-grace-period (https://kubernetes.io/docs/reference/node/node-status/#condition). Older releases
- * have 40 s. */
+ * of Kubernetes have 40 s. */
 #define MONITOR_GRACE_NS (50 * RP_NS_PER_S)
 
 struct sim_machine *sim_machine_next(struct sim_kubernetes *kube, const struct sim_machine *machine)

@@ -101,7 +101,7 @@ static bool passes(struct sim_pod *node, enum sim_probe_test test)
     return true;
 }
 
-/* A frozen process has until the time-out to answer. */
+/* Runs the probe if it is due. A paused process has until the probe's timeout to answer. */
 static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
 {
     struct sim_kubernetes *kube = pod->controller->kube;
@@ -126,7 +126,7 @@ static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     kube->has_changed = true;
 }
 
-/* A container that is being stopped is asked for its readiness only. */
+/* A container that is being stopped gets only its readiness probe. */
 void kube_probes_sync(struct kube_pod *pod)
 {
     for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {

@@ -71,7 +71,7 @@ bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *statu
 
 /* ---- Controllers ------------------------------------------------------------------------------ */
 
-/* A Deployment does not wait for a pod whose Node cannot confirm its end. A StatefulSet does, because it needs the
+/* A Deployment does not wait for a terminating pod on an unreachable Node. A StatefulSet does, to reuse the pod's
  * name. */
 static bool is_awaited(const struct kube_pod *pod)
 {

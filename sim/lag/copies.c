@@ -107,7 +107,7 @@ bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct 
 void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_ns now_ns)
 {
     struct lag_node *node = node_of(copies, number);
-    if (node->is_up) { /* A start that failed leaves it down. */
+    if (node->is_up) { /* After a failed start the node is already down. */
         node->uptime_ns = lag_uptime(node, now_ns);
         node->is_up = false;
         node->changed_ns = now_ns;
@@ -132,7 +132,7 @@ static struct lag_ended *add_ended(struct sim_lag_copies *copies, const struct l
     return ended;
 }
 
-/* Refills are reported separately, so they never count among the slowest copies. */
+/* Refills (copies of files that a node lost) are reported separately, so they never count among the slowest copies. */
 static void note_slow(struct sim_lag_copies *copies, const struct lag_open *open,
                       const struct lag_ended *ended, const rp_time_ns *stages_ns)
 {

@@ -28,30 +28,30 @@ void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns);
 bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct rp_view label,
                          struct rp_view id, rp_time_ns now_ns);
 void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_ns now_ns);
-/* Records that the node will never start again. It needs no copies since its last process ended. */
+/* Records that the node will never start again. Files committed after its last stop are not counted. */
 void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number);
 
 /* ---- Files. Records that the log entry at `index` committed a new version. */
 struct sim_lag_version;
 const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, struct rp_view path,
                                               uint64_t index, rp_time_ns now_ns);
-/* Starts a copy. The caller does this at the commit, for each node but the writer. */
+/* Starts measuring the lag of a file version on a node. Call it at the commit, for each node but the writer. */
 void sim_lag_owes(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                   uint64_t number, rp_time_ns now_ns);
-/* Starts a copy of a version that was committed earlier, because the node is new or has lost the file. */
+/* Starts measuring the lag of a version committed earlier, because the node is new or has lost the file. */
 void sim_lag_lacks(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                    uint64_t number, rp_time_ns now_ns);
 void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
                      rp_time_ns now_ns);
-/* Ends a copy whose version was superseded or deleted. */
+/* Stops tracking a node's copy of a file whose version was superseded or deleted. */
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
                     enum sim_lag_end end);
 
-/* Takes an observation of a node, which may advance a copy to its next stage. */
+/* Records a protocol event of a node, which may advance a file copy to its next stage. */
 void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
                   const struct rp_observation *observation, rp_time_ns now_ns);
 
-/* ---- The end. Closes the tracker; copies that have not arrived count as missing. The functions below need this. */
+/* ---- The end. Closes the tracker; copies that have not arrived count as missing. Call this before reporting. */
 void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns);
 
 /* Fills the copies, windows and stages of the report. */

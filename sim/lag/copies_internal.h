@@ -22,7 +22,7 @@ struct lag_milestones {
     rp_time_ns fetched_ns; /* all bytes were received */
 };
 
-/* The attempts to fetch a copy. */
+/* A node's attempts to fetch one file. */
 struct lag_attempts {
     uint64_t count;
     const char *server;       /* the server of the last successful attempt, or NULL */
@@ -31,12 +31,12 @@ struct lag_attempts {
 
 struct lag_node;
 
-/* A copy that a node still needs. */
+/* A file version that a node is still waiting for. */
 struct lag_open {
     const struct sim_lag_version *version;
     rp_time_ns from_ns;
     enum sim_lag_kind kind;
-    bool is_taken; /* a pull worker has picked it up */
+    bool is_taken; /* a pull worker has picked up the file */
     struct lag_milestones milestones;
     struct lag_attempts attempts;
 };
@@ -45,8 +45,8 @@ struct lag_open {
 struct lag_ended {
     const struct sim_lag_version *version;
     rp_time_ns from_ns;
-    rp_time_ns lag_ns;                         /* RP_TIME_NEVER unless it arrived */
-    rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT]; /* zero unless it arrived */
+    rp_time_ns lag_ns;                         /* RP_TIME_NEVER unless the file arrived */
+    rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT]; /* zero unless the file arrived */
     const struct lag_node *node;
     uint8_t kind, end;
 };
@@ -56,9 +56,9 @@ struct lag_node {
     size_t scope_bytes;   /* length of the cluster prefix in the label */
     rp_time_ns first_start_ns;
     bool is_up, is_retired;
-    bool has_lost;         /* it lost files while it was down */
-    rp_time_ns changed_ns; /* when it last started or stopped */
-    rp_time_ns uptime_ns;  /* its total uptime until `changed_ns` */
+    bool has_lost;         /* the node lost files while it was down */
+    rp_time_ns changed_ns; /* when the node last started or stopped */
+    rp_time_ns uptime_ns;  /* the node's total uptime until `changed_ns` */
     struct sim_dense open; /* owns a struct lag_open for each path number */
     uint32_t rank;         /* position among the sorted labels; set on closing */
 };
@@ -93,7 +93,7 @@ struct sim_lag_copies {
     size_t slow_count;
 };
 
-/* These functions convert to seconds. A moment counts from the scenario's beginning. */
+/* Both functions convert to seconds: the first a duration, the second a time, counted from the scenario's beginning. */
 double lag_seconds(rp_time_ns span_ns);
 double lag_moment(const struct sim_lag_copies *copies, rp_time_ns time_ns);
 /* Compares copies by commit time, node, path and version number. */
@@ -113,7 +113,7 @@ void lag_report_slow(const struct sim_lag_copies *copies, struct sim_lag_report 
 
 /* ---- sums.c */
 void lag_report_sums(const struct sim_lag_copies *copies, struct sim_lag_report *report);
-/* Fills `parts` with one row for each node label, with coarse buckets and without refills. */
+/* Fills `parts` with one row for each node label, with coarse histogram buckets, excluding refills of lost files. */
 void lag_report_by_node(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 
 #endif

@@ -3,11 +3,11 @@
 #include "sim/base/arena.h"
 #include "sim/base/csv.h"
 
-/* The kinds that faults.csv lists. */
+/* The fault kinds that faults.csv lists. */
 static const struct {
     bool is_listed;
     bool can_overlap; /* a node can have this fault several times at once */
-    bool is_healed;   /* healing the network ends it */
+    bool is_healed;   /* healing the network ends this fault */
 } kinds[SIM_FAULT_KIND_COUNT] = {
     [SIM_FAULT_PARTITION] = {true, .can_overlap = true, .is_healed = true},
     [SIM_FAULT_ISOLATE] = {true, .can_overlap = true, .is_healed = true},
@@ -134,7 +134,7 @@ void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record 
         while (*(link = find_open(link, record, rp_view_text(""))) != NULL) {
             end_interval(link, now_ns);
             if (kinds[record->kind].can_overlap) {
-                break; /* Traces without ids do not say which one ended. Assume the newest. */
+                break; /* Traces without ids do not say which fault ended. Assume the newest. */
             }
         }
     } else if (kinds[record->kind].is_listed && !faults->is_over) {

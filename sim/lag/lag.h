@@ -47,7 +47,8 @@ struct sim_lag_staleness {
     double max_s, max_at_s; /* `max_at_s` is NAN if the node never missed a file */
     /* The longest time for which the node was ready while it missed one file, or NAN if it was never ready. */
     double ready_max_s;
-    double behind_s; /* the sum of such times, without the first second of each */
+    double
+        behind_s; /* total time ready while missing a file, without the first second of each period */
     double not_ready_s, down_s;
 };
 
@@ -66,7 +67,7 @@ struct sim_lag_stage_sum {
     char *node;
     enum sim_lag_stage stage;
     uint64_t copies; /* copies that spent time in this stage */
-    double seconds;  /* their total time in it */
+    double seconds;  /* the total time that the copies spent in this stage */
 };
 
 struct sim_lag_slow_copy {
@@ -81,7 +82,7 @@ struct sim_lag_slow_copy {
 /* A report that is all zero is empty. */
 struct sim_lag_report {
     struct rp_arena arena;   /* owns all rows and strings */
-    struct sim_lag_sums all; /* `lag_seconds`: all copies except refills */
+    struct sim_lag_sums all; /* `lag_seconds`: all copies except refills of lost files */
     struct sim_lag_window *windows;
     size_t window_count;
     struct sim_lag_part *parts;
@@ -101,7 +102,7 @@ void *sim_lag_report_rows(struct sim_lag_report *report, size_t count, size_t ro
 char *sim_lag_report_text(struct sim_lag_report *report, struct rp_view text);
 void sim_lag_report_clear(struct sim_lag_report *report);
 
-/* Returns the number of copies, however they ended. */
+/* Returns the total number of file copies, whatever their outcome. */
 uint64_t sim_lag_count(const struct sim_lag_sums *sums);
 /* Returns the nearest-rank quantile of ascending lags, or NAN if there are none. */
 double sim_lag_quantile(const double *lags_s, size_t count, unsigned percent);

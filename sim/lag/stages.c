@@ -111,7 +111,7 @@ void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
 
 /* ---- Stages ----------------------------------------------------------------------------------- */
 
-/* A stage lasts until its milestone. A copy that has not reached the milestone is still in that stage. */
+/* Splits a copy's lag into stages. Each ends at its time in `milestones`; the first without one lasts until now. */
 void lag_stages(const struct lag_node *node, const struct lag_open *open, rp_time_ns now_ns,
                 rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT])
 {

@@ -11,7 +11,7 @@ struct batch {
     uint64_t file_count; /* how many are still missing */
 };
 
-/* The state of a node from `at_ns` until the next moment. */
+/* The state of a node from `at_ns` until its next state change. */
 struct moment {
     rp_time_ns at_ns;
     rp_time_ns since_ns; /* start of the oldest batch, or RP_TIME_NEVER */
@@ -78,7 +78,7 @@ static rp_time_ns oldest_of(const struct node *node)
     return node->first == node->batch_count ? RP_TIME_NEVER : node->batches[node->first].since_ns;
 }
 
-/* A moment replaces an earlier one at the same time. */
+/* Appends a state change to the node's history. It replaces an earlier change with the same timestamp. */
 static void record_moment(const struct sim_staleness *stale, struct node *node,
                           enum sim_node_says state, rp_time_ns now_ns)
 {
@@ -183,7 +183,8 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns)
 /* An interval in which only the age of the missing files changed. */
 struct interval {
     rp_time_ns from_ns, to_ns, since_ns;
-    rp_time_ns ready_since_ns; /* since when the node was ready while missing that file */
+    rp_time_ns
+        ready_since_ns; /* since when the node was ready while missing its oldest missing file */
     enum sim_node_says state;
 };
 
@@ -273,7 +274,7 @@ static void write_corner(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view n
     (void)fprintf(file, ",%.9f,%.9f\n", (double)at_ns / 1e9, staleness_s(since_ns, at_ns));
 }
 
-/* Writes both ends of each straight segment. A corner that two segments share is written once. */
+/* Writes both ends of each straight segment of a node's staleness curve. A shared point is written once. */
 static void write_curve(const struct sim_staleness *stale, const struct node *node,
                         struct rp_view name, FILE *file)
 {

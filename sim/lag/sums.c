@@ -126,7 +126,7 @@ static void sum_all(const struct member *by_lag, size_t ended_count, double *lag
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
-/* The key sorts parts as a report lists them: by window, node and kind. */
+/* Builds a sort key that orders copies as the report lists them: by window, node and kind. */
 static struct member member_of(size_t window, const struct lag_ended *ended)
 {
     return (struct member){(uint64_t)window << 40 | (uint64_t)ended->node->rank << 8 | ended->kind,
@@ -197,7 +197,7 @@ static void sum_parts(const struct member *members, size_t count, double *lags_s
 
 /* ---- Stages ----------------------------------------------------------------------------------- */
 
-/* Appends the stage totals of the members, which belong to one node and one window. */
+/* Appends the total time per stage of the given copies, which belong to one node and one window. */
 static void append_stages(const struct member *members, size_t count, struct sim_lag_report *report)
 {
     uint64_t copies[SIM_LAG_STAGE_COUNT] = {0};
@@ -223,7 +223,7 @@ static void append_stages(const struct member *members, size_t count, struct sim
     }
 }
 
-/* A node has at least one part in each of its windows, so the number of parts bounds the rows. */
+/* Sums stage times per node and window. Each such pair has a row in report->parts, so part_count bounds the pairs. */
 static void sum_stages(const struct member *members, size_t count, struct sim_lag_report *report)
 {
     report->stages = sim_lag_report_rows(report, report->part_count * SIM_LAG_STAGE_COUNT,

@@ -7,7 +7,7 @@
 
 struct pair {
     struct rp_view server_id;
-    struct sim_lag_transfer sums; /* without names */
+    struct sim_lag_transfer sums; /* its `server` and `puller` names are not set */
 };
 
 /* The byte range of a file that one attempt delivered. */
@@ -189,7 +189,7 @@ static char *server_label(const struct puller *puller, const struct pair *pair,
     return label;
 }
 
-/* Returns the number of rows that it has filled. */
+/* Fills one row for each server that the puller has contacted, and returns the number of rows. */
 static size_t report_puller(const struct puller *puller, struct sim_lag_transfer *rows,
                             struct sim_lag_report *report)
 {
@@ -217,7 +217,7 @@ static int compare_pairs(const void *left_pointer, const void *right_pointer)
     return order != 0 ? order : strcmp(left->puller, right->puller);
 }
 
-/* Adds the other rows to the first one. */
+/* Merges the `count` rows at `rest` into the first of them, and clears that row's node names. */
 static void sum_up_rest(struct sim_lag_transfer *rest, size_t count, struct sim_lag_report *report)
 {
     for (const struct sim_lag_transfer *more = rest + 1; more < rest + count; more += 1) {

@@ -16,7 +16,7 @@ struct sim_transfers;
 struct sim_transfers *sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths);
 void sim_transfers_free(struct sim_transfers *transfers);
 
-/* Takes an observation of a node. `label` is the node's name in results: its id, or "cluster/id" outside the first
+/* Records a node's fetch event. `label` is the node's name in results: its id, or "cluster/id" outside the first
  * cluster. */
 void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct rp_view label,
                        const struct rp_observation *seen);

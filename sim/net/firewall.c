@@ -1,5 +1,5 @@
-/* Firewalls that forget idle connections. Nothing happens at the moment of forgetting, so there is no event for it: a
- * connection is judged when something is sent on it. */
+/* Stateful firewalls that expire idle connections. Nothing happens at the moment of expiry, so it has no event: a
+ * connection is checked when something is sent on it. */
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "sim/base/memory.h"
@@ -103,7 +103,7 @@ bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t sou
 
 /* ---- Beginning and end ------------------------------------------------------------------------- */
 
-/* Publishes a record for each node of the left side. */
+/* Publishes a fault record for each node on the left side of the firewall. */
 static void publish_firewall(const struct net_firewall *firewall, bool is_end)
 {
     const char *action = is_end ? "" : firewall->spec.is_reset ? "reset" : "drop";

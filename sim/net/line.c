@@ -8,7 +8,7 @@ rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s)
     return bytes_per_s == 0 ? 0 : size_bytes * RP_NS_PER_S / bytes_per_s;
 }
 
-/* Gives every busy flow its share of the time since the last call. The remainder is kept for the next call. */
+/* Credits every active flow with its share of the elapsed link time. The remainder is kept for the next call. */
 static void catch_up(struct sim_line *line)
 {
     rp_time_ns now_ns = sim_event_queue_now(line->queue);
@@ -30,7 +30,7 @@ static void flow_unlink(struct sim_flow *flow)
     line->flow_count -= 1;
 }
 
-/* Starts transmitting the flow's first load. */
+/* Starts transmitting the flow's first queued transfer. */
 static void flow_link(struct sim_flow *flow)
 {
     struct sim_line *line = flow->line;

@@ -11,16 +11,16 @@
 
 #include "sim/engine/event_queue.h"
 
-/* Bytes in transit on a line. The caller owns the memory. */
+/* A load: bytes in transit on a shared link. The caller owns the memory. */
 struct sim_load {
     struct sim_load *next; /* the next load of the same flow */
-    struct sim_flow *flow; /* NULL if it is not on a line */
+    struct sim_flow *flow; /* NULL if the load is not queued on a link */
     size_t size_bytes;
-    void (*passed)(void *context); /* must not add or remove loads on this line */
+    void (*passed)(void *context); /* must not add or remove loads on this link */
     void *context;
 };
 
-/* The traffic of one connection on one line. The caller owns the memory, which starts zeroed. */
+/* The traffic of one connection on one shared link. The caller owns the memory, which starts zeroed. */
 struct sim_flow {
     struct sim_line *line;
     struct sim_flow *next, *previous; /* the busy flows, ordered by end_ns */
@@ -30,24 +30,24 @@ struct sim_flow {
 
 struct sim_line {
     struct sim_event_queue *queue; /* borrowed */
-    uint64_t number;               /* identifies its events */
+    uint64_t number;               /* identifies the link's events */
     uint64_t bytes_per_s;          /* 0 means unlimited */
     rp_time_ns now_ns;             /* when served_ns was last updated */
     uint64_t served_ns;
     uint32_t flow_count; /* busy flows */
     struct sim_flow *first, *last;
-    sim_event event; /* fires when the first load has passed */
+    sim_event event; /* fires when the earliest transfer is complete */
     rp_time_ns event_ns;
 };
 
 rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s);
 
-/* Queues a load whose `passed` and `context` are set. A flow stays on the line of its first load. */
+/* Queues a load whose `passed` and `context` are set. A flow stays on the link of its first load. */
 void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load *load,
                   size_t size_bytes);
-/* Cancels the rest of a load. Does nothing if the load is not on a line. */
+/* Cancels the rest of a transfer. Does nothing if the transfer is not queued on a link. */
 void sim_line_remove(struct sim_load *load);
-/* Changes the rate, also for loads that are in transit. */
+/* Changes the link's bandwidth, also for transfers in progress. */
 void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s);
 
 #endif

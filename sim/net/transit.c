@@ -7,7 +7,7 @@
  * which needs no events. */
 #define RATE_SHARED_MAX (SIM_NET_WINDOW_BYTES * UINT64_C(1000))
 
-/* A stream is cut into this many pieces a second while it has a line to itself, but not below one packet. */
+/* A stream is cut into this many pieces a second while it has a link to itself, but not below one packet. */
 #define PIECES_PER_S 16
 #define PACKET_BYTES 1460
 
@@ -48,7 +48,7 @@ void net_link_set_rate(const struct sim_net *net, struct net_link *link)
     }
 }
 
-/* Lists the link's shared lines, with NULL where there is none. Returns false if it has none at all. */
+/* Lists the bandwidth limits on a link (sender, receiver, link), NULL where unlimited. Returns false if it has none. */
 static bool find_lines(const struct sim_net *net, const struct net_link *link,
                        struct sim_line *lines_out[NET_LINE_COUNT])
 {

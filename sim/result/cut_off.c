@@ -87,11 +87,11 @@ static bool is_first_of_group(const struct sim_cut_off *rows, size_t index)
     return row == index;
 }
 
-/* The rows of one sentence. */
+/* The rows with the same node and cause, which one sentence of the report explains. */
 struct group {
     const struct sim_cut_off *rows;
     size_t count, first;
-    const struct sim_cut_off *worst; /* with the largest clock error */
+    const struct sim_cut_off *worst; /* the row with the largest clock error */
     uint64_t refused_count;
 };
 
@@ -132,7 +132,7 @@ static void add_name(struct names *names, const char *name)
     }
 }
 
-/* Appends the nodes that the subject could not talk to. For isolated nodes, appends their own names. */
+/* Appends the peers that the affected node could not talk to. For isolated nodes, appends their own names. */
 static void add_others(struct sim_builder *text, const struct group *group)
 {
     struct names names = {.count = 0};

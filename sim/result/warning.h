@@ -13,7 +13,7 @@
 struct sim_warnings {
     char *texts[SIM_WARNING_COUNT_MAX + 1]; /* owned; printable, one line each */
     size_t count;
-    size_t first_count; /* this many, at the front, precede everything else that a verdict says */
+    size_t first_count; /* how many leading warnings are printed before the rest of the verdict */
 };
 
 /* Adds a copy of the text, cut at SIM_WARNING_BYTES_MAX, unless the list has it already. In a full list a warning

@@ -29,7 +29,7 @@ void sim_world_story_error(struct sim_world *world, const char *text);
 /* Records a violation of `liveness`, and appends to the detail the liveness invariants that do not hold now. */
 void sim_world_fail_liveness(struct sim_world *world, const char *place, const char *detail);
 
-/* Ends the run at its next event. A signal handler may call this function and the next two. */
+/* Ends the run at its next event. This function, sim_world_abandon and sim_world_progress are signal-safe. */
 void sim_world_interrupt(struct sim_world *world);
 /* Interrupts the run and cuts hashing short too, so that no later violation is recorded. */
 void sim_world_abandon(struct sim_world *world);

@@ -18,11 +18,11 @@ void sim_run_sum_up(struct sim_run *run); /* fills in the result's totals */
 /* Fills in `lost` of the result when the run is over. */
 void sim_run_note_lost(struct sim_run *run);
 
-/* Call the first function when the scenario is over, and the second when the run is. */
+/* Stop measuring staleness when the scenario is over, and record it in the result when the run is over. */
 void sim_run_end_staleness(struct sim_run *run);
 void sim_run_note_staleness(struct sim_run *run);
 
-/* Runs until the given true time. Returns false if the run was interrupted. */
+/* Runs until the given virtual time, without clock skew. Returns false if the run was interrupted. */
 bool sim_run_until(struct sim_run *run, rp_time_ns until_ns);
 
 /* Runs the final checks that follow the scenario. */

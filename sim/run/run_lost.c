@@ -61,7 +61,7 @@ static void judge_file(struct losses *losses, struct sim_world *world,
     }
 }
 
-/* Judges a version that was flushed and accepted but never registered, and whose rows nobody has now. If its path
+/* Lists as lost a version that was flushed and accepted but never registered, and that no disk has now. If its path
  * was written again, the rows may have been replaced on purpose. */
 static void judge_version(struct losses *losses, struct sim_world *world,
                           const struct sim_version *version)
@@ -98,7 +98,7 @@ static void warn_if_stranded(struct sim_world *world, const struct sim_version *
     }
 }
 
-/* An undone merge loses nothing if its sources are current again. */
+/* A merge whose registration was rolled back loses nothing if its sources are current again. */
 static bool has_undone_rows(const struct sim_version *version)
 {
     size_t part = 0;
@@ -108,7 +108,7 @@ static bool has_undone_rows(const struct sim_version *version)
     return part < version->part_count || !sim_version_is_merge(version);
 }
 
-/* A version whose last copy disappeared earlier is listed with that cause instead. */
+/* Lists a rolled-back registration as a loss, unless the version is already listed for losing its last copy. */
 static void judge_undone(struct losses *losses, struct sim_world *world,
                          const struct sim_version *version)
 {
@@ -142,7 +142,7 @@ static void gather(struct losses *losses, struct sim_world *world)
     }
 }
 
-/* Paths are unique in a cluster, and clusters have an order. */
+/* Orders lost files by time, path and cluster name. The order is total, since paths are unique in a cluster. */
 static int compare_losses(const void *left_pointer, const void *right_pointer)
 {
     const struct lost_file *left = left_pointer, *right = right_pointer;

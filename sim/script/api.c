@@ -7,7 +7,7 @@
 #include "sim/script/record/script_record.h"
 #include "sim/script/values/kubernetes_hints.h"
 
-/* The reference lists the calls of each object in this order. */
+/* The API documentation lists the calls of each object in this order. */
 static const struct script_call *const tables[] = {
     script_time_calls,
     script_condition_calls,
@@ -80,7 +80,7 @@ enum script_call_kind script_call_named(const char *method, size_t length)
 static int dispatch(lua_State *lua)
 {
     const struct script_binding *binding = lua_touserdata(lua, lua_upvalueindex(1));
-    /* The calls of attackers report a wrong receiver in Lua's own words. */
+    /* Methods of attacker objects report a wrong receiver with Lua's standard error message. */
     if (binding->guard != SCRIPT_UNGUARDED && binding->object != SCRIPT_OBJECT_ATTACKER) {
         script_check_receiver(lua);
     }

@@ -18,7 +18,7 @@ json_t *script_api_json(void);
 
 /* Creates the metatables of all objects. Call it as a Lua function. */
 int script_open_api(struct lua_State *lua);
-/* Does the same, and lets `rebind` change how each call is implemented. */
+/* Creates the metatables like script_open_api, and lets `rebind` change how each call is implemented. */
 struct script_binding;
 void script_bind_api(struct lua_State *lua, void (*rebind)(struct script_binding *binding));
 

@@ -69,7 +69,7 @@ static void put_duration(struct sim_builder *text, const char *before, int64_t d
     sim_builder_clear(&quoted);
 }
 
-/* Moves the text into the step, followed by the place of the call: " (drill.lua:7)". */
+/* Moves the text into the step, followed by the source location of the call: " (drill.lua:7)". */
 static int name_step(lua_State *lua, struct script_drill_step *step, struct sim_builder *text)
 {
     char place[128];
@@ -102,7 +102,7 @@ static void refuse_power_loss_fault(lua_State *lua, enum fault_disk_kind kind)
     }
 }
 
-/* The text shows the value that was drawn where the scenario gives a range. */
+/* Adds a disk fault step. If the scenario gives a range, the step's text shows the randomly drawn value. */
 static void add_disk_step(lua_State *lua, enum fault_disk_kind kind,
                           struct script_disk_change change)
 {
@@ -256,7 +256,7 @@ static int open_drill(lua_State *lua)
     lua_setfield(lua, LUA_REGISTRYINDEX, DRILL_KEY);
     script_bind_api(lua, rebind);
     luaL_getmetatable(lua, SCRIPT_NODE_TYPE);
-    script_set_text(lua, "__tostring", NULL); /* It would ask for the name of a pod. */
+    script_set_text(lua, "__tostring", NULL); /* __tostring needs a pod, and drills have none. */
     push_object(lua, SCRIPT_OBJECT_CLUSTER);
     const int cluster = lua_gettop(lua);
     /* The fields join the methods, which are the upvalue of __index. Errors thus suggest them too. */
@@ -345,7 +345,7 @@ static bool run_scenario(struct script *script, struct drill_clock *clock,
             return false;
         }
         const bool has_run = sim_event_queue_step(clock->queue);
-        RP_ASSERT(has_run); /* `run` itself is asleep. */
+        RP_ASSERT(has_run); /* The sleeping `run` function always has a wake-up event queued. */
     }
     drill->end_ns = clock_now(clock);
     return !clock->has_failed && check_unfinished(script, drill) &&

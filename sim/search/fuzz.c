@@ -244,7 +244,7 @@ static bool make_corpus(struct fuzz_run *run)
     return true;
 }
 
-/* Writes the concatenation of three texts. */
+/* Concatenates three strings into `path_out`. Returns false if the path is too long. */
 static bool join(struct fuzz_run *run, char path_out[FUZZ_PATH_BYTES], const char *folder,
                  const char *middle, const char *name)
 {

@@ -19,11 +19,11 @@ struct fuzz_run {
     double seconds;
     void (*on_progress)(const struct fuzz_run *run);
 
-    /* fuzz_prepare sets these. `seeds` and `dictionary` may be empty. */
+    /* fuzz_prepare sets these paths. `seeds` and `dictionary` may be empty. */
     char binary[FUZZ_PATH_BYTES], dictionary[FUZZ_PATH_BYTES];
     char corpus[FUZZ_PATH_BYTES], seeds[FUZZ_PATH_BYTES]; /* New inputs go to the corpus. */
 
-    /* libFuzzer reports these. */
+    /* Statistics and findings, parsed from libFuzzer's output. */
     unsigned long long executions, per_second, edges, features, inputs;
     char cause[512];   /* empty if nothing was found */
     char written[512]; /* the file with the failing input */

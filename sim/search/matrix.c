@@ -24,7 +24,7 @@ struct matrix_row {
     char *scenario;   /* owned */
     enum rp_release release;
     const char *set;            /* owned; selects the release */
-    enum sim_property property; /* that it must violate, or SIM_PROPERTY_COUNT if it must pass */
+    enum sim_property property; /* the expected violation, or SIM_PROPERTY_COUNT for a pass */
     struct report report;
     bool is_timed_out;
 };
@@ -78,7 +78,7 @@ static bool is_counted(const struct matrix *matrix, const struct sim_violation *
     return !sim_is_unseen(violation->place) && (!violation->is_tolerated || is_by_release);
 }
 
-/* Runs in the worker, and returns its exit code. */
+/* Runs one row's scenario in a worker process, and returns the worker's exit code. */
 static int run_row(void *context, void *row, int result_file)
 {
     const struct script_options options = options_of(context, row);

@@ -47,7 +47,7 @@ static bool is_safe_run(const json_t *arguments)
     return is_safe;
 }
 
-/* The command of a real cluster's run reads its traces again. */
+/* A real cluster's run is reproduced by `replisim report`, which reads its traces again. */
 static bool is_report(const json_t *arguments)
 {
     return is_command(arguments, "report") &&
@@ -104,11 +104,10 @@ static int work(void *context, void *pointer, int result_file)
         }
     }
     *SIM_APPEND(words) = NULL;
-    return reruns->run((int)words.count - 1,
-                       words.items); /* The words last until the worker ends. */
+    return reruns->run((int)words.count - 1, words.items); /* argv is freed by the worker's exit. */
 }
 
-/* Another program or a changed scenario may give a different run. */
+/* Compares the rerun's fingerprint with the original's: another build or a changed scenario may run differently. */
 static bool check(void *context, const struct process_ended *ended)
 {
     const struct job *job = ended->job;

@@ -33,7 +33,7 @@ static bool continues_body(const struct sim_hash *own, struct rp_chunk part, sim
            sim_body_same_place(*key_out, offset_bytes, own->length_bytes);
 }
 
-/* Counts the chunk and returns true if all of it continues the same body. */
+/* Returns true, and adds the chunk's length, if the whole chunk continues the file body hashed so far. */
 static bool account(struct sim_hash *own, struct rp_chunk chunk)
 {
     struct sim_hash after = *own;

@@ -13,7 +13,7 @@
 struct sim_hasher {
     struct sim_bodies *bodies; /* borrowed */
     void *context;
-    /* Called within the node's call; may be NULL. */
+    /* Reports each hashed length synchronously, from rp_hash_update; may be NULL. */
     void (*hashed)(void *context, size_t length_bytes);
 };
 

@@ -48,7 +48,7 @@ static void put_back(struct sim_store *store, struct rp_view name, const struct 
     store->plain_count += object->is_plain;
     int error = store_show(store, name, rp_view_text(NULL), object, false);
     RP_ASSERT(error == 0);
-    object->identity = kept->identity; /* blocks are restored, and inodes with them */
+    object->identity = kept->identity; /* a volume restore preserves inode numbers */
 }
 
 void sim_store_restore(struct sim_store *store, struct sim_store_image *image)

@@ -1,4 +1,4 @@
-/* The final names of all disks of a run. Disks mostly hold the same files, so the text of a name, its
+/* Interns the final file names of a run's disks. Disks mostly hold the same files, so the text of a name, its
  * place in the bytewise order and its number are kept once. */
 #include <stdlib.h>
 
@@ -111,7 +111,7 @@ static size_t search(const struct store_index *index, size_t end, struct rp_view
     return low;
 }
 
-/* Names are unique, so the order is total. */
+/* Compares records by name for qsort. Names are unique, so there are no ties. */
 static int compare(const void *left, const void *right)
 {
     const struct store_record *const *first = left;

@@ -12,7 +12,7 @@
 #include "sim/workload/workload.h"
 
 #define BATCH_FILES       256u
-#define PATH_BYTES        256u /* the name of a node is the only long part */
+#define PATH_BYTES        256u /* the node name is the only long part of a path */
 #define BATCH_NS          (200 * RP_NS_PER_MS)
 #define HASHED_BYTES_MAX  (UINT64_C(256) << 20)
 #define COMMAND_BYTES_MAX ((size_t)1 << 16)
@@ -25,7 +25,7 @@ struct body {
     char sha256[RP_SHA256_HEX];
 };
 
-/* The state of a fill. It lives as long as the world. */
+/* The state of preloading the cluster with files (`cluster.files`). It lives as long as the world. */
 struct sim_fill {
     struct sim_world *world;
     struct sim_pod *origin;
@@ -45,7 +45,7 @@ rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster)
 
 /* ---- Disks ------------------------------------------------------------------------------------- */
 
-/* Creates bodies as a flush does, but only as many as can be hashed quickly. */
+/* Creates file contents as a flush does, but only as many as can be hashed quickly. */
 static void make_bodies(struct sim_fill *fill)
 {
     struct sim_world *world = fill->world;
@@ -88,7 +88,7 @@ static struct rp_file_record record_of(const struct sim_fill *fill, uint64_t row
     };
 }
 
-/* Errors: RP_ERR_NO_SPACE. */
+/* Stores the file on the pod's disk and notifies its node. Errors: RP_ERR_NO_SPACE. */
 static int put_file(struct sim_pod *pod, const struct rp_file_entry *entry, const struct body *body)
 {
     int error = sim_store_put(pod->store, entry->path, body->key, body->size_bytes,
@@ -100,7 +100,7 @@ static int put_file(struct sim_pod *pod, const struct rp_file_entry *entry, cons
     return error;
 }
 
-/* Adds the file to the true state, and returns an entry that all nodes share. */
+/* Adds the file to the checker's ground truth, and returns an entry that all nodes share. */
 static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t row)
 {
     char path[PATH_BYTES];
@@ -117,7 +117,7 @@ static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t ro
     return entry;
 }
 
-/* Works node by node, so that the batch's files and the node stay in the CPU cache. */
+/* Stores a batch of files node by node, so that the batch's files and the node stay in the CPU cache. */
 static int put_batch(struct sim_fill *fill, uint64_t first, uint64_t count)
 {
     struct sim_world *world = fill->world;

@@ -10,7 +10,7 @@
 
 struct sim_fill;
 
-/* Returns how long the fill may take if answers are quick. */
+/* Returns how long preloading the files may take if Raft proposals are answered quickly. */
 rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster);
 /* Starts the fill, which the world owns. All nodes must be ready. Errors, explained in `note_out`: RP_ERR_INVALID
  * (no room, or no writer). */

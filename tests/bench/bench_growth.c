@@ -10,7 +10,7 @@
 #define SECONDS_MIN 5.0
 #define RATIO_MAX   1.3
 
-/* A shared machine changes its speed within seconds, so short runs are repeated for a while. */
+/* A shared host's speed varies within seconds, so short runs are repeated for SECONDS_MIN. */
 static double seconds_a_copy(unsigned file_count)
 {
     char files[32], bytes[32];

@@ -24,7 +24,7 @@ const char *__asan_default_options(void) // NOLINT(bugprone-reserved-identifier)
            ":thread_local_quarantine_size_kb=128:allocator_release_to_os_interval_ms=-1";
 }
 
-/* Inputs grow slowly, as is libFuzzer's default where it has no custom mutator. */
+/* Adds flags so that inputs grow slowly, which is libFuzzer's default only without a custom mutator. */
 int LLVMFuzzerInitialize(int *argc, char ***argv)
 {
     static char length_flag[] = "-len_control=100";
@@ -41,8 +41,8 @@ int LLVMFuzzerInitialize(int *argc, char ***argv)
     return 0;
 }
 
-/* These defaults do nothing, which suits targets whose inputs all cost about the same. */
-// NOLINTBEGIN(readability-non-const-parameter): those that replace them write
+/* These weak default hooks leave the input unchanged, which suits targets whose inputs all cost about the same. */
+// NOLINTBEGIN(readability-non-const-parameter): a target's overrides write to `data`
 __attribute__((weak)) size_t fuzz_shorten(uint8_t *data, size_t size)
 {
     (void)data;

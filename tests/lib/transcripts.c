@@ -94,7 +94,7 @@ static bool ack_matches(struct transcripts *transcripts, const struct transcript
 
 static bool refusal_matches(const char *refusal, const char *reason)
 {
-    bool is_auth = strcmp(reason, "auth") == 0; /* replisim has several such reasons */
+    bool is_auth = strcmp(reason, "auth") == 0; /* replisim has several "auth..." reasons */
     return refusal != NULL &&
            (is_auth ? strncmp(refusal, "auth", 4) == 0 : strcmp(refusal, reason) == 0);
 }
@@ -187,7 +187,7 @@ static bool is_wrapping_time(const json_t *one_case, enum rp_release release)
            strstr(vectors_text(one_case, "note"), "extreme timestamp") != NULL;
 }
 
-/* Two tuples with a delimiter inside a field could share one MAC. */
+/* A NUL delimiter inside a signed field could give two different requests the same MAC. */
 static bool has_nul_field(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"\\u0000"};

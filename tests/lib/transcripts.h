@@ -10,14 +10,14 @@
 
 struct transcripts {
     struct test_alloc alloc;
-    struct rp_arena arena; /* holds all that is read */
+    struct rp_arena arena; /* owns everything parsed from the vectors */
     struct vectors vectors;
     struct rp_view node_id, cluster;
     int64_t wall_unix_s;
     /* The recorded file manifest, including entries that a release rejects. */
     struct rp_file_entry entries[TRANSCRIPTS_FILE_MAX];
     size_t entry_count;
-    /* The disk, under literal names: the server maps names when it looks. */
+    /* The files on disk under their literal names. The server maps a requested path to a name at lookup. */
     struct bench_object objects[TRANSCRIPTS_FILE_MAX];
     size_t object_count;
 };
@@ -31,7 +31,7 @@ struct transcript_call {
 };
 
 struct transcript_answer {
-    struct rp_buffer received; /* until the server closed */
+    struct rp_buffer received; /* all bytes until the server closed the connection */
     const char *refusal;       /* rp_serve_refusal_name, or NULL without a request */
 };
 

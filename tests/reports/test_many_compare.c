@@ -307,7 +307,7 @@ static const struct {
     const char *name;
     double before_s, now_s;
     enum many_verdict verdict;
-    double change; /* a difference */
+    double change; /* absolute difference in seconds */
 } tiny[] = {{"ten times nothing much", 0.00005, 0.0005, MANY_SAME, 0},
             {"nothing, and nothing", 0, 0, MANY_SAME, 0},
             {"from nothing to seconds", 0, 2, MANY_SLOWER, 2}};

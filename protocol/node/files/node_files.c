@@ -3,7 +3,7 @@
 #include "protocol/node/node_context.h"
 #include "protocol/wire/path.h"
 
-/* The first row that applies decides. */
+/* Rules for when a file may be used. The first row whose use matches and whose fact is true gives the answer. */
 static const struct {
     enum node_file_use use;
     enum node_file_fact fact;
@@ -44,11 +44,11 @@ static const struct {
     /* A file that the manifest has never listed as deleted may be the only copy of its rows. */
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_IS_UNHEARD_OF, NODE_FILE_NEVER},
 
-    /* Another file took the name of the output. */
+    /* Keep the file if another one has taken the path of the abandoned compaction output. */
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
 
-    /* Wait until the manifest, the list and the completion files are known, since any of them may account for the file.
+    /* Wait until manifest, flush notes and completion files are read, since any of them may account for the file.
      * A compaction output only repeats the rows of its sources. */
     {NODE_USE_REGISTER, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
     {NODE_USE_REGISTER, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},

@@ -27,11 +27,11 @@ enum node_file_use {
 
 enum node_file_answer {
     NODE_FILE_FREE,
-    NODE_FILE_LATER, /* not now: ask again */
+    NODE_FILE_LATER, /* the file is busy: check again later */
     NODE_FILE_NEVER  /* the file stays as it is */
 };
 
-/* The facts that decide are listed in node_context.h. */
+/* Returns whether the file may be used in this way now, later or never. node_context.h lists the facts it checks. */
 enum node_file_answer node_file_ask(const struct rp_node *node, enum node_file_use use,
                                     struct rp_view path);
 
@@ -45,7 +45,8 @@ struct rp_view node_file_stands_in_for(const struct rp_node *node, struct rp_vie
 /* Returns the version of this path that the node serves and fetches: the one in the manifest, or a merged
  * source that would stand in here (behaviour.md 12.1). Returns NULL if there is neither. */
 const struct rp_file_entry *node_file_wanted(const struct rp_node *node, struct rp_view path);
-/* Iterates over the sources that may stand in, on the disk or not. Start with NULL; returns NULL at the end. */
+/* Iterates over merge sources that may substitute for a missing merged file, whether on the disk or not.
+ * Start with NULL; returns NULL at the end. */
 const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
                                                     const struct rp_file_entry *source);
 
@@ -76,16 +77,16 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
                             const struct rp_file_entry *replaced);
 void node_delete_stop(struct rp_node *node);
 bool node_delete_is_idle(const struct rp_node *node);
-/* Reports that this file is here and verified, or no longer needed. Copies that stood in for it may be removed. */
+/* Reports that this file is on disk and verified, or no longer needed. Merge sources kept for it may be removed. */
 void node_delete_arrived(struct rp_node *node, struct rp_view path);
-/* Returns the size of the copies that stand in for this merged file. Unverified ones count during catch-up only. */
+/* Returns the size of the sources kept in place of this merged file. Unverified ones count during catch-up only. */
 uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path);
-/* Returns one of these copies, borrowed from the manifest, or NULL if `index` is past the last. */
+/* Returns a source kept in place of this merged file, borrowed from the manifest, or NULL past the last `index`. */
 const struct rp_file_entry *node_delete_stand_in(const struct rp_node *node, struct rp_view path,
                                                  size_t index);
-/* Records whether these stand-ins are needed as the second copy of their rows, and returns for how long. */
+/* Records whether this merged file's sources are needed as the second copy of their rows; returns for how long. */
 rp_time_ns node_delete_needed_for(struct rp_node *node, struct rp_view path, bool is_needed);
-/* Removes the stand-ins to make room for the file, and with `has_copy` the damaged or outdated copy under its name.
+/* Frees space for a merged file: removes its sources, and with `has_copy` the damaged or outdated copy at its path.
  * The node is not ready until the file is here. */
 void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, bool has_copy);
 /* Cancels a pending removal of the path, because a new version is about to be
@@ -100,7 +101,7 @@ void node_delete_replaced(struct rp_node *node, struct rp_view path);
 
 struct node_note {
     struct node_call call;   /* the owner may use it between reads and writes */
-    struct rp_buffer text;   /* what was read */
+    struct rp_buffer text;   /* the file's contents after a read */
     struct rp_chunk written; /* holds the reference until the next write */
     struct rp_chunk rest;
     rp_store_handle handle;

@@ -6,7 +6,7 @@
 #include "protocol/node/node.h"
 #include "protocol/registration/registrar.h"
 
-/* NODE_FLUSH_PART must be made before the other two, which it points to. */
+/* NODE_FLUSH_PART must be initialized before the other two parts, because its state points to them. */
 extern const struct node_part NODE_FLUSH_PART, NODE_FLUSH_NOTES_PART, NODE_RECOVERY_PART;
 bool node_flush_is_idle(const struct rp_node *node);
 
@@ -16,7 +16,7 @@ bool node_flush_is_idle(const struct rp_node *node);
  * calls `done` from an event, or at once if memory is short. Errors: as rp_node_flush. */
 RP_MUST_USE int node_flush_check(struct rp_node *node, struct rp_flush_request *request);
 void node_flush_store(struct rp_node *node, struct rp_flush_request *request);
-/* Carries out rp_node_flush, once the data folder is not in doubt. */
+/* Carries out rp_node_flush, once the data folder can no longer be refused by the cluster. */
 void node_flush_accept(struct rp_node *node, struct rp_flush_request *request);
 bool node_flush_is_storing(const struct rp_node *node);
 void node_flush_cancel(struct rp_node *node);
@@ -32,7 +32,7 @@ void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry
 void node_registrar_restored(struct rp_node *node);
 /* Registers pending files within the registrar's time limit, or keeps them for the next start. */
 void node_registrar_stop(struct rp_node *node);
-void node_registrar_stop_batched(struct rp_node *node); /* all at once, instead of one by one */
+void node_registrar_stop_batched(struct rp_node *node); /* registers pending files in batches */
 void node_registrar_stop_now(struct rp_node *node);     /* ends a drain that takes too long */
 void node_registrar_retry(struct rp_node *node);        /* ends the pauses between retries */
 /* Returns true if every file that this process or an earlier one has flushed is in the manifest. */

@@ -46,7 +46,7 @@ void node_flush_note_over(struct rp_node *node, const struct rp_file_record *rec
 /* ---- node_recovery.c ---- */
 
 void node_recovery_run(struct rp_node *node);      /* starts as soon as its inputs are known */
-void node_recovery_restored(struct rp_node *node); /* from within restore */
+void node_recovery_restored(struct rp_node *node); /* called during a snapshot restore */
 void node_recovery_stop(struct rp_node *node);
 /* Returns true once the manifest has everything that was committed before this process started. */
 bool node_recovery_knows_log(const struct rp_node *node);

@@ -19,11 +19,11 @@
 #define READ_PAUSE_NS  (250 * RP_NS_PER_MS)
 #define READ_COUNT_MAX 2400
 
-/* A note that is on the disk. */
+/* A flush note on the disk, which records a flushed file until that file is registered. */
 struct noted_flush {
     struct noted_flush *previous, *next;
-    bool is_over; /* it is no longer needed */
-    bool is_own;  /* this process wrote it, and its file may not exist yet */
+    bool is_over; /* the note is no longer needed */
+    bool is_own;  /* this process wrote the note; the flushed file may not exist yet */
     char name[RP_FLUSH_NOTE_NAME_BYTES];
 };
 
@@ -76,7 +76,7 @@ static struct noted_flush *find_noted(struct node_flush_notes *notes,
     return noted;
 }
 
-/* Returns NULL if memory is short. The next process then removes the note. */
+/* Finds or adds the note's list entry. Returns NULL if memory is short; the next process then removes the note. */
 static struct noted_flush *open_noted(struct node_flush_notes *notes,
                                       const char name[RP_FLUSH_NOTE_NAME_BYTES])
 {
@@ -195,7 +195,7 @@ static void note_failed(struct node_flush_notes *notes)
     }
 }
 
-/* Drops the note at the cursor. For a note of this process, the registrar reports when it can go. */
+/* Drops the note at the cursor. A note of this process stays until the registrar is done with its file. */
 static void drop_note(struct node_flush_notes *notes)
 {
     struct noted_flush *noted =
@@ -229,7 +229,7 @@ static void recover(struct node_flush_notes *notes)
     }
 }
 
-/* A running check would keep reading the file that it has opened, and find the former version there. */
+/* Cancels a running checksum check of this path, which would keep reading the overwritten version. */
 void node_flush_note_stored(struct rp_node *node, struct rp_view path)
 {
     struct node_flush_notes *notes = node->flushes->notes;
@@ -239,7 +239,7 @@ void node_flush_note_stored(struct rp_node *node, struct rp_view path)
     }
 }
 
-/* A version that was overwritten since, or never got its name, no longer exists. */
+/* Recovers the noted version if it is on disk. It is not if it was overwritten, or never renamed into place. */
 static void on_checked(void *owner, bool is_present)
 {
     struct node_flush_notes *notes = owner;
@@ -341,7 +341,7 @@ static void on_retry(void *context)
 
 /* ---- Creation and shutdown ------------------------------------------------------------------------ */
 
-/* Readers may not register, and have flushed nothing. */
+/* Reader nodes have nothing to recover: they neither flush nor register files. */
 bool node_flush_is_registered_later(const struct rp_node *node)
 {
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN && !node_is_reader(node);

@@ -100,7 +100,7 @@ static bool is_unregistered(const struct rp_node *node, struct rp_view path)
 
 static void read_next(struct node_recovery *recovery);
 
-/* The stamp is the time of the flush, so that every process makes the same registration. */
+/* Uses the file's mtime as its creation time, so that every process would send the same registration. */
 static int register_file(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
@@ -258,7 +258,7 @@ static void leave_all(struct node_recovery *recovery)
     }
 }
 
-/* An unreadable note is ignored. */
+/* Returns the saved mtime up to which files are not recovered, or INT64_MIN if the note cannot be decoded. */
 static int64_t decode_note(struct node_recovery *recovery)
 {
     struct note note = {INT64_MIN};

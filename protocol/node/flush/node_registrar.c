@@ -102,7 +102,7 @@ static void propose(struct registration *registration)
                     rp_view_make(registration->command, registration->command_bytes));
 }
 
-/* A file counts as absent only if the disk says so, not after another error. */
+/* A file counts as absent only if stat succeeds and finds it missing, not if stat fails. */
 static void on_looked(void *owner, int error)
 {
     struct registration *registration = owner;
@@ -188,7 +188,7 @@ static void see_register_done(struct rp_node *node, const struct rp_registrar_ac
     if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
         drop_refused(node, action->record);
     }
-    if (action->outcome != RP_REGISTER_ABANDONED) { /* else the next process resumes it */
+    if (action->outcome != RP_REGISTER_ABANDONED) { /* an abandoned one resumes on restart */
         node_flush_note_over(node, action->record);
     }
 }

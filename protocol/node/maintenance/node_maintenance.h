@@ -32,7 +32,7 @@ bool node_compact_is_idle(const struct rp_node *node);
 /* Errors: as rp_completion_decode. */
 RP_MUST_USE int node_compact_found(struct rp_node *node, struct rp_view completion);
 void node_compact_has_all(struct rp_node *node);
-/* Called from within apply, when an output starts to wait or becomes current. */
+/* Called while a log entry is applied, when a compaction output becomes pending or replaces its sources. */
 void node_compact_changed(struct rp_node *node, const struct rp_file_entry *output);
 
 /* Reconciliation: compares the manifest with the disk and with the peers. */

@@ -22,7 +22,7 @@ static void destroy(struct node_join *join)
     rp_release(join->node->ports.alloc, join);
 }
 
-/* Sends the one answer to the join with that nonce. */
+/* Signs and sends the answer to the join request with that nonce, then closes the connection. */
 static void answer(struct node_inbound *inbound, struct rp_view nonce, struct rp_message *message)
 {
     struct rp_node *node = node_inbound_node(inbound);
@@ -71,7 +71,7 @@ static int list_nodes(struct rp_node *node, struct rp_join_response *response)
             .raft_id = records[row]->raft_id,
             .is_bound_fetch = records[row]->is_bound_fetch,
         };
-        rp_node_record_release(records[row]); /* the manifest keeps it through this call */
+        rp_node_record_release(records[row]); /* the manifest keeps the record alive */
     }
     response->has_nodes = true;
     response->nodes = infos;
@@ -176,7 +176,7 @@ static int copy_record(struct node_join *join, const struct rp_join_request *req
     return 0;
 }
 
-/* Handles a joining node that has gone. The pending call returns to the session and frees it. */
+/* Handles the disconnect of a joining node. The callback of the pending call frees the session later. */
 static void cancel(void *session)
 {
     struct node_join *join = session;

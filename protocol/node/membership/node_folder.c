@@ -6,7 +6,7 @@
 /* Checks that a data folder belongs to this cluster and to one running node (behaviour.md 17). A join carries the
  * folder's claim, and the answer a signed verdict. protocol/membership/folder_check.h keeps the state. */
 
-/* A verdict must last this many election timeouts, in which the folder's own cluster would make contact. */
+/* A data folder is refused only after this many election timeouts, in which its own cluster would make contact. */
 #define VERDICT_PATIENCE_COUNT 3u
 
 bool node_folder_is_checked(const struct rp_node *node)
@@ -91,7 +91,7 @@ static bool knows_member(const struct rp_node *node, uint64_t raft_id)
     return is_known;
 }
 
-/* A common member counts too, since the folder may be older than the cluster id. */
+/* Returns true if the joiner has our cluster id or a member in common; its folder may predate cluster ids. */
 static bool shares_history(const struct rp_node *node, uint64_t raft_id,
                            const struct rp_folder_claim *claim)
 {

@@ -24,8 +24,8 @@
 struct local_file {
     const struct rp_file_entry *entry; /* owned reference */
     /* Peers are identified by a hash of their id. 0 stands for no peer. */
-    uint64_t holder;       /* a peer that holds it in this round */
-    uint64_t verifier;     /* the holder that is asked to verify it */
+    uint64_t holder;       /* a peer that reported having the file in this round */
+    uint64_t verifier;     /* the peer that is asked to verify its copy */
     rp_time_ns trusted_ns; /* from when two unverified copies suffice; 0 until two are seen */
     bool is_safe;
 };
@@ -50,7 +50,7 @@ struct node_handover {
     /* The current round. */
     struct rp_heartbeat question;                 /* its member `verify` points to `named` */
     struct rp_lacking_file named[RP_LACKING_MAX]; /* borrows the paths of `files` */
-    uint64_t born_sequence;                       /* peers before this one were asked */
+    uint64_t born_sequence;                       /* peers discovered earlier were asked */
     size_t asked_count, open_count;
     /* The number of peers that take files over, in this round and in the previous one. */
     size_t taker_count, former_taker_count;
@@ -270,7 +270,7 @@ static void on_let_go(void *owner)
 
 /* ---- Rounds --------------------------------------------------------------------------------------- */
 
-/* Arc's releases do not report what they lack. A peer that has gone looks healthy for a while, so one that
+/* Arc's releases do not report missing files. A peer that has gone looks healthy for a while, so one that
  * answered no dial is skipped as long as others take files over. */
 static const struct rp_peer *next_peer(struct node_handover *handover, size_t *cursor)
 {

@@ -122,7 +122,7 @@ static void give(struct rp_node *node, enum rp_command_type type, const struct r
     }
 }
 
-/* Checks one role. With fewer than `count_min` nodes of its kind there is nothing to decide. */
+/* Reassigns a role whose holder is missing or unfit. Does nothing with fewer than `count_min` nodes of that kind. */
 static void look(struct rp_node *node, enum rp_command_type type, const char *role,
                  size_t count_min)
 {

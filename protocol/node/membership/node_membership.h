@@ -10,7 +10,7 @@
 
 struct rp_node;
 
-/* Also creates node->peers. */
+/* The membership component of a node. Initializing it also creates node->peers. */
 extern const struct node_part NODE_MEMBERSHIP_PART;
 
 void node_health_start(struct rp_node *node);    /* heartbeats and health checks */
@@ -19,7 +19,7 @@ void node_discovery_start(struct rp_node *node); /* asks seeds until a leader is
 bool node_join_is_with_leader(const struct rp_node *node);
 /* Called from within apply and restore, when a record of the node table is new or has changed. */
 void node_registry_take(struct rp_node *node, const struct rp_node_record *record);
-/* Does the work that new records and new peers have caused. */
+/* Runs the work that was deferred when node records changed or new peers appeared. */
 void node_registry_run(struct rp_node *node);
 void node_membership_run(struct rp_node *node);
 bool node_membership_is_idle(const struct rp_node *node);
@@ -43,7 +43,7 @@ extern const struct node_part NODE_VOUCH_PART;
 bool node_vouch_is_idle(const struct rp_node *node);
 
 /* node_folder.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */
-uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0 until there is one */
+uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0 until the cluster has an id */
 bool node_folder_is_on_hold(struct rp_node *node);
 /* Returns true while the folder may be refused, and a new file would be stranded in it. */
 bool node_folder_is_in_doubt(struct rp_node *node);

@@ -19,11 +19,11 @@ struct membership_proposal {
 struct node_membership {
     /* node_join.c */
     struct rp_timer discovery_timer;
-    rp_time_ns discovery_pause_ns; /* until the next retry */
+    rp_time_ns discovery_pause_ns; /* delay before the next join attempt */
     struct rp_buffer asked_address;
     struct rp_buffer asked_id; /* the join's addressee; empty if it is for anybody */
     size_t next_seed;
-    struct membership_proposal self; /* our own record */
+    struct membership_proposal self; /* proposes this node's own record */
     rp_time_ns began_ns;
     char asked_nonce[RP_NONCE_HEX];
     bool is_asking;    /* a join is under way */
@@ -52,7 +52,7 @@ struct node_membership {
     uint32_t failed_probe_count;  /* consecutive failures */
     uint32_t stalled_check_count; /* checks in a row without progress of log or store */
     uint64_t unstored_index;
-    bool was_unwritable; /* at the last check */
+    bool was_unwritable; /* the disk was unwritable at the last health check */
     /* node_registry.c */
     bool has_unregistered;     /* the node table has records that do not fit into the registry */
     bool has_new_unregistered; /* such records arrived since the last node_registry_run */
@@ -72,7 +72,7 @@ struct node_membership {
     size_t leave_count; /* leave notices in transit */
 };
 
-/* Proposes what is in node->command. */
+/* Proposes the command that is encoded in node->command. */
 void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal);
 
 /* node_admit.c */
@@ -85,7 +85,7 @@ bool node_folder_is_checked(const struct rp_node *node);
 bool node_folder_refuses(struct rp_node *node, const struct rp_join_request *request,
                          const struct rp_consensus_status *status, struct rp_leader_info *info,
                          char mac[RP_SHA256_HEX]);
-/* Takes the answer to the join with that nonce. Returns false if it has no authentic verdict. */
+/* Handles the answer to the join with that nonce. Returns false if it has no signed verdict on the data folder. */
 bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
                               const struct rp_leader_info *info);
 /* Returns the version with the cluster id, which a leader writes into every record of this implementation. */
@@ -116,7 +116,7 @@ enum node_join_proof node_join_prove(const struct rp_node *node,
 RP_MUST_USE int node_join_bind(const struct rp_node *node, struct rp_join_request *request,
                                struct rp_view addressee, char mac[RP_SHA256_HEX]);
 
-/* node_registry.c: this node takes its alias if it has lost its name. */
+/* node_registry.c: switches this node to its alias if another process has taken its name. */
 void node_alias_check(struct rp_node *node);
 /* Returns the name to record for a joining node: its own, or its alias in `text`. A leader whose own name goes
  * to that node takes its alias, and uses node->command. */
@@ -141,7 +141,7 @@ void node_health_greet(struct rp_node *node);
 
 /* node_handover.c and node_vouch.c */
 #define HANDOVER_PAUSE_MAX_NS (500 * RP_NS_PER_MS) /* between rounds of questions */
-/* Limits the paths of one message. JSON may take six bytes for one, and the message must fit a frame. */
+/* Limits the paths of one message. JSON may escape a byte as six, and the message must fit a frame. */
 #define HANDOVER_PATHS_BYTES_MAX (RP_FRAME_LENGTH_MAX / 8)
 
 /* node_vouch.c */
@@ -157,7 +157,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
 /* node_registry.c: returns true if the node table says that the node has left. That may concern its former process,
  * if the current one has only just joined. */
 bool node_record_has_left(const struct rp_node_record *record);
-/* Runs at each health check. */
+/* Runs the periodic checks of the peer registry, once per health check. */
 void node_registry_check(struct rp_node *node);
 /* A leader writes the leave notices that it has received into the node table. */
 void node_registry_record_departures(struct rp_node *node);

@@ -31,7 +31,8 @@ static int write_paths(struct rp_buffer *text_out, const struct rp_lacking_file 
     return error;
 }
 
-/* No path is empty or contains a NUL. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
+/* Writes the text that the ack's MAC covers. NUL separates paths, since none is empty or contains one.
+ * Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
 static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat_ack *ack)
 {
     rp_buffer_reset(text_out);
@@ -156,7 +157,7 @@ static void list_verified(struct rp_node *node, const struct rp_heartbeat *quest
     vouch->queue_expiry_ns = now_ns + RP_HEARTBEAT_TIMEOUT_NS + 2 * HANDOVER_PAUSE_MAX_NS;
     ack->is_verifying = ack->has_verified = true;
     ack->has_found_damage = node->damage_found_ns > since_ns;
-    ack->verified = question->verify; /* shortened in place */
+    ack->verified = question->verify; /* reuses the request's array, filtered in place */
     for (size_t row = 0; row < question->verify_count; row += 1) {
         const struct rp_file_entry *entry = find_copy(node, question->verify[row].path);
         if (entry == NULL || rp_presence_is_fresh(node->presence, entry, since_ns)) {
@@ -208,7 +209,7 @@ static void list_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack)
     }
 }
 
-/* A node that takes nothing over signs its answer too. An answer without a MAC is ignored. */
+/* Signs the answer even if this node accepts no files, because the stopping peer ignores unsigned answers. */
 void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question,
                        struct rp_heartbeat_ack *ack)
 {

@@ -40,8 +40,8 @@ struct node_proposals {
 /* The owner embeds this struct and must live until `done`. It carries one command at a time. */
 struct node_commit {
     struct node_consensus_call call;
-    struct rp_buffer command; /* while it waits for the log */
-    struct node_commit *next; /* while it waits for the log */
+    struct rp_buffer command; /* kept while the commit waits for the log to be applied */
+    struct node_commit *next; /* the next commit that waits for the log to be applied */
     bool is_waiting, is_given_up;
     /* A rewrite in a mixed cluster is judged after all earlier commands are applied. */
     bool is_guarded;

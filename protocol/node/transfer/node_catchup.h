@@ -12,9 +12,9 @@ void node_walk_start(struct rp_node *node);
 void node_walk_run(struct rp_node *node);
 void node_walk_stop(struct rp_node *node);
 bool node_walk_is_wanted(const struct rp_node *node); /* enabled by the configuration */
-bool node_walk_is_done(const struct rp_node *node);   /* rescans may follow */
+bool node_walk_is_done(const struct rp_node *node);   /* first pass done; rescans may follow */
 bool node_walk_is_idle(const struct rp_node *node);
-/* Called from within apply. */
+/* Reports an applied log entry to catch-up. Called while that entry is being applied. */
 void node_walk_applied(struct rp_node *node, uint64_t index, struct rp_view command);
 /* Reports a registered file. Called from within apply. */
 void node_walk_registered(struct rp_node *node);

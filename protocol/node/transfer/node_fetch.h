@@ -65,10 +65,10 @@ enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
 struct node_ask {
     struct node_fetch fetch;
     const struct rp_file_entry *entry; /* owned reference; NULL while idle */
-    uint64_t born_sequence;            /* peers before this one were asked */
-    bool is_doubtful;                  /* one of those peers may hold the file */
-    bool is_verifying;                 /* set by the owner */
-    bool is_reporting;                 /* only one peer is contacted */
+    uint64_t born_sequence;            /* peers discovered earlier were already asked */
+    bool is_doubtful;                  /* an earlier peer may hold the file after all */
+    bool is_verifying;                 /* set by the owner: download and hash the file */
+    bool is_reporting;                 /* only reports a bad checksum to one peer */
     struct rp_hash *hash;
     /* Unhealthy peers that have been silent since this time are ignored. With 0, no peer is ignored. */
     rp_time_ns heard_since_ns;
@@ -93,6 +93,6 @@ static inline bool node_ask_is_open(const struct node_ask *ask)
 }
 /* Drops the open question, if any, without an answer. */
 void node_ask_end(struct node_ask *ask);
-void node_ask_clear(struct node_ask *ask); /* ends it, and frees what it holds */
+void node_ask_clear(struct node_ask *ask); /* cancels the query and frees its resources */
 
 #endif

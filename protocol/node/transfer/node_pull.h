@@ -23,9 +23,9 @@ bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry);
 /* Like node_pull_announce, but the caller updates the node's readiness. */
 enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_file_entry *entry,
                                         enum rp_announce_source source);
-/* Fetches a merged source that would stand in here (node_file_wanted). Ignores other files. */
+/* Fetches a merge source that would substitute for a missing merged file (node_file_wanted). Ignores other files. */
 void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source);
-/* Cancels pulls and waits for a path that the manifest has lost. May be called from within
+/* Cancels running and waiting pulls of a path that was removed from the manifest. May be called from within
  * apply. */
 void node_pull_deleted(struct rp_node *node, struct rp_view path);
 /* Cancels the pull of a newer version after a forced cluster has gone back to an older one (behaviour.md 15.5). */
@@ -35,7 +35,7 @@ void node_pull_undone(struct rp_node *node, struct rp_view path);
 void node_pull_peer_ended(struct rp_node *node, struct rp_view peer_id);
 /* Looks for missing files at once, because a peer has joined or become healthy. */
 void node_pull_hope(struct rp_node *node);
-/* A peer is handing over, so no stand-in is removed to make room for a while (behaviour.md 12.1). */
+/* Pauses the eviction of merge sources for a while, because a stopping peer is handing over (behaviour.md 12.1). */
 void node_room_hold(struct rp_node *node);
 
 /* Greets newly discovered peers. Pulls that have no source known to be responsive wait a moment for the answers to

@@ -10,7 +10,7 @@ size_t node_serve_count(const struct rp_node *node);
 void node_serve_begin(struct node_inbound *inbound, const struct rp_fetch_file *request);
 /* Wakes requests that wait for a file to appear in the manifest. */
 void node_serve_registered(struct rp_node *node);
-/* Starts the node's WAL stream once the node has its place in the cluster. */
+/* Starts the node's WAL stream once the node is a member of the cluster. */
 void node_serve_check_stream(struct rp_node *node);
 
 #endif

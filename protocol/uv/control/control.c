@@ -201,7 +201,7 @@ static int check_order(const struct real_control *control, struct rp_view header
     return first_error == RP_ERR_AUTH ? second_error : first_error;
 }
 
-/* Returns why the request is refused, or NULL if the client may make it this once. */
+/* Returns why the request is refused, or NULL if its signature is valid and it is not a replay. */
 static const char *why_not_allowed(struct control_conn *conn, const struct real_http_head *head,
                                    struct real_control_order *order)
 {
@@ -306,7 +306,7 @@ static void take_head(struct control_conn *conn, struct rp_chunk chunk)
     case REAL_HTTP_TOO_LARGE: control_refuse(conn, 431, "the head is too long"); return;
     case REAL_HTTP_NO_LENGTH: control_refuse(conn, 411, "the body needs a Content-Length"); return;
     }
-    conn = find(control, id); /* it may have been answered and closed */
+    conn = find(control, id); /* the connection may have been closed by now */
     size_t begun = head.head_bytes - former;
     if (conn != NULL && conn->upload != NULL && chunk.length_bytes > begun) {
         control_upload_take(conn->upload, rp_chunk_slice(chunk, begun, chunk.length_bytes - begun));
@@ -338,7 +338,7 @@ static void on_writable(void *context, rp_conn id)
     }
 }
 
-/* A client may close its side as soon as it has asked. */
+/* A client may half-close the connection after sending its request, and still gets the response. */
 static void on_ended(void *context, rp_conn id, int error)
 {
     struct control_conn *conn = find(context, id);

@@ -44,7 +44,7 @@ struct real_control_spec {
     struct rp_view secret, cluster_name; /* copied */
     struct rp_view second_secret;        /* copied; also accepted; may be empty */
     struct real_control_host host;       /* copied */
-    bool is_reader;                      /* signed requests are refused */
+    bool is_reader;                      /* a reader refuses flushes and deletions */
     struct rp_store_port store;          /* the node's store */
     struct rp_clock_port clock;
     struct rp_hash_port hash;

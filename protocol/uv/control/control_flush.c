@@ -124,7 +124,7 @@ static void give_to_host(struct control_upload *upload)
 
 static void on_written(struct rp_store_request *call, int error);
 
-/* Takes the next step after a call of the store. */
+/* Continues after a store call: writes more, submits the complete body, resumes reading, or fails the upload. */
 static void proceed(struct control_upload *upload, int error)
 {
     struct real_control *control = upload->control;

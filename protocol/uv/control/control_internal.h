@@ -33,7 +33,7 @@ struct real_control {
     struct control_upload *uploads;
 };
 
-/* Sends the answer and closes. */
+/* Sends the HTTP response and closes the connection. */
 void control_answer(struct control_conn *conn, unsigned status, const char *type,
                     struct rp_view body);
 /* Answers with the body {"error":"..."}. */

@@ -40,7 +40,7 @@ static void forget(struct real_lag *lag, struct rp_view path)
     rp_release(lag->alloc, rp_table_remove(&lag->owed, path));
 }
 
-/* Starts to wait for a version. If memory is short, its copy will count as a refill. */
+/* Starts to measure the lag of a registered file. If memory is short, its copy adds to refill_count instead. */
 static void owe(struct real_lag *lag, const struct rp_observation *seen)
 {
     forget(lag, seen->path);

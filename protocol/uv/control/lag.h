@@ -13,7 +13,7 @@
 
 /* Metrics of the copies that this process has fetched. */
 struct real_lag_figures {
-    uint64_t refill_count; /* refills count in no other member */
+    uint64_t refill_count; /* copies of older or lost files; excluded from the lag metrics */
     uint64_t count, sum_ns, last_ns, worst_ns;
     uint64_t counts[REAL_LAG_BOUND_COUNT]; /* cumulative counts, by upper bound */
 };

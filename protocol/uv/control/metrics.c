@@ -224,7 +224,7 @@ static void write_counts(struct writer *writer, const struct rp_node_inspection 
     print(writer, "}");
 }
 
-/* "missing" is null where it is not known. */
+/* Writes the manifest and the peers as JSON. "missing" is null while the number of missing files is unknown. */
 static void write_manifest(struct writer *writer, const struct real_subject *subject,
                            const struct rp_manifest *manifest)
 {

@@ -7,7 +7,7 @@
 
 struct real_subject {
     struct rp_node *node;           /* borrowed, like all pointers here */
-    const struct rp_config *config; /* its secrets are never written */
+    const struct rp_config *config; /* secrets are never output */
     enum rp_release release;
     const struct real_lag *lag;
     const struct rp_bridge *consensus;

@@ -38,7 +38,7 @@ static void on_proposed(struct rp_node_proposal *proposal, int error)
     advance(request);
 }
 
-/* A request that finds no file is logged too, with a path that no file can have. Otherwise its repetition could
+/* A deletion that finds no file still enters the Raft log, with an impossible path. Otherwise a retry of it could
  * delete a later file. */
 static void propose_deletion(struct real_request *request)
 {
@@ -90,7 +90,7 @@ static void advance(void *context)
     const rp_time_ns waited_ns =
         request->ports->clock.now_ns(request->ports->clock.state) - request->begun_ns;
     const bool is_registered = rp_manifest_file(manifest, request->file.path) != NULL;
-    /* A flush that superseded an unregistered one would keep that one's request out of the log. */
+    /* Wait for an earlier flush of the path: superseding it would keep its request out of the Raft log. */
     const bool is_idle =
         !request->is_proposed && !rp_node_is_flushing(request->node, request->file.path);
     const bool is_new_file =

@@ -10,7 +10,7 @@
 
 #include "protocol/node/node.h"
 
-/* The caller owns it until `done`, which is called once, unless the process closes its ports first. */
+/* The caller owns the request until `done`, which is called once, unless the process closes its ports first. */
 struct real_request {
     /* Errors: those of rp_node_flush; RP_ERR_OVERTAKEN (the request has taken effect before), RP_ERR_NO_LEADER,
      * RP_ERR_NOT_FOUND (the path to delete is not in the manifest), RP_ERR_TIMEOUT (a deletion may still commit). */
@@ -33,7 +33,7 @@ struct real_request {
     struct rp_node_proposal proposal;
 };
 
-/* `ports` are the node's. Releases that remember no requests flush at once. */
+/* Starts the request on the node's `ports`. Releases that do not remember request ids flush at once. */
 void real_request_run(struct real_request *request, struct rp_node *node,
                       const struct rp_ports *ports, const struct rp_traits *traits);
 

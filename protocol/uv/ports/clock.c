@@ -60,7 +60,7 @@ static void rise(struct real_clock *clock, size_t at, struct entry entry)
     place(clock, at, entry);
 }
 
-/* Moves an entry from a free position to where it belongs in the heap. */
+/* Sifts an entry down or up from the vacant index `at` to restore the heap order. */
 static void settle(struct real_clock *clock, size_t at, struct entry entry)
 {
     for (size_t child = 2 * at + 1; child < clock->count; child = 2 * at + 1) {

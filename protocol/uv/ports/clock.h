@@ -16,7 +16,7 @@ RP_MUST_USE int real_clock_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                struct real_clock **clock_out);
 /* The port is valid until the loop runs again after real_clock_close. */
 struct rp_clock_port real_clock_port(struct real_clock *clock);
-/* Disarms all timers for good, so their owners may be freed. The object frees itself from the loop. */
+/* Disarms all timers permanently, so their owners may be freed. The clock is freed later, by the event loop. */
 void real_clock_close(struct real_clock *clock);
 
 #endif

@@ -358,7 +358,7 @@ void disk_each_staged(const struct disk *disk, void (*found)(void *context, cons
     int fd = openat(disk->stage_fd, ".", FOLDER_FLAGS);
     DIR *entries = fd < 0 ? NULL : fdopendir(fd);
     if (entries == NULL) {
-        return; /* the files then stay */
+        return; /* leftover staging files stay on disk */
     }
     for (const struct dirent *entry = readdir(entries); entry != NULL; entry = readdir(entries)) {
         if (entry->d_name[0] != '.') {

@@ -110,7 +110,7 @@ static int add_item(struct page *page, int folder_fd, struct rp_view path, const
     struct stat found;
     int error = fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
     if (error != 0 || !S_ISREG(found.st_mode)) {
-        return disk_is_absence(error) ? 0 : error; /* it may have been removed meanwhile */
+        return disk_is_absence(error) ? 0 : error; /* the file may have been removed */
     }
     if (list->item_count == list->item_max) {
         list->has_more = true;
@@ -143,7 +143,7 @@ static int open_listed(const struct page *page, struct rp_view folder, int *fd_o
     char name[4096];
     const char *base;
     if (folder.length_bytes >= sizeof name) {
-        return ENAMETOOLONG; /* nothing below it can be opened */
+        return ENAMETOOLONG; /* no file in this folder can be opened */
     }
     rp_view_copy(name, folder);
     name[folder.length_bytes] = 0;

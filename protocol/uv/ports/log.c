@@ -17,7 +17,7 @@
 
 struct line_kind {
     uint64_t key;
-    uint64_t rested_ms; /* from then on a whole burst is allowed again */
+    uint64_t rested_ms; /* time from which a full burst of lines is allowed again */
     uint64_t suppressed_count;
 };
 
@@ -28,7 +28,7 @@ struct real_log {
     enum rp_log_level least;
     struct rp_buffer node_id;
     struct rp_buffer line;    /* scratch */
-    struct rp_buffer waiting; /* what the reader has not taken yet */
+    struct rp_buffer waiting; /* lines not yet written to `fd` */
     uint64_t lost_count;
     struct line_kind kinds[KIND_COUNT];
 };
@@ -176,7 +176,7 @@ static uint64_t kind_key(struct rp_view text)
     return words ^ cause;
 }
 
-/* A new kind replaces the one that has been quiet longest. */
+/* Finds the rate limit state for a kind of log line. A new kind evicts the one that has been quiet longest. */
 static struct line_kind *find_kind(struct real_log *log, uint64_t key)
 {
     struct line_kind *quietest = log->kinds;

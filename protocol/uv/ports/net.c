@@ -50,7 +50,7 @@ void net_note(struct real_net *net, const char *host, const char *reason)
 
 /* ---- Connections ------------------------------------------------------------------------------ */
 
-/* Closes the oldest connection in that phase to admit a new one. An honest peer needs only a moment there. */
+/* Resets the oldest connection in `phase` if the phase is full. Well-behaved peers leave the phase quickly. */
 static void make_room(struct real_net *net, enum net_phase phase, size_t count_max)
 {
     if (net->phase_count[phase] < count_max) {
@@ -157,7 +157,7 @@ static void free_conn(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
     if (conn->dial != NULL && net_dial_is_resolving(conn->dial)) {
-        return; /* its callback makes the connection due again */
+        return; /* the DNS callback schedules this call again */
     }
     net->phase_count[NET_CLOSED] -= 1;
     RP_QUEUE_REMOVE(net->first, net->last, conn);
@@ -169,7 +169,7 @@ static void free_conn(struct net_conn *conn)
 
 /* ---- Callbacks of the loop --------------------------------------------------------------------- */
 
-/* Serves the due connections. Those that become due meanwhile wait for the next turn. */
+/* Serves the connections with pending work. Those scheduled meanwhile wait for the next loop iteration. */
 static void on_soon(uv_idle_t *soon)
 {
     struct real_net *net = soon->data;
@@ -228,7 +228,7 @@ static void sweep_conn(struct net_conn *conn, uint64_t now_ms)
     } else if (conn->phase == NET_SHAKING && now_ms - conn->since_ms >= REAL_NET_SHAKE_MS) {
         net_conn_reset(conn);
     } else if (conn->phase == NET_OPEN && conn->dial != NULL && !conn->is_probed) {
-        /* Enable probes only now, since most fetches end sooner. The dial keeps the sweep running until this point. */
+        /* Enable TCP keepalive only now, since most fetches end sooner. Dialling kept the sweep timer running. */
         conn->is_probed = net_socket_probe(conn->fd);
     }
 }
@@ -275,7 +275,7 @@ static void port_listen_stop(void *state)
     net_socket_listen_stop(state);
 }
 
-/* "any" means IPv6 and IPv4, or IPv4 alone where the system has no IPv6. */
+/* An empty host listens on IPv6 and IPv4, or on IPv4 alone where the system has no IPv6. */
 static int port_listen(void *state)
 {
     struct real_net *net = state;

@@ -49,12 +49,12 @@ RP_MUST_USE int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop,
 void real_net_attach(struct real_net *net, const struct rp_net_events *events);
 /* The port is valid until the loop runs again after real_net_close. */
 struct rp_net_port real_net_port(struct real_net *net);
-/* Returns the TCP port on which it listens, or 0. */
+/* Returns the TCP port of the listening socket, or 0 if there is none. */
 unsigned real_net_listen_port(const struct real_net *net);
 /* Returns REAL_NET_IDLE_MAX, or about an eighth of the limit on open files if that is less. */
 size_t real_net_idle_max(const struct real_net *net);
 /* Ends all connections that the node did not close itself; those that it did have two seconds to deliver. No event
- * comes any more. The object frees itself from the loop. */
+ * is delivered afterwards. `net` is freed later, by the event loop. */
 void real_net_close(struct real_net *net);
 
 #endif

@@ -15,7 +15,7 @@ struct net_dial {
     uv_getaddrinfo_t lookup;
     struct addrinfo *found; /* owned */
     struct addrinfo *next;  /* not tried yet */
-    int error;              /* errno of the last attempt; 0 while it runs */
+    int error;              /* errno of the last connect attempt; 0 while in progress */
     bool is_resolving;
     bool is_connecting;
 };
@@ -33,7 +33,7 @@ bool net_dial_is_resolving(const struct net_dial *dial)
 void net_dial_leave(struct net_dial *dial)
 {
     if (dial->is_resolving) {
-        (void)uv_cancel((uv_req_t *)&dial->lookup); /* cancels it if it has not begun */
+        (void)uv_cancel((uv_req_t *)&dial->lookup); /* only if the lookup has not begun */
     }
 }
 

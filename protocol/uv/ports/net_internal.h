@@ -36,19 +36,19 @@ struct net_conn {
     size_t queued_bytes;                        /* the bytes in those pieces */
     size_t left_bytes; /* LINGERING: unacknowledged bytes at the last check */
     size_t discarded_bytes;
-    int error;                        /* found inside a call of the node; reported later */
-    bool is_claimed;                  /* the owner has sent on it or paused it */
+    int error;                        /* hit during a port call; reported from the loop */
+    bool is_claimed;                  /* the owner has called `send` or `pause` */
     bool has_sent;                    /* any bytes were sent */
     unsigned push_count;              /* writes to the kernel, counted up to two */
     bool wants_room;                  /* a `send` took less than offered */
-    bool is_paused;                   /* the node has paused it */
+    bool is_paused;                   /* the node has paused reading */
     bool may_have_more;               /* the kernel may have bytes, or the end of the stream */
     bool is_end_near;                 /* the kernel has the peer's end of stream */
-    bool is_at_end;                   /* only that end remains to be reported */
+    bool is_at_end;                   /* all bytes are read; only EOF is left to report */
     bool is_peer_ended;               /* the peer's end of stream was reported */
     bool is_shut;                     /* our end of stream was handed to the kernel */
     bool is_probed;                   /* outbound only: TCP keepalive is on */
-    bool is_due;                      /* it is in the list of connections with pending work */
+    bool is_due;                      /* queued in the list of connections with pending work */
     struct net_conn *previous, *next; /* all connections, oldest first */
     struct net_conn *due_next;
 };
@@ -61,15 +61,15 @@ struct real_net {
     struct rp_net_events events;
     struct real_address address;
     bool has_address, is_closed;
-    int listen_fd;             /* -1 if it does not listen */
-    int reserve_fd;            /* -1 while a connection uses it, or without a listener */
-    bool is_held_up;           /* a connection found no room; the next sweep retries */
+    int listen_fd;             /* -1 if there is no listener */
+    int reserve_fd;            /* spare descriptor for accept; -1 if spent or not listening */
+    bool is_held_up;           /* accepting is paused after an error, until the next sweep */
     int poll_fd;               /* an epoll instance with the listener and all connections */
     uv_poll_t poll;            /* watches poll_fd */
     uv_timer_t sweep;          /* runs while connections shake hands or linger */
-    uv_idle_t soon;            /* runs while any connection is due */
+    uv_idle_t soon;            /* runs while any connection has pending work */
     unsigned part_count;       /* connections and libuv handles that are not freed yet */
-    struct rp_handles handles; /* finds each struct net_conn */
+    struct rp_handles handles; /* maps an rp_conn to its struct net_conn */
     rp_conn last_number;       /* numbers are never reused */
     struct net_conn *first, *last;
     struct net_conn *due_first, *due_last;
@@ -93,10 +93,10 @@ void net_conn_unname(struct net_conn *conn); /* the node gets no more events */
 /* Closes without notifying the node. Queued bytes may be lost, but those in the kernel are delivered. The memory
  * stays valid until the loop's next turn. */
 void net_conn_destroy(struct net_conn *conn);
-void net_conn_reset(struct net_conn *conn); /* the same, but the peer sees a reset */
+void net_conn_reset(struct net_conn *conn); /* like net_conn_destroy, but sends a TCP reset */
 /* Schedules the connection to be served from the loop, outside all calls of the node. */
 void net_conn_is_due(struct net_conn *conn);
-/* Starts the sweep, which runs every half second. */
+/* Starts the timer that checks connections for timeouts every half second. */
 void net_sweep_on(struct real_net *net);
 /* Logs why a connection failed. `host` is the dialled host, or NULL for an inbound connection. */
 void net_note(struct real_net *net, const char *host, const char *reason);
@@ -127,7 +127,7 @@ RP_MUST_USE bool net_dial_hears(struct net_conn *conn, uint32_t events);
 RP_MUST_USE bool net_dial_due(struct net_conn *conn);
 /* Abandons a dial that the node has given up. */
 void net_dial_leave(struct net_dial *dial);
-/* Returns true while libuv resolves the name. Its callback then makes the connection due. */
+/* Returns true while libuv resolves the host name. The lookup's callback then schedules the connection. */
 bool net_dial_is_resolving(const struct net_dial *dial);
 void net_dial_sweep(struct net_conn *conn, uint64_t now_ms);
 void net_dial_free(struct net_conn *conn);

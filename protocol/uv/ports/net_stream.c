@@ -65,7 +65,7 @@ void net_stream_fail(struct net_conn *conn, int error)
     }
 }
 
-/* Notes a failure that was found inside a call of the node. It is reported from the loop. */
+/* Records a connection failure that occurred while the node was calling the port. The loop reports it later. */
 static void is_broken(struct net_conn *conn)
 {
     conn->error = RP_ERR_RESET;
@@ -256,7 +256,7 @@ size_t net_stream_send(struct net_conn *conn, struct rp_chunk chunk)
     size_t taken = conn->tls != NULL ? send_tls(conn, chunk) : send_plain(conn, chunk);
     conn->wants_room = taken < chunk.length_bytes;
     if (conn->wants_room && conn->queued_bytes == 0) {
-        net_conn_is_due(conn); /* no write will signal the free room */
+        net_conn_is_due(conn); /* no epoll event will report it writable */
     }
     return taken;
 }
@@ -363,7 +363,7 @@ static void take(struct net_conn *conn, ssize_t length)
         discard(conn, length);
     } else if (length == 0 && is_plain) {
         peer_ended(conn);
-    } else if (length <= 0) { /* TLS signals its own end, since anybody could cut the stream */
+    } else if (length <= 0) { /* an error, or EOF without TLS's close notice */
         net_stream_fail(conn, RP_ERR_RESET);
     } else if (is_plain) {
         deliver(conn, (size_t)length);
@@ -491,7 +491,7 @@ void net_stream_linger(struct net_conn *conn)
     net_conn_enter(conn, NET_LINGERING);
     if (conn->tls != NULL) {
         real_tls_end(conn->tls);
-        (void)flush_tls(conn); /* without memory the peer sees a cut stream */
+        (void)flush_tls(conn); /* if out of memory, the peer gets no close notice */
     }
     conn->left_bytes = SIZE_MAX;
     push(conn);

@@ -170,7 +170,7 @@ static void begin_stage_open(struct store_job *job)
     }
 }
 
-/* Small files stay in memory until they are published: then one trip does it all. */
+/* Buffers a small file in memory until it is published, so that one thread pool job does all its disk work. */
 static bool hold(struct store_file *file, struct rp_chunk chunk)
 {
     if (file->kind != STORE_FILE_STAGE ||
@@ -200,7 +200,7 @@ static void begin_write(struct store_job *job)
     }
 }
 
-/* From here on, no other call can see the writer or its staging object. */
+/* Begins a publish or discard: closes the writer's handle and hides its staging file from other calls. */
 static void begin_end_of_stage(struct store_job *job)
 {
     struct store_file *stage = job->file;
@@ -218,7 +218,7 @@ static void begin_end_of_stage(struct store_job *job)
     }
 }
 
-/* Takes the staging objects of `name` that have no writer, or those of any name if it is NULL. */
+/* Moves the staging files of `name` (of any name if NULL) that have no writer to the job, for removal. */
 static void take_leftovers(struct store_job *job, const char *name)
 {
     char owner[STAGE_NAME_BYTES] = "";
@@ -256,7 +256,7 @@ static void begin_read(struct store_job *job)
     }
 }
 
-/* Begins a job at its turn. The handle is looked up only now, since an earlier call may have closed it. */
+/* Begins a job that no longer waits for others. Its handle is looked up now, as an earlier call may have closed it. */
 static void job_begin(struct store_job *job)
 {
     bool is_end = job->kind == STORE_JOB_PUBLISH || job->kind == STORE_JOB_DISCARD;
@@ -339,7 +339,7 @@ static const char *verb_of(enum store_job_kind kind)
     }
 }
 
-/* Logs the errno, of which the caller sees only a class. A missing file is an answer, not a failure. */
+/* Logs a job's errno, since the caller gets only an RP_ERR_* code. A missing file is logged only for a publish. */
 static void log_failure(const struct real_store *store, const struct store_job *job)
 {
     int error = job->system_error;
@@ -729,7 +729,7 @@ static void drop_jobs(struct store_queue *queue)
     }
 }
 
-/* The first job of each lane is ready, ended or on a trip. The others have not begun. */
+/* Frees the lane's jobs that have not begun. Its first job is in the ready or ended queue, or on a worker thread. */
 static void drop_waiting(struct store_lane *lane)
 {
     struct store_job *job = lane->first == NULL ? NULL : lane->first->lane_next;

@@ -8,9 +8,9 @@
 #include "protocol/uv/ports/store.h"
 
 #define STORE_LANE_COUNT     1024u
-#define STORE_HELD_BYTES_MAX 65536u /* a file up to this size needs no trip of its own */
+#define STORE_HELD_BYTES_MAX 65536u /* files up to this size are buffered in memory */
 #define STORE_LONG_BYTES     (4u << 20)
-/* The limit on concurrent trips. Half of libuv's threads may be busy resolving names. */
+/* The limit on concurrent job batches in the thread pool. Half of libuv's threads may be busy resolving names. */
 #define STORE_TRIP_MAX      4u
 #define STORE_TRIP_JOBS_MIN 4u
 #define STORE_TRIP_JOBS_MAX 64u
@@ -27,13 +27,13 @@ struct store_file {
     unsigned reference_count; /* held by its handle, its jobs and the staging list */
     int fd;                   /* -1 while it is not open */
     uint64_t size_bytes;      /* on the disk */
-    uint64_t key;             /* the key of its lane */
+    uint64_t key;             /* selects the queue that orders calls on this file */
     struct rp_block *whole;   /* READ: owned; the whole of a small file, which then has no fd */
     char *name;               /* owned; STAGE: the name under which it will be published */
     /* The remaining members are for STAGE only. */
     char stage_name[STAGE_NAME_BYTES];
-    bool has_file; /* it exists in the staging folder */
-    bool is_open;  /* it has a writer */
+    bool has_file; /* the file exists in the staging folder */
+    bool is_open;  /* a writer has the file open */
     uint8_t *held; /* owned; bytes that follow those on the disk */
     size_t held_bytes;
     struct store_file *previous, *next; /* the list of staging objects */
@@ -50,7 +50,7 @@ enum store_job_kind {
     STORE_JOB_RENAME,
     STORE_JOB_READ_OPEN,
     STORE_JOB_READ,
-    STORE_JOB_CLOSE, /* nobody waits for it */
+    STORE_JOB_CLOSE, /* has no completion callback */
     STORE_JOB_REMOVE,
     STORE_JOB_LIST,
     STORE_JOB_SPACE
@@ -71,11 +71,11 @@ struct store_job {
     enum rp_stage_mode mode;
     uint64_t offset_bytes;
     size_t length_bytes;
-    uint64_t key;                 /* the lane's key, for the file that it opens */
-    struct store_file *leftovers; /* owned; to be removed */
+    uint64_t key;                 /* queue key that the opened file inherits */
+    struct store_file *leftovers; /* owned; orphaned staging files to remove */
     /* The following members are results. */
     int error;        /* RP_ERR_* */
-    int system_error; /* its errno */
+    int system_error; /* the errno behind `error` */
     struct rp_store_stat stat;
     size_t taken_bytes;
     uint64_t free_bytes;
@@ -85,9 +85,9 @@ struct store_job {
         STORE_LANDED_SWAPPED
     } landed; /* how a rename can be undone */
     struct disk_list list;
-    struct store_lane *lane; /* NULL if it waits for no other job */
+    struct store_lane *lane; /* NULL if the job is not ordered after others */
     struct store_job *lane_next;
-    struct store_job *previous, *next; /* links in its queue or trip */
+    struct store_job *previous, *next; /* links in the job's queue or batch */
     char *name, *second; /* in `text`: the on-disk name, and the call's second argument */
     size_t second_bytes;
     char text[];
@@ -104,7 +104,7 @@ struct store_landing {
     struct store_job *first; /* the first job with a name in it */
     uint64_t since_ms;
     size_t folder_bytes;
-    char folder[RP_PATH_BYTES_MAX]; /* its name, with a final slash */
+    char folder[RP_PATH_BYTES_MAX]; /* the folder's name, with a final slash */
 };
 
 struct store_trip {
@@ -126,14 +126,14 @@ struct real_store {
     struct rp_log_port log;
     size_t folder_bytes; /* the length of the data folder's name, which counts toward the limit */
     struct disk disk;
-    struct store_landing landing; /* for jobs that need no thread */
+    struct store_landing landing; /* for jobs that run on the loop's thread */
     bool is_closed;
-    unsigned part_count; /* trips and libuv handles that are not freed yet */
+    unsigned part_count; /* job batches and libuv handles that are not freed yet */
     uv_idle_t idle;      /* these three run while jobs are ended or ready */
     uv_check_t told;
     uv_prepare_t dispatch;
     struct store_queue ended; /* jobs whose callbacks are due */
-    struct store_queue ready; /* jobs that wait for a trip */
+    struct store_queue ready; /* jobs that wait for a worker thread */
     size_t ready_count;
     unsigned trip_count;
     struct store_file *stages; /* owned */
@@ -158,7 +158,7 @@ void store_stage_name(const char *name, struct rp_view sha256, char text_out[STA
 
 /* ---- store.c ----------------------------------------------------------------------------------- */
 
-void store_end_soon(struct store_job *job, int error); /* its callback runs from the loop */
+void store_end_soon(struct store_job *job, int error); /* the loop runs the job's callback */
 /* Runs the callbacks of ended jobs. Jobs that end meanwhile wait for the next round. */
 void store_end_jobs(struct real_store *store);
 void store_job_end(struct store_job *job);
@@ -171,7 +171,7 @@ void store_part_gone(struct real_store *store);
 
 /* ---- store_trip.c ------------------------------------------------------------------------------ */
 
-/* Runs all jobs of a trip, either on a thread of the pool or, with the store's landing, on the loop's thread. */
+/* Runs all jobs of a batch, either on a thread of the pool or, with `store->landing`, on the loop's thread. */
 void store_trip_run(struct store_trip *trip, struct store_landing *landing);
 void store_landing_close(struct store_landing *landing);
 

@@ -87,7 +87,7 @@ static int write_out(const struct disk *disk, struct store_file *file, struct rp
     return error;
 }
 
-/* Writes as much as the disk accepts. It is an error only if that is nothing. */
+/* Writes as much of the chunk as the disk accepts. The job fails only if no byte was written. */
 static void run_write(const struct disk *disk, struct store_job *job)
 {
     int error = write_out(disk, job->file, job->chunk, &job->taken_bytes);
@@ -339,7 +339,7 @@ static int read_block(const struct store_job *job, int fd, uint64_t offset_bytes
     return 0;
 }
 
-/* A small file is read at once, and then needs no trip for its bytes. */
+/* Reads a small file into memory when it is opened, so that later reads need no worker thread. */
 static int read_whole(const struct store_job *job, struct store_file *file)
 {
     struct rp_chunk chunk;

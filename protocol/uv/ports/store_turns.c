@@ -5,7 +5,7 @@
 #include "protocol/uv/ports/store_internal.h"
 
 #define LANDING_MS 10
-#define ROUNDS_MAX 16 /* of chained calls, before other work gets its turn */
+#define ROUNDS_MAX 16 /* rounds of chained store calls before yielding to the loop */
 
 void store_part_gone(struct real_store *store)
 {
@@ -80,7 +80,7 @@ static void take_ready(struct real_store *store, struct store_job *job, struct s
 static void send_trip(struct real_store *store, size_t job_max)
 {
     struct store_trip *trip = rp_allocate_zeroed(store->alloc, sizeof *trip);
-    RP_ASSERT(trip != NULL); /* as small as the jobs that were allocated for it */
+    RP_ASSERT(trip != NULL); /* no larger than the jobs, whose allocation succeeded */
     trip->store = store;
     trip->work.data = trip;
     bool has_long = false;

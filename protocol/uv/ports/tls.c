@@ -17,7 +17,7 @@ struct real_tls_context {
 
 struct real_tls {
     const struct rp_alloc *alloc;
-    SSL *ssl; /* owned; it owns the next two */
+    SSL *ssl; /* owned; owns the two BIOs below */
     BIO *received, *output;
     char reason[128];
 };
@@ -33,7 +33,7 @@ static int no_passphrase(char *text, int size, int is_writing, void *context)
     return 0;
 }
 
-/* The first error is the cause of the others. */
+/* Returns the text of the first error in OpenSSL's queue, which is the cause of the later ones. */
 static const char *first_reason(void)
 {
     unsigned long code = ERR_peek_error();

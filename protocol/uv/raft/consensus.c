@@ -35,7 +35,7 @@ struct lent_block {
 };
 
 struct real_consensus {
-    struct real_raft_disk disk; /* first member, so that its io leads back here */
+    struct real_raft_disk disk; /* first, so a raft_io pointer casts to this struct */
     const struct rp_alloc *alloc;
     struct rp_log_port log;
     void (*failed)(void *context);
@@ -51,7 +51,7 @@ struct real_consensus {
     void (*close_disk)(struct raft_io *io, raft_io_close_cb done);
     struct sent *sent_first, *sent_last;
     uv_check_t turn; /* runs after each turn of the loop */
-    bool is_closing; /* the host is closing it */
+    bool is_closing; /* real_consensus_close was called */
     bool is_io_closed, is_failure_told;
     uint64_t space_check_ms; /* when the next check is due, by the loop's clock */
 };
@@ -91,7 +91,7 @@ static void post(struct real_consensus *consensus, struct rp_raft_message *messa
     }
 }
 
-/* The library does not expect to be called back from within its call. */
+/* Runs libraft's send callbacks. They are deferred because libraft does not expect them from within io_send. */
 static void complete_sends(struct real_consensus *consensus, int status)
 {
     struct sent *sent = consensus->sent_first;
@@ -226,7 +226,7 @@ static void on_message(void *context, struct rp_raft_message *message)
 
 /* ---- Turns ------------------------------------------------------------------------------------ */
 
-/* The library repeats a write that lacks space without reporting it. */
+/* Warns of a full volume, because libraft silently retries a write that fails for lack of space. */
 static void check_space(struct real_consensus *consensus)
 {
     const struct real_raft_folder *folder = &consensus->disk.folder;
@@ -272,7 +272,7 @@ static int io_start(struct raft_io *io, unsigned tick_ms, raft_io_tick_cb tick,
     return status;
 }
 
-/* The library must release its sent messages before it releases its log. */
+/* Cancels pending sends first: libraft must release its sent messages before it releases its log. */
 static void io_close(struct raft_io *io, raft_io_close_cb done)
 {
     struct real_consensus *consensus = consensus_of(io);
@@ -292,11 +292,11 @@ static void tell_failure(struct real_consensus *consensus)
     consensus->is_failure_told = true;
     real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
     if (consensus->failed != NULL) {
-        consensus->failed(consensus->context); /* this may close the object */
+        consensus->failed(consensus->context); /* this may close `consensus` */
     }
 }
 
-/* The library may have been called back for its disk since the last turn. */
+/* Runs after each loop iteration, since disk callbacks may have changed libraft's state meanwhile. */
 static void on_turn(uv_check_t *turn)
 {
     struct real_consensus *consensus = turn->data;
@@ -344,7 +344,7 @@ static void on_turn_closed(uv_handle_t *handle)
     discard(consensus);
 }
 
-/* A graceful stop closes the io before the host closes us. */
+/* Frees `consensus` once its io is closed and real_consensus_close has run. A graceful stop closes the io first. */
 static void end_when_closed(struct real_consensus *consensus)
 {
     if (consensus->is_closing && consensus->is_io_closed) {

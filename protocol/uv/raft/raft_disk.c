@@ -12,7 +12,7 @@
 
 enum call_kind { CALL_APPEND, CALL_PUT, CALL_GET };
 
-/* A request of the library with its callback, and the request that replaces it towards the disk. */
+/* A disk request from libraft with its callback, and the wrapper request that we pass to libraft's disk backend. */
 struct disk_call {
     struct disk_call *previous, *next;
     struct real_raft_disk *disk;
@@ -137,7 +137,7 @@ static void end_get(const struct disk_call *call)
     }
 }
 
-/* On cancellation the library only releases its resources. */
+/* Ends a pending disk request at close. libraft's callback then only releases its resources. */
 static void cancel(struct disk_call *call)
 {
     switch (call->kind) {
@@ -148,7 +148,7 @@ static void cancel(struct disk_call *call)
     call_free(call);
 }
 
-/* Returns true if the call succeeded and may be reported to the library. Otherwise it waits for the close. */
+/* Returns true if the disk request succeeded and may be reported to libraft. A failed one stays pending until close. */
 static bool is_durable(struct disk_call *call, int status, const char *what)
 {
     struct real_raft_disk *disk = call->disk;
@@ -245,7 +245,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
     return 0;
 }
 
-/* All entries from that index on are about to be replaced. */
+/* Prepares to replace all log entries from `index` on, by lowering the durable index. Returns false on failure. */
 static bool begin_replacing(struct real_raft_disk *disk, uint64_t index)
 {
     for (struct disk_call *call = disk->first; call != NULL; call = call->next) {
@@ -317,7 +317,7 @@ static void on_got(struct raft_io_snapshot_get *request, struct raft_snapshot *s
     if (status == 0) {
         call->snapshot = snapshot;
     } else {
-        raft_free(snapshot); /* nothing in it was set */
+        raft_free(snapshot); /* the failed read left the snapshot's fields unset */
     }
     if (is_durable(call, status, "read a snapshot")) {
         call->get_done(call->get, call->snapshot, 0);

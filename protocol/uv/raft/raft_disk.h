@@ -19,9 +19,9 @@
 struct disk_call;
 
 struct real_raft_disk {
-    struct raft_io io;      /* for the bridge; first member, so that it leads back here */
+    struct raft_io io;      /* for the bridge; first, so its pointer casts to this struct */
     struct raft_io library; /* the library's own functions, which ours wrap */
-    struct raft_uv_transport transport; /* carries nothing */
+    struct raft_uv_transport transport; /* a stub that sends no messages */
     const struct rp_alloc *alloc;
     struct rp_random_port random;
     struct real_raft_folder folder;
@@ -37,7 +37,7 @@ struct real_raft_disk {
     void *context;
 };
 
-/* `path` is borrowed for good. Errors: RP_ERR_IO, RP_ERR_NOMEM; folder.note says why, and there is nothing to clear. */
+/* `path` must outlive `disk`. Errors: RP_ERR_IO, RP_ERR_NOMEM; folder.note says why, and there is nothing to clear. */
 RP_MUST_USE int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *alloc,
                                     uv_loop_t *loop, const char *path,
                                     struct rp_random_port random);

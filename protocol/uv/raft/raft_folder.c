@@ -19,7 +19,7 @@
 #define MEMBER_FORMAT "raft_id %016" PRIx64 "\nsession %" PRIu64 "\n"
 #define MEMBER_SCAN   "raft_id %16" SCNx64 "\nsession %" SCNu64
 #define MEMBER_BYTES  80
-/* The text has a fixed length, so that one write replaces it. */
+/* The file `synced` has a fixed length, so that one write replaces its content. */
 #define SYNCED_FORMAT "%020" PRIu64 "\n"
 #define SYNCED_BYTES  21
 
@@ -271,7 +271,7 @@ void real_raft_folder_lend_block(const struct real_raft_folder *folder)
 
 /* ---- Files of the library --------------------------------------------------------------------- */
 
-/* A closed part of the log is named by its first and its last index. */
+/* libraft names a closed log segment by its first and its last index. */
 static bool ends_before(const char *name, uint64_t index)
 {
     const size_t digit_count = 16;

@@ -34,7 +34,7 @@ void real_raft_folder_close(struct real_raft_folder *folder);
 
 /* Returns true if the volume has no room for another file of the log. */
 bool real_raft_folder_is_full(const struct real_raft_folder *folder);
-/* Reserves as much of that size as the volume has. Opening the folder releases the space. */
+/* Preallocates up to `size_bytes` in the file `reserve`. Opening the folder releases that space. */
 void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t size_bytes);
 /* Frees the disk block of the file `synced` until its next write, as a last resort when the folder has no reserve. */
 void real_raft_folder_lend_block(const struct real_raft_folder *folder);

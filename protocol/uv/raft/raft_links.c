@@ -4,7 +4,7 @@
 #include "protocol/uv/ports/log.h"
 #include "protocol/uv/raft/raft_transport_internal.h"
 
-/* Bytes that we wrote; the net port may keep them longer than we do. */
+/* Encoded message bytes. They are reference counted, because the net port may hold them longer than the link does. */
 struct text_block {
     struct rp_block block; /* must be the first member */
     struct rp_buffer buffer;
@@ -25,11 +25,11 @@ struct raft_link {
     struct raft_link *previous, *next;
     uint64_t raft_id;
     bool is_for_snapshots;
-    char *address; /* owned; the address of its connection */
+    char *address; /* owned; the address that the link dials */
     enum link_state state;
-    rp_conn conn;        /* 0 while it is idle */
+    rp_conn conn;        /* 0 while the link is idle */
     rp_time_ns since_ns; /* when its state began; if open, when bytes were last acknowledged */
-    uint64_t pushed_bytes, acked_bytes; /* since it was opened */
+    uint64_t pushed_bytes, acked_bytes; /* totals since the link was opened */
     struct real_raft_session session;
     size_t answer_bytes;
     struct outgoing *first, *last;
@@ -227,7 +227,7 @@ static void flush(struct real_raft_transport *transport, struct raft_link *link)
         if (link->sent_bytes == outgoing->size_bytes) {
             pop(transport->alloc, link);
         } else if (taken < rest.length_bytes) {
-            return; /* wait until it is writable */
+            return; /* wait until the connection is writable */
         }
     }
 }
@@ -324,7 +324,7 @@ static void link_free(struct real_raft_transport *transport, struct raft_link *l
     rp_release(transport->alloc, link);
 }
 
-/* Connects the link, since a member may return at another address. Returns false if it is not connected or dialling. */
+/* Dials if the link is idle or the member's address has changed. Returns false if not connected or dialling. */
 static bool lead_to(struct real_raft_transport *transport, struct raft_link *link,
                     struct rp_view address)
 {

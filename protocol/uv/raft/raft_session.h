@@ -39,7 +39,7 @@ void real_raft_greet(const struct real_raft_self *self, uint64_t target,
 /* Fills in the listener's answer to a greeting. Returns false if the greeting is for another member. */
 RP_MUST_USE bool real_raft_answer(const struct real_raft_self *self,
                                   struct real_raft_session *session);
-/* Fills in the dialler's proof after an answer. Returns false if the listener has not proved the secret. */
+/* Fills in the dialler's proof (a MAC). Returns false if the MAC in the listener's answer is invalid. */
 RP_MUST_USE bool real_raft_prove(const struct real_raft_self *self,
                                  struct real_raft_session *session);
 /* Returns true if the proof that the listener received is valid. */

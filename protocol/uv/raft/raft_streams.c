@@ -167,7 +167,7 @@ static bool is_welcome(struct real_raft_transport *transport, const struct raft_
            rp_raft_guard_take(&transport->guard, message);
 }
 
-/* The bytes of the snapshot move to the front of the memory that they came in. */
+/* Moves the snapshot's bytes to the front of the receive buffer, and hands that buffer over to libraft. */
 static bool receive_snapshot(struct real_raft_transport *transport, struct raft_stream *stream,
                              struct rp_raft_message *message)
 {
@@ -198,7 +198,7 @@ static bool take_message(struct real_raft_transport *transport, struct raft_stre
     }
     int error = rp_raft_message_decode(bytes, &message);
     if (error != 0) {
-        return error == RP_ERR_NOMEM; /* then only the message is lost */
+        return error == RP_ERR_NOMEM; /* out of memory: drop the message, keep the stream */
     }
     if (!is_welcome(transport, stream, &message)) {
         rp_raft_message_clear(&message);

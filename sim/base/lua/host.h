@@ -23,7 +23,7 @@ RP_MUST_USE int sim_lua_render(const char *module, const char *function, json_t 
 RP_MUST_USE int sim_lua_run(void (*body)(struct lua_State *lua, void *context), void *context,
                             struct sim_builder *error_out);
 
-/* These functions may raise a Lua error, so only a body may call them. */
+/* These functions may raise a Lua error, so call them only from the `body` of sim_lua_run. */
 void sim_lua_push_function(struct lua_State *lua, const char *module, const char *function);
 void sim_lua_push_json(struct lua_State *lua, json_t *value);
 /* Pops a value and returns it as JSON, which the caller owns. A table becomes an array if it is empty or a sequence,

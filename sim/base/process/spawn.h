@@ -10,7 +10,7 @@
 #define PROCESS_DISCARD (-1) /* /dev/null */
 
 /* A child that cannot run its program exits with one of these codes, as in a shell. */
-#define PROCESS_EXIT_SETUP_FAILED 126 /* It could not set its folder or streams. */
+#define PROCESS_EXIT_SETUP_FAILED 126 /* The child could not set its folder or streams. */
 #define PROCESS_EXIT_EXEC_FAILED  127
 
 struct process_spec {

@@ -20,7 +20,7 @@ static struct slot {
     char path[PATH_MAX];
 } slots[SLOT_COUNT];
 
-/* Follows no links. It lists folders without opendir, which allocates. */
+/* Removes a file or folder tree without following symlinks. It avoids opendir, which allocates. */
 static void remove_tree(int parent, const char *name)
 {
     if (strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || unlinkat(parent, name, 0) == 0) {

@@ -121,8 +121,8 @@ struct check_idle {
       struct rp_view sha256, const struct sim_content *content, bool is_by_node)                   \
     X(published, (pod, path, content), CHECK_FILE) /* follows `visible` if the node wrote it */    \
     X(vanished, (pod, path), CHECK_POD, struct rp_view path)                                       \
-    X(removed, (pod, path, content), CHECK_FILE) /* follows `vanished` if the node did it */       \
-    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* if a fault did it */       \
+    X(removed, (pod, path, content), CHECK_FILE) /* follows `vanished` if the node removed it */   \
+    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* a fault removed it */      \
     X(called, (pod, call, path), CHECK_POD, enum sim_store_call call, struct rp_view path)         \
     X(disk_restored, (pod), CHECK_POD)                                                             \
     X(allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                                  \
@@ -212,7 +212,7 @@ struct check_path {
     uint64_t owed_count; /* accepted announcements without an outcome */
     /* The pulls that had begun, and those that were waiting, when this path began to wait. */
     uint64_t begun_before, waiting_before;
-    uint64_t begun_max; /* its pull must begin before this many others have */
+    uint64_t begun_max; /* the path's pull must begin before this many other pulls have */
     struct check_pull *pulls;
     bool is_publishing;
     bool is_past_cancelling; /* the publication began on an uninterruptible disk */
@@ -223,14 +223,14 @@ struct check_path {
 struct check_damage {
     rp_time_ns at_ns;
     uint32_t rank;    /* order among the pod's damaged files, from 1; 0 if the file is intact */
-    bool is_by_crash; /* it happened while the pod was down after a kill */
+    bool is_by_crash; /* the damage happened while the pod was down after a kill */
     bool is_put;      /* the scenario put the file there */
-    bool is_earlier;  /* it happened before the current process began */
+    bool is_earlier;  /* the damage happened before the current process began */
 };
 
 /* Facts about the current process of a pod. All except `is_stopped` are reset when it ends. */
 struct check_process {
-    /* Every step of the node reads the first members, so they share a cache line. */
+    /* The first fields are read at every step of the node, so they are kept in one cache line. */
     rp_time_ns window_end_ns;         /* end of the current second of check_budget.c */
     uint64_t step_count, piece_count; /* steps and received chunks in that second */
     uint64_t received_bytes;
@@ -239,7 +239,7 @@ struct check_process {
     bool is_stop_asked, is_stopping, is_stopped;
     bool is_handing_over; /* the node is stopping but still serves its peers */
     bool has_barrier, is_walking, is_walked, is_ready, was_leader;
-    bool has_caught_up; /* the node is ready, or stale after it was */
+    bool has_caught_up; /* the node is ready, or was ready and became stale */
     uint64_t applied_index;
     uint64_t callback_count;      /* callbacks of the command that is being applied */
     struct check_numbered serves; /* the transfers that the node is serving */
@@ -247,7 +247,7 @@ struct check_process {
     uint64_t owed_count, begun_count, active_count, waiting_count, retry_count;
     /* Since when a worker has been idle although pulls are waiting, by check_clock, or 0. */
     rp_time_ns idle_ns;
-    rp_time_ns taken_ns; /* when no worker was last free for a retry, by check_clock */
+    rp_time_ns taken_ns; /* the last time that no worker was free for a retry, by check_clock */
 };
 
 struct check_pod {
@@ -307,7 +307,7 @@ void check_violate(struct check_pod *pod, enum sim_property property, const char
 /* Reports a violation by an earlier process of the pod, which ran as `release`. */
 void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
                       const char *what, const char *detail);
-/* Counts a check of the property that could have failed. */
+/* Counts, for coverage, that the property was checked in a situation where it could have failed. */
 static inline void check_reached(const struct check_pod *pod, enum sim_property property)
 {
     pod->checks->reach->checked[property] += !pod->checks->is_disabled[property];

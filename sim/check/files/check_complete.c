@@ -16,7 +16,7 @@ struct watch {
     struct watch *next;
     struct check_pod *pod; /* NULL for a new file, which any node may be missing */
     rp_time_ns due_ns;
-    rp_time_ns since_ns; /* since when every check found it fetchable, or RP_TIME_NEVER */
+    rp_time_ns since_ns; /* since when the file has been fetchable, or RP_TIME_NEVER */
     const struct sim_truth_file *file;
     uint64_t lsn; /* identifies the missing version */
 };

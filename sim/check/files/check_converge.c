@@ -111,7 +111,7 @@ static bool is_admitted_loss(struct check_pod *pod, const struct sim_truth_file 
     return damage_of(pod, file->path) == DAMAGE_FOUND && !has_holder(pod, file);
 }
 
-/* The disk has an earlier version, and no leader is possible that would let the node catch up. */
+/* The disk has an earlier version, and the node cannot catch up because no leader can be elected. */
 static bool cannot_know_better(struct check_pod *pod, const struct check_idle *idle,
                                const struct sim_truth_file *file, const struct sim_content *content)
 {

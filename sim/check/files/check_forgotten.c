@@ -44,7 +44,7 @@ static bool is_stranded(const struct check_pod *pod, const struct sim_version *v
     return version->undoing.cause != SIM_LOSS_NONE && strcmp(pod->config->role, "reader") == 0;
 }
 
-/* Flushes of the current process belong to registers-all. Files that the scenario put on the disk are ignored. */
+/* Skips flushes of the current process (property registers-all) and files that the scenario put on the disk. */
 static bool is_forgotten(struct check_pod *pod, const struct sim_version *version)
 {
     const bool *is_checked = pod->state[CHECK_FORGOTTEN];

@@ -7,7 +7,7 @@
 
 /* State for one process. */
 struct query_state {
-    bool is_due;          /* ask before the node's next step */
+    bool is_due;          /* query the node before its next step */
     uint64_t ready_index; /* the applied index when the node first became ready */
     uint32_t damage_rank; /* the pod's damage rank at that time */
 };
@@ -131,7 +131,7 @@ static void ask(struct check_pod *pod, struct rp_view prefix)
     }
 }
 
-/* Asks about all files, and then about the first one only. A gated node is not asked, because it would count a
+/* Queries all files, and then the first one only. A node that refuses queries is skipped, because it would count a
  * refused query. */
 static void on_query(struct check_pod *pod)
 {
@@ -157,8 +157,8 @@ static void on_step(struct check_pod *pod)
     }
 }
 
-/* The end of the walk is when the most files are missing. The node is in the middle of a step, so it is asked before
- * its next one. */
+/* The most files are missing when catch-up ends its manifest walk. The node is mid-step, so it is queried before
+ * its next step. */
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;

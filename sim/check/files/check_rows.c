@@ -108,7 +108,7 @@ static bool is_only_holder(struct check_pod *pod, struct rp_view path, const str
     return true;
 }
 
-/* behaviour.md 12.1: returns true if the file stands in for a merge output. This uses only the true state, because
+/* behaviour.md 12.1: returns true if queries read the file in place of a merge output. Uses only the true state, as
  * the node's manifest may be wrong. */
 static bool stands_in(struct check_pod *pod, struct rp_view path, const struct sim_content *content)
 {
@@ -212,7 +212,7 @@ static bool has_undone_source(const struct sim_version *version)
     return version->undoing.cause != SIM_LOSS_NONE;
 }
 
-/* A node of an older release applies any rewrite, whoever made it. */
+/* Reports a registered stale rewrite. A node of an older release applies any rewrite, whichever node made it. */
 static void check_rewrite(struct check_pod *pod, const struct sim_truth_file *file)
 {
     const struct sim_version *version = file->version;
@@ -227,7 +227,7 @@ static void check_rewrite(struct check_pod *pod, const struct sim_truth_file *fi
     }
 }
 
-/* When an output comes into force, all of its sources must still be current. */
+/* When a merge output takes effect, all of its sources must still be current. */
 static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);

@@ -15,7 +15,7 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
 bool check_flush_is_here(struct check_pod *pod, struct rp_view path);
 /* Returns true if registers-all requires the registration of the pod's flush. */
 bool check_flush_is_owed(struct check_pod *pod, struct rp_view path);
-/* Returns true if, in addition, no node has seen that registration and the pod's release retries until one does. */
+/* Returns true if the flush must be registered, no node has seen that, and the pod's release retries until one does. */
 bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path);
 
 bool check_reconcile_is_running(const struct check_pod *pod);

@@ -5,7 +5,7 @@
 #include "protocol/limits.h"
 #include "sim/check/common/checker.h"
 
-/* The leader gets this long to inform all other nodes. */
+/* The leader gets this long to inform all other nodes of a departure. */
 #define SPREAD_NS (30 * RP_NS_PER_S)
 
 /* State for one process: the leave notices that it accepted, and the peers that are silent. */

@@ -21,7 +21,7 @@ struct summary {
 /* The result of a command that was applied to the state of the previous outcome. */
 struct outcome {
     struct summary summary;
-    size_t change_end; /* end of its callbacks in the model's `changes` */
+    size_t change_end; /* end of the command's callbacks in the model's `changes` */
     bool is_refused;
     bool is_beginning; /* the model started from this state, without a command */
 };
@@ -40,9 +40,9 @@ struct histories {
 /* State for one process: the command that it is applying. */
 struct applying {
     bool is_open;
-    struct model_command command; /* its bytes are borrowed until it is applied */
+    struct model_command command; /* borrows its bytes until the command is applied */
     struct summary before;
-    struct model_change *callbacks; /* its callbacks so far */
+    struct model_change *callbacks; /* the command's callbacks so far */
     size_t callback_count, callback_max;
 };
 

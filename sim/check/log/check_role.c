@@ -12,7 +12,7 @@
 /* State for one process. */
 struct forwarded {
     bool is_open;             /* an accepted request has had no effect yet */
-    bool is_own;              /* the same for a proposal of the leader itself */
+    bool is_own;              /* the leader's own proposal has had no effect yet */
     rp_time_ns held_until_ns; /* until then the leader may still propose a deferred request */
     size_t sender_bytes;
     char sender[RP_ALIAS_BYTES_MAX]; /* no node has a longer name */
@@ -102,7 +102,7 @@ static void on_proposes(struct check_pod *pod, struct rp_view bytes)
     rp_command_release(command);
 }
 
-/* An answer ends the request. */
+/* Sending a response ends the forwarded request. */
 static void on_conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
     (void)conn, (void)bytes;

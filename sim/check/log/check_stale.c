@@ -34,7 +34,7 @@ struct staleness {
     struct removal *removals;
 };
 
-/* Returns 0 if the node has no bound. */
+/* Returns the node's max_staleness, or 0 if it has no such limit. */
 static rp_time_ns bound_of(const struct check_pod *pod)
 {
     return check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED ? pod->config->max_staleness_ns
@@ -68,7 +68,7 @@ static const struct sim_rows *missing_part(struct check_pod *pod, const struct s
 
 /* ---- Ready for too long ------------------------------------------------------------------------ */
 
-/* Rows are followed instead of files, so that a merge does not reset their age. */
+/* Tracks the oldest missing rows rather than files, so that a merge does not reset their age. */
 static void follow_rows(struct check_pod *pod, struct staleness *staleness)
 {
     const struct sim_truth_file *files[MISSING_MAX];
@@ -247,7 +247,7 @@ static void on_given_up(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-/* A file that was given up counts again once a peer sends bytes of it. */
+/* A file that the node gave up on counts as missing again once a peer sends bytes of it. */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness *staleness = pod->process_state[CHECK_STALE];

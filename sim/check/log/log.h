@@ -14,13 +14,13 @@ struct check_digest {
 const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index);
 /* Returns true if an honest node has the file, and is running or has only just gone down. */
 bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry);
-/* Judges a ready node that is about to become unready without stopping. */
+/* Checks that a ready node, which is about to become unready without stopping, has a valid reason. */
 void check_stale_unready(struct check_pod *pod);
 /* Records that a member may stand for election, because it won a pre-vote or the leader asked it to. */
 void check_log_called(struct check_pod *pod, uint64_t raft_id);
 /* Returns true if the logs of a majority are gone, and every absent voter stopped gracefully before its deadline. */
 bool check_consensus_is_lost_gracefully(const struct sim_checks *checks);
-/* Judges an observation of a pod with another cluster's volume. Returns true if no other checker may get it. */
+/* Checks an observation of a pod with another cluster's volume. Returns true to hide it from the other checkers. */
 bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen);
 
 #endif

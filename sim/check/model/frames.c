@@ -35,7 +35,7 @@ static struct rp_view cut_front(struct rp_view *input, size_t length_bytes)
     return front;
 }
 
-/* Moves input to `begun` until it has that size. Returns false if the input ends first. */
+/* Moves input into the buffer `begun` until that holds `size_bytes`. Returns false if the input ends first. */
 static bool fill(struct rp_buffer *begun, struct rp_view *input, size_t size_bytes)
 {
     if (begun->length_bytes < size_bytes && input->length_bytes > 0) {

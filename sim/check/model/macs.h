@@ -10,7 +10,7 @@
 struct check_signer {
     const struct rp_alloc *alloc; /* borrowed; provides scratch memory */
     struct rp_view secret, cluster;
-    struct rp_view addressee; /* only second MACs cover it */
+    struct rp_view addressee; /* signed only by CHECK_MAC_SECOND */
 };
 
 enum check_mac { CHECK_MAC_FIRST, CHECK_MAC_SECOND };

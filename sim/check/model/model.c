@@ -144,7 +144,7 @@ static bool has_named(const struct model *model, const struct sim_path *source,
     return file->is_registered && file->successor == output;
 }
 
-/* behaviour.md 1.8: a source no longer counts for its output, and an output releases its sources. */
+/* behaviour.md 1.8: unlinks a merge source from its output, or a merge output from its sources. */
 static void leave_merge(const struct step *step, const struct sim_path *path)
 {
     struct model *model = step->model;
@@ -180,7 +180,7 @@ static void retire(const struct step *step, const struct sim_path *path)
     }
 }
 
-/* `successor` may be NULL. */
+/* Deletes a file. `successor` is the merge output that replaces it, or NULL. */
 static void delete_file(const struct step *step, const struct sim_path *path,
                         const struct sim_path *successor)
 {
@@ -202,7 +202,7 @@ static bool is_former(const struct model_file *file, uint64_t registration)
     return former != NULL;
 }
 
-/* Returns the reason to refuse that the model remembers. If the model's history has gaps, the node's verdict is
+/* Returns true if the model's history requires a refusal. If the model's history has gaps, the node's verdict is
  * trusted instead. */
 static bool is_refused_by_history(const struct step *step, bool is_remembered)
 {
@@ -243,7 +243,7 @@ static bool is_stale_rewrite(const struct step *step, const struct model_file *f
            is_refused_by_history(step, former != NULL);
 }
 
-/* behaviour.md 1.8: a merge output may neither hide a file in force, nor repeat a former registration. */
+/* behaviour.md 1.8: a merge output may neither hide a live file, nor repeat a former registration. */
 static bool may_wait(const struct step *step, const struct model_file *file, uint64_t registration)
 {
     bool is_in_force = file->is_registered && file->awaited_count == 0;
@@ -315,7 +315,7 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
 
 /* ---- Deletions and merges --------------------------------------------------------------------- */
 
-/* An empty hash stands for any version. */
+/* An empty `sha256` matches any registered version. */
 static bool is_version(const struct model_file *file, struct rp_view sha256)
 {
     return file->is_registered &&
@@ -416,7 +416,7 @@ static bool apply_operation(const struct step *step, const struct rp_command_env
     }
 }
 
-/* Merges come into force after the last operation, so a finished merge never needs a rollback. */
+/* Merges take effect after the last operation, so a finished merge never needs a rollback. */
 static bool apply_operations(const struct step *step, const struct rp_command_envelope *operations,
                              size_t count)
 {

@@ -17,11 +17,11 @@
 
 struct model_rules {
     uint8_t type_max;     /* the release knows the command types from 1 to this one */
-    bool has_barriers;    /* it also knows the barrier command */
+    bool has_barriers;    /* the release knows the barrier command */
     bool checks_paths;    /* if false, any non-empty path is valid */
     bool wants_canonical; /* paths must be canonical and contain a slash */
     bool checks_content;  /* hashes and sizes are validated */
-    bool has_merges;      /* it tracks merges and remembers deletions */
+    bool has_merges;      /* the release tracks merges and remembers deletions */
 };
 const struct model_rules *model_rules_of(enum rp_release release);
 
@@ -30,7 +30,7 @@ const char *model_flaw(const struct model_rules *rules, const struct rp_file_rec
 
 /* ---- State ------------------------------------------------------------------------------------ */
 
-/* Hashes that stand for an entry. */
+/* Hashes of a manifest entry's fields, compared in place of its strings. */
 struct model_version {
     uint64_t sha256;
     uint64_t registration; /* covers hash, origin and creation time (behaviour.md 2) */
@@ -47,7 +47,8 @@ struct model_file {
     uint64_t deleted_index; /* log index of a remembered deletion, or 0 */
     /* A merge output waits for `awaited_count` sources, of which `named_count` have named it. Other files have 0. */
     uint64_t awaited_count, named_count;
-    const struct sim_path *successor;   /* the output that it has named, or that replaced it */
+    const struct sim_path
+        *successor; /* the merge output that this file names, or that replaced it */
     const struct model_former *formers; /* registrations that were replaced or deleted */
 };
 
@@ -64,7 +65,7 @@ struct model_nodes {
     uint64_t changed_index;
 };
 
-/* A callback that a command causes. */
+/* A manifest callback that applying a command is expected to cause. */
 struct model_change {
     enum rp_observation_kind kind;
     uint32_t path; /* the path's number */
@@ -92,7 +93,7 @@ struct model {
     struct model_nodes nodes;
     struct model_counts counts;
     bool has_gaps; /* the model started from a manifest without knowing its past */
-    /* The files that have named an output since the last moment when no output was waiting. */
+    /* Merge sources that have named their output since the last moment when no merge output was waiting. */
     const struct sim_path **sources;
     struct model_change *changes; /* the callbacks of all commands so far, in order */
     struct model_touch *touches;  /* the rollback log of the last command */
@@ -108,7 +109,7 @@ struct model {
 struct model_command {
     uint64_t index;
     struct rp_view bytes;
-    /* The node's verdict is used only if the model's depends on history that it does not remember. */
+    /* Whether the node refused the command. Used only if the model lacks the history to decide that itself. */
     bool is_refused_by_node;
 };
 
@@ -122,7 +123,7 @@ const struct model_file *model_file(const struct model *model, const struct sim_
 /* Returns true if the model remembers exactly the deletions and former registrations that a manifest does. */
 bool model_remembers(const struct model *model);
 
-/* Empties the model, so that it can be filled from a manifest in which no output waits. */
+/* Empties the model, so that it can be filled from a manifest in which no merge output waits for sources. */
 void model_reset(struct model *model);
 void model_take_file(struct model *model, const struct rp_file_entry *entry);
 

@@ -23,7 +23,7 @@ struct model_node model_node_of(const struct rp_node_record *record)
                                .born_index = record->born_index};
 }
 
-/* Updates a known node in place, so that the roles keep pointing to it. */
+/* Updates a known node in place, so that primary_writer and active_compactor keep pointing to it. */
 void model_take_node(struct model *model, const struct rp_node_record *record)
 {
     struct model_node *node = rp_table_get(&model->nodes.by_id, record->id);

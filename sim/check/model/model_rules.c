@@ -1,5 +1,5 @@
-/* The rules by which each release admits entries to its manifest (behaviour.md 1.1, 1.4). They do not use the table
- * of traits, because that is under test too. */
+/* The rules by which each release admits entries to its manifest (behaviour.md 1.1, 1.4). They do not use the
+ * releases' table of traits (struct rp_traits), because that table is under test too. */
 #include "sim/check/model/model.h"
 
 #include <string.h>

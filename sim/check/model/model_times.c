@@ -78,7 +78,7 @@ static int32_t take_clock(struct reader *reader)
     return (hours * 60 + take_number(reader)) * 60;
 }
 
-/* An omitted time keeps its value. */
+/* Parses an RFC 3339 timestamp. An empty text leaves `time` unchanged. */
 static void read_time(struct rp_view text, struct rp_wall_time *time)
 {
     if (text.length_bytes == 0) {

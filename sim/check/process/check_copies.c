@@ -9,7 +9,7 @@
 #define IDLE_MAX_NS (20 * RP_NS_PER_S)
 /* Peers learn within this time that a process is stopping or has ended. */
 #define NOTICE_NS (10 * RP_NS_PER_S)
-/* A node waits three minutes for a second copy before it makes room; its clock may run fast. */
+/* A node waits three minutes for a second copy before it frees disk space; its clock may run fast. */
 #define ROOM_WAIT_NS (150 * RP_NS_PER_S)
 
 static bool is_shown(struct check_pod *pod, const struct sim_version *version)
@@ -50,7 +50,7 @@ struct stop {
     bool has_given_time;  /* the handover lasted until verified_ns */
     bool was_stranded;    /* the result of is_stranded at the deadline */
     bool had_taker;       /* when the stop began, a peer could take the files */
-    bool has_lost_a_peer; /* a peer that may have vouched for copies has ended since */
+    bool has_lost_a_peer; /* a peer that may have confirmed copies has ended since */
 };
 
 static bool hands_over(const struct check_pod *pod)
@@ -100,7 +100,7 @@ static unsigned weigh_damage(const struct check_pod *other, const struct sim_row
     return weight;
 }
 
-/* A node that hands over may not rely on a peer whose stop began first. */
+/* A stopping node that hands over its files may not count copies on a peer whose stop began first. */
 static bool may_leave_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct stop *stop = pod->process_state[CHECK_COPIES];
@@ -189,7 +189,7 @@ static bool is_cluster_free(struct check_pod *pod)
            sim_recover_has_joined_taker(world, pod->pod);
 }
 
-/* Heartbeats serve as the clock: a fault between two of them only delays a fetch. */
+/* Samples at each heartbeat whether the handover is blocked. A fault between two samples only delays a fetch. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct stop *stop = pod->process_state[CHECK_COPIES];
@@ -207,7 +207,7 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     stop->busy_ns = seen->value > 0 ? check_now(pod->checks) : stop->busy_ns;
 }
 
-/* The deadline is no excuse if nothing was in the way and nothing was transferred for a long time before it. */
+/* Reaching the handover deadline excuses no loss if the handover was unblocked but idle long before it. */
 static bool has_waited_idly(const struct check_pod *pod)
 {
     const struct stop *stop = pod->process_state[CHECK_COPIES];
@@ -331,12 +331,12 @@ static bool is_known_to_stop(const struct check_pod *pod)
            check_now(pod->checks) > stop->began_ns + NOTICE_NS;
 }
 
-/* behaviour.md 12.1: the node has removed a stand-in, which was merged at `merged_ns`. */
+/* behaviour.md 12.1: to free space, the node has removed a merge source, which was merged at `merged_ns`. */
 static void check_room_made(struct check_pod *pod, const struct sim_rows *rows, struct rp_view path,
                             rp_time_ns merged_ns)
 {
     size_t peer_count = 0, holder_count = 0;
-    /* Arc's compactors delete their inputs without naming the output, so these are not stand-ins. */
+    /* Arc's compactors delete their inputs without naming the merge output, so this rule does not apply. */
     if (!hands_over(pod) || rp_manifest_replaced(check_manifest_of(pod), path) == NULL ||
         !sim_rows_are_owed(rows) || may_have_copy(pod, rows)) {
         return;

@@ -1,5 +1,5 @@
 /* Checks no-leaks on idle and stopped nodes. Also checks atomic-publish for their staging files, and
- * outcome-accounting for their announcements. */
+ * outcome-accounting for the downloads that they accepted. */
 #include "sim/check/wire/wire.h"
 
 /* State for a pod, across its processes. */

@@ -44,7 +44,7 @@ static void compare_files(struct check_pod *pod, const struct rp_node_tally *tal
     }
 }
 
-/* behaviour.md 9.2: `current` knows only itself and the nodes in the log. Exceeding the registry's limit is left to
+/* behaviour.md 9.2: `current` knows only itself and the nodes in the log. Exceeding the peer limit is left to
  * bounded-state. */
 static void compare_peers(struct check_pod *pod, size_t peer_count)
 {
@@ -84,7 +84,7 @@ static void process_ends(struct check_pod *pod, bool is_crash)
     }
 }
 
-/* The slots are full only briefly, so they are checked at each heartbeat. */
+/* Connections and partial files reach their limits only briefly, so the limits are checked at each heartbeat. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);

@@ -1,7 +1,7 @@
 /* Checks the bytes that a node sends in answer to an accepted fetch request: ack-code-fixed, exact-stream and
  * every-wait-bounded.
  *
- * Only releases that send exactly what they announce are judged. The others send whatever is on their disk. */
+ * Only releases that send exactly what their ack announces are checked. The others send whatever is on their disk. */
 #include "protocol/replication/fetch_server.h"
 #include "sim/check/common/checker.h"
 #include "sim/check/model/ack.h"
@@ -29,7 +29,7 @@ struct answer {
 struct answers {
     struct check_numbered conns; /* struct answer */
     uint64_t receiving;          /* the connection that received bytes last */
-    /* The node's latest decision, whose ack it sends next. */
+    /* The node's latest decision to refuse or serve a fetch. The next ack that it sends must match. */
     enum rp_serve_refusal refusal;
     struct body granted;
 };
@@ -170,7 +170,7 @@ static bool is_next_piece(const struct body *body, const struct sim_content *sto
     return is_next;
 }
 
-/* A node cannot know of damage, and keeps reading an object that was unlinked. So the bytes must match the file only
+/* A node cannot know of disk damage, and keeps reading an unlinked object. So the bytes must match the file only
  * while its object is intact and still in place. */
 static void check_piece(struct check_pod *pod, const struct body *body, struct rp_chunk bytes)
 {

@@ -139,7 +139,7 @@ static enum check_ack_says classify_ack(const struct check_pull *pull,
     return is_as_asked ? CHECK_ACK_AS_ASKED : CHECK_ACK_OTHERWISE;
 }
 
-/* Nearly all acks grant a whole file among honest nodes, or refuse with a code. Reading these would slow every run. */
+/* Most acks grant a whole file among honest nodes, or refuse with a code. Decoding these would slow every run. */
 static bool is_ordinary(const struct check_pod *pod, const struct check_pull *pull,
                         const struct rp_observation *seen)
 {

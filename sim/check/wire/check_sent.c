@@ -32,7 +32,7 @@ static const struct kind {
 };
 
 /* State for one process: the addressee of the last request that had one, because the frame does not name it. The
- * cluster's state is the set of frame forms that were already checked. */
+ * cluster's state is the set of (release, type, length) combinations that were already checked. */
 struct addressed {
     char nonce[NONCE_HEX];
     struct rp_buffer addressee;

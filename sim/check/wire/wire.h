@@ -5,17 +5,17 @@
 #include "sim/check/common/checker.h"
 #include "sim/check/model/macs.h"
 
-/* Records that the leave notice that the node is judging comes from an earlier process of a member that has rejoined. */
+/* Records that the leave notice being validated comes from an earlier process of a member that has rejoined. */
 void check_message_late_leave(struct check_pod *pod);
-/* Judges the open connections of an idle node. */
+/* Checks the open connections of an idle node. */
 void check_message_idle(struct check_pod *pod);
-/* Returns the frame of the request that the node has just judged, or NULL unless it arrived alone and in one piece. */
+/* Returns the frame of the request that the node has just validated, or NULL unless it arrived alone and whole. */
 const struct check_frame *check_message_judged(struct check_pod *pod);
 
 /* The connections that are open at the node's network port. */
 struct check_census {
     size_t open_count, inbound_count;
-    size_t fetch_count;    /* inbound, with a fetch request that was judged */
+    size_t fetch_count;    /* inbound, with a fetch request that was accepted or refused */
     size_t exchange_count; /* outbound, with a join, heartbeat or leave notice */
     size_t silent_count;   /* outbound, without a first frame so far */
 };

@@ -22,7 +22,7 @@ static struct {
 } given = {.data = "."};
 static struct calibration measured;
 
-/* The parameter that each quantity becomes. */
+/* The scenario parameter that each measured quantity sets. */
 static const struct {
     const char *name, *about;
     enum { RATE, RANGE, DURATION } kind;

@@ -31,7 +31,7 @@ static json_t *item_json(size_t index)
                      "section", item->section, "claim", item->claim);
 }
 
-/* Prints the items, and the releases that are known to fail them. */
+/* Prints the conformance test items, and the releases that are known to fail them. */
 static void print_catalogue(void)
 {
     const size_t count = given.listen != NULL ? conform_listen_count() : conform_count();
@@ -55,7 +55,7 @@ struct results {
     size_t counts[CONFORM_VERDICT_COUNT];
 };
 
-/* Adds the result of the next item. In text form it is printed at once. */
+/* Adds the result of the next item. Without --json the result is printed at once. */
 static void add_result(void *context, size_t index, const struct conform_result *result)
 {
     struct results *results = context;

@@ -10,13 +10,13 @@
 
 static const char *database = "default", *measurement = "files";
 
-/* Prints the reason why a file cannot be used, unless it is NULL. */
+/* Returns true if `reason` is NULL. Otherwise prints it as the file's error and returns false. */
 static bool is_usable(const struct live_file *file, const char *reason)
 {
     return reason == NULL || cli_refuse("%s: %s", file->name, reason);
 }
 
-/* After the barrier of the first file, the node knows all files of earlier commands. */
+/* Only the first file needs a Raft barrier: after it, the node knows all files of earlier commands. */
 static int send_file(const struct live_file *file, bool is_first)
 {
     const struct live_signed_request request = {.subject = file->name,
@@ -64,7 +64,7 @@ static bool has_unique_name(json_t *owners, const struct live_file *file)
     return true;
 }
 
-/* Reports every file that is wrong. */
+/* Prints an error for every file that cannot be flushed. Returns true if there is none. */
 static bool check_files(void)
 {
     json_t *owners = json_object(); /* maps a base name to the first file that has it */

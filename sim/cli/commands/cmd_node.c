@@ -98,7 +98,7 @@ static int run(struct rp_config *config)
         .drill = given.faults_path != NULL ? &drill : NULL,
         .drill_seed = given.has_faults_seed ? given.faults_seed : random_seed(),
     };
-    /* The drill is read first, so that an error in it does not start a node. */
+    /* Read the --faults script first, so that no node starts if the script has an error. */
     char text[SCRIPT_TEXT_MAX] = "out of memory";
     if (spec.drill != NULL &&
         script_drill_read(given.faults_path, spec.drill_seed, stderr, &drill, text) != 0) {

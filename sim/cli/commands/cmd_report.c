@@ -96,7 +96,7 @@ static bool check_options(void)
 
 static double began_s, shown_s;
 
-/* Traces of real clusters may be large. */
+/* Shows the progress of reading traces, because those of real clusters may be large. */
 static void show_progress(void *context, double share)
 {
     (void)context;
@@ -161,7 +161,7 @@ static bool write_pages(const struct many_report *report, const struct search_re
     return cli_folder_commit(&folder);
 }
 
-/* Returns an exit code. */
+/* Writes the report's pages and plots to the --out folder. Returns an exit code. */
 static int write_folder(const struct many_report *report)
 {
     struct search_reruns reruns = {cli_data_path("reports/plots"), cli_default_jobs(64),

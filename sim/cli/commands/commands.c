@@ -4,7 +4,7 @@
 
 #include "sim/cli/views/view.h"
 
-/* Each cmd_NAME.c defines its record. */
+/* Each cmd_NAME.c defines the struct cli_command of its command. */
 extern const struct cli_command cli_run_command, cli_sweep_command, cli_report_command,
     cli_explain_command, cli_shrink_command, cli_import_k8s_command, cli_list_command,
     cli_describe_command, cli_matrix_command, cli_diff_command, cli_merge_command, cli_fuzz_command,
@@ -42,7 +42,7 @@ const struct cli_command *cli_command_find(const char *name)
     return cli_commands[i];
 }
 
-/* Returns the record in the form that help.lua describes. */
+/* Returns the command's description in the JSON form that help.lua describes. */
 static json_t *command_json(const struct cli_command *command)
 {
     json_t *rows = json_array();

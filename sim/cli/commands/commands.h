@@ -4,7 +4,7 @@
 
 #include "sim/cli/common/options.h"
 
-/* The list ends with NULL. */
+/* All commands of the program. The list ends with NULL. */
 extern const struct cli_command *const cli_commands[];
 /* Returns NULL for an unknown name. */
 const struct cli_command *cli_command_find(const char *name);
@@ -19,7 +19,7 @@ void cli_print_manual(void);
 
 /* Prints what may follow the words of a command line (complete.c). */
 void cli_complete(int word_count, char **words);
-/* These functions print candidates, for use in the tables. */
+/* These functions print shell completion candidates. Option tables use them as `complete` callbacks. */
 void cli_complete_files(void);
 void cli_complete_folders(void);
 void cli_complete_lua_files(void);

@@ -152,7 +152,7 @@ static void put_values(const struct cli_option *row, int word_count, char **word
     }
 }
 
-/* Prints the rows that are options, or else those that are first arguments. Returns false if there are none. */
+/* Prints the command's options if `are_options`, else its possible first arguments. Returns false if it has none. */
 static bool put_rows(const struct cli_command *command, bool are_options)
 {
     bool has_rows = false;

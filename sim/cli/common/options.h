@@ -31,12 +31,12 @@ struct cli_option {
     const char *help;
     const char *prose; /* A row with prose is not an option: help prints the text unchanged. */
 
-    /* These targets record the option, and may accompany one of the targets below. */
+    /* These variables receive the option unconverted. They may be combined with one of the variables below. */
     bool *flag;
     const char **text, **file, **folder; /* The last two also complete paths. */
     struct cli_words *list;
 
-    /* These targets check and convert the value. */
+    /* These variables receive the option's value after it is validated and converted. */
     uint64_t *number;
     uint32_t *count;
     uint64_t min, max; /* The limits of a number or count. A `max` of zero means 2^64-1. */
@@ -49,7 +49,7 @@ struct cli_option {
     /* Converts any other value. A flag passes its name. Returns false after printing an error. */
     bool (*take)(const char *value);
 
-    /* These members add to the completions that follow from the target. */
+    /* These members add shell completions to those that the type of the option's variable implies. */
     const char *suggestions; /* words, separated by spaces */
     void (*complete)(void);
 };
@@ -68,7 +68,7 @@ struct cli_command {
     const char *epilogue; /* exit codes and examples */
     int help_column;      /* where the help of options starts; zero means 23 */
 
-    /* Arguments other than options go to one of these. With neither, they are an error. */
+    /* Positional arguments go to `words` or to `take_word`. With neither, they are an error. */
     struct cli_words *words;
     bool (*take_word)(const char *word); /* Returns false after printing an error. */
     void (*complete_first)(void);        /* If set, completes the first such argument. */
@@ -94,7 +94,7 @@ static inline bool cli_option_is_end(const struct cli_option *row)
     return row->name == NULL && row->prose == NULL;
 }
 
-/* These functions serve `take` callbacks. Each returns false after printing an error. */
+/* Helpers for the `take` callbacks of options. Each returns false after printing an error. */
 bool cli_take_number(const char *name, const char *value, uint64_t min, uint64_t max,
                      uint64_t *number_out);
 bool cli_take_seconds(const char *name, const char *value, double *seconds_out);

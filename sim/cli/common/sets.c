@@ -21,8 +21,8 @@
 
 /* One option, or one key of a file. All texts are owned, and NULL if absent. */
 struct cli_set {
-    const char *text;     /* the set as replisim's own implementation reads it */
-    const char *arc_text; /* the set as Arc reads it */
+    const char *text;     /* the setting as replisim's own implementation reads it */
+    const char *arc_text; /* the setting as Arc reads it */
     const char *warning;  /* how Arc's reading differs */
     const char *refusal;  /* why replisim's own implementation does not take the value */
     bool is_from_file, is_warning_for_all;
@@ -76,7 +76,7 @@ static bool read_file(const char *option, const char *path, const char *example,
 
 /* ---- --set --------------------------------------------------------------------------------------- */
 
-/* Adds an assignment as if it were given by itself. */
+/* Adds one entry of a TOML file as if it were given as --set KEY=VALUE. */
 static int add_entry(void *context, const struct rp_toml_entry *entry, char note_out[160])
 {
     char text[PAIR_BYTES_MAX];
@@ -113,7 +113,7 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
 
 /* ---- --config ---------------------------------------------------------------------------------- */
 
-/* A file that is read for the nodes of a simulation. */
+/* The state of reading a --config file for the nodes of a simulation. */
 struct reading {
     const char *path;
     struct cli_sets *sets;
@@ -136,7 +136,7 @@ static void format_remark(const struct reading *reading, uint32_t line, const ch
     }
 }
 
-/* Keeps both readings of the value, since the release is not known before the scenario is read. */
+/* Stores the value as replisim and as Arc parse it, since the release is unknown until the scenario is read. */
 static int take_key(void *context, const char *key, const struct rp_toml_entry *entry,
                     char note_out[160])
 {
@@ -246,7 +246,7 @@ bool cli_settings_apply(const struct live_settings *settings, struct rp_config *
     return live_secrets_read(config, &error) || cli_refuse_with(&error);
 }
 
-/* ---- Choosing between the two readings --------------------------------------------------------- */
+/* ---- Choosing replisim's or Arc's parsed value ------------------------------------------------- */
 
 /* A summary of what the scenarios of a command declare. */
 struct survey {

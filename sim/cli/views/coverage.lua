@@ -1,4 +1,4 @@
--- Prints the coverage of a sweep: the floors of --reach, and which faults met which protocol states.
+-- Prints the coverage of a sweep: the minimum counts of --reach, and which faults occurred in which protocol states.
 local terminal = require "sim.cli.views.terminal"
 local coverage = {}
 

@@ -86,7 +86,7 @@ function explain.text(out, explanation)
   out.line("repeat: replisim run %s", explanation.arguments.text)
 end
 
---- Prints the text and suggests a command: first the page, then a small scenario, unless this one is small.
+--- Prints the text and suggests a command: first to write the page, then to shrink the scenario if it can shrink.
 ---@param out terminal.Output
 ---@param explanation explain.Document
 function explain.summary(out, explanation)

@@ -56,7 +56,7 @@ local function list_runs(runs, total, describe)
   end)) .. (total > #runs and ("and %d more\n"):format(total - #runs) or "")
 end
 
---- `why` describes the first cause of a run.
+--- Returns one line for each cause of a failed run. `run.why` describes the first cause.
 local function describe_failure(run)
   local lines = {}
   for _, cause in pairs(run.causes) do

@@ -133,7 +133,7 @@ local function print_violations(out, violations)
   end
 end
 
---- Prints the next commands for each failed property, because each may have its own cause.
+--- Prints the `explain` and `shrink` commands for each failed property, because each may have its own cause.
 local function print_next_commands(out, result)
   local groups = terminal.group(result.violations, function(violation)
     return not violation.tolerated and violation.property

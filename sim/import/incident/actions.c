@@ -87,7 +87,7 @@ static struct incident_step *stop(struct tracker *tracker, struct incident_step 
         step->object->facts != NULL ? step->object->facts : workload->facts;
     int64_t grace_s = facts == NULL ? INCIDENT_GRACE_S : facts->grace_s;
     grace_s = step->type == INCIDENT_EVICTED ? 0 : grace_s;
-    /* An implied stop is placed at its latest time already. */
+    /* An inferred stop already has its latest possible time, so no preStop delay is added to it. */
     const bool has_hook = facts != NULL && facts->has_pre_stop && tracker->is_running &&
                           step == tracker->member->steps.items[tracker->index];
     const int64_t hook_s = has_hook ? import_min(facts->pre_stop_s, grace_s) : 0;
@@ -274,7 +274,7 @@ static void follow(struct tracker *tracker, struct incident_step *step)
     }
 }
 
-/* Within a second an exit comes before a start, unless there was nothing to end. */
+/* Within one second a container's exit sorts before its start. Swaps them if the container was not running. */
 static void put_start_first(const struct tracker *tracker)
 {
     struct incident_step **steps = tracker->member->steps.items + tracker->index;
@@ -307,7 +307,7 @@ static bool finish(struct tracker *tracker, bool has_higher)
     }
     if (tracker->is_node && !tracker->is_running && is_wanted) {
         tracker->is_new_pod = tracker->is_new_pod || tracker->deletion != NULL;
-        /* A stop gets all its grace, so that no kill is invented. */
+        /* Restart only after the stop's whole grace period, so that the scenario does not invent a kill. */
         int64_t back_s = tracker->incident->end_s + INCIDENT_BACK_OFF_S;
         back_s = tracker->is_stopping ? import_max(back_s, tracker->stopped_s) : back_s;
         run_again(tracker, add_implied(tracker, INCIDENT_RECOVERED, "comes back", back_s));
@@ -356,7 +356,7 @@ static bool has_started_since(const struct incident_member *member,
     return false;
 }
 
-/* If a Deployment has a claim, each new pod takes it over from a deleted one. */
+/* If a Deployment has a PersistentVolumeClaim, each new pod takes it over from a deleted pod. */
 static void pass_on_claims(struct incident *incident)
 {
     for (size_t index = 0; index < incident->steps.count; index += 1) {

@@ -92,7 +92,7 @@ struct incident_object {
     size_t routine_event_count;
     int64_t first_s; /* the earliest time at which it is known to exist */
     int64_t born_s;  /* when a pod was created or scheduled */
-    size_t number;   /* its position in the files */
+    size_t number;   /* the object's position in the input files */
     size_t rank;     /* its position among the pods of its name, oldest first */
 };
 typedef SIM_ARRAY(struct incident_object *) incident_objects;
@@ -120,7 +120,7 @@ struct incident_step {
     enum incident_type type;
     const char *reason;
     const struct incident_object *object;
-    size_t number; /* its position in the order of creation */
+    size_t number; /* the step's position in the order of creation */
     bool is_estimated, is_from_status;
     bool is_late; /* a BackOff that may have been reported before, for the same crash */
     /* actions.c sets the remaining members. */
@@ -159,7 +159,7 @@ struct incident {
     const char *pods_file;       /* the file that has Pod objects, or NULL */
     struct import_source source; /* describes the file of events */
     struct rp_table objects;
-    /* These belong to the cluster, as opposed to other applications. */
+    /* Workloads and pods of the database cluster; other applications are excluded. */
     SIM_ARRAY(struct incident_workload *) workloads;
     incident_members members;
     incident_members nodes; /* the simulated members, in the order in which they start */
@@ -172,7 +172,7 @@ struct incident {
     int64_t begin_s, end_s;   /* time 0 of the scenario, and its last event */
 };
 
-/* The stages that have a result return false if the job has failed. */
+/* The stages of the import, in order. Those that return bool return false if the import has failed. */
 bool incident_read(struct incident *incident, const struct import_file *events,
                    const struct import_file *pods);
 bool incident_find_members(struct incident *incident);

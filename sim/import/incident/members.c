@@ -1,4 +1,4 @@
-/* Groups pods into members and workloads, and selects those of the cluster. It goes by their names, because the events
+/* Groups pods into members and workloads, and selects those of the cluster. It uses pod names, because the events
  * of a deleted pod do not name its owner. */
 #include <stdlib.h>
 
@@ -134,7 +134,7 @@ static void distribute(struct import_job *job, struct incident_object *unknown,
         struct incident_object *owner = pod_at(record, pods, count, unknown);
         *IMPORT_APPEND(job, owner->records) = record;
         owner->host = owner->host == NULL ? unknown->host : owner->host;
-        /* The events may go on with a successor, which only their order reveals. */
+        /* Later events without a uid may belong to the deleted pod's successor; only their order shows that. */
         owner->is_ambiguous |= record->type == INCIDENT_STOPPED;
     }
     for (size_t index = 0; index < unknown->images.count; index += 1) {
@@ -147,7 +147,7 @@ static void distribute(struct import_job *job, struct incident_object *unknown,
         first->routine_event_count += unknown->routine_event_count;
         unknown->routine_event_count = 0;
     } else if (unknown->born_s >= first->born_s) {
-        unknown->born_s = 0; /* That time belongs to a later pod. */
+        unknown->born_s = 0; /* This creation time belongs to a later pod. */
     }
 }
 
@@ -227,7 +227,7 @@ static import_workloads find_workloads(const struct incident *incident)
     return workloads;
 }
 
-/* Events name no image for pods that were not restarted, which must not separate `arc` from `arc-reader`. */
+/* Events name no image for pods that were not restarted, so `arc` and `arc-reader` share has_node_image. */
 static void share_node_image(struct import_job *job, const import_workloads *workloads)
 {
     struct rp_table applications = import_new_table(job);

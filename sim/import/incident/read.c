@@ -43,7 +43,7 @@ static const struct rule {
     {"Node", "NodeHasNoDiskPressure NodeHasSufficientMemory", "", INCIDENT_ROUTINE, NULL},
     {"Node", "NodeHasSufficientPID NodeAllocatableEnforced", "", INCIDENT_ROUTINE, NULL},
     {"Node", "RegisteredNode Starting", "", INCIDENT_ROUTINE, NULL},
-    /* The events of their pods show what controllers did. */
+    /* Events of controllers are only counted, because the events of their pods show what they did. */
     {NULL, "SuccessfulCreate SuccessfulDelete ScalingReplicaSet", "", INCIDENT_ROUTINE, NULL},
 };
 
@@ -64,7 +64,7 @@ static struct incident_object *find_object(const struct reader *reader, const ch
 {
     struct import_job *job = reader->job;
     struct rp_table *objects = &reader->incident->objects;
-    /* Only the uid of a pod counts. That of a host depends on who reports the event. */
+    /* Only pods are keyed by uid, because the uid of a Node depends on which component reports the event. */
     const char *const key[] = {
         import_name(job, kind),
         import_name(job, strcmp(kind, "Node") == 0 ? "" : import_text(reference, "namespace")),
@@ -281,7 +281,7 @@ static bool has_status_record(const struct incident_object *pod, enum incident_t
     return false;
 }
 
-/* Does nothing for a table of events. Exact times do not fit its rounded ones, so one start would seem to be two. */
+/* Does nothing for a table of events. Exact times do not match its rounded ones, so a start would count twice. */
 static void add_status_record(const struct reader *reader, struct incident_object *pod,
                               enum incident_type type, const char *reason, int64_t time_s)
 {

@@ -63,7 +63,7 @@ static int64_t total_wait_of(struct interval interval, int64_t restart_index)
     return sum_s + count * INCIDENT_BACK_OFF_MAX_S;
 }
 
-/* Returns the time that is left for waits if each run takes a second. */
+/* Returns the time that is left for restart back-offs if each run of the container takes a second. */
 static int64_t wait_room_of(struct interval interval)
 {
     return interval.to.time_s - interval.from.time_s - run_count(interval);
@@ -131,7 +131,7 @@ static void spread(struct estimator *estimator, struct interval interval,
             estimator->restart_index = is_stable ? 0 : estimator->restart_index + 1;
         }
         if (turn + 1 == turn_count) {
-            break; /* The last turn ends at the anchor. */
+            break; /* The last run or back-off ends with the interval. */
         }
         int64_t time_s = interval.from.time_s + (span_s - given_s) * run_index / runs +
                          (given_s == waits_s ? waited_s : waited_s * given_s / waits_s);
@@ -208,7 +208,7 @@ static struct interval narrow_counted(const struct estimator *estimator, struct 
     return is_exact || fits(narrow, estimator->restart_index) ? narrow : interval;
 }
 
-/* Cuts off the part of `rest` up to one of the ends, or after the last one. The part gets the starts that its Killings
+/* Splits off `rest` up to the exit `ends[index]`, or what follows the last. The part gets the starts that its Killings
  * require, as far as any are left. */
 static struct interval take_part(struct interval *rest, const incident_points *ends, size_t index)
 {
@@ -261,7 +261,7 @@ static void spread_around(struct estimator *estimator, struct interval interval,
     }
 }
 
-/* Counts the starts during the loop, including the hidden ones before the first start after it. */
+/* Counts the starts during the crash loop, including the unobserved ones before the first start after it. */
 static int64_t starts_within(const struct incident_history *history,
                              const struct incident_record *loop)
 {
@@ -342,7 +342,7 @@ static struct interval narrow_looping(struct estimator *estimator, struct interv
     return interval;
 }
 
-/* Learns from the first exit after a start. A BackOff among repeated Killings follows a hidden one of them. */
+/* Takes the run length from the first exit. A BackOff among repeated Killings implies an unobserved Killing. */
 static void learn_from_exit(struct estimator *estimator, struct interval interval,
                             const struct incident_point *first, const struct incident_record *loop)
 {
@@ -356,7 +356,7 @@ static void learn_from_exit(struct estimator *estimator, struct interval interva
     }
 }
 
-/* A BackOff shows that the restart without a wait is over. If the interval has a start to spare, that was it. */
+/* A BackOff shows that the immediate first restart is over. An unobserved start in the interval is that restart. */
 static struct interval pass_first_restart(struct estimator *estimator, struct interval interval,
                                           struct exits exits)
 {
@@ -431,7 +431,7 @@ static int compare_points(const void *left_item, const void *right_item)
                       : import_order((int64_t)left->record->line, (int64_t)right->record->line);
 }
 
-/* The starts in the status of a pod are its last ones, so the hidden ones lie before them. */
+/* The starts in the status of a pod are its last ones, so the unobserved starts lie before them. */
 static void place_hidden(const incident_points *starts)
 {
     for (size_t index = starts->count; index > 2; index -= 1) {

@@ -28,7 +28,7 @@ static bool shows_old_pod(const struct incident *incident, const struct incident
     return false;
 }
 
-/* Returns true if its Pod object, or events before the incident, show that the member has been running all along. */
+/* Returns true if the member's Pod object, or events before the incident, show that it has been running all along. */
 static bool is_bystander(const struct incident *incident, const struct incident_member *member)
 {
     if (member->pods.count == 0) {
@@ -44,7 +44,7 @@ static bool is_bystander(const struct incident *incident, const struct incident_
                : !is_waiting && (member->ordinal >= 0 || pod->first_s >= incident->since_s);
 }
 
-/* Works down from the highest ordinal, because a StatefulSet has no gaps. */
+/* Marks the members that run at the start. Goes down from the highest ordinal, because a StatefulSet has no gaps. */
 static void find_initial(const struct incident *incident, const struct incident_workload *workload)
 {
     bool has_higher = false;

@@ -71,7 +71,7 @@ static void read_setup(struct import_job *job, struct incident_workload *workloa
                                : setup_probe_path(workload->setup, "readinessProbe");
 }
 
-/* The events of a workload that was not restarted name no image. It is assumed to run that of the others. */
+/* The events of a workload that was not restarted name no image. Assume the image of another workload. */
 static void share_image(const struct incident *incident, const struct incident_workload *workload)
 {
     struct import_job *job = incident->job;

@@ -1,13 +1,14 @@
-/* Unfolds records into steps. Kubernetes aggregates a repeated event into a count, a first and a last time. --watch
+/* Expands event records into steps. Kubernetes merges a repeated event into a count, a first and a last time. --watch
  * prints each version of the event, and so also gives the times in between. */
 #include "sim/import/incident/unfold.h"
 
 #include <inttypes.h>
 
-#define SPAN_MAX_H    24
-#define STEPS_MAX     20000
-#define UNFOLDED_MAX  1000000
-#define SAME_MOMENT_S 2 /* the most that an event and the status of its pod differ */
+#define SPAN_MAX_H   24
+#define STEPS_MAX    20000
+#define UNFOLDED_MAX 1000000
+#define SAME_MOMENT_S                                                                              \
+    2 /* the most by which an event's time and the time in its pod's status differ */
 
 static struct import_place place_of(const struct incident *incident,
                                     const struct incident_record *record)
@@ -97,7 +98,7 @@ static bool set_window(struct incident *incident)
                              is_narrowed ? " between --since and --until"
                                          : "; --select and --container choose others");
     }
-    /* The status of pods has times from long ago. Only the crash that precedes the first event belongs here. */
+    /* Pod statuses hold old times. Start early enough to include only the crash just before the first event. */
     const int64_t first_s = span.earliest->first_s;
     incident->since_s = import_max(incident->since_s, first_s - INCIDENT_BACK_OFF_MAX_S);
     incident->until_s = import_min(incident->until_s, span.last_s);
@@ -178,7 +179,7 @@ static void add_repetitions(struct incident *incident, struct incident_history *
     if (count == 0 || span_s < 0) {
         return;
     }
-    /* restarts.c estimates starts and exits. A retried deletion, or a repeated reason for waiting, is nothing new. */
+    /* restarts.c estimates starts and exits. A retried deletion or a repeated waiting reason adds no step. */
     const bool is_spread = record->type != INCIDENT_CONTEXT && record->type != INCIDENT_STARTED &&
                            !incident_is_exit(record->type) &&
                            (record->type != INCIDENT_STOPPED || history->pod->is_ambiguous);
@@ -215,7 +216,7 @@ static bool is_reported_by_event(const struct incident_object *pod,
     return false;
 }
 
-/* A later version of a repeated exit replaces the earlier one. */
+/* Records a repeated container exit. A later version of the same event replaces the earlier one. */
 static void note_loop(struct incident *incident, struct incident_history *history,
                       struct incident_record *record, bool is_version)
 {

@@ -5,7 +5,7 @@
 
 #include "sim/import/incident/incident.h"
 
-/* A start or an exit whose time is known. */
+/* A container start or exit whose time is known. */
 struct incident_point {
     int64_t time_s;
     int64_t

@@ -1,7 +1,7 @@
 /* Reads the fields that a StatefulSet or Deployment has outside its pod template. */
 #include "sim/import/manifest/manifest.h"
 
-#define START_S 60 /* the time for a pod to start and catch up, besides the delays of its fields */
+#define START_S 60 /* the time for a pod to start and catch up, on top of its configured delays */
 
 static const char *read_rolling_update(struct manifest_controller *controller,
                                        const struct manifest_field *field)

@@ -167,7 +167,7 @@ bool manifest_choice(const struct manifest_field *field, const char *first, cons
     return word != NULL && strcmp(word, second) == 0;
 }
 
-/* Uses the largest unit that divides the size. */
+/* Formats the size as a Lua string, in the largest unit that divides it. */
 static const char *size_text(struct import_job *job, uint64_t size_bytes)
 {
     static const struct {

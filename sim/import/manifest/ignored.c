@@ -31,7 +31,7 @@ static enum import_section section_of(const struct manifest_field *field)
     return field != NULL ? IMPORT_DETAIL : IMPORT_IGNORED;
 }
 
-/* Notes the unused children of the field on one line, and then descends into those that are partly used. */
+/* Lists the field's unused children on one summary line, and then descends into the partly used children. */
 static void list_fields(const struct manifest_field *field, enum import_section section,
                         bool *has_title)
 {

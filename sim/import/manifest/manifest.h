@@ -9,11 +9,11 @@
 #include "sim/import/read/items.h"
 #include "sim/import/workload/scenario.h"
 
-/* One Kubernetes object. Its texts have passed import_name. */
+/* One Kubernetes object. Its strings were made printable by import_name. */
 struct manifest_document {
     struct import_job *job;
     const char *kind, *name, *namespace_name;
-    struct import_item item; /* has only a place if the kind is not imported */
+    struct import_item item; /* holds only the file and line if the kind is not imported */
     struct rp_table marks;   /* maps the path of a field to its enum manifest_mark */
     bool is_replaced;        /* a later object has the same kind, namespace and name */
 };
@@ -63,7 +63,7 @@ const struct manifest_field *manifest_root(struct manifest_document *document);
 const struct manifest_field *manifest_at(const struct manifest_field *from, const char *path);
 const struct manifest_field *manifest_member(const struct manifest_field *object, const char *key);
 const struct manifest_field *manifest_element(const struct manifest_field *list, size_t index);
-/* Returns the element that is this value, or else a missing one. */
+/* Returns the list element whose JSON value is `value`, or else a field without a value. */
 const struct manifest_field *manifest_find(const struct manifest_field *list, const json_t *value);
 size_t manifest_length(const struct manifest_field *list);
 void manifest_refuse(const struct manifest_field *field, const char *cause);
@@ -72,17 +72,17 @@ enum manifest_mark { MANIFEST_UNUSED, MANIFEST_PARTLY_USED, MANIFEST_USED };
 enum manifest_mark manifest_mark_of(const struct manifest_field *field);
 void manifest_use(const struct manifest_field *field);
 
-/* These use the field and return its value. If it is present, they add "key = value" to `pairs`, which may be NULL. */
+/* These readers mark the field as used and return its value. If present, it is added to `pairs` (may be NULL). */
 int64_t manifest_number(const struct manifest_field *field, int64_t missing, import_texts *pairs);
-/* Reads a number of pods, or a percentage such as "25%". Returns the number in either, or -1 if it is missing. */
+/* Reads a number of pods, or a percentage such as "25%". Returns the count or percent, or -1 if it is missing. */
 int64_t manifest_amount(const struct manifest_field *field, import_texts *pairs);
 /* Reads one of two words, and returns true for the second. */
 bool manifest_choice(const struct manifest_field *field, const char *first, const char *second,
                      import_texts *pairs);
-/* Uses a quantity and returns it as Lua, or NULL if it is missing or zero. */
+/* Marks a quantity such as 10Gi as used and returns it as a Lua string, or NULL if it is missing or zero. */
 const char *manifest_size(const struct manifest_field *field);
 
-/* ---- The parts of reading, each in the file of its name -------------------------------------- */
+/* ---- Readers, each in the source file named after it --- -------------------------------------- */
 
 void manifest_read_controller(struct manifest_controller *controller);
 void manifest_read_volume(const struct manifests *manifests,

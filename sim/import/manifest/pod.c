@@ -26,7 +26,7 @@ static void use_handler(const struct manifest_field *probe)
     manifest_refuse(probe, "has none of httpGet, exec, tcpSocket and grpc");
 }
 
-/* Zero stands for the default, so it is not written into the scenario. */
+/* Reads a numeric probe field. Zero means the default, so zero is not written into the scenario. */
 static int64_t probe_number(const struct manifest_field *probe, const char *key, int64_t missing,
                             import_texts *pairs)
 {
@@ -110,7 +110,7 @@ static void read_toleration(struct manifest_controller *controller)
 
 static void use_list(const struct manifest_field *list)
 {
-    (void)manifest_length(list); /* This refuses anything but a list. */
+    (void)manifest_length(list); /* Fails the job if the field is not a list. */
     manifest_use(list);
 }
 

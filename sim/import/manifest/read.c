@@ -68,7 +68,7 @@ static struct import_workload *new_controller(struct manifest_document *document
     return IMPORT_COPY(job, controller);
 }
 
-/* Each result is the `base` of a controller. Fails the job if there is none. */
+/* Returns the `base` member of each StatefulSet and Deployment in the input. Fails the job if there is none. */
 static import_workloads find_controllers(const struct manifests *manifests)
 {
     import_workloads workloads = {0};

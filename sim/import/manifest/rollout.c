@@ -109,7 +109,7 @@ static void write_steps(const struct manifests *manifests)
     sim_builder_clear(&waits);
 }
 
-/* c:settle excuses a node that does not replicate, but its queries still miss the files of the others. */
+/* c:settle ignores a node with replication off, so add a check: queries on that node miss the other nodes' files. */
 static void write_final_checks(const struct manifests *manifests)
 {
     struct import_job *job = manifests->job;

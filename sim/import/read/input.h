@@ -23,7 +23,7 @@ struct import_input {
     char bytes[3 * IMPORT_CHUNK_BYTES];
 };
 
-/* These return the next byte, or IMPORT_END. */
+/* Both functions return the next byte, or IMPORT_END. Only the second consumes the byte. */
 int import_input_peek(struct import_input *input);
 int import_input_take(struct import_input *input);
 /* Returns true if the file begins like JSON. Consumes nothing. */

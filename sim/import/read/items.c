@@ -77,7 +77,7 @@ static const char *find_other_format(const char *text, bool is_incident)
     return NULL;
 }
 
-/* A stray message is reported only after an error, since it may parse as a harmless YAML key. */
+/* Reads YAML. A kubectl message above it is reported only if reading fails, since it may parse as a harmless key. */
 static void read_yaml(struct import_reader *reader)
 {
     struct import_place place = reader->place;
@@ -172,7 +172,7 @@ static void consume(struct import_reader *reader, const struct import_item *item
         reader->consumer.consume(reader->consumer.context, item);
         (void)import_check_memory(reader->job, item->place);
     } else {
-        /* The readers take the outermost list apart. This one is empty, an alias, or inside another. */
+        /* The parsers split the top-level list themselves, so this list is empty, a YAML alias, or nested. */
         for (size_t index = 0; index < json_array_size(elements); index += 1) {
             struct import_item element = *item;
             element.value = json_array_get(elements, index);

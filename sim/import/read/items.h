@@ -21,21 +21,21 @@ struct import_item {
 struct import_source {
     size_t skipped_count, first_skipped_line;
     int64_t printed_s;     /* when the table of events was printed; 0 if the file is not a table */
-    bool is_dated;         /* `printed_s` is known, not made up */
+    bool is_dated;         /* `printed_s` is the real time, not a placeholder */
     bool has_coarse_times; /* some times of the table are known only to the minute or less */
 };
 
 struct import_consumer {
     void *context;
     void (*consume)(void *context, const struct import_item *item);
-    /* NULL for manifests. With it, tables of events, logs and the output of `kubectl cluster-info dump` are read too. */
+    /* NULL for manifests. If set, event tables, logs and the output of `kubectl cluster-info dump` are read too. */
     struct import_source *source;
 };
 
 /* Returns false if the job has failed. A file without any value is an error, but an empty list is not. */
 bool import_read_items(struct import_job *job, const struct import_file *file,
                        struct import_consumer consumer);
-/* Returns the place of a key of an object within the item. For JSON, that is the place of the item. */
+/* Returns the file and line of a key in an object of the item. For JSON input, returns the item's first line. */
 struct import_place import_item_place(const struct import_item *item, const json_t *object,
                                       const char *key);
 /* Counts a line or an object that is not of the wanted kind. */

@@ -54,8 +54,8 @@ static bool fail_expected(struct reader *reader, const char *cause)
     return fail_syntax(reader, cause);
 }
 
-/* Feeds Jansson one byte per call, because it does not return what it has read ahead. Jansson looks past a word to find
- * its end, so the text ends there. */
+/* Feeds Jansson one byte per call, because it does not return what it has read ahead. It reads past a number or keyword
+ * to find the end, so end of input is reported there. */
 static size_t feed(void *buffer, size_t room_bytes, void *context)
 {
     struct reader *reader = context;
@@ -74,7 +74,7 @@ static size_t feed(void *buffer, size_t room_bytes, void *context)
     return reader->is_truncated || import_is_too_large(reader->items->size) ? 0 : 1;
 }
 
-/* Jansson reads all numbers as reals, so that none is too large. This restores the whole ones. */
+/* Jansson reads all numbers as reals, so that none is too large. This turns whole numbers back into integers. */
 static void restore_integers(json_t *value)
 {
     for (size_t index = 0; index < json_array_size(value); index += 1) {
@@ -213,7 +213,7 @@ static bool skip_log_text(struct reader *reader)
         strstr(line, "\"involvedObject\"") != NULL || strstr(line, "\"regarding\"") != NULL;
     const char *brace = strstr(line, "{\"");
     const size_t prefix_bytes = brace == NULL ? 0 : (size_t)(brace - line);
-    /* A piece of JSON and an error of kubectl show that events are missing. */
+    /* Do not skip a JSON fragment or a kubectl error: either means that events are missing. */
     const bool is_fatal = (has_event && brace == NULL) || strchr("\",]}", *line) != NULL ||
                           import_begins(line, "Error from server");
     free(line);

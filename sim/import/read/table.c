@@ -13,7 +13,8 @@
 #define KIND_BYTES    64
 #define BLANKS        " \t"
 #define DEFAULT_NOW_S INT64_C(946728000) /* 2000-01-01T12:00:00Z */
-#define LATENCY_S     2 /* the most that naming an event, or printing a table, may take */
+#define LATENCY_S                                                                                  \
+    2 /* the longest delay allowed for generating an event's name or printing a table */
 
 struct age {
     int64_t rounded_s; /* -1 if unknown */
@@ -148,7 +149,7 @@ bool import_has_table_row(const char *text)
     return false;
 }
 
-/* Drops the middle of a line that is too long, which lies in its message. */
+/* Reads one line. An overlong line loses its middle, which is part of the event's message. */
 static void read_line(struct import_input *input, char line[LINE_BYTES])
 {
     const size_t half = LINE_BYTES / 2, quarter = LINE_BYTES / 4;

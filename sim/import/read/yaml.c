@@ -29,7 +29,7 @@ static struct import_place here(const struct reader *reader)
     return (struct import_place){reader->input->place.file, reader->event.start_mark.line + 1};
 }
 
-/* Feeds one line per call, so that `braces_line` is not far ahead of the parser. */
+/* Gives libyaml one line per call, so that `braces_line` is not far ahead of the parser. */
 static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t *length_out)
 {
     struct reader *reader = context;

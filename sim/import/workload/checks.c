@@ -11,7 +11,7 @@
 
 #define LEADER_LEASE_MS 500
 
-/* Each of these switches needs a further key when it is on. */
+/* Boolean settings (`if_on`) that require another setting (`needs`) when they are on. */
 static const struct {
     const char *if_on, *needs, *what, *effect;
 } REQUIREMENTS[] = {

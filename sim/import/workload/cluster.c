@@ -1,4 +1,4 @@
-/* Combines the setups of all workloads. What they have in common becomes keys of `cluster`, and the rest exceptions. */
+/* Combines the setups of all workloads. Shared settings become keys of `cluster`, and the rest per-node overrides. */
 #include "protocol/base/quantity.h"
 #include "protocol/config.h"
 #include "sim/import/workload/scenario.h"
@@ -82,7 +82,8 @@ static void put_configs(struct import_job *job, struct import_cluster *cluster)
     import_lua_put(job, &cluster->keys, "configs", import_lua_table(job, &exceptions, NULL));
 }
 
-/* Pods that disagree on this key reject each other. An unset key is not compared if `unset` is NULL. */
+/* Fails the job if workloads differ in `variable`, since their pods would reject each other. `unset` is the default
+ * value; if it is NULL, workloads without the variable are not compared. */
 static void refuse_disagreement(const import_setups *setups, const char *variable,
                                 const char *unset)
 {
@@ -152,7 +153,7 @@ static bool names_service(const char *address, const struct import_setup *setup)
     return is_named;
 }
 
-/* The address names a pod of the setup. Returns true if it has another Service or another port than that pod. */
+/* Returns true if the address, which names a pod of the setup, has a different Service or port than that pod. */
 static bool is_misaddressed(const char *address, const struct import_setup *setup)
 {
     const char *domain = address + strcspn(address, ".:" SEPARATORS),
@@ -184,7 +185,7 @@ static bool is_seed(const char *seeds, const struct import_setup *setup,
     return is_listed;
 }
 
-/* Chooses all writers if `seeds` is NULL. */
+/* Returns the nodes that the seed addresses name, or all writers if `seeds` is NULL. */
 static struct choice choose_seeds(const import_setups *setups, const char *seeds)
 {
     struct choice choice = {0};
@@ -208,7 +209,8 @@ static void put_seeds(struct import_job *job, struct import_cluster *cluster)
         const struct import_setup *setup = cluster->setups.items[index];
         const struct import_setting *seeds = setup_find(setup, "ARC_CLUSTER_SEEDS");
         has_arc |= is_clustered_arc(setup);
-        has_toml_list |= seeds != NULL && seeds->warning != NULL; /* Arc reads it as empty. */
+        has_toml_list |=
+            seeds != NULL && seeds->warning != NULL; /* Arc reads a TOML list as empty. */
         if (seeds != NULL && *seeds->text != '\0' && !seeds->is_in_command &&
             !import_begins(seeds->text, IMPORT_MARK_UNKNOWN) &&
             (lists.count == 0 || strcmp(lists.items[lists.count - 1], seeds->text) != 0)) {

@@ -74,7 +74,7 @@ static void put_text(struct import_job *job, json_t *object, const char *key, co
     job->kept_bytes += ENTRY_BYTES + strlen(key) + strlen(text);
 }
 
-/* Accepts an unquoted number or boolean too. Returns "" for anything else. */
+/* Returns a JSON string, number or boolean as text, and "" for any other value. */
 static const char *scalar_text(struct import_job *job, const json_t *value)
 {
     if (json_is_number(value)) {
@@ -175,7 +175,7 @@ struct reference {
     json_t *entries;  /* NULL if the input lacks the object */
 };
 
-/* `holder` has the reference under one of the two keys. The result has no `spec` if it has neither. */
+/* Looks up the ConfigMap or Secret that `holder` names under one of the two keys. `spec` is NULL if it has neither. */
 static struct reference follow(const struct import_setup *setup, const json_t *holder,
                                const char *config_map_key, const char *secret_key)
 {
@@ -203,7 +203,7 @@ static struct reference follow(const struct import_setup *setup, const json_t *h
                               is_secret ? IMPORT_MARK_SECRET : "", entries};
 }
 
-/* Returns NULL if the object is in the input and lacks the key. */
+/* Returns the key's value in the referenced ConfigMap or Secret, or NULL if that is in the input and lacks the key. */
 static const char *entry_of(const struct import_setup *setup, const struct reference *reference,
                             const char *key, bool is_required)
 {
@@ -219,7 +219,7 @@ static const char *entry_of(const struct import_setup *setup, const struct refer
 
 /* ---- Variables ------------------------------------------------------------------------------- */
 
-/* As in the kubelet, "$$" is "$", and a reference to a variable that is not yet defined stays as it is. */
+/* Expands $(NAME) as the kubelet does: "$$" is "$", and a reference to a variable not yet defined stays as it is. */
 static const char *expand(struct import_job *job, const char *text, const json_t *variables)
 {
     if (strchr(text, '$') == NULL) {
@@ -418,7 +418,7 @@ const char *setup_file(const struct import_setup *setup, const char *path)
     return import_has(mount, "subPathExpr") ? IMPORT_MARK_UNKNOWN : text;
 }
 
-/* Claims score highest, and a name that mentions data adds a point. Returns 0 if the volume holds no files. */
+/* Rates a mount as the data volume: claims score highest, a name that mentions data adds 1, and 0 rules it out. */
 static int volume_score(const struct import_setup *setup, const json_t *claims, const json_t *mount)
 {
     const json_t *volume = pod_volume(setup, mount);

@@ -59,7 +59,7 @@ static void read_option(struct import_setup *setup, bool has_arc_settings)
                    : "the image is not Arc, so the workload lends only its shape");
 }
 
-/* `image` has no registry and no path. */
+/* Sets the release from the tag of an Arc image. `image` has no registry and no path. */
 static void read_arc_tag(struct import_setup *setup, const char *image)
 {
     const char *end = image + strcspn(image, ":@");

@@ -6,7 +6,7 @@
 
 /* Users edit these scenarios, so unlike sim/base/literal.h these functions keep UTF-8 and write "1m30s". */
 
-/* Returns a quoted string. The text must have passed import_name. */
+/* Returns a quoted string. The text must have been made printable by import_name. */
 const char *import_lua_string(struct import_job *job, const char *text);
 /* Returns a duration such as 1h2m3.5s, without quotation marks. */
 const char *import_lua_duration(struct import_job *job, int64_t duration_ms);
@@ -32,8 +32,9 @@ void import_combine_setups(struct import_job *job, struct import_cluster *cluste
 struct import_heading {
     const char *application, *purpose; /* the two parts of the scenario's name */
     const char *about;
-    const char *more_params; /* each parameter follows a comma */
-    int64_t span_s;          /* roughly how long the scenario takes */
+    const char
+        *more_params; /* extra entries of the scenario's `params`, each preceded by a comma */
+    int64_t span_s;   /* roughly how long the scenario takes */
 };
 
 /* Writes everything from `return {` to the warnings and the first files at the beginning of `run`. */

@@ -18,7 +18,7 @@ static const char CHECKED[] =
     "ARC_LICENSE_KEY ARC_LICENSE_FILE_PATH ARC_SERVER_PORT ARC_SERVER_TLS_ENABLED "
     "ARC_SERVER_TLS_CERT_FILE ARC_SERVER_TLS_KEY_FILE ARC_DATABASE_MEMORY_LIMIT "
     "ARC_EDGE_SYNC_ENABLED ARC_EDGE_SYNC_HUB_ID ARC_ENCRYPTION_KEY";
-/* These keys are needed too. If the value of one is unknown, a warning says what is assumed. */
+/* More variables that the importer needs. If the value of one is unknown, a warning states the assumed value. */
 static const struct {
     const char *variable, *assumed;
 } ASSUMPTIONS[] = {
@@ -155,7 +155,7 @@ static void convert_as_arc(struct import_job *job, struct import_setting *settin
     }
 }
 
-/* Clustering, and any switch from a Secret, count as on. Any other unknown value leaves the key as it was. */
+/* If the value is unknown, `enabled` and any boolean from a Secret count as on; other keys stay unchanged. */
 static void assign_unknown(struct import_setup *setup, struct import_setting setting,
                            bool is_secret)
 {
@@ -171,7 +171,7 @@ static void assign_unknown(struct import_setup *setup, struct import_setting set
     }
 }
 
-/* `entry` is NULL for a variable. Returns false if the key concerns neither the simulation nor a check. */
+/* Validates and stores a setting. `entry` is NULL for a variable. Returns false if no simulation or check needs it. */
 static bool assign(struct import_setup *setup, struct import_setting setting,
                    const struct rp_toml_entry *entry, bool is_secret)
 {
@@ -390,7 +390,7 @@ static void read_command(struct import_setup *setup, const char *command)
 
 /* ---- The setup ------------------------------------------------------------------------------- */
 
-/* The simulator and `replisim node` turn both switches on by default, whereas Arc turns them off. */
+/* Clustering and replication are on by default in the simulator and `replisim node`, but off in Arc. */
 static void apply_defaults(struct import_setup *setup)
 {
     const bool is_arc = setup->program == IMPORT_ARC;

@@ -1,5 +1,5 @@
 /* A setup describes what runs in the pods of a workload: the release of their image, and their configuration, read as
- * that program reads it. Manifests and incidents share this. Only switches and numbers reach the scenario, never a text.
+ * that program reads it. Both importers use it. Only booleans and numbers reach the scenario, never a string.
  *
  * Call import_keep_source for every object of the input and setup_read for each workload, fill in the `nodes` of each
  * setup, and then call import_combine_setups. */
@@ -9,14 +9,14 @@
 #include "protocol/release.h"
 #include "sim/import/workload/workload.h"
 
-/* These marks occur within a value. They stand for the parts that the input does not spell out. */
+/* Placeholder bytes within a setting's value. They stand for the parts that the input does not contain. */
 #define IMPORT_MARK_POD     "\001" /* the name or index of the pod */
 #define IMPORT_MARK_UNKNOWN "\002" /* a non-empty text that only the cluster knows */
-#define IMPORT_MARK_SECRET  "\003" /* nothing; the value comes from a Secret and must not be shown */
+#define IMPORT_MARK_SECRET  "\003" /* flags a value that comes from a Secret and must not be shown */
 
 enum import_program { IMPORT_OTHER_PROGRAM, IMPORT_ARC, IMPORT_REPLISIM };
 
-/* The effective value of one key. */
+/* The effective value of one configuration key. */
 struct import_setting {
     const char *variable; /* the key spelled as a variable, even if a file sets it */
     const char *key;      /* the name in protocol/config.h; NULL if it is not simulated */
@@ -53,7 +53,7 @@ json_t *import_main_container(const struct import_job *job, const json_t *pod,
                               const char *workload);
 /* Keeps the data of a ConfigMap or Secret, replacing an earlier one of its name. Returns false for other kinds. */
 bool import_keep_source(struct import_job *job, const json_t *object);
-/* Returns true if a container has referred to the object. */
+/* Returns true if a container has referred to the ConfigMap or Secret. */
 bool import_is_source_used(struct import_job *job, const char *kind, const char *name);
 /* Joins a path to a directory unless it is absolute, and resolves ".", ".." and repeated slashes. */
 const char *import_clean_path(struct import_job *job, const char *directory, const char *path);
@@ -90,21 +90,21 @@ struct import_setup *setup_read(struct import_job *job, const struct import_work
 /* Adds a note that begins with the name of the workload. */
 void setup_note(const struct import_setup *setup, enum import_section section, const char *format,
                 ...) IMPORT_PRINTF(3);
-/* These return NULL if the key is unset. For setup_get, an empty value counts as unset too. */
+/* Both lookups return NULL if the key is unset. For setup_get, an empty value counts as unset too. */
 struct import_setting *setup_find(const struct import_setup *setup, const char *variable);
 const struct import_setting *setup_get(const struct import_setup *setup, const char *variable);
 /* Returns the text of the key, or `unset` if it is unset or not fully known. */
 const char *setup_text(const struct import_setup *setup, const char *variable, const char *unset);
-/* Returns true if the key is unset, and no source that the input lacks could set it. */
+/* Returns true if the key is unset, and no ConfigMap, Secret or file missing from the input could set it. */
 bool setup_lacks(const struct import_setup *setup, const char *variable);
-/* A switch that is unset or unknown is neither on nor off. */
+/* A boolean setting that is unset or unknown is neither on nor off. */
 bool setup_is_on(const struct import_setup *setup, const char *variable);
 bool setup_is_off(const struct import_setup *setup, const char *variable);
 /* Returns the absolute form of a path that the program's configuration names. */
 const char *setup_path(const struct import_setup *setup, const char *path);
 /* Returns the directory in which Arc stores its files. */
 const char *setup_files_path(const struct import_setup *setup);
-/* Returns false if the program is not Arc, or the input does not show that directory. */
+/* Returns false if the program is not Arc, or the input does not show where Arc stores its files. */
 bool setup_knows_files_path(const struct import_setup *setup);
 
 /* ---- checks.c and probe.c -------------------------------------------------------------------- */

@@ -51,7 +51,7 @@ bool import_is_role_rule(const char *text)
            parse_role(equals + 1, "") != IMPORT_NO_ROLE;
 }
 
-/* A rule is the PATTERN=VALUE of an option. */
+/* Returns true if the name matches the glob of `rule`, an option's argument of the form PATTERN=VALUE. */
 static bool rule_matches(const char *rule, const char *name)
 {
     char pattern[PATTERN_BYTES];

@@ -13,10 +13,10 @@ enum import_role {
     IMPORT_READER,
     IMPORT_ROLE_COUNT
 };
-/* The first kind is the most likely to store files. */
+/* Controller kinds, ordered from the most to the least likely to store files. */
 enum import_kind { IMPORT_STATEFULSET, IMPORT_DEPLOYMENT, IMPORT_OTHER_KIND };
 
-/* A workload is the set of pods of one controller. Its texts have passed import_name. */
+/* A workload is the set of pods of one controller. Its strings were made printable by import_name. */
 struct import_workload {
     const char *name, *namespace_name;
     enum import_kind kind;
@@ -58,7 +58,7 @@ enum import_role import_choose_role(const struct import_job *job, const char *po
 bool import_complete_roles(struct import_job *job, const import_nodes *nodes);
 /* Fails the job and returns false if a --role matches none of the names. */
 bool import_check_roles(struct import_job *job, const import_texts *names);
-/* Counts one more node of its role, and gives it the id that the simulator will give it. */
+/* Increments the count of the node's role, and sets the id that the simulator will use, such as "reader-2". */
 void import_assign_id(struct import_job *job, struct import_node *node,
                       size_t counts[IMPORT_ROLE_COUNT]);
 

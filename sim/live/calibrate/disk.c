@@ -47,7 +47,7 @@ static struct rp_store_request *call(struct calibrate_disk *disk)
     return &disk->request;
 }
 
-/* Waits for the call and returns its duration in seconds, or -1 with disk->error set. */
+/* Waits for the pending store request and returns its duration in seconds, or -1 with disk->error set. */
 static double finish(struct calibrate_disk *disk)
 {
     while (!disk->is_done) {

@@ -14,7 +14,7 @@
 #include "sim/base/memory.h"
 #include "sim/live/calibrate/measure.h"
 
-/* A request is as long as one for a file, and starts with the length of the response. */
+/* A request has the size of a real file request, and starts with the length of the response. */
 #define REQUEST_BYTES  256u
 #define PIECE_BYTES    65536u
 #define RATE_BYTES     (UINT64_C(64) << 20)
@@ -74,7 +74,7 @@ static void respond(struct end *end)
         size_t taken = end->port.send(end->port.state, end->conn, chunk);
         end->unsent_bytes -= taken;
         if (taken < offered) {
-            return; /* on_writable continues. */
+            return; /* on_writable sends the rest. */
         }
     }
 }

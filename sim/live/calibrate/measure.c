@@ -96,7 +96,7 @@ struct calibrate_spread calibrate_spread_of(const struct calibrate_samples *samp
 
 /* ---- Hashing --------------------------------------------------------------------------------- */
 
-#define HASH_PIECE_BYTES 65536u /* Nodes hash a transfer in pieces. */
+#define HASH_PIECE_BYTES 65536u /* Nodes hash a transfer in chunks. */
 #define HASH_ROUND_S     0.03
 
 /* Returns the CPU time of this thread, which other processes do not inflate. */
@@ -127,7 +127,7 @@ static void measure_hash(struct calibrate_samples *all)
 
 struct load {
     double wall_s;
-    double all_s, own_s; /* CPU time of all processes, and of this one with its children */
+    double all_s, own_s; /* CPU time of all processes, and of this process with its children */
 };
 
 static double seconds_of(struct timeval time)

@@ -27,7 +27,7 @@ struct calibrate_samples {
     size_t count, round_count;
     size_t round_first; /* the index of the current round's first value */
 };
-/* Drops the value if the array is full. */
+/* Appends a sample, or drops it if the array is full. */
 void calibrate_sample(struct calibrate_samples *samples, double value);
 
 /* Statistics over all samples of one quantity. */
@@ -64,7 +64,7 @@ enum calibrate_result calibrate_all(const char *data, void (*on_measuring)(bool 
 /* Each function below that takes `all` measures one round, and adds samples to that array, which is indexed by
  * quantity. It returns false after an error or an interrupt. */
 
-/* The node keeps its data below `folder`. */
+/* Measures how long a node takes to start and stop. The node keeps its data below `folder`. */
 bool calibrate_node(const char *folder, struct calibrate_samples *all,
                     struct sim_builder *error_out);
 
@@ -77,7 +77,7 @@ bool calibrate_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
 void calibrate_disk_close(struct calibrate_disk *disk); /* Accepts NULL, and keeps the folder. */
 
 struct calibrate_loopback; /* a connection to a helper process */
-/* Forks, so it must be called before any thread starts. */
+/* Forks the helper process, so it must be called before any thread starts. */
 bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
                              struct sim_builder *error_out);
 bool calibrate_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,

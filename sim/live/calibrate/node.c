@@ -13,7 +13,7 @@
 #include "sim/base/process/spawn.h"
 #include "sim/live/calibrate/measure.h"
 
-#define STARTED    "started:" /* A node logs this once it listens. */
+#define STARTED    "started:" /* A node logs this text once it listens. */
 #define TIMEOUT_MS 10000
 #define LOG_BYTES  2048
 
@@ -24,7 +24,7 @@ struct process {
     size_t log_bytes;
 };
 
-/* Returns false with errno set. */
+/* Spawns `replisim node`. Returns false on failure, with errno set. */
 static bool start(struct process *process, const char *folder)
 {
     int ends[2];

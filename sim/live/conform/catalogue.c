@@ -68,7 +68,7 @@ static enum finding expect_refusal(struct conform_session *session, const char *
 
 /* ---- Framing ----------------------------------------------------------------------------------- */
 
-/* This item comes first, because the others mean little if it fails. */
+/* The heartbeat check comes first, because the other checks mean little if it fails. */
 static enum finding check_heartbeat(struct conform_session *session)
 {
     session_heartbeat(session, 0, false);
@@ -109,7 +109,7 @@ static enum finding check_empty_frame(struct conform_session *session)
     return expect_nothing(session);
 }
 
-/* The peer must refuse the frame from its length alone. */
+/* The peer must refuse an oversized frame from its length prefix alone. */
 static enum finding check_long_frame(struct conform_session *session)
 {
     session_bytes(session, rp_view_make("\0\x10\0\x01", 4));
@@ -294,7 +294,7 @@ static enum finding check_paths(struct conform_session *session)
 /* ---- Bodies ------------------------------------------------------------------------------------ */
 
 struct body {
-    int64_t size_bytes;            /* as announced */
+    int64_t size_bytes;            /* as announced in the ack */
     char announced[RP_SHA256_HEX]; /* the announced hash of the whole file */
     /* Hashes of the received body and its second half. */
     char whole[RP_SHA256_HEX], tail[RP_SHA256_HEX];
@@ -307,7 +307,7 @@ static int64_t hash_piece(struct rp_view piece, int64_t left, struct rp_sha256 *
 {
     int64_t tail_bytes = body->size_bytes - body->size_bytes / 2;
     size_t taken = (int64_t)piece.length_bytes < left ? piece.length_bytes : (size_t)left;
-    /* Bytes in the first half. */
+    /* Count the bytes of this chunk that lie in the first half of the body. */
     size_t first = left > tail_bytes ? (size_t)(left - tail_bytes) : 0;
     first = first < taken ? first : taken;
     rp_sha256_update(whole, rp_view_make(piece.bytes, taken));
@@ -482,7 +482,7 @@ static enum finding check_idle(struct conform_session *session)
     return finding;
 }
 
-/* Sends one byte a second. The peer must still time out. */
+/* Sends a frame at one byte per second. The peer's first-frame timeout must still fire. */
 static enum finding check_first_frame(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;

@@ -1,4 +1,4 @@
-/* The catalogue: what a peer must do on the peer channel (wire.md), item by item.
+/* The conformance suite: a catalogue of checks (items) of what a peer must do on the peer channel (wire.md).
  *
  * The suite speaks as a client that is not a member. It never asks for anything that would change the cluster: its joins
  * and commands carry wrong MACs, and go only to peers that check MACs. If a release is known to fail an item, that
@@ -12,7 +12,7 @@
 #define CONFORM_NOTE_BYTES 256
 #define CONFORM_NODE_ID    "replisim-conform" /* the suite's own node id */
 
-/* The suite's port: connections to the peer under test, time and randomness. All calls block. */
+/* The suite's I/O interface: connections to the peer under test, time and randomness. All calls block. */
 enum conform_received { CONFORM_RECEIVED, CONFORM_ENDED, CONFORM_SILENT };
 struct conform_port {
     void *state;
@@ -32,7 +32,7 @@ struct conform_port {
 
 /* A file that the peer serves, for items about offsets and bodies. */
 struct conform_file {
-    const char *path;   /* if NULL, these items are skipped */
+    const char *path;   /* if NULL, the items that need a file are skipped */
     const char *sha256; /* lowercase hex; NULL accepts any hash */
     int64_t size_bytes; /* -1 accepts any size */
 };
@@ -58,7 +58,7 @@ const char *conform_verdict_name(enum conform_verdict verdict);
 struct conform_result {
     enum conform_verdict verdict;
     rp_time_ns took_ns;
-    char note[CONFORM_NOTE_BYTES]; /* the reason, in printable ASCII; "" if it held */
+    char note[CONFORM_NOTE_BYTES]; /* the reason, in printable ASCII; "" if the item passed */
 };
 
 struct conform_session;
@@ -69,7 +69,7 @@ struct conform_item {
     const char *claim;   /* for example "an unknown key is ignored" */
     bool needs_file, needs_time;
     bool (*is_weak)(const struct rp_traits *traits); /* NULL if every release passes */
-    const char *weakness;                            /* what weak releases do instead */
+    const char *weakness; /* what releases with this weakness do instead */
 };
 static inline bool conform_is_weak(const struct conform_item *item, const struct rp_traits *traits)
 {
@@ -92,19 +92,19 @@ enum conform_outlook {
 /* Checks the set-up. Call it before the items. This function and those below return the error of a request that
  * could not be signed or encoded. */
 RP_MUST_USE int conform_look(struct conform_session *session, enum conform_outlook *outlook_out);
-/* Runs one item. Run them in order, because the first learns the peer's id. */
+/* Runs one item of the catalogue. Run the items in order, because the first one learns the peer's id. */
 RP_MUST_USE int conform_check(struct conform_session *session, size_t index,
                               struct conform_result *result_out);
 
 /* ---- Before and after the listener (listen.h) is a member ---------------------------------------- */
 
-/* Whether the peer's cluster would make the listener a voter. */
+/* Whether the peer's cluster would make the suite's listener a Raft voter. */
 enum conform_vote {
     CONFORM_VOTE_NONE,  /* the peer is a replisim node, or proves that it is Arc 26.09.2 or later */
     CONFORM_VOTE_GIVEN, /* the peer answers like an earlier Arc */
     CONFORM_VOTE_UNKNOWN /* any other peer */
 };
-/* Finds out whether a join would give a vote, without sending one that a peer could accept. */
+/* Finds out whether joining would make the suite a Raft voter, without sending a join that a peer could accept. */
 RP_MUST_USE int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_out);
 /* Writes the peer's node id, or "" if it does not answer a heartbeat. */
 RP_MUST_USE int conform_ask_name(struct conform_session *session,

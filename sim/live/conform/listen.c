@@ -36,11 +36,11 @@ void listen_end(struct conform_listener *listener, int error)
 
 static void on_deleted(struct conform_listener *listener, const struct rp_message *answer)
 {
-    (void)answer; /* nothing depends on it */
+    (void)answer; /* The run ends whether or not the deletion succeeded. */
     listen_end(listener, listener->error);
 }
 
-/* Deletes the files, if any were registered, and ends the run. */
+/* Deletes the test files, if any were registered, and ends the run. */
 static void clean_up(struct conform_listener *listener)
 {
     if (listener->is_cleaning_up) {
@@ -67,7 +67,7 @@ static void note_result(struct conform_listener *listener, size_t index,
     result->verdict = verdict;
     result->took_ns = probe->began_ns == 0 ? 0 : listen_now(listener) - probe->began_ns;
     (void)snprintf(result->note, sizeof result->note, "%s", note);
-    /* Items finish in any order. */
+    /* Items finish in any order, but results are reported in catalogue order. */
     while (listener->reported_count < conform_listen_count() &&
            listener->probes[listener->reported_count].is_judged) {
         const size_t next = listener->reported_count++;
@@ -105,7 +105,7 @@ static void skip_rest(struct conform_listener *listener, const char *why)
     }
 }
 
-/* Returns true if any offered file has no verdict yet. */
+/* Returns true if any registered test file has no verdict yet. */
 static bool is_any_open(const struct conform_listener *listener)
 {
     for (size_t i = ITEM_FIRST_FILE; i < conform_listen_count(); i++) {
@@ -132,7 +132,7 @@ void listen_judged(struct conform_listener *listener, size_t index, enum conform
     clean_up(listener);
 }
 
-/* A request that is under way must be answered first. Otherwise it could overtake the deletions or the leave notice. */
+/* Clean-up waits for a request in flight, which could otherwise overtake the deletions or the leave notice. */
 void conform_listener_cancel(struct conform_listener *listener)
 {
     listener->error = RP_ERR_CANCELLED;
@@ -142,7 +142,7 @@ void conform_listener_cancel(struct conform_listener *listener)
     }
 }
 
-/* Notes the answer to a join or a registration. Returns false if the run was cancelled meanwhile. */
+/* Counts a pending join or registration as answered. Returns false if the run was cancelled meanwhile. */
 static bool accept_answer(struct conform_listener *listener)
 {
     listener->pending_count -= 1;
@@ -183,7 +183,7 @@ static void on_registered(struct conform_listener *listener, const struct rp_mes
     }
 }
 
-/* The node may ask for a file before it answers the registration. */
+/* Registers the test files. The node may ask for a file before it answers the registration. */
 static void offer(struct conform_listener *listener, bool is_patient)
 {
     listener->is_patient = is_patient;

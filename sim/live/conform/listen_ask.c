@@ -6,7 +6,7 @@
 /* ---- A message and its answer -------------------------------------------------------------------- */
 
 struct ask {
-    listen_answered *answered; /* NULL after it was called, or if no answer is awaited */
+    listen_answered *answered; /* NULL after the callback was called, or if no answer is awaited */
     char nonce[RP_NONCE_HEX];  /* the request's nonce, which a signed answer repeats */
 };
 

@@ -13,7 +13,7 @@ struct check {
     bool is_over;
 };
 
-/* The body is not stored; the fetch client only hashes it. */
+/* Performs an action of the fetch client. The body is not stored; the client only hashes it. */
 static void act(struct listen_link *link, const struct rp_fetch_action *action)
 {
     struct check *check = link->state;
@@ -44,7 +44,7 @@ static void step(struct listen_link *link, struct rp_fetch_event event)
     }
 }
 
-/* Closes the link. */
+/* Closes the connection and reports the result of the fetch to the probe. */
 static void finish(struct listen_link *link)
 {
     struct check *check = link->state;

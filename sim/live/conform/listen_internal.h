@@ -17,7 +17,7 @@
 
 #define LISTEN_NONCE_MAX 256
 #define LISTEN_FILE_SIZE 20000
-/* The node may leave a missing file alone for this long. */
+/* The node under test may wait this long before it requests a missing file. */
 #define LISTEN_PATIENCE_NS (15 * RP_NS_PER_S)
 
 /* ---- The catalogue ------------------------------------------------------------------------------ */
@@ -56,7 +56,7 @@ struct listen_item {
     /* The answers to the first requests. From the first LISTEN_RIGHT on, all answers are valid. */
     enum listen_answer answers[4];
     bool needs_resume; /* the second request must resume where the first answer ended */
-    /* NULL for an item with a file. Otherwise it runs after the quick items and returns what was wrong, or NULL. */
+    /* NULL for an item with a test file. Otherwise runs after the quick items and returns the problem, or NULL. */
     const char *(*judge)(const struct conform_listener *listener);
 };
 
@@ -66,7 +66,7 @@ const struct listen_item *listen_item_at(size_t index);
 
 struct listen_link;
 
-/* Each function may close the link. */
+/* The callbacks of a connection. Each callback may close the connection. */
 struct listen_link_type {
     void (*connected)(struct listen_link *link); /* only for links that the listener dials */
     void (*received)(struct listen_link *link, struct rp_chunk chunk);
@@ -107,7 +107,7 @@ typedef void listen_answered(struct conform_listener *listener, const struct rp_
 
 void listen_join(struct conform_listener *listener, listen_answered *answered);
 void listen_heartbeat(struct conform_listener *listener);
-/* Registers the files of these probes, or deletes them. */
+/* Asks the node to register the probes' test files, or to delete them. */
 void listen_command(struct conform_listener *listener, bool is_deletion, listen_answered *answered);
 
 /* ---- Items with files --------------------------------------------------------------------------- */
@@ -124,10 +124,10 @@ struct listen_probe {
     struct rp_timer timer;
     size_t asked_count;
     size_t half_bytes;   /* body bytes sent by an interrupted answer */
-    bool is_answered;    /* it got a valid answer and should soon have the file */
+    bool is_answered;    /* the node got a valid answer and should soon have the file */
     bool is_doubted;     /* the last answer was invalid */
     bool is_checking;    /* the listener is fetching the file from the node */
-    rp_time_ns until_ns; /* that fetch is retried until then */
+    rp_time_ns until_ns; /* deadline for retrying the fetch from the node */
     const char *fault;   /* the first problem, or NULL */
     bool is_other;       /* the problem is a known weakness of some releases */
     const char *skipped; /* why the item shows nothing about this node */
@@ -136,10 +136,11 @@ struct listen_probe {
 /* Returns the byte at offset `at` of the probe's file. */
 uint8_t listen_probe_byte(const struct listen_probe *probe, size_t at);
 void listen_probe_init(struct conform_listener *listener, size_t index);
-void listen_probe_offer(struct listen_probe *probe); /* called while its file is registered */
+void listen_probe_offer(
+    struct listen_probe *probe); /* called when its test file is being registered */
 /* Returns the answer to the node's request for the file. */
 enum listen_answer listen_probe_asked(struct listen_probe *probe, int64_t byte_offset);
-/* Allows the node to stay idle for this long. */
+/* Arms the probe's timer, which lets the node stay idle for `span_ns`. */
 void listen_probe_wait(struct listen_probe *probe, rp_time_ns span_ns);
 /* Records that a valid answer was sent. */
 void listen_probe_answered(struct listen_probe *probe);
@@ -149,9 +150,9 @@ void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_ot
 
 /* ---- listen_check.c ---- */
 
-/* Asks the node for the file. */
+/* Fetches the probe's file from the node, to verify that the node has the right bytes. */
 void listen_check(struct listen_probe *probe);
-/* Called once for each check. */
+/* Receives the result of listen_check, once for each call of it. */
 void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class);
 
 /* ---- The run ------------------------------------------------------------------------------------ */
@@ -169,7 +170,7 @@ struct conform_listener {
     struct rp_auth *auth; /* owned */
     struct rp_net_events events;
     struct listen_link *links;
-    struct rp_arena arena; /* one message at a time */
+    struct rp_arena arena; /* holds one decoded message at a time */
     struct rp_timer heartbeat_timer;
     char peer_id[256]; /* the node's id, from its answer to the join */
     size_t peer_id_bytes;

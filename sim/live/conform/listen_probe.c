@@ -46,7 +46,7 @@ void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_ot
     }
 }
 
-/* ---- Does it have the file now? ------------------------------------------------------------------ */
+/* ---- Does the node have the file? ---------------------------------------------------------------- */
 
 void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class)
 {

@@ -17,10 +17,10 @@ enum ending { END_CLOSE, END_RESET, END_HANG_UP };
 struct serving {
     struct listen_probe *probe; /* NULL if no item has this file */
     size_t sent_bytes;
-    size_t first_bytes;  /* sent at once; the rest follows in pieces */
+    size_t first_bytes;  /* bytes sent at once; the rest follows in chunks */
     size_t piece_bytes;  /* 0 doubles the amount sent each time */
-    rp_time_ns pause_ns; /* between pieces */
-    rp_time_ns until_ns; /* by then the node must have hung up */
+    rp_time_ns pause_ns; /* delay between chunks */
+    rp_time_ns until_ns; /* deadline for the node to disconnect */
     enum ending ending;
     bool is_right;
 };
@@ -70,7 +70,7 @@ static void write_file(struct listen_link *link, enum listen_answer answer, size
     default: break;
     }
     if (serving->ending == END_HANG_UP && answer != LISTEN_BODY_TRICKLES) {
-        end = offset; /* the ack is enough */
+        end = offset; /* Send no body: the ack alone must make the node disconnect. */
     }
     serving->probe->half_bytes = end;
     append_ack(link, ack);

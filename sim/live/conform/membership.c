@@ -32,7 +32,7 @@ int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_ou
     if (verdict == RP_PROBE_REPLISIM || (is_refusal && is_signed(session))) {
         *vote_out = CONFORM_VOTE_NONE;
     } else {
-        /* Earlier releases of Arc name the reason. */
+        /* Arc before 26.09.2 names the reason for refusing the join. */
         bool is_arc = is_refusal && rp_view_starts_with(session->answer.as.join_response.error,
                                                         rp_view_text("cluster name mismatch"));
         *vote_out = is_arc ? CONFORM_VOTE_GIVEN : CONFORM_VOTE_UNKNOWN;

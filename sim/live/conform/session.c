@@ -165,7 +165,7 @@ void session_forged_join(struct conform_session *session, struct rp_view cluster
     request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
     request->role = rp_view_text("reader");
     request->cluster_name = cluster;
-    /* There is no consensus address, so a peer that overlooks the MAC has no voter to add. */
+    /* The join has no Raft address, so a peer that overlooks the MAC has no voter to add. */
     request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
     request->version = rp_view_text("0");
     request->core_count = 1;

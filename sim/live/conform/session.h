@@ -27,13 +27,13 @@ struct conform_session {
     struct rp_auth *binder; /* owned: second MACs (wire.md 8.7), for peers of all releases */
     char peer_id[256];      /* the peer's own id; "" before the first item */
     int error;
-    const char *reason; /* what was wrong; NULL if the answer shows it */
+    const char *reason; /* why the item failed; NULL if the peer's answer explains it */
     struct rp_buffer frame;
 
     int connection;
     enum session_response heard;
     struct rp_message answer; /* HEARD_MESSAGE: valid until the next request */
-    size_t answer_bytes;      /* the size of its frame */
+    size_t answer_bytes;      /* the size of the answer's frame */
     struct rp_view rest;      /* bytes after the frame; points into `piece` */
     struct rp_arena arena;
     struct rp_frame_reader reader;
@@ -51,7 +51,7 @@ struct session_fetch {
     int64_t byte_offset, age_s;
     bool is_forged;
     bool is_unbound;       /* omit the second MAC, as non-members may (wire.md 8.7) */
-    const char *addressee; /* NULL selects the peer */
+    const char *addressee; /* NULL selects the peer under test */
 };
 void session_fetch(struct conform_session *session, struct session_fetch fetch);
 void session_leave(struct conform_session *session);
@@ -68,7 +68,7 @@ void session_insert_json(struct conform_session *session, const char *members);
 
 /* Opens a new connection, sends `frame`, and reads the answer. */
 void session_ask(struct conform_session *session);
-/* These two functions are the first and last step of session_ask. */
+/* Connecting and reading the answer: the first and the last step of session_ask. */
 bool session_dial(struct conform_session *session);
 void session_listen(struct conform_session *session);
 /* Receives the next bytes of the answer into `rest`. Returns SILENT once `until_ns` has passed. */

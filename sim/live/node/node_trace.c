@@ -16,7 +16,7 @@
 #include "sim/engine/trace.h"
 
 #define PENDING_BYTES_MAX (UINT32_C(1) << 20)
-/* This many bytes are written without waiting for the timer. */
+/* The buffer is flushed without waiting for the timer once it holds this many bytes. */
 #define WRITE_BYTES (UINT32_C(1) << 16)
 #define WRITE_NS    RP_NS_PER_S
 #define ALIVE_NS    (10 * RP_NS_PER_S)
@@ -97,7 +97,7 @@ static void on_write(void *context)
     }
 }
 
-/* Returns false if the buffer is full. */
+/* Appends a record to the write buffer. Returns false if the buffer is full. */
 static bool put(struct node_trace *trace, struct sim_trace_record *record)
 {
     const struct rp_clock_port *clock = &trace->ports.clock;
@@ -163,7 +163,7 @@ void node_trace_fault(struct node_trace *trace, const struct sim_fault_record *f
                                           .fault = fault});
 }
 
-/* An idle node observes nothing. This mark shows a reader how long a killed process was alive. */
+/* An idle node writes no lines, so a periodic "alive" line shows how long a killed process was running. */
 static void on_alive(void *context)
 {
     struct node_trace *trace = context;

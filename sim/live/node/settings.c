@@ -20,7 +20,7 @@ static const char *read_file(const char *path, struct sim_text *text_out)
     return error == 0 ? NULL : error == RP_ERR_IO ? strerror(errno) : rp_strerror(error);
 }
 
-/* Any of these files may hold a secret. */
+/* Wipes a file's contents from memory, since configuration files may hold secrets. */
 static void wipe(struct sim_text *text)
 {
     OPENSSL_cleanse(text->bytes, text->length_bytes);

@@ -25,17 +25,17 @@ enum live_signed_result {
     LIVE_SIGNED_NOT_FOUND,
     LIVE_SIGNED_FAILED
 };
-/* `reason_out` explains the last two results. */
+/* Signs and sends the request. `reason_out` explains the results NOT_FOUND and FAILED. */
 enum live_signed_result live_signed_send(const struct live_signed_request *request,
                                          char reason_out[LIVE_REASON_BYTES]);
 
 #define LIVE_PATH_BYTES 4096
 
-/* A local file that is to be flushed. */
+/* A local file that is to be uploaded to a node (flushed). */
 struct live_file {
-    const char *name; /* The caller sets it, and zeroes the other members. */
+    const char *name; /* The caller sets `name`, and zeroes the other members. */
     int fd;
-    char path[LIVE_PATH_BYTES]; /* in the cluster */
+    char path[LIVE_PATH_BYTES]; /* the file's path in the cluster */
     uint64_t size_bytes;
     char sha256[RP_SHA256_HEX + 1];
 };

@@ -13,7 +13,7 @@
 
 struct replay_node {
     struct rp_view label; /* such as "green/reader-1" outside the first simulated cluster */
-    struct rp_view id;    /* the label without that prefix */
+    struct rp_view id;    /* the label without its cluster prefix */
     uint64_t number, incarnation;
     rp_time_ns first_start_ns, ended_ns;
     bool is_up, is_ready, is_frozen, is_gone;
@@ -22,7 +22,7 @@ struct replay_node {
 
 /* A path in one cluster. Its versions are numbered from 1, in the order in which they first appear. */
 struct replay_file {
-    struct rp_view key; /* scope, a zero byte, and path */
+    struct rp_view key; /* the cluster prefix, a zero byte, and the path */
     struct rp_view scope, path;
     uint32_t number;
     SIM_ARRAY(uint64_t) versions; /* results of sim_replay_version */
@@ -212,7 +212,7 @@ static bool update_staleness(struct sim_replay *replay, const struct replay_file
     return is_lacking;
 }
 
-/* Updates the recorders after the node's version of the file has changed, or has become known. */
+/* Updates lag and staleness after the node's version of the file has changed, or has become known. */
 static void update_copy(struct sim_replay *replay, const struct replay_file *file,
                         const struct replay_node *node)
 {
@@ -240,7 +240,7 @@ static void take_losses(struct sim_replay *replay)
     replay->losses.count = 0;
 }
 
-/* Queues a loss. take_losses applies it when time advances or a process ends. */
+/* Queues the loss of a node's copy of a file. take_losses applies it when time advances or a process ends. */
 static void add_loss(struct sim_replay *replay, struct replay_node *node, struct rp_view path)
 {
     *SIM_APPEND(replay->losses) = (struct replay_loss){node, file_of(replay, node, path)};
@@ -271,7 +271,7 @@ static enum sim_disk first_probe(const struct sim_replay *replay, const struct r
 static void end_process(struct sim_replay *replay, struct replay_node *node)
 {
     size_t cursor = 0;
-    /* The last lines of a killed node may be lost. A file that its next process finds must have arrived in this one. */
+    /* The last lines of a killed node may be lost. A file found after its restart must have arrived before the kill. */
     for (struct replay_file *file;
          replay->is_real && (file = rp_table_next(&replay->files, &cursor)) != NULL;) {
         if (file->is_registered && !holds(file, node) &&
@@ -457,11 +457,12 @@ static void take_observation(struct sim_replay *replay, struct replay_node *node
                              const struct sim_trace_entry *entry)
 {
     struct rp_observation seen = entry->seen;
-    if (seen.code.length_bytes != 0) { /* The recorders keep the code of the last failure. */
+    if (seen.code.length_bytes !=
+        0) { /* Intern the code: the metrics keep that of the last failure. */
         seen.code = sim_arena_intern(&replay->arena, &replay->codes, seen.code);
     }
     if (replay->is_real && !node->is_up) {
-        begin_process(replay, node); /* The trace begins in mid-process. */
+        begin_process(replay, node); /* The node was running before its trace began. */
     }
     see_file(replay, node, &seen);
     if (seen.kind == RP_SEE_READY) {

@@ -25,14 +25,14 @@ struct sim_replay_disks {
 /* Returns the number that identifies the version with this hash. */
 uint64_t sim_replay_version(struct rp_view sha256);
 
-/* A copy that is still open when the traces of real nodes end counts as missing only if it is older than this. */
+/* A file copy still in flight when the traces of real nodes end counts as missing only if it is older than this. */
 #define SIM_REPLAY_GRACE_NS (10 * RP_NS_PER_S)
 
 /* `disks` is NULL for a simulated run. Its context is borrowed. */
 struct sim_replay *sim_replay_new(const struct sim_replay_disks *disks);
 void sim_replay_free(struct sim_replay *replay);
 
-/* Takes one line. The lines of a simulated run also mark the beginning and end of the scenario. */
+/* Replays one trace line. The lines of a simulated run also mark the beginning and end of the scenario. */
 void sim_replay_entry(struct sim_replay *replay, const struct sim_trace_entry *entry,
                       rp_time_ns now_ns);
 

@@ -27,7 +27,7 @@ struct trace_survey {
 void trace_survey_init(struct trace_survey *survey, struct rp_arena *arena);
 void trace_survey_clear(struct trace_survey *survey);
 
-/* Takes a line of a node whose trace file began at `first_ns`. Its processes are numbered from 1. */
+/* Scans one trace line of a node whose trace file began at `first_ns`. `incarnation` counts from 1. */
 void trace_survey_see(struct trace_survey *survey, const struct sim_trace_entry *entry,
                       uint64_t incarnation, rp_time_ns first_ns);
 

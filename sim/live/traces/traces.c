@@ -18,13 +18,13 @@ struct source {
     struct trace_file file;
     char *node; /* owned; NULL for a simulated run or an empty file */
     bool is_simulated;
-    rp_time_ns first_ns, last_ns, back_ns; /* by its own clock */
-    bool is_stopping;                      /* its last process began a graceful stop */
+    rp_time_ns first_ns, last_ns, back_ns; /* by the node's own clock */
+    bool is_stopping;                      /* the node's last process began a graceful stop */
     rp_time_ns stop_ns;
-    int64_t ahead_ns;             /* the correction of its clock */
+    int64_t ahead_ns;             /* the correction of the node's clock */
     struct sim_trace_entry entry; /* the next line */
     bool has_entry;
-    rp_time_ns at_ns;    /* the corrected time of that line */
+    rp_time_ns at_ns;    /* the corrected time of `entry` */
     struct source *next; /* a later file of the same node */
 };
 
@@ -425,7 +425,7 @@ static int replay_run(struct reader *reader, struct source *source)
     struct sim_trace_entry entry;
     rp_time_ns now_ns = 0;
     int status;
-    reader->done_bytes = source->file.size_bytes; /* There is no first pass. */
+    reader->done_bytes = source->file.size_bytes; /* Simulated runs need no first pass. */
     while ((status = trace_file_next(&source->file, &entry, reader->note)) == 1) {
         now_ns = entry.time_ns > now_ns ? entry.time_ns : now_ns;
         sim_replay_entry(reader->replay, &entry, now_ns);

@@ -13,10 +13,10 @@
 struct sim_traces_node {
     char *name; /* owned */
     bool has_trace, is_compared;
-    double ahead_s;    /* the correction of its clock against the majority, or 0 */
-    double within_s;   /* the uncertainty of that correction */
-    double set_back_s; /* the largest backward jump of its clock */
-    double gone_s;     /* how long before the end it fell silent without a stop, or 0 */
+    double ahead_s;    /* the correction of the node's clock against the majority, or 0 */
+    double within_s;   /* the uncertainty of `ahead_s` */
+    double set_back_s; /* the largest backward jump of the node's clock */
+    double gone_s; /* how long before the end the node fell silent without a graceful stop, or 0 */
 };
 struct sim_traces_about {
     bool is_simulated;

@@ -1,4 +1,4 @@
-/* The key `breaks` of a scenario: the property that it must violate under each older release. */
+/* The key `breaks` of a scenario: the property that it must violate under each of Arc's releases. */
 #ifndef REPLISIM_SIM_SCRIPT_DECLARE_BREAKS_H
 #define REPLISIM_SIM_SCRIPT_DECLARE_BREAKS_H
 

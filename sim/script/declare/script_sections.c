@@ -27,7 +27,7 @@ static bool is_list_key(const char *key)
     return strcmp(key, "cluster.seeds") == 0 || strcmp(key, "cluster.bootstrap") == 0;
 }
 
-/* The value of such a key stays text even if it looks like a number or a boolean. */
+/* Returns true for keys whose value stays a string even if it looks like a number or a boolean. */
 static bool is_text_key(const char *key)
 {
     return strcmp(key, "cluster.name") == 0 || strcmp(key, "cluster.release") == 0 ||
@@ -91,14 +91,14 @@ void script_add_section_keys(lua_State *lua)
     lua_pop(lua, 1);
 }
 
-/* Replaces the table or nil on top with a copy, since the scenario may use its table elsewhere. */
+/* Replaces the table or nil on top of the Lua stack with a copy, since the scenario may use its table elsewhere. */
 static void copy_table(lua_State *lua)
 {
     script_push_merged(lua, -1, -1);
     lua_replace(lua, -2);
 }
 
-/* Replaces the comma-separated text on top with a list. */
+/* Replaces the comma-separated text on top of the Lua stack with a list. */
 static void split_list(lua_State *lua)
 {
     const char *at = lua_tostring(lua, -1);

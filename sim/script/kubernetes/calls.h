@@ -1,4 +1,4 @@
-/* The scenario calls about controllers, pods and machines, which sim/kubernetes simulates. */
+/* The scenario calls about controllers, pods and Kubernetes Nodes, which sim/kubernetes simulates. */
 #ifndef REPLISIM_SIM_SCRIPT_KUBERNETES_CALLS_H
 #define REPLISIM_SIM_SCRIPT_KUBERNETES_CALLS_H
 
@@ -30,7 +30,7 @@ extern const struct script_option script_controller_options[], script_waiting_op
 void script_read_controller(lua_State *lua, struct script_kubernetes_options *options);
 /* Reads `wait` and `timeout`. */
 void script_read_waiting(lua_State *lua, struct script_kubernetes_options *options);
-/* Returns the machine of a node's pod, or raises an error if there is no pod or it is not scheduled. */
+/* Returns the Kubernetes Node of a node's pod, or raises an error if there is no pod or it is not scheduled. */
 struct sim_machine *script_take_machine_of(lua_State *lua, struct sim_pod *node);
 
 #endif

@@ -19,7 +19,7 @@ struct adoption {
     const char *role; /* NULL selects all roles. */
     struct sim_pod **nodes;
     size_t count;
-    bool is_listed; /* The option `nodes` named them. */
+    bool is_listed; /* The option `nodes` listed the nodes. */
 };
 
 /* Searches the first `count` nodes for `node`, its predecessor or its successor. Returns NULL if none is there. */
@@ -207,7 +207,7 @@ static int await_rollout(lua_State *lua, rp_time_ns timeout_ns)
 
 /* ---- Calls that change a controller ------------------------------------------------------------ */
 
-/* Reads `wait` and `timeout`, and checks that the caller may do both. An error thus changes nothing. */
+/* Reads `wait` and `timeout`, and checks that the caller may change the cluster and wait, before anything changes. */
 static void prepare_change(lua_State *lua, struct script_kubernetes_options *options)
 {
     script_read_waiting(lua, options);

@@ -14,7 +14,7 @@ static struct sim_controller_spec *spec_of(const struct script_value *value)
     return &((struct script_kubernetes_options *)value->table->target)->spec;
 }
 
-/* Reads a number of pods, or a percentage up to the `max` of the row. */
+/* Reads a number of pods, or a percentage up to the option's `max`. */
 static void read_amount(const struct script_value *value)
 {
     lua_State *lua = value->lua;
@@ -210,7 +210,7 @@ static void add_budget(const struct script_value *value)
     script_read_table(&nested);
 }
 
-/* Accepts one budget, a list of budgets, or false. */
+/* Accepts one PodDisruptionBudget, a list of them, or false. */
 static void read_budgets(const struct script_value *value)
 {
     lua_State *lua = value->lua;
@@ -289,7 +289,7 @@ const struct script_option script_waiting_options[] = {
     {0},
 };
 
-/* Claims precede emptyDir, which must not be combined with them. */
+/* Volume claims are read before emptyDir, whose reader refuses the combination of both. */
 const struct script_option script_controller_options[] = {
     {"name", SCRIPT_NAME, .is_manual = true, .variant = SCRIPT_CREATES, .is_required = true},
     {"role", SCRIPT_WORD, .is_manual = true, .variant = SCRIPT_CREATES,

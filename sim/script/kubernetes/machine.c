@@ -35,7 +35,7 @@ static int call_machine(lua_State *lua)
     return 1;
 }
 
-/* Charges for the call, reads its options into `target`, and returns the machine. */
+/* Charges the call to the Lua instruction budget, reads its options into `target`, and returns the Kubernetes Node. */
 static struct sim_machine *begin_change(lua_State *lua, void *target)
 {
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
@@ -107,7 +107,7 @@ static const struct script_option outage_options[] = {
     {0},
 };
 
-/* The argument of the call is the new state of the machine. */
+/* Sets the fault state of a Kubernetes Node to the `argument` in the call's declaration. */
 static int call_set_fault(lua_State *lua)
 {
     const int fault = script_running_call(lua)->argument;

@@ -10,7 +10,7 @@
 #define SCRIPT_SET_LIMIT  "--at-most " /* "--at-most stale.max=10s" limits a metric. */
 
 /* `replisim describe limits` prints these limits. */
-#define SCRIPT_INSTRUCTIONS_MAX UINT64_C(50000000) /* between two sleeps */
+#define SCRIPT_INSTRUCTIONS_MAX UINT64_C(50000000) /* Lua instructions between two sleeps */
 #define SCRIPT_CALLS_MAX        10000              /* nested function calls */
 #define SCRIPT_MEMORY_BYTES_MAX (UINT64_C(256) << 20)
 #define SCRIPT_FILE_COUNT_MAX   1000000u

@@ -54,7 +54,7 @@ struct script_member {
     {                                                                                              \
         offsetof(type, member), sizeof(__typeof__(((type *)0)->member))                            \
     }
-/* The target is a single variable, not a struct. */
+/* Like SCRIPT_MEMBER, for an option that is read into a single variable instead of a struct. */
 #define SCRIPT_WHOLE(type)                                                                         \
     {                                                                                              \
         0, sizeof(type)                                                                            \
@@ -79,7 +79,7 @@ struct script_option {
     uint64_t min, max;                   /* `min` defaults to 1; a `max` of zero is no limit. */
     const char *if_smaller; /* enforces `min`; follows the name of the option in the error */
     const char *if_missing; /* makes the key required; follows the key in the error */
-    const char *annotation; /* replaces that of the type */
+    const char *annotation; /* overrides the type's annotation for the Lua language server */
     const char *summary;
     enum script_label label;
     unsigned variant;     /* The row applies only to tables that have all of these bits. */
@@ -89,7 +89,7 @@ struct script_option {
     bool may_be_false;    /* `read` accepts false too. */
 };
 
-/* The recorder and the shrinker treat a call according to its kind. */
+/* The kind of a call decides how it is recorded, and how it is treated when a failing scenario is minimized. */
 enum script_call_kind {
     SCRIPT_CALL_FAULT,  /* begins or ends a fault */
     SCRIPT_CALL_WORK,   /* does what users and operators do */

@@ -3,7 +3,7 @@
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/script/values/node_names.h"
 
-#define HANDLES_KEY "script.handles" /* The registry maps each subject to its object. */
+#define HANDLES_KEY "script.handles" /* The registry maps C pointers to their Lua objects. */
 
 const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT] = {
     [SCRIPT_OBJECT_CLUSTER] = {"c", "c", "c"},

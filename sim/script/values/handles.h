@@ -34,7 +34,7 @@ struct script_handle {
 
 /* Returns the handle at `index`, or NULL if the value is not an object of that kind. */
 struct script_handle *script_to_handle(lua_State *lua, int index, enum script_object object);
-/* Returns the subject of the receiver, which the guard of the running call has checked. */
+/* Returns the pod, controller or Kubernetes Node behind the Lua `self` argument, whose type is already checked. */
 void *script_self(lua_State *lua);
 /* Returns the pod of the receiver, or raises an error if the receiver is not a node. */
 struct sim_pod *script_self_node(lua_State *lua);
@@ -45,7 +45,7 @@ struct sim_world *script_world(lua_State *lua);
 
 /* Pushes a new object of `size_bytes`, which is zero beyond its handle. */
 void *script_push_object(lua_State *lua, struct script_handle handle, size_t size_bytes);
-/* Pushes the one object of a subject, so that objects compare equal. */
+/* Pushes the cached Lua object of a pod, controller or Kubernetes Node, so that references to it compare equal. */
 void script_push_unique(lua_State *lua, struct script_handle handle);
 void script_push_node(lua_State *lua, struct sim_pod *pod); /* Pushes nil for NULL. */
 /* Replaces the table of parameters on top of the stack by a cluster object. */
@@ -55,7 +55,7 @@ bool script_push_field(lua_State *lua);
 /* Pushes the label of a pod for an error message, and returns it. */
 const char *script_push_label(lua_State *lua, const struct sim_pod *pod);
 
-/* Reads a node, given as an object, an id or a label ("other/reader-1"). Calls of a cluster accept only its own. */
+/* Reads a node, given as an object, an id or a label ("other/reader-1"). A cluster's calls accept only its nodes. */
 struct sim_pod *script_take_node(lua_State *lua, int index, const char *what);
 /* Reads a node, a list of nodes or "all", in the same way unless `is_any_cluster`. The array stays on the stack. */
 struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, bool is_any_cluster,

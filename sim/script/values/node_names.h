@@ -18,7 +18,7 @@ void script_node_names_add_role(struct script_node_names *names, const char *rol
 /* Raises "PROBLEM; there are ...". If the unknown `name` ends with "-0", adds that node numbers begin with 1. */
 int script_refuse_node(lua_State *lua, const char *problem, const char *name,
                        const struct script_node_names *names);
-/* Raises the same error with the names of all nodes of a cluster that have not been replaced. */
+/* Raises the error of script_refuse_node, listing all nodes of the cluster that have not been replaced. */
 int script_refuse_node_of(lua_State *lua, const char *problem, const char *name,
                           struct sim_world *world);
 

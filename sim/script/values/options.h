@@ -1,4 +1,4 @@
-/* Reads option tables by their rows (call.h). All functions may raise a Lua error. A key that is absent leaves its
+/* Reads Lua option tables by their definitions (call.h). Any function may raise a Lua error. An absent key leaves its
  * member unchanged, so callers set the defaults first. */
 #ifndef REPLISIM_SIM_SCRIPT_VALUES_OPTIONS_H
 #define REPLISIM_SIM_SCRIPT_VALUES_OPTIONS_H
@@ -6,7 +6,7 @@
 #include "sim/script/values/call.h"
 #include "sim/script/values/handles.h"
 
-/* The first upvalue of every method. Its function and guard differ from those of the row only in drills. */
+/* The first upvalue of every API method. Its function and guard equal those in `call`, except in drills. */
 struct script_binding {
     const struct script_call *call;
     enum script_object object;
@@ -14,12 +14,13 @@ struct script_binding {
     enum script_guard guard;
 };
 
-/* These functions work in the function of a call and in its continuations. */
+/* These functions may be used while a scenario API call, or one of its Lua continuations, is running. */
 const struct script_call *script_running_call(lua_State *lua);
 const char *script_call_name(lua_State *lua);
-void script_check_receiver(lua_State *lua); /* applies the guard SCRIPT_READS */
+void script_check_receiver(
+    lua_State *lua); /* raises unless `self` is the right object (SCRIPT_READS) */
 
-/* A table on the Lua stack, with the rows that describe it. */
+/* A table on the Lua stack, with the option definitions that describe its keys. */
 struct script_table {
     lua_State *lua;
     int index;
@@ -37,13 +38,14 @@ struct script_value {
     const char *what; /* names the value in errors */
     const struct script_option *option;
     const struct script_table *table;
-    void *target; /* the member `to` of the row, or else the target of the table */
+    void *
+        target; /* where to store the value: the option's member `to`, or else the table's target */
 };
 
 /* Checks the keys of the running call's option table, and reads it. Drops the arguments that follow the table. */
 void script_read_options(lua_State *lua, void *target);
 
-/* These functions do the same in steps, for callers that have work to do in between. */
+/* These functions split script_read_options into steps, for callers that have work to do in between. */
 struct script_table script_describe_options(lua_State *lua, void *target);
 struct script_table script_open_options(lua_State *lua, void *target);    /* checks the keys */
 struct script_table script_open_nested(const struct script_value *value); /* checks the keys */
@@ -51,7 +53,7 @@ void script_check_table(const struct script_table *table);
 void script_read_passes(const struct script_table *table, int first, int last);
 void script_read_table(const struct script_table *table); /* reads all passes from 0 on */
 
-/* A `read` function may use these to apply the type and the limits of its row. */
+/* An option's custom `read` callback may call these to apply the option's declared type and limits. */
 uint64_t script_read_number(const struct script_value *value);
 void script_read_value(const struct script_value *value);
 bool script_is_false(lua_State *lua, int index);

@@ -1,4 +1,4 @@
--- Selects, from what the witness recorded, the events that explain a failure, and describes them in words.
+-- Selects, from the events that witness.c recorded, those that explain a failure, and describes them in words.
 local evidence = {}
 
 local LINES_MAX = 20
@@ -30,7 +30,7 @@ local WIDESPREAD_NODES_MIN = 3
 ---@field begin_s number
 ---@field end_s? number
 ---@field is_link boolean
----@field is_widespread? boolean the links of many nodes degraded at once, which says nothing about one of them
+---@field is_widespread? boolean many nodes' links degraded at once, so the fault singles out no node
 
 ---@alias explain.Relevance "file"|"property"|"other"|"routine"
 
@@ -119,7 +119,7 @@ local function is_about_subject(seen, event)
   return seen.subject ~= "" and event.path == seen.subject
 end
 
---- In a large cluster, messages between two involved nodes displace those with only one.
+--- In a large cluster, a message needs both ends involved in the failure, if any such message exists.
 local function involves(seen, event)
   local is_sender = seen.is_involved[event.node]
   if not event.is_message or event.peer == "" then return is_sender end
@@ -137,7 +137,7 @@ local function is_worth_showing(seen, relevance, event)
   if relevance == "file" then
     return event.is_origin or seen.node_count <= SMALL_CLUSTER_NODES or involves(seen, event)
   end
-  -- Set-up is shown only for a node that has been silent since.
+  -- Show a node's set-up events only if the node has done nothing relevant since set-up.
   local is_setup = event.time_s < 0 and seen.run.time_s >= 0
   if is_setup and (event.is_message or seen.was_active[event.node]) then return false end
   if is_about_subject(seen, event) then
@@ -209,7 +209,7 @@ function evidence.sections(seen)
     if #lines > 0 then sections[#sections + 1] = { heading = heading, lines = lines } end
     shown_count = shown_count + #lines
   end
-  -- The first two sections leave room for later ones. A loss has only the first.
+  -- The first two sections leave lines for later ones. For a lost file, only the first section has events.
   add("file", "about the file", seen.failure.is_loss and LINES_MAX or LINES_MAX - 8)
   add("property", "about the property, on the nodes involved", LINES_MAX - 4 - shown_count)
   add("other", "what else these nodes did",

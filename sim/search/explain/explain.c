@@ -18,7 +18,7 @@ static void push_and_release(lua_State *lua, json_t *value)
     json_decref(value);
 }
 
-/* explain.lua describes these callbacks as explain.Trials. */
+/* The next three functions are Lua callbacks; explain.lua documents them as explain.Trials. */
 
 static int run(lua_State *lua)
 {
@@ -34,7 +34,7 @@ static int run_with_witness(lua_State *lua)
 {
     const struct explanation *explanation = shrink_lua_context(lua);
     struct shrink_report report = explanation->small->last;
-    report.failure = explanation->small->failure; /* Other violations may have preceded it. */
+    report.failure = explanation->small->failure; /* It may not be the run's first violation. */
     struct witness *witness = witness_new(&report);
     const struct shrink_observer observer = {witness, witness_begin, witness_end};
     const struct shrink_job job = {explanation->small->text, .is_cut = true, .observer = &observer};

@@ -1,4 +1,4 @@
--- Explains a failure: runs the reduced scenario without each of its faults, and once more under the witness.
+-- Explains a failure: runs the reduced scenario without each of its faults, and once more recording its events.
 local edit = require "sim.search.shrink.edit"
 local evidence = require "sim.search.explain.evidence"
 local guards = require "sim.search.shrink.guards"
@@ -19,7 +19,7 @@ local explain = {}
 ---@field untried_count integer the faults that an interrupt left no time for
 ---@field reduced? shrink.Report the run with only the necessary faults
 ---@field sections {heading: string, lines: string[]}[] the events of that run
----@field omitted_count integer its other events
+---@field omitted_count integer the events of the reduced run that are not shown
 ---@field picture string
 ---@field json table the output of --json
 
@@ -102,7 +102,7 @@ function explain.run(small, trials)
   local found = { sections = {}, omitted_count = 0, picture = "" }
   found.necessary, found.untried_count = try_each_fault(small, trials)
   local run, seen = trials.witness()
-  -- The witness stops at the loss, when files that are saved later still count as lost. So use the full run's report.
+  -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
   if small.failure.is_loss then run = small.last end
   found.reduced = run.has_target and run or nil
   if seen then

@@ -7,7 +7,7 @@ local FILE_EVENTS_MAX = 34
 local FAULTS_MAX = 14
 local COLUMNS_MAX = 40
 
---- The more events concern the file itself, the fewer others are drawn.
+--- Chooses the events to draw. The more of them concern the failure's file, the fewer others are drawn.
 local function choose_events(seen)
   local events, origin = evidence.choose(seen, "file", FILE_EVENTS_MAX), seen.events.file[1]
   if #events == FILE_EVENTS_MAX and origin.number < events[1].number then events[1] = origin end
@@ -28,7 +28,7 @@ local function precedes(left, right)
   return left < right
 end
 
---- Returns the names of the columns, and a function that finds a node's. Nodes beyond the limit share the last one.
+--- Returns the column names, and a function from node to column. Nodes beyond COLUMNS_MAX share the last column.
 local function find_columns(seen, events)
   local names, column_of = {}, {}
   local function add(node)

@@ -6,7 +6,7 @@
 
 /* ---- Properties --------------------------------------------------------------------------------- */
 
-/* Properties without a row concern only files. */
+/* The topics of each property. A property that is not listed has only TOPIC_FILES. */
 static const unsigned properties[SIM_PROPERTY_COUNT] = {
     [SIM_PROP_MANIFEST_AGREEMENT] = TOPIC_FILES | TOPIC_CONSENSUS,
     [SIM_PROP_APPLY_DETERMINISTIC] = TOPIC_CONSENSUS,

@@ -10,7 +10,7 @@
 #include "sim/search/explain/topics.h"
 #include "sim/search/explain/witness_internal.h"
 
-#define MERGE_WINDOW 16 /* An event may merge with one of this many before it. */
+#define MERGE_WINDOW 16 /* A new event may merge with an equal one among the last this many. */
 
 static const struct {
     const char *name;
@@ -129,7 +129,7 @@ static struct witness_event *find_repeated(struct witness_ring *ring,
     return NULL;
 }
 
-/* A limit is judged on the whole run, so the run goes on after it is exceeded. Later events do not
+/* A scenario's limits are checked only at the end, so the run continues after exceeding one. Later events do not
  * explain the failure. */
 static bool is_past_limit(const struct witness *witness, double time_s)
 {
@@ -166,7 +166,7 @@ struct witness_event witness_event_of(const struct witness *witness,
     return event;
 }
 
-/* A writer has a file as soon as it writes it, so the flush replaces the event that says so. */
+/* Drops the writer's "has the file" event, which the flush event at the same instant makes redundant. */
 static void drop_own_arrival(struct witness_ring *ring, const struct witness_event *flush)
 {
     const struct witness_event *last =
@@ -218,7 +218,7 @@ static void on_record(void *context, const struct sim_trace_record *record)
     struct witness *witness = context;
     const double now_s = sim_world_seconds(witness->world, record->time_ns);
     if (witness->is_loss && now_s > witness->known.time_s) {
-        /* Nothing after a loss can explain it, and a loss is judged whenever the run ends. */
+        /* Stop early: later events cannot explain the file loss, and an interrupted run still reports it. */
         sim_world_interrupt(witness->world);
         return;
     }

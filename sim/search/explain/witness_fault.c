@@ -36,7 +36,7 @@ static void end_intervals(struct witness *witness, const char *mark, double now_
     }
 }
 
-/* Adds the partition to each node of its smaller side. */
+/* Starts a fault interval for each node on the smaller side of a network partition. */
 static void begin_partition(struct witness *witness, double now_s,
                             const struct sim_fault_record *fault)
 {
@@ -87,7 +87,7 @@ void witness_apply_heals(struct witness *witness)
     witness->has_healed = false;
 }
 
-/* An explanation also shows these faults. Kills and stops come from the notes of the trace. */
+/* How faults other than partitions are described and drawn. witness_note handles kills and stops. */
 static const struct {
     const char *description, *band;
 } kinds[SIM_FAULT_KIND_COUNT] = {

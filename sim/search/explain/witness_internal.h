@@ -50,7 +50,7 @@ struct witness_ring {
 /* A fault interval is one fault on one node. */
 struct fault_interval {
     const char *band;      /* constant; the kind of band in the diagram, or "instant" */
-    const char *mark;      /* constant; the name that the fault's end refers to */
+    const char *mark;      /* constant; matches the fault's end record to this interval */
     double begin_s, end_s; /* The end is HUGE_VAL while the fault lasts. */
     char node[WITNESS_ID_BYTES], description[160];
     uint64_t partition_id; /* Faults other than partitions have 0. */
@@ -64,7 +64,8 @@ struct pending {
     enum relevance relevance;
     struct rp_block *block; /* owned reference to a consensus message; NULL for other messages */
     sim_site to;
-    uint64_t stamp; /* This identifies a refused request, because a refusal names no nonce. */
+    uint64_t
+        stamp; /* The timestamp identifies a refused request, because a refusal has no nonce. */
     bool has_arrived;
     double arrived_s;
 };
@@ -101,7 +102,7 @@ struct witness {
     uint64_t versions[WITNESS_VERSIONS_MAX]; /* the digest of each version's hash */
     unsigned version_count;
 
-    /* These describe the simulator event that is running. It has a site if it delivers a consensus message. */
+    /* The time of the running simulator event, and its destination if it delivers a Raft message. */
     double event_s;
     uint64_t message_site;
 };
@@ -113,7 +114,7 @@ void witness_copy(char *target, size_t size, struct rp_view view);
 /* Returns an event with the time, the node and the path of an observation. */
 struct witness_event witness_event_of(const struct witness *witness,
                                       const struct sim_trace_record *record);
-/* Returns 0 for an empty view. */
+/* Returns a 64-bit hash of the text, or 0 if the text is empty. */
 uint64_t witness_digest(struct rp_view text);
 /* Numbers the versions of the failure's file from 1. Returns 0 if the hash is empty. */
 unsigned witness_version(struct witness *witness, const char *path, struct rp_view sha256);

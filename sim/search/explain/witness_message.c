@@ -170,7 +170,7 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
 
 /* ---- Responses to fetches ------------------------------------------------------------------------ */
 
-/* The recipient is unknown until the response arrives. */
+/* Records a fetch response as pending. Its recipient is unknown until the response arrives. */
 void witness_response_sent(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;

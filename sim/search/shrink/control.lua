@@ -1,4 +1,4 @@
--- Builds control runs, which show whether a scenario's own check still means something.
+-- Builds control runs, which show whether a scenario's own check still fails for the original reason.
 --
 -- Such a check also fails when the shrinker removes something that it needs. It then fails without any fault, and
 -- on a correct implementation. So each control of a candidate must end as well as that of the original (trial.c).

@@ -1,4 +1,4 @@
--- Turns a scenario file into one that needs no other file and no parameter. Unlike a retold scenario, it keeps the
+-- Turns a scenario file into one that needs no other file and no parameter. Unlike retell.lua, it keeps the
 -- script's own checks.
 local edit = require "sim.search.shrink.edit"
 local lua_tree = require "sim.search.shrink.lua_tree"
@@ -60,7 +60,7 @@ local function with_decisions(text, record)
   return edit.apply(text, { edit.replacement(statement, table.concat(decisions, "\n    ")) })
 end
 
---- Puts the scenario's `run` function under the recorded head. A file that does not end in a table
+--- Combines the scenario's `run` function with the recorded other fields (`head`). A file that does not end in a table
 --- constructor is wrapped in a function.
 local function with_head(text, head)
   local tree = lua_tree.parse(text)

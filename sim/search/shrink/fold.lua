@@ -14,7 +14,7 @@ local fold = { FILES_DECLARATION = "    local f = {}\n" }
 local PERIOD_MAX = 8 -- statements in one round of a loop
 local ROUNDS_MIN = 3
 local SAVED_LINES_MIN = 2
-local ONE = 1000000000 -- Variable numbers are in billionths, because times have nanoseconds.
+local ONE = 1000000000 -- Numbers that vary between rounds are scaled by 10^9, because times have nanoseconds.
 local UNFOLDABLE = { ["local"] = true, ["return"] = true, other = true }
 
 --- Returns n if the node is the index in `f[n]`, and whether that is the target of an assignment.
@@ -26,7 +26,7 @@ local function file_index(tree, node)
   return tonumber(tree.text:match("^%d*", node.first)) or 0, after == "] = "
 end
 
---- Keeps declarations in scope, checks unchanged, and comments beside their lines.
+--- Returns false for declarations, returns, checks and statements before a comment, which folding would disturb.
 local function is_foldable(tree, statement)
   return not UNFOLDABLE[statement.statement] and not statement.is_frozen
     and not tree.text:find("^%-%-", tree.text:match("^[ \t\n]*()", statement.last + 1))

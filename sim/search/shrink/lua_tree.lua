@@ -222,7 +222,7 @@ function Parser:operand()
   return self:suffixed_expression()
 end
 
---- Ignores precedence, which has no effect on where an expression ends.
+--- Parses an expression. Ignores operator precedence, which has no effect on where an expression ends.
 function Parser:expression()
   self:nest(1)
   repeat self:operand() until not (BINARY[self.token] and self:accept(self.token))

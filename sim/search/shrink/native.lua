@@ -27,7 +27,7 @@
 ---@field at_most string
 ---@field remarks remarks.Remarks
 
----@class shrink.Small see shrink_small_json; the search gets it before there is a result
+---@class shrink.Small see shrink_small_json; the search's input, and later its result
 ---@field path string
 ---@field seed string
 ---@field arguments {text: string} the arguments that reproduce the original run (sim/base/arguments.h)
@@ -37,7 +37,7 @@
 ---@field first shrink.Report the original run
 ---@field record string the record of the original run
 ---@field text string the small scenario
----@field last shrink.Report its run
+---@field last shrink.Report the run of the small scenario
 ---@field message string the message of the failure in that run
 ---@field fault_count integer
 ---@field kept_count integer

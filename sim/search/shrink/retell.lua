@@ -110,7 +110,7 @@ function Writer:scheduled_block(call)
   self:line("    end)")
 end
 
---- Writes decisions, and the calls that ran concurrently with the `run` function.
+--- Writes the faults that c:nemesis chose, and the calls that ran concurrently with the `run` function.
 function Writer:concurrent_calls(calls)
   for _, call in ipairs(calls) do
     local is_concurrent = call.task ~= 0 or self.options.is_absolute
@@ -174,7 +174,7 @@ function retell.scenario(record, options)
   if #variables > 0 then writer:line("    local %s", table.concat(variables, ", ")) end
   if #record.files > 0 then table.insert(writer.lines, fold.FILES_DECLARATION) end
   writer:concurrent_calls(calls)
-  local last_call = record.calls[#record.calls] -- A run without an end crashed in this call.
+  local last_call = record.calls[#record.calls] -- If no end was recorded, the run crashed in this call.
   local end_ns = record.end_ns or last_call and last_call.begin_ns or 0
   writer:sequential_calls(calls, math.min(end_ns, writer.cut_ns))
   writer:line("  end,\n}")

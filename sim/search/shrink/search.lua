@@ -1,6 +1,6 @@
 -- Searches for the smallest scenario that fails like the original. shrink.c runs the candidates.
 --
--- The search starts from the recorded run, retold call by call. If that does not fail in the same way, for example
+-- The search starts from the recorded run, rewritten call by call. If that does not fail in the same way, for example
 -- because the failure is a check of the script, it starts from the flattened source. It then removes faults, other
 -- statements and table fields, and weakens numbers, until nothing changes.
 local edit = require "sim.search.shrink.edit"
@@ -17,7 +17,7 @@ local weaken = require "sim.search.shrink.weaken"
 
 local search = {}
 
-local GROUPS_MAX = 400 -- More units than this are removed in groups.
+local GROUPS_MAX = 400 -- Above this many removable statements or fields, they are removed in groups.
 local DEPTH_MAX = 12
 local PLACES_MAX = 400
 local ROUNDS_MAX = 4
@@ -123,7 +123,7 @@ function Search:minimize(request)
   end
   self:remove_faults()
   if request.is_faults_only then return end
-  -- Try this after removing faults, because a restart in the full final checks can stand in for a fault.
+  -- Shorten the final checks only after removing faults, because a restart in the full checks can replace a fault.
   self:try_short_final_checks()
   for _ = 1, ROUNDS_MAX do
     local before = self.tree.text

@@ -1,6 +1,6 @@
 -- Decides which parts of a scenario the shrinker may remove or change.
 --
--- The scenario's own checks are frozen, because a changed check could fail for any reason.
+-- The scenario's own checks are never edited ("frozen"), because a changed check could fail for any reason.
 local edit = require "sim.search.shrink.edit"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local native = require "sim.search.shrink.native"

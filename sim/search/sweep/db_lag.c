@@ -21,7 +21,7 @@ struct lag_table {
     struct column columns[COLUMNS_MAX]; /* ends at the first column without a name */
 };
 
-/* Each row names its window. A window that the scenario begins twice counts as one. */
+/* Rows refer to their measurement window by name, so two windows with the same name count as one. */
 #define WINDOW      "stretch", "TEXT NOT NULL", "window"
 #define NAME(name)  name, "TEXT NOT NULL", name
 #define TEXT(name)  name, "TEXT", name
@@ -127,7 +127,7 @@ bool sweep_db_make_lag_tables(struct sweep_db *db)
 
 /* ---- Rows ---------------------------------------------------------------------------------------- */
 
-/* Returns the statement that inserts a row of this run. */
+/* Returns the INSERT statement for the table, with the run's id already bound. */
 static sqlite3_stmt *prepare(struct sweep_db *db, const struct lag_table *table, sqlite3_int64 run)
 {
     struct sim_builder sql = {0};

@@ -23,7 +23,7 @@ TEST(known_dates_are_right, .end = ROWS(known))
     ck_assert_int_eq(rp_days_of_date(date), known[_i].days);
 }
 
-/* Two eras of 400 years, across year 0: each day follows the one before. */
+/* Checks that consecutive day numbers give consecutive dates, for 400 years on each side of year 0. */
 TEST(days_follow_each_other)
 {
     struct rp_date last = rp_date_of_days(-719529 - 146097);

@@ -88,7 +88,7 @@ TEST(assignments_are_read_with_their_table, .end = 18)
     check_reading(&rows[_i]);
 }
 
-/* A file may have been saved by any editor. */
+/* A byte order mark, tabs and the style of line endings do not change the result. */
 TEST(forms_of_saving_mean_nothing, .end = 3)
 {
     static const struct reading rows[] = {

@@ -226,7 +226,7 @@ TEST(merge_of_what_has_changed_is_refused)
     ck_assert_int_eq(apply(&other, 1), RP_ERR_NOT_FOUND);
 }
 
-/* A source changes after it has named the output, so the merge can no longer take effect. */
+/* A source file changes after a command has assigned it to the merge output, so the merge can no longer take effect. */
 TEST(source_that_changes_leaves_the_merge, .end = 2)
 {
     ck_assert_int_eq(put("d/a", 1, 0), 0);
@@ -331,7 +331,7 @@ TEST(snapshot_carries_merges)
     rp_manifest_free(other);
 }
 
-/* ---- What a disk shows ----------------------------------------------------------------------- */
+/* ---- Readable files -------------------------------------------------------------------------- */
 
 /* `context` lists the files on disk: "a b o" means "d/a", "d/b" and "d/o". */
 static bool is_on_disk(const void *context, const struct rp_file_entry *version)
@@ -343,7 +343,7 @@ static bool is_on_disk(const void *context, const struct rp_file_entry *version)
 /* "d/a" and "d/b" were merged into "d/o", and that and "d/c" into "d/p", which is in effect. */
 static const struct {
     const char *name, *disk;
-    const char *stand_ins; /* copies that are read for "d/p" */
+    const char *stand_ins; /* source files that are read in place of "d/p" */
     bool is_covered;       /* those copies hold all rows of "d/p" */
 } DISKS[] = {
     {"nothing", "", "", false},
@@ -351,7 +351,7 @@ static const struct {
     {"a source is missing", "a c", "a c", false},
     {"the first merge came", "a b o c", "o c", true},
     {"only merged files", "o c", "o c", true},
-    {"the last merge came", "a b c p", "", false}, /* no stand-in is needed */
+    {"the last merge came", "a b c p", "", false}, /* "d/p" itself is on disk */
 };
 
 TEST(copies_stand_in_until_the_merged_file_is_here, .end = ROWS(DISKS))
@@ -490,7 +490,7 @@ static void begin_job(struct model *model, struct job *job)
     }
 }
 
-/* Advances a merge by one command, in which some of its sources name the output. */
+/* Advances a merge by one command, which marks some of its source files as replaced by the output. */
 static void go_on(struct model *model, const struct job *job)
 {
     struct rp_batch_operation operations[3];
@@ -636,7 +636,7 @@ TEST(lack_of_memory_changes_nothing, .has_no_fixture = true)
         ck_assert_int_eq(has("d/a"), error != 0);
         rp_buffer_clear(&command);
         teardown();
-        error = is_failed ? RP_ERR_NOMEM : error; /* only the pool did not remember it */
+        error = is_failed ? RP_ERR_NOMEM : error; /* the entry pool tolerates a failed allocation */
     }
 }
 

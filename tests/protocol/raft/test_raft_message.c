@@ -45,7 +45,7 @@ static void encode(const struct rp_raft_message *message, struct rp_buffer *byte
     ck_assert(rp_raft_is_authentic(signer, rp_buffer_view(bytes)));
 }
 
-/* Entries come back in the form that the library frees: one batch for all. */
+/* Decoded log entries share one batch allocation, which is the form that libraft frees. */
 TEST(entries_share_one_batch)
 {
     struct raft_entry entries[] = {{7, RAFT_COMMAND, {(char[]){"one"}, 3}, NULL},

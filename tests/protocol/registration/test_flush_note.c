@@ -1,4 +1,4 @@
-/* protocol/registration/flush_note.c: what a flush leaves for the next process (invariants.md, registers-all) */
+/* protocol/registration/flush_note.c: the record that lets a flush survive a restart (invariants.md, registers-all) */
 #include "protocol/registration/flush_note.h"
 
 #include <stdlib.h>
@@ -26,7 +26,7 @@ TEST(note_comes_back_as_it_was)
     rp_arena_init(&arena, &memory.alloc);
     ck_assert_int_eq(rp_flush_note_encode(&note, &json), 0);
     ck_assert_int_eq(rp_flush_note_decode(rp_buffer_view(&json), &arena, &read), 0);
-    rp_buffer_clear(&json); /* the note borrows nothing from it */
+    rp_buffer_clear(&json); /* the decoded note must not point into the JSON */
     ck_assert(rp_view_equal(read.path, note.path));
     ck_assert(rp_view_equal(read.sha256, note.sha256));
     ck_assert(rp_view_equal(read.database, note.database));
@@ -68,7 +68,7 @@ static const struct {
     {"{\"path\":\"db/a\",\"size_bytes\":-1}", RP_ERR_INVALID},
 };
 
-/* The file on disk may contain anything. */
+/* A corrupt flush note on disk is rejected with an error. */
 TEST(nonsense_is_refused, .end = ROWS(BAD))
 {
     struct test_alloc memory;

@@ -20,7 +20,7 @@ TEST(path_tells_database_measurement_and_hour)
     ck_assert_int_eq(partition.time.nsec, 0);
 }
 
-/* The database would not produce these names, so the files belong to another program. */
+/* Arc would not produce these paths, so the files belong to another program. */
 static const char *const OTHERS[] = {
     "",
     "/",

@@ -34,7 +34,7 @@ static const struct rp_file_entry *entry_of(const char *path, const char *sha256
     return entry;
 }
 
-/* Writes the note, and simulates a restart that loads it. */
+/* Serializes the progress record, and simulates a restart that loads it. */
 static void restart(void)
 {
     struct rp_buffer json;
@@ -83,7 +83,7 @@ static const struct {
     {"{\"files\":[{\"path\":\"db/a\",\"size_bytes\":-1}]}", RP_ERR_INVALID},
 };
 
-/* The file on disk may contain anything. */
+/* A corrupt progress file is rejected with an error, and nothing is loaded. */
 TEST(nonsense_is_refused, .end = ROWS(BAD))
 {
     int error = rp_progress_read(progress, rp_view_text(BAD[_i].json));

@@ -163,7 +163,7 @@ static void join(struct peer *leader, struct peer *peer)
         return;
     }
     if (leader == peer) {
-        add(leader, peer); /* already a member: only add it to the table */
+        add(leader, peer); /* already in Raft: only add it to the replicated node table */
         return;
     }
     struct rp_member member = describe(peer, peer_raft_id(peer));

@@ -56,7 +56,7 @@ void peer_remove_folder(struct peer *peer);
 void group_await(struct group *group, bool (*is_so)(struct group *group), uint64_t limit_ms);
 void group_run(struct group *group, uint64_t duration_ms);
 struct peer *group_leader(struct group *group); /* returns NULL without a leader */
-bool group_is_level(struct group *group);       /* all running peers vote and match a leader */
+bool group_is_level(struct group *group); /* all running peers are voters with the leader's state */
 /* Commits `count` commands through the leader, many of them concurrently. */
 void group_commit(struct group *group, unsigned count);
 /* A `done` callback for requests whose result does not matter. */

@@ -41,7 +41,7 @@ void golden_node_close(struct golden_node *golden);
 /* Returns false if the node's release rejects the entry. */
 bool golden_node_register(struct golden_node *golden, uint64_t index,
                           const struct rp_file_entry *entry);
-/* Forgets all earlier requests, because the recorded ones share a nonce. */
+/* Resets the nonce cache and the last refusal, because the recorded requests share a nonce. */
 void golden_node_forget(struct golden_node *golden);
 unsigned golden_node_port(const struct golden_node *golden);
 

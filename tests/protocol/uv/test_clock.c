@@ -108,7 +108,7 @@ TEST(passed_deadline_fires_later_and_once)
     end(&fixture);
 }
 
-/* Arming again moves a timer, in both directions; what was disarmed never fires. */
+/* Arming again moves a timer, in both directions; a disarmed timer never fires. */
 TEST(armed_timer_can_be_moved_and_disarmed)
 {
     struct fixture fixture;
@@ -203,7 +203,7 @@ TEST(nothing_fires_after_close)
     run(&fixture);
     ck_assert_int_eq(waiters[0].fired_count, 1);
     ck_assert_int_eq(waiters[1].fired_count, 0);
-    ck_assert(!rp_timer_is_armed(&waiters[1].timer)); /* its owner may be freed at once */
+    ck_assert(!rp_timer_is_armed(&waiters[1].timer)); /* the timer's owner may be freed at once */
     ck_assert_int_eq(uv_loop_close(&fixture.loop), 0);
     ck_assert_uint_eq(fixture.test.live_count, 0);
 }

@@ -36,7 +36,7 @@ static void copy_folder(const char *source, const char *target)
     ck_assert_int_eq(system(command), 0);
 }
 
-/* Flips a bit in the middle of what was written to the first file that matches. */
+/* Flips a bit in the middle of the written bytes of the first file that matches `pattern`. */
 static void damage(const char *folder, const char *pattern)
 {
     char path[256];
@@ -98,7 +98,7 @@ TEST(members_agree, .end = 2)
     group_close(&group);
 }
 
-/* Each member is killed in turn, the leader too, and then all of them are. */
+/* Committed commands survive killing each member in turn, including the leader, and then all at once. */
 TEST(commands_outlive_processes)
 {
     open_members(3, "127.0.0.1:0");
@@ -211,7 +211,7 @@ static int dial(const struct peer *peer)
     return connection;
 }
 
-/* Discards any received bytes. */
+/* Returns whether the peer closed the connection. Discards any received bytes. */
 static bool is_closed(int connection)
 {
     char bytes[512];
@@ -343,7 +343,7 @@ static bool has_stored_snapshot(struct group *all)
     return has_both;
 }
 
-/* The state machine refuses the stored snapshot. The member does not run on without its state. */
+/* The state machine refuses the stored snapshot. The member must fail rather than run without its state. */
 TEST(snapshot_that_cannot_be_restored_ends_the_member)
 {
     group_open(&group, 1, "127.0.0.1:0");

@@ -37,7 +37,7 @@ static bool is_over, is_host_ready, is_host_stopping;
 static int flush_error;
 static uint64_t flushed_bytes;
 static char flushed_path[128];
-static bool is_holding; /* the host answers later */
+static bool is_holding; /* the mock host defers its answer */
 static struct real_request *held;
 static struct rp_store_request publication;
 static uint64_t request_id;
@@ -154,7 +154,7 @@ static void on_ended(void *context, rp_conn conn, int error)
     is_over = true;
 }
 
-static struct rp_chunk asked; /* what the client has not sent yet */
+static struct rp_chunk asked; /* request bytes that the client has not sent yet */
 
 static void send_more(rp_conn conn)
 {
@@ -384,7 +384,7 @@ TEST(client_may_wait_and_not_dawdle)
     ck_assert_int_eq(port.dial(port.state, rp_view_text(address), &idle), 0);
     (void)ask_flush(&RIGHT);
     leap_ns = 2 * REAL_CONTROL_IDLE_NS;
-    run_until(is_answered); /* the idle one */
+    run_until(is_answered); /* waits until the idle connection is closed */
     ck_assert_uint_eq(heard_bytes, 0);
     is_over = false;
     held->done(held, 0);
@@ -400,7 +400,7 @@ TEST(host_says_why_it_refuses)
                   answer);
 }
 
-/* Without the secret nothing reaches the host, and no file can be put in the place of another. */
+/* A request with a wrong signature never reaches the host, and a signature is valid for one file only. */
 TEST(orders_of_others_are_refused, .end = 6)
 {
     static const struct {
@@ -431,7 +431,7 @@ TEST(order_counts_once)
         strstr(ask("POST " PATH " HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 3), "403 "));
 }
 
-/* A client repeats its nonce with a later time after 503. The cluster must see one request in both. */
+/* A client repeats its nonce with a later time after 503. Both attempts must get the same request id. */
 TEST(retry_is_the_same_request)
 {
     struct order order = RIGHT;

@@ -134,7 +134,7 @@ static void answer(void *context, struct transcripts *transcripts,
     answer_out->refusal = golden->refusal;
 }
 
-/* A process never runs without a secret, or with only some of its parts. */
+/* Skips cases without a secret, Raft, FSM or storage backend: a real process always has them all. */
 static bool can_answer(const struct transcript_call *call)
 {
     return call->secret.length_bytes > 0 && !transcript_has_flag(call->one_case, "no_raft") &&

@@ -16,7 +16,7 @@ struct fixture {
     int ends[2]; /* a pipe; the test reads from ends[0] */
     struct real_log *log;
     struct rp_log_port port;
-    char text[2 * REAL_LOG_WAITING_BYTES_MAX]; /* all that was read */
+    char text[2 * REAL_LOG_WAITING_BYTES_MAX]; /* all bytes read from the pipe */
     size_t length;
 };
 
@@ -160,7 +160,7 @@ TEST(lost_reader_is_no_error)
     free(fixture);
 }
 
-/* A persistent fault is logged in a burst, and hides neither another cause nor informational lines. */
+/* A repeated error is rate-limited after a burst. Other errors and info lines are still logged. */
 TEST(each_kind_of_warning_has_its_own_limit)
 {
     struct fixture *fixture = malloc(sizeof *fixture);

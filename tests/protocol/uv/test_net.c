@@ -24,14 +24,14 @@ struct end {
     struct real_net *net;
     struct rp_net_port port;
     struct real_tls_context *tls;
-    rp_conn conn; /* the last that was accepted or connected */
+    rp_conn conn; /* the latest accepted or dialled connection */
     int accepted_count, connected_count, writable_count, ended_count;
     int connected_error, ended_error, received_count;
     uint64_t received_bytes;
     uint8_t next;          /* the next expected byte of the pattern */
-    struct rp_block *kept; /* the last piece, if is_keeping */
+    struct rp_block *kept; /* the last received block, if is_keeping */
     bool is_keeping, is_counting;
-    rp_conn closed; /* no event may come for it */
+    rp_conn closed; /* a closed connection, which must get no more events */
     char log[600];
 };
 
@@ -209,7 +209,7 @@ static void dial(struct fixture *fixture, const char *address)
     struct end *client = &fixture->client;
     ck_assert_int_eq(client->port.dial(client->port.state, rp_view_text(address), &client->conn),
                      0);
-    ck_assert_int_eq(client->connected_count, 0); /* not inside the call */
+    ck_assert_int_eq(client->connected_count, 0); /* the callback must not run inside dial() */
 }
 
 static void connect_ends(struct fixture *fixture)
@@ -368,7 +368,7 @@ static const struct {
 } ADDRESSES[] = {
     {"localhost:%u", 0, 0},
     {"127.0.0.1:%u", 0, 0},
-    {"[::1]:%u", 0, RP_ERR_REFUSED}, /* or there is no IPv6 */
+    {"[::1]:%u", 0, RP_ERR_REFUSED}, /* RP_ERR_UNREACHABLE on a host without IPv6 */
     {"127.0.0.1", RP_ERR_INVALID, 0},
     {"::1:%u", RP_ERR_INVALID, 0},
     {":%u", RP_ERR_INVALID, 0},
@@ -462,7 +462,7 @@ TEST(silent_address_is_left_for_the_next)
     finish(&fixture);
 }
 
-/* Each allocation of an exchange fails once: that may cost the connection, and the next one works. */
+/* Fails each allocation of an exchange in turn. The connection may be lost, but the next connection works. */
 TEST(missing_memory_costs_a_connection, .end = 2)
 {
     struct fixture fixture;
@@ -511,7 +511,7 @@ static int raw_dial(const struct fixture *fixture)
     return fd;
 }
 
-/* A peer that sends no more can still be answered. */
+/* A peer that has half-closed its connection can still be answered. */
 TEST(half_closed_peer_is_answered)
 {
     struct fixture fixture;
@@ -576,7 +576,7 @@ TEST(callers_wait_for_a_free_file)
     finish(&fixture);
 }
 
-/* With all descriptors in use, the first caller gets the reserve, and the next one replaces it while it is idle. */
+/* With no descriptor free, the first client gets the reserved one, and the next client evicts the idle first. */
 TEST(reserve_lets_callers_in_without_a_free_file)
 {
     struct fixture fixture;
@@ -601,7 +601,7 @@ TEST(reserve_lets_callers_in_without_a_free_file)
 
 static const struct {
     const char *name;
-    const char *server, *client;       /* names of their certificates */
+    const char *server, *client;       /* certificate names */
     const char *server_ca, *client_ca; /* the CA that each trusts */
     const char *host;
     bool is_dialled; /* does the dial succeed? */
@@ -660,7 +660,7 @@ TEST(certificates_decide, .end = ROWS(TRUSTS))
     finish(&fixture);
 }
 
-/* Files that cannot be used are named, with the reason. */
+/* The error for an unusable certificate or key names the file and the reason. */
 TEST(unusable_files_are_named)
 {
     struct fixture fixture;
@@ -750,9 +750,9 @@ TEST(strangers_do_not_delay_others)
     printf("100 dials: %.1f ms alone, %.1f ms among strangers, who take %zu KiB\n", alone_ms,
            among_ms, grown_bytes / 1024);
     ck_assert_double_lt(among_ms, alone_ms * 2);
-    ck_assert(is_reset(fds[0])); /* the oldest made room for others */
+    ck_assert(is_reset(fds[0])); /* the oldest connection was evicted */
     ck_assert(!is_reset(fds[COUNT - 1]));
-#ifndef IS_SANITIZED /* the sanitizers keep what is freed */
+#ifndef IS_SANITIZED /* the sanitizers quarantine freed memory */
     ck_assert_uint_lt(grown_bytes, 32u << 20);
 #endif
     for (int i = 0; i < COUNT; i++) {

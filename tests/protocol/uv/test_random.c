@@ -7,7 +7,7 @@
 #include "protocol/uv/ports/random.h"
 #include "tests/lib/test.h"
 
-/* Every byte of a draw is set, whatever its length, and no two draws are alike; with a pool (1) and without. */
+/* Random draws of any length fill every byte and differ from each other. Row 1 uses a pool; row 0 does not. */
 TEST(draws_differ_and_fill_every_byte, .end = 2)
 {
     static struct real_random_pool pool;

@@ -13,7 +13,7 @@
 
 struct fixture {
     rp_time_ns now_ns;
-    char line[512]; /* the last one */
+    char line[512]; /* the last logged line */
     int line_count;
     struct real_refusals refusals;
 };

@@ -16,7 +16,7 @@ static const struct rp_traits *current(void)
 
 static int finish(struct store_world *world, const struct store_call *call)
 {
-    ck_assert_int_eq(call->done_count, 0); /* never inside the call */
+    ck_assert_int_eq(call->done_count, 0); /* the callback must not run inside the store call */
     store_world_run(world);
     ck_assert_int_eq(call->done_count, 1);
     return call->error;
@@ -246,7 +246,7 @@ TEST(calls_take_effect_in_order, .end = 2)
     store_world_clear(&world);
 }
 
-/* Each call ends once, cancelled or not; a publication that was cancelled leaves nothing. */
+/* Each store call completes exactly once, even if cancelled. A cancelled publish leaves no file. */
 TEST(cancelled_call_ends_once, .end = 2)
 {
     struct store_world world;
@@ -278,7 +278,7 @@ TEST(empty_path_is_refused, .end = 2)
     store_world_clear(&world);
 }
 
-/* Plain files are objects while they grow, and are renamed over others. */
+/* An unstaged file is readable while it is being written, and a rename replaces the target file. */
 TEST(plain_file_grows_and_is_renamed, .end = 2)
 {
     struct store_world world;
@@ -339,7 +339,7 @@ static void write_file(const struct store_world *world, const char *name, const 
     ck_assert_int_eq(fclose(file), 0);
 }
 
-/* Other tools find the files under their names, and files that they put there are objects. */
+/* Objects are ordinary files at their own paths, and files that other tools write there are objects too. */
 TEST(files_lie_under_their_names)
 {
     struct store_world world;
@@ -430,7 +430,7 @@ TEST(staged_bytes_outlive_the_process)
     ck_assert_int_eq(publish(&world, writer, &call), 0);
     ck_assert_uint_eq(call.request.stat.size_bytes, 200003);
     path_in(&world, ".replisim/staging", path);
-    ck_assert_int_eq(rmdir(path), 0); /* empty */
+    ck_assert_int_eq(rmdir(path), 0); /* succeeds only if the staging folder is empty */
     store_world_clear(&world);
 }
 
@@ -572,7 +572,7 @@ static void time_files(struct store_world *world, size_t count, size_t file_byte
                                    .step = width,
                                    .end = count,
                                    .file_bytes = file_bytes};
-        chains[i].at -= width; /* the first step makes it i */
+        chains[i].at -= width; /* the first step advances `at` to i */
         chains[i].request.done = chain_next;
         chains[i].request.context = &chains[i];
         chain_next(&chains[i].request, 0);

@@ -87,7 +87,7 @@ static bool is_in_memory(void)
 
 static const char *const ANCESTORS[] = {"db", "db/cpu", "."};
 
-/* The second attempt finds the new folder, and so does the next process. Neither may trust it. */
+/* After a failed fsync, the new folder exists. Neither a retry nor the next process may assume it is durable. */
 TEST(file_below_an_unsynced_folder_is_not_published, .end = ROWS(ANCESTORS))
 {
     failing = ANCESTORS[_i];
@@ -116,7 +116,7 @@ TEST(folder_that_is_made_again_is_synced_again)
     ck_assert_int_eq(publish("rows"), RP_ERR_IO);
 }
 
-/* A file that stayed would pass the next check as a durable copy. */
+/* If the renamed file stayed after the failed fsync, the next check would take it for a durable copy. */
 TEST(rename_is_undone_when_its_folder_cannot_be_synced)
 {
     if (is_in_memory()) {

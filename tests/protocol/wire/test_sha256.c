@@ -16,7 +16,7 @@ static void fill(uint8_t bytes[LENGTH_MAX], size_t step)
     }
 }
 
-/* One object serves every length, each fed in two pieces. */
+/* Reuses one hash object for inputs of every length, each fed in two pieces. */
 TEST(hash_agrees_with_evp)
 {
     struct test_alloc memory;

@@ -12,7 +12,7 @@ static void walk_over(struct sim_world *world, const struct fake_file *file,
 
 /* ---- Changes that overtake the walk ----------------------------------------------------------- */
 
-/* The log has announced the new version, and a deletion makes the numbers add up. */
+/* The walk skips a rewritten file that the log has announced. A deletion makes the walk's counts match. */
 static void rewritten_file_passed_over(struct sim_world *world)
 {
     (void)story_flushed(world, "db/cpu/a");
@@ -83,7 +83,7 @@ static void manifest_copied_for_each_page(struct sim_world *world)
 
 /* ---- Pulls ------------------------------------------------------------------------------------ */
 
-/* The queue is far from full. */
+/* Newer files are pulled before the oldest one, although the pull queue is far from full. */
 static void newest_first(struct sim_world *world)
 {
     static const char *const LATER[] = {"db/cpu/b", "db/cpu/c", "db/cpu/d"};

@@ -35,7 +35,7 @@ static const struct fake_file *dial(struct sim_world *world)
     return file;
 }
 
-/* The ack comes in two pieces, and the fetch ends with that outcome. */
+/* Delivers the ack `json` in two pieces, then ends the fetch with `outcome`. */
 static void end_after(struct sim_world *world, const struct fake_file *file, const char *json,
                       enum rp_fetch_outcome outcome)
 {
@@ -173,7 +173,7 @@ static void send_ack(struct sim_world *world, const char *json)
     SIM_CHECK_PORT.conn_sent(world->pods[WRITER].checked, CONN, CHUNK_OF(ack_frame(json, bytes)));
 }
 
-/* The server grants the file from byte 1000, and sends these bytes after the ack. */
+/* The server grants the file from byte 1000, and sends the given byte range after the ack. */
 static void send_piece(struct sim_world *world, uint64_t offset_bytes, size_t length_bytes)
 {
     const struct fake_file *file = accept_fetch(world);

@@ -84,7 +84,7 @@ static void field_lost(struct sim_world *world)
              REGISTER_A);
 }
 
-/* The time is the same instant in another time zone. */
+/* The logged and the applied `created_at` are the same instant in different time zones. */
 static void zone_lost(struct sim_world *world)
 {
     struct command west = {RP_CMD_REGISTER_FILE,
@@ -120,7 +120,7 @@ static void role_not_given(struct sim_world *world)
 
 /* ---- Callbacks and snapshots ------------------------------------------------------------------ */
 
-/* There are as many files as before. */
+/* A rewrite, which leaves the file count unchanged, triggers no callback. */
 static void rewrite_not_told(struct sim_world *world)
 {
     apply(world, READER, REGISTER_A);
@@ -128,7 +128,7 @@ static void rewrite_not_told(struct sim_world *world)
     apply(world, READER, REGISTER_A);
 }
 
-/* One file was added and one removed. */
+/* A restored snapshot adds one file and removes another, but a callback is missing. */
 static void exchange_by_snapshot_not_told(struct sim_world *world)
 {
     apply(world, WRITER, REGISTER_A);

@@ -2,7 +2,7 @@
  * runs them. */
 #include "tests/sim/check/bad_story.h"
 
-/* The writer merges the only file into another one, which it alone has. */
+/* Merges the only file into an output file that only the writer has. */
 static const struct fake_file *merge(struct sim_world *world, const struct fake_file *source)
 {
     const struct fake_file *output = fake_made_from(world, "db/cpu/merged", source);

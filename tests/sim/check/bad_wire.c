@@ -144,7 +144,7 @@ static void accept_sixteen(struct sim_world *world, int64_t apart_s, size_t kept
     }
 }
 
-/* The first nonce is exactly 300 s old. */
+/* The node forgets the first nonce when it is exactly 300 s old, which is too early. */
 static void nonce_forgotten_a_second_early(struct sim_world *world)
 {
     accept_sixteen(world, 20, 15);

@@ -37,7 +37,7 @@ const struct sim_version *sim_truth_shown(const struct sim_truth *truth, struct 
     return NULL;
 }
 
-/* The first pod applies everything first. */
+/* The ground truth comes from the writer pod, which applies every command first. */
 bool sim_truth_is_from(const struct sim_truth *truth, const struct sim_pod *pod)
 {
     (void)truth;

@@ -31,7 +31,7 @@ static void deleted_on_purpose(struct sim_world *world)
     story_stop(world, WRITER, RP_NS_PER_S);
 }
 
-/* No peer is left to take over the file. */
+/* The writer stops with the last copy of a file, which is allowed because no peer is left to take it. */
 static void stopped_last(struct sim_world *world)
 {
     story_stop(world, OTHER, RP_NS_PER_S);

@@ -7,7 +7,7 @@
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
-/* reader-1, `n`, has room for two of the three files. */
+/* Runs a scenario in which reader-1 (`n` in Lua) has disk space for two of the three flushed files. */
 static void run(const char *story, struct script_outcome *outcome)
 {
     char text[2048];

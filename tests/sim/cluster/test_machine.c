@@ -73,16 +73,16 @@ static const struct {
 } costs[] = {
     {"{}", "takes(0, 0.005, function() c:flush{ bytes = 100000 } end)"},
     {"{ hash = '1MB/s' }", "takes(0.1, 0.105, function() c:flush{ bytes = 100000 } end)"},
-    /* One thread hashes them one after another. */
+    /* One thread hashes the four files one after another. */
     {"{ hash = '1MB/s' }", "takes(0.4, 0.41, function() " FOUR_AT_A_TIME " end)"},
-    /* The writer hashes the file, then the reader. */
+    /* The writer hashes the file, and then the reader hashes its copy. */
     {"{ hash = '1MB/s' }", "takes(0.2, 0.3, function()\n"
                            "  local path = c:flush{ bytes = 100000 }[1]\n"
                            "  c:wait(function() return n:has(path) end, '1m', 'it is there') end)"},
     {"{ sync = '100ms' }", "takes(0.1, 0.105, function() c:flush{ bytes = 100000 } end)"},
     /* The cluster gets enough time to start despite slow syncs. */
     {"{ sync = '2s' }", "takes(2, 2.1, function() c:flush{ bytes = 100 } end)"},
-    /* Syncs overlap. */
+    /* The syncs of four concurrent flushes overlap. */
     {"{ sync = '100ms' }", "takes(0.1, 0.12, function() " FOUR_AT_A_TIME " end)"},
 };
 

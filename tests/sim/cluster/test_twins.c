@@ -151,7 +151,7 @@ static uint64_t files_served(const struct sim_result *result, const char *server
     return 0;
 }
 
-/* The second pod serves under the id, and the first under its alias. */
+/* Of two pods with one node id, the second serves files under that id, and the first under its alias. */
 TEST(results_tell_twins_by_their_labels)
 {
     struct script_outcome outcome;

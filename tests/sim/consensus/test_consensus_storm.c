@@ -9,7 +9,7 @@
 #include "tests/lib/test.h"
 #include "tests/sim/consensus/consensus_harness.h"
 
-static int first_seed = 1, last_seed = 60; /* The two program arguments replace them. */
+static int first_seed = 1, last_seed = 60; /* Command-line arguments override both seeds. */
 
 #define NODES  4
 #define ROUNDS 150
@@ -86,7 +86,7 @@ static void trouble_log(struct story *story, struct node *node, unsigned round)
         }
         break;
     case 1:
-        if (leader != NULL) { /* a refusal changes nothing */
+        if (leader != NULL) { /* a refused leadership transfer is harmless */
             int error = rp_bridge_hand_over(bridge_of(leader), 0);
             (void)error;
         }

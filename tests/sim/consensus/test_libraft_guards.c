@@ -402,7 +402,7 @@ TEST(longest_log_learns_the_term, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* Starts one more node, and cuts it off as soon as the leader counts its vote. */
+/* Starts one more node, and isolates it as soon as the leader counts it as a voter. */
 static struct node *add_voter_unawares(struct cluster *cluster)
 {
     const unsigned voter_count = cluster_count(cluster, RP_MEMBER_VOTER);

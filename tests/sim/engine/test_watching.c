@@ -95,7 +95,7 @@ TEST(a_dense_array_has_what_was_put_and_not_taken)
 
 struct record {
     struct check_link link;
-    uint32_t step; /* the step that added it */
+    uint32_t step; /* the test step that added this record */
 };
 
 TEST(numbered_records_are_found_and_keep_their_order)

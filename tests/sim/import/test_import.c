@@ -407,7 +407,7 @@ TEST(every_truncation_is_refused)
     sim_text_clear(&text);
 }
 
-/* A Service of some 120,000 values is charged with 30 MiB. */
+/* Each Service of about 120,000 values counts as 30 MiB, so five exceed the 128 MiB limit. */
 TEST(kept_objects_are_limited)
 {
     struct sim_builder text = {NULL, 0, 0};
@@ -519,7 +519,7 @@ static void check_scenario(const char *scenario)
     ck_assert_ptr_null(strstr(scenario, "hunter2"));
 }
 
-/* A warning quotes the working directory. */
+/* A warning in the scenario quotes the container's workingDir, which must not become Lua code. */
 TEST(working_directory_cannot_break_the_scenario)
 {
     struct import_result result = import_plain(

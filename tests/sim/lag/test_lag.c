@@ -15,7 +15,7 @@
 
 /* ---- The report as JSON ------------------------------------------------------------------------ */
 
-/* Compares a member with the JSON that it must be. */
+/* Asserts that the member `key` of the report's JSON equals `expected`. */
 static void assert_member(const struct sim_lag_report *report, const char *key,
                           const char *expected)
 {
@@ -47,7 +47,7 @@ TEST(nothing_measured_has_every_key_and_no_zero_lag)
     }
 }
 
-/* One row of each kind; a copy that never arrived has no server, and is infinitely late. */
+/* Checks the JSON of one report row of each kind. A copy that never arrived has no server and infinite lag. */
 TEST(rows_have_the_keys_of_the_contract)
 {
     struct sim_lag_report report = {.window_count = 2,
@@ -124,7 +124,7 @@ enum { WRITER, READER, LATER };
 struct record {
     struct sim_paths *paths;
     struct sim_lag_copies *copies;
-    const struct sim_lag_version *version; /* the last one that was committed */
+    const struct sim_lag_version *version; /* the last committed file version */
     uint64_t index;
 };
 
@@ -232,7 +232,7 @@ TEST(each_copy_ends_in_one_way)
     commits(&record, "a", 11);
     arrives(&record, "a", READER, 11.5);
     commits(&record, "b", 12);
-    commits(&record, "b", 13); /* before the first one arrived */
+    commits(&record, "b", 13); /* before the first version of "b" arrived */
     arrives(&record, "b", READER, 13.25);
     commits(&record, "c", 14);
     sim_lag_lapses(record.copies, rp_view_text("c"), READER, SIM_LAG_DELETED);

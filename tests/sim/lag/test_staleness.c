@@ -292,7 +292,7 @@ TEST(faults_last_until_their_end)
     sim_faults_free(faults);
 }
 
-/* Passes the record through a line of a trace, as a report of a stored trace does. */
+/* Records a fault after writing it to a trace line and parsing it back, as reports of stored traces do. */
 static void record_from_trace(struct sim_faults *faults, const struct sim_fault_record *fault,
                               rp_time_ns now_ns)
 {

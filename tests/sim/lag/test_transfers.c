@@ -132,7 +132,7 @@ TEST(an_attempt_ends_in_one_way)
     done(transfers);
 }
 
-/* The largest pairs keep their own rows, and the others are summed in one row. */
+/* The server-puller pairs with the most bytes keep their own rows; the other pairs are summed in one row. */
 TEST(pairs_beyond_the_largest_are_one_row)
 {
     struct sim_transfers *transfers = make();

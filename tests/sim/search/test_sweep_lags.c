@@ -52,7 +52,7 @@ TEST(the_median_run_stands_for_all)
     sweep_lags_clear(&lags);
 }
 
-/* The number of runs exceeds the initial capacity. */
+/* Adds more runs than the summary's initial capacity holds. */
 TEST(many_runs_are_summed_up)
 {
     struct sweep_lags lags = {.count = 0};

@@ -24,7 +24,7 @@ static struct sim_bodies *bodies;
 static struct sim_hasher hasher;
 static struct rp_hash *hash;
 static sim_body_key keys[KEY_COUNT];
-static struct rp_buffer fed; /* the real bytes, made without chunks */
+static struct rp_buffer fed; /* all bytes fed to the hash, generated without chunks */
 static struct sim_rng rng;
 
 static void set_up(void)
@@ -90,7 +90,7 @@ static void feed(struct rp_chunk chunk)
     rp_block_release(chunk.block);
 }
 
-/* Both references pass to the result. */
+/* Concatenates two chunks. The result takes over the references to both. */
 static struct rp_chunk join(struct rp_chunk first, struct rp_chunk second)
 {
     struct rp_block *block;
@@ -155,7 +155,7 @@ static void feed_a_mixture(void)
 
 /* ---- Tests -------------------------------------------------------------------------------------- */
 
-/* Every other round is with --check-hashes, which must find nothing. */
+/* Odd rows enable --check-hashes, which must find no mismatch. */
 TEST(any_mixture_has_the_hash_of_its_bytes, .end = 4)
 {
     struct sim_hash_check *check = sim_bodies_check(bodies);

@@ -151,7 +151,7 @@ static void replace(int disk, int source)
 
 /* ---- Tests -------------------------------------------------------------------------------------- */
 
-/* Few names are held at a time, so that the index is swept often and its numbers are used again. */
+/* The disks hold few files at a time, so the shared name index is swept often and reuses its numbers. */
 TEST(each_disk_shows_what_was_done_to_it, .end = 4)
 {
     struct sim_rng rng;
@@ -178,7 +178,7 @@ TEST(each_disk_shows_what_was_done_to_it, .end = 4)
     }
 }
 
-/* An additional disk with the same files needs one block of memory, however many they are. */
+/* An additional disk with the same files needs one block of memory, regardless of the file count. */
 TEST(disks_that_are_filled_alike_share_their_memory)
 {
     for (size_t row = 0; row < NAME_COUNT; row += 1) {

@@ -103,7 +103,7 @@ static bool is_listed_before(const struct run *run, size_t index)
     return false;
 }
 
-/* Returns false after printing an error. */
+/* Checks that the healthy voters keep a quorum after the suite joins. Returns false after printing an error. */
 static bool keeps_majority(const struct run *run)
 {
     size_t voter_count = 0, up_count = 0;
@@ -158,7 +158,7 @@ static int check_join_is_safe(struct run *run, const struct conform_socket_optio
     return RP_ERR_IO;
 }
 
-/* Only the leader removes a member, and leadership may have moved, so every voter gets the notice. */
+/* Only the leader removes a member, and leadership may have moved, so every voter gets the leave notice. */
 static void leave(const struct run *run)
 {
     for (size_t i = 0; i < run->member_count; i++) {
@@ -224,7 +224,7 @@ static void open_signals(struct run *run)
     }
 }
 
-/* Signals are blocked meanwhile, since they would interrupt the waits for the leave notices. */
+/* Blocks signals while leaving the cluster, since they would interrupt the waits for the leave notices. */
 static void leave_and_close_signals(struct run *run)
 {
     sigset_t blocked, former;

@@ -14,13 +14,13 @@ static const char *const quantile_keys[2] = {"p50", "p99"};
 /* Returns the number of copies that have a lag, even an infinite one. */
 static uint64_t late_count_of(const json_t *lag)
 {
-    bool is_by_end = json_object_get(lag, "arrived") != NULL; /* older databases lack it */
+    bool is_by_end = json_object_get(lag, "arrived") != NULL; /* absent in older databases */
     return is_by_end ? sim_json_get_count(lag, "arrived") + sim_json_get_count(lag, "after_story") +
                            sim_json_get_count(lag, "missing")
                      : sim_json_get_count(lag, "count");
 }
 
-/* If there are copies, null means that they never arrived. */
+/* Returns a lag in seconds. A JSON null means that the file copies never arrived, and gives INFINITY. */
 static double seconds_of(const json_t *lag, const char *key)
 {
     const json_t *value = json_object_get(lag, key);

@@ -8,14 +8,14 @@
 struct sweep_lag {
     char *scenario, *path; /* owned, like all texts here */
     uint64_t run_count;    /* runs in which a file had to be copied */
-    double p50_s, p99_s;   /* of the median run; INFINITY means never */
+    double p50_s, p99_s;   /* medians over the runs; INFINITY if copies never arrived */
     double max_s;          /* over all runs; INFINITY if a copy never arrived */
     uint64_t worst_seed;   /* the first run with that maximum */
     char *repeat;          /* the command that reproduces that run */
     uint64_t missing_count;
 };
 
-/* The summary is empty when all zero. */
+/* The lag summary of all scenarios. A zeroed struct is an empty summary. */
 struct sweep_lags {
     struct sweep_lag *list; /* owned; in the order in which they were added */
     size_t count, capacity;

@@ -16,7 +16,7 @@ struct sweep_loss {
     json_t *arguments; /* owned; that command in parts (sim/base/arguments.h), or NULL */
 };
 
-/* The summary is empty when all zero. */
+/* The loss summary of all scenarios. A zeroed struct is an empty summary. */
 struct sweep_losses {
     struct sweep_loss *list; /* owned; in the order in which they were added */
     size_t count, capacity;
