@@ -22,7 +22,7 @@ static const struct rp_config_key EXTRA_KEYS[] = {
 };
 
 /* Lists the names of config.h, their aliases and the extra keys. Returns NULL after the last. */
-static const char *name_at(size_t index)
+static const char *key_name_at(size_t index)
 {
     if (index < ROWS(EXTRA_KEYS)) {
         return EXTRA_KEYS[index].name;
@@ -33,7 +33,7 @@ static const char *name_at(size_t index)
 }
 
 /* Returns NULL for a name that only replisim knows. */
-static const struct rp_config_key *arc_key(size_t index)
+static const struct rp_config_key *key_if_known_to_arc(size_t index)
 {
     static const char *const own_names[] = {
         "scrub_interval",     "shutdown_timeout",     "flush_leader_timeout",
@@ -43,7 +43,7 @@ static const struct rp_config_key *arc_key(size_t index)
     if (index < ROWS(EXTRA_KEYS)) {
         return &EXTRA_KEYS[index];
     }
-    const char *name = name_at(index);
+    const char *name = key_name_at(index);
     for (size_t row = 0; row < ROWS(own_names); row += 1) {
         if (strcmp(name, own_names[row]) == 0) {
             return NULL;
@@ -57,7 +57,7 @@ static const struct rp_config_key *arc_key(size_t index)
 /* ---- Conversions of the library `cast` --------------------------------------------------------- */
 
 /* Leaves an empty text if the value is too long for a number or contains a NUL. */
-static void copy_number(struct rp_view value, char text_out[NUMBER_BYTES])
+static void copy_number_text(struct rp_view value, char text_out[NUMBER_BYTES])
 {
     text_out[0] = '\0';
     if (value.length_bytes > 0 && value.length_bytes < NUMBER_BYTES &&
@@ -93,7 +93,7 @@ static int64_t cast_integer(enum rp_toml_kind kind, const char *text)
     }
     (void)snprintf(literal, sizeof literal, "%.*s", (int)length, text);
     int64_t integer = 0;
-    return rp_quantity_go_integer(rp_view_text(literal), &integer) == 0 ? integer : 0;
+    return rp_quantity_parse_go_integer(rp_view_text(literal), &integer) == 0 ? integer : 0;
 }
 
 static bool cast_boolean(enum rp_toml_kind kind, const char *text)
@@ -114,8 +114,8 @@ static bool is_list(enum rp_toml_kind kind)
     return kind == RP_TOML_ARRAY || kind == RP_TOML_NESTED;
 }
 
-static void warn_of_value(struct rp_arc_setting *setting, const struct rp_config_key *key,
-                          enum rp_toml_kind kind, struct rp_view written)
+static void warn_of_misread_value(struct rp_arc_setting *setting, const struct rp_config_key *key,
+                                  enum rp_toml_kind kind, struct rp_view written)
 {
     char shown[SHOWN_BYTES + 1] = "";
     for (size_t index = 0; index < written.length_bytes && index < SHOWN_BYTES; index += 1) {
@@ -135,7 +135,7 @@ static void read_scalar(struct rp_arc_setting *setting, const struct rp_config_k
     char text[NUMBER_BYTES];
     double meant = 0;
     bool is_meant_true = false, is_same = false;
-    copy_number(written, text);
+    copy_number_text(written, text);
     bool is_decimal = kind == RP_TOML_NUMBER || rp_quantity_number(written, &meant) == 0;
     meant = kind == RP_TOML_NUMBER ? cast_number(kind, text) : meant;
     if (key->kind == RP_CONFIG_BOOL) {
@@ -161,7 +161,7 @@ static void read_scalar(struct rp_arc_setting *setting, const struct rp_config_k
     }
     setting->value = rp_view_text(setting->number);
     if (!is_same) {
-        warn_of_value(setting, key, kind, written);
+        warn_of_misread_value(setting, key, kind, written);
     }
 }
 
@@ -184,10 +184,10 @@ static void read_schedule(struct rp_arc_setting *setting)
 static void read_setting(size_t index, enum rp_toml_kind kind, struct rp_view written,
                          struct rp_arc_setting *setting)
 {
-    const struct rp_config_key *key = arc_key(index);
+    const struct rp_config_key *key = key_if_known_to_arc(index);
     if (key == NULL) {
         (void)snprintf(setting->warning, sizeof setting->warning,
-                       "%s: Arc has no such key, and ignores it", name_at(index));
+                       "%s: Arc has no such key, and ignores it", key_name_at(index));
         return;
     }
     setting->key = key->name;
@@ -210,7 +210,7 @@ static void read_setting(size_t index, enum rp_toml_kind kind, struct rp_view wr
 }
 
 /* Compares without regard to case, as Arc does. `name` is in lower case. */
-static bool take_prefix(struct rp_view *key, const char *name)
+static bool consume_prefix_any_case(struct rp_view *key, const char *name)
 {
     size_t length = strlen(name);
     for (size_t index = 0; index < length; index += 1) {
@@ -223,14 +223,14 @@ static bool take_prefix(struct rp_view *key, const char *name)
     return true;
 }
 
-bool rp_arc_read_entry(const struct rp_toml_entry *entry, struct rp_arc_setting *setting_out)
+bool rp_arc_read_toml_entry(const struct rp_toml_entry *entry, struct rp_arc_setting *setting_out)
 {
     *setting_out = (struct rp_arc_setting){.line = entry->line};
-    for (size_t index = 0; name_at(index) != NULL; index += 1) {
+    for (size_t index = 0; key_name_at(index) != NULL; index += 1) {
         struct rp_view rest = entry->key;
-        const char *name = name_at(index);
-        if ((strchr(name, '.') != NULL || take_prefix(&rest, "cluster.")) &&
-            take_prefix(&rest, name) && rest.length_bytes == 0) {
+        const char *name = key_name_at(index);
+        if ((strchr(name, '.') != NULL || consume_prefix_any_case(&rest, "cluster.")) &&
+            consume_prefix_any_case(&rest, name) && rest.length_bytes == 0) {
             read_setting(index, entry->kind, entry->value, setting_out);
             return true;
         }
@@ -243,13 +243,13 @@ bool rp_arc_read_entry(const struct rp_toml_entry *entry, struct rp_arc_setting 
     return true;
 }
 
-bool rp_arc_read_variable(const char *name, struct rp_view value,
-                          struct rp_arc_setting *setting_out)
+bool rp_arc_read_env_variable(const char *name, struct rp_view value,
+                              struct rp_arc_setting *setting_out)
 {
     *setting_out = (struct rp_arc_setting){.key = NULL};
-    for (size_t index = 0; name_at(index) != NULL && value.length_bytes > 0; index += 1) {
+    for (size_t index = 0; key_name_at(index) != NULL && value.length_bytes > 0; index += 1) {
         char variable[RP_CONFIG_VARIABLE_BYTES];
-        rp_config_variable(name_at(index), variable);
+        rp_config_variable(key_name_at(index), variable);
         if (strcmp(name, variable) == 0) {
             read_setting(index, RP_TOML_STRING, value, setting_out);
             return true;
@@ -258,26 +258,27 @@ bool rp_arc_read_variable(const char *name, struct rp_view value,
     return false;
 }
 
-struct file_reader {
+struct arc_config_reader {
     rp_arc_take take;
     void *context;
 };
 
 /* NOLINTNEXTLINE(readability-non-const-parameter): the signature is that of rp_toml_take. */
-static int take_entry(void *context, const struct rp_toml_entry *entry, char note_out[160])
+static int forward_entry_as_setting(void *context, const struct rp_toml_entry *entry,
+                                    char note_out[160])
 {
-    const struct file_reader *reader = context;
+    const struct arc_config_reader *reader = context;
     struct rp_arc_setting setting;
     (void)note_out;
-    if (rp_arc_read_entry(entry, &setting)) {
+    if (rp_arc_read_toml_entry(entry, &setting)) {
         reader->take(reader->context, &setting);
     }
     return 0;
 }
 
-int rp_arc_read_file(struct rp_view text, const struct rp_alloc *alloc, rp_arc_take take,
-                     void *context, char note_out[RP_CONFIG_FILE_NOTE_BYTES])
+int rp_arc_read_config_file(struct rp_view text, const struct rp_alloc *alloc, rp_arc_take take,
+                            void *context, char note_out[RP_CONFIG_FILE_NOTE_BYTES])
 {
-    struct file_reader reader = {take, context};
-    return rp_toml_read(text, alloc, take_entry, &reader, note_out);
+    struct arc_config_reader reader = {take, context};
+    return rp_toml_read(text, alloc, forward_entry_as_setting, &reader, note_out);
 }

@@ -27,17 +27,17 @@ struct rp_arc_setting {
 };
 
 /* Reads one assignment of a file. Returns false if it concerns neither replication nor the three keys above. */
-bool rp_arc_read_entry(const struct rp_toml_entry *entry, struct rp_arc_setting *setting_out);
+bool rp_arc_read_toml_entry(const struct rp_toml_entry *entry, struct rp_arc_setting *setting_out);
 /* Reads an environment variable. Also returns false for an empty value, which Arc treats as unset. */
-bool rp_arc_read_variable(const char *name, struct rp_view value,
-                          struct rp_arc_setting *setting_out);
+bool rp_arc_read_env_variable(const char *name, struct rp_view value,
+                              struct rp_arc_setting *setting_out);
 
 /* Callback for each setting of a file. The setting is valid only during the call. */
 typedef void (*rp_arc_take)(void *context, const struct rp_arc_setting *setting);
 /* Calls `take` for each setting of a file, in order. Errors: RP_ERR_NOMEM, RP_ERR_SYNTAX (the text is not TOML, so Arc
  * would not start). `note_out` then begins with the line number, as in "12: ...". */
-RP_MUST_USE int rp_arc_read_file(struct rp_view text, const struct rp_alloc *alloc,
-                                 rp_arc_take take, void *context,
-                                 char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
+RP_MUST_USE int rp_arc_read_config_file(struct rp_view text, const struct rp_alloc *alloc,
+                                        rp_arc_take take, void *context,
+                                        char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
 
 #endif

@@ -10,7 +10,7 @@
 #define SEEN_MAX  128
 #define CLUSTER   "cluster."
 
-struct reading {
+struct config_file_reader {
     rp_config_take take;
     void *context;
     const struct rp_config_key *seen[SEEN_MAX]; /* keys read so far; see `lines` */
@@ -26,7 +26,7 @@ static bool begins_with(const char *text, const char *beginning)
 }
 
 /* Converts a key to lower case, because Arc accepts either case. */
-static void lower(struct rp_view key, char text_out[KEY_BYTES])
+static void copy_key_in_lower_case(struct rp_view key, char text_out[KEY_BYTES])
 {
     size_t length = key.length_bytes < KEY_BYTES ? key.length_bytes : KEY_BYTES - 1;
     for (size_t index = 0; index < length; index += 1) {
@@ -49,7 +49,7 @@ static const char *const OTHERS[] = {"route_timeout",
                                      "rbac."};
 #define OTHER_COUNT (sizeof OTHERS / sizeof OTHERS[0])
 
-static bool is_passed_over(const char *key)
+static bool is_ignored_cluster_key(const char *key)
 {
     for (size_t row = 0; row < OTHER_COUNT; row += 1) {
         char last = OTHERS[row][strlen(OTHERS[row]) - 1];
@@ -61,7 +61,7 @@ static bool is_passed_over(const char *key)
     return false;
 }
 
-static int refuse_unknown(const char *key, char note[160])
+static int reject_unknown_key(const char *key, char note[160])
 {
     const char *bare = begins_with(key, CLUSTER) ? key + strlen(CLUSTER) : key;
     struct rp_nearest nearest;
@@ -76,7 +76,7 @@ static int refuse_unknown(const char *key, char note[160])
 }
 
 /* An unknown table, or a key outside its table, may be a typo that would silently leave the defaults in place. */
-static int judge_foreign(const char *key, char note[160])
+static int reject_misplaced_key(const char *key, char note[160])
 {
     const char *dot = strchr(key, '.');
     char table[KEY_BYTES];
@@ -105,11 +105,11 @@ static int find_key(const char *key, const char **name_out, const struct rp_conf
     bool is_in_place = is_of_cluster == (strchr(name, '.') == NULL);
     *name_out = name;
     *known_out = is_in_place ? known : NULL;
-    if (*known_out != NULL || (is_of_cluster && is_passed_over(name))) {
+    if (*known_out != NULL || (is_of_cluster && is_ignored_cluster_key(name))) {
         return 0;
     }
-    return is_of_cluster || begins_with(key, "reconciliation.") ? refuse_unknown(key, note)
-                                                                : judge_foreign(key, note);
+    return is_of_cluster || begins_with(key, "reconciliation.") ? reject_unknown_key(key, note)
+                                                                : reject_misplaced_key(key, note);
 }
 
 int rp_config_file_check_key(struct rp_view key, char note_out[160])
@@ -117,15 +117,15 @@ int rp_config_file_check_key(struct rp_view key, char note_out[160])
     char lowered[KEY_BYTES];
     const char *name = NULL;
     const struct rp_config_key *known = NULL;
-    lower(key, lowered);
+    copy_key_in_lower_case(key, lowered);
     return find_key(lowered, &name, &known, note_out);
 }
 
 /* ---- Reading ------------------------------------------------------------------------------------- */
 
 /* Rejects a key that is set twice, whether by the same name or by an alias. */
-static int note_seen(struct reading *reading, const struct rp_config_key *key, uint32_t line,
-                     char note[160])
+static int reject_duplicate_key(struct config_file_reader *reading, const struct rp_config_key *key,
+                                uint32_t line, char note[160])
 {
     for (size_t row = 0; row < reading->seen_count; row += 1) {
         if (reading->seen[row] == key) {
@@ -142,30 +142,30 @@ static int note_seen(struct reading *reading, const struct rp_config_key *key, u
     return 0;
 }
 
-static int take_entry(void *context, const struct rp_toml_entry *entry, char note[160])
+static int handle_toml_entry(void *context, const struct rp_toml_entry *entry, char note[160])
 {
-    struct reading *reading = context;
+    struct config_file_reader *reading = context;
     char key[KEY_BYTES];
     const char *name = NULL;
     const struct rp_config_key *known = NULL;
-    lower(entry->key, key);
+    copy_key_in_lower_case(entry->key, key);
     int error = find_key(key, &name, &known, note);
     if (error != 0 || known == NULL) {
         return error;
     }
-    error = note_seen(reading, known, entry->line, note);
+    error = reject_duplicate_key(reading, known, entry->line, note);
     return error != 0 ? error : reading->take(reading->context, name, entry, note);
 }
 
 int rp_config_file_read(struct rp_view text, const struct rp_alloc *alloc, rp_config_take take,
                         void *context, char note_out[RP_CONFIG_FILE_NOTE_BYTES])
 {
-    struct reading reading = {.take = take, .context = context};
-    return rp_toml_read(text, alloc, take_entry, &reading, note_out);
+    struct config_file_reader reading = {.take = take, .context = context};
+    return rp_toml_read(text, alloc, handle_toml_entry, &reading, note_out);
 }
 
-int rp_config_file_set(struct rp_config *config, const char *key, const struct rp_toml_entry *entry,
-                       char note_out[160])
+int rp_config_file_set_key(struct rp_config *config, const char *key,
+                           const struct rp_toml_entry *entry, char note_out[160])
 {
     if (entry->kind == RP_TOML_NESTED) {
         (void)snprintf(note_out, 160, "%s: cannot be a list of lists or tables", key);
@@ -174,16 +174,16 @@ int rp_config_file_set(struct rp_config *config, const char *key, const struct r
     return rp_config_set_text(config, rp_view_text(key), entry->value, note_out);
 }
 
-static int set(void *context, const char *key, const struct rp_toml_entry *entry,
-               char note_out[160])
+static int set_config_from_entry(void *context, const char *key, const struct rp_toml_entry *entry,
+                                 char note_out[160])
 {
-    return rp_config_file_set(context, key, entry, note_out);
+    return rp_config_file_set_key(context, key, entry, note_out);
 }
 
 int rp_config_file_apply(struct rp_config *config, struct rp_view text,
                          char note_out[RP_CONFIG_FILE_NOTE_BYTES])
 {
-    return rp_config_file_read(text, config->alloc, set, config, note_out);
+    return rp_config_file_read(text, config->alloc, set_config_from_entry, config, note_out);
 }
 
 /* ---- The environment ----------------------------------------------------------------------------- */
@@ -197,9 +197,9 @@ void rp_config_variable(const char *key, char name_out[RP_CONFIG_VARIABLE_BYTES]
     }
 }
 
-static int apply_variable(struct rp_config *config, const char *key,
-                          char *(*look_up)(const char *name),
-                          char note_out[RP_CONFIG_FILE_NOTE_BYTES])
+static int apply_env_variable(struct rp_config *config, const char *key,
+                              char *(*look_up)(const char *name),
+                              char note_out[RP_CONFIG_FILE_NOTE_BYTES])
 {
     char name[RP_CONFIG_VARIABLE_BYTES], note[160];
     rp_config_variable(key, name);
@@ -219,10 +219,10 @@ int rp_config_environment_apply(struct rp_config *config, char *(*look_up)(const
 {
     int error = 0;
     for (size_t row = 0; rp_config_alias_at(row) != NULL && error == 0; row += 1) {
-        error = apply_variable(config, rp_config_alias_at(row), look_up, note_out);
+        error = apply_env_variable(config, rp_config_alias_at(row), look_up, note_out);
     }
     for (size_t row = 0; row < rp_config_key_count() && error == 0; row += 1) {
-        error = apply_variable(config, rp_config_key_at(row)->name, look_up, note_out);
+        error = apply_env_variable(config, rp_config_key_at(row)->name, look_up, note_out);
     }
     return error;
 }

@@ -27,8 +27,8 @@ RP_MUST_USE int rp_config_file_read(struct rp_view text, const struct rp_alloc *
 RP_MUST_USE int rp_config_file_apply(struct rp_config *config, struct rp_view text,
                                      char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
 /* Sets one key from its entry. Errors: as rp_config_set_text. */
-RP_MUST_USE int rp_config_file_set(struct rp_config *config, const char *key,
-                                   const struct rp_toml_entry *entry, char note_out[160]);
+RP_MUST_USE int rp_config_file_set_key(struct rp_config *config, const char *key,
+                                       const struct rp_toml_entry *entry, char note_out[160]);
 /* Checks the full key of an entry. Errors: RP_ERR_SYNTAX (it is probably misspelled or misplaced). */
 RP_MUST_USE int rp_config_file_check_key(struct rp_view key, char note_out[160]);
 

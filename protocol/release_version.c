@@ -21,7 +21,7 @@ static const struct {
 };
 
 /* Consumes `prefix`, if that is not NUL, and one or two digits. Returns -1 if they are not there. */
-static int take_number(struct rp_view text, size_t *at_in_out, uint8_t prefix)
+static int parse_version_component(struct rp_view text, size_t *at_in_out, uint8_t prefix)
 {
     size_t at = *at_in_out, digit_count = 0;
     int number = 0;
@@ -50,9 +50,9 @@ bool rp_release_resolve(struct rp_view text, enum rp_release *release_out,
     }
     const size_t begin = text.length_bytes > 0 && text.bytes[0] == 'v';
     size_t end = begin;
-    const int year = take_number(text, &end, '\0');
-    const int month = take_number(text, &end, '.');
-    const int patch = take_number(text, &end, '.');
+    const int year = parse_version_component(text, &end, '\0');
+    const int month = parse_version_component(text, &end, '.');
+    const int patch = parse_version_component(text, &end, '.');
     const bool is_complete = end == text.length_bytes || text.bytes[end] == '-' ||
                              text.bytes[end] == '+' || text.bytes[end] == '_';
     if (year < 10 || month < 1 || month > 12 || !is_complete) {

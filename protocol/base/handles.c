@@ -18,19 +18,19 @@ void rp_handles_clear(struct rp_handles *handles)
 
 /* Ports keep their connections in arrays, and the lower bits of a handle are its index there. So these bits seldom
  * collide, and the few places that are used again and again stay in the cache. */
-static struct rp_handle **chain_of(const struct rp_handles *handles, uint64_t number)
+static struct rp_handle **hash_bucket_for(const struct rp_handles *handles, uint64_t number)
 {
     return &handles->chains[number & (handles->chain_count - 1)];
 }
 
-static void put(struct rp_handles *handles, struct rp_handle *handle)
+static void insert_into_bucket(struct rp_handles *handles, struct rp_handle *handle)
 {
-    struct rp_handle **chain = chain_of(handles, handle->number);
+    struct rp_handle **chain = hash_bucket_for(handles, handle->number);
     handle->next = *chain;
     *chain = handle;
 }
 
-static int grow(struct rp_handles *handles)
+static int grow_hash_table(struct rp_handles *handles)
 {
     struct rp_handles grown = *handles;
     grown.chain_count = handles->chain_count == 0 ? CHAIN_COUNT_MIN : 2 * handles->chain_count;
@@ -43,7 +43,7 @@ static int grow(struct rp_handles *handles)
         for (struct rp_handle *handle = handles->chains[index], *next; handle != NULL;
              handle = next) {
             next = handle->next;
-            put(&grown, handle);
+            insert_into_bucket(&grown, handle);
         }
     }
     rp_release(handles->alloc, handles->chains);
@@ -54,17 +54,17 @@ static int grow(struct rp_handles *handles)
 /* Keep twice as many hash buckets as entries, since each entry that a lookup passes may be a cache miss. */
 int rp_handles_add(struct rp_handles *handles, struct rp_handle *handle)
 {
-    if (2 * handles->count >= handles->chain_count && grow(handles) != 0) {
+    if (2 * handles->count >= handles->chain_count && grow_hash_table(handles) != 0) {
         return RP_ERR_NOMEM;
     }
-    put(handles, handle);
+    insert_into_bucket(handles, handle);
     handles->count += 1;
     return 0;
 }
 
 void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle)
 {
-    struct rp_handle **place = chain_of(handles, handle->number);
+    struct rp_handle **place = hash_bucket_for(handles, handle->number);
     while (*place != handle) {
         RP_ASSERT(*place != NULL);
         place = &(*place)->next;
@@ -79,7 +79,7 @@ void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle)
 
 struct rp_handle *rp_handles_find(const struct rp_handles *handles, uint64_t number)
 {
-    struct rp_handle *handle = handles->count == 0 ? NULL : *chain_of(handles, number);
+    struct rp_handle *handle = handles->count == 0 ? NULL : *hash_bucket_for(handles, number);
     while (handle != NULL && handle->number != number) {
         handle = handle->next;
     }

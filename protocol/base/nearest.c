@@ -6,14 +6,15 @@
 
 #define WORD_LENGTH_MAX 48
 
-static size_t least(size_t a, size_t b, size_t c)
+static size_t min_of_three(size_t a, size_t b, size_t c)
 {
     size_t least = a < b ? a : b;
     return least < c ? least : c;
 }
 
 /* Returns the edit distance. Swapping two adjacent letters counts as one edit. */
-static size_t distance(const char *left, size_t left_length, const char *right, size_t right_length)
+static size_t edit_distance(const char *left, size_t left_length, const char *right,
+                            size_t right_length)
 {
     size_t rows[3][WORD_LENGTH_MAX + 1];
     for (size_t column = 0; column <= right_length; column += 1) {
@@ -24,7 +25,8 @@ static size_t distance(const char *left, size_t left_length, const char *right, 
         now[0] = row;
         for (size_t column = 1; column <= right_length; column += 1) {
             size_t cost = left[row - 1] == right[column - 1] ? 0 : 1;
-            now[column] = least(now[column - 1] + 1, above[column] + 1, above[column - 1] + cost);
+            now[column] =
+                min_of_three(now[column - 1] + 1, above[column] + 1, above[column - 1] + cost);
             bool is_swapped = row > 1 && column > 1 && left[row - 1] == right[column - 2] &&
                               left[row - 2] == right[column - 1];
             if (is_swapped && before[column - 2] + 1 < now[column]) {
@@ -50,7 +52,7 @@ void rp_nearest_try(struct rp_nearest *nearest, const char *candidate)
     }
     /* A candidate matches if at most a third of its letters differ, or if it begins with the word. */
     size_t bound = (length > word_length ? length : word_length) / 3;
-    size_t apart = distance(nearest->word, word_length, candidate, length);
+    size_t apart = edit_distance(nearest->word, word_length, candidate, length);
     bool is_beginning = word_length >= 3 && strncmp(candidate, nearest->word, word_length) == 0;
     apart = is_beginning && apart > 1 ? 1 : apart;
     size_t far = 2 * apart + !is_beginning; /* a prefix match wins a tie */

@@ -10,7 +10,7 @@ __extension__ typedef unsigned __int128 wide_uint;
 
 /* ---- Text ------------------------------------------------------------------------------------ */
 
-static void skip(struct rp_view *text, size_t length_bytes)
+static void skip_bytes(struct rp_view *text, size_t length_bytes)
 {
     *text = rp_view_make(text->bytes + length_bytes, text->length_bytes - length_bytes);
 }
@@ -18,7 +18,7 @@ static void skip(struct rp_view *text, size_t length_bytes)
 static void skip_spaces(struct rp_view *text)
 {
     while (text->length_bytes > 0 && (text->bytes[0] == ' ' || text->bytes[0] == '\t')) {
-        skip(text, 1);
+        skip_bytes(text, 1);
     }
 }
 
@@ -27,13 +27,13 @@ static bool is_digit(uint8_t byte)
     return byte >= '0' && byte <= '9';
 }
 
-static uint8_t lower(uint8_t byte)
+static uint8_t to_lower_ascii(uint8_t byte)
 {
     return byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte | 0x20) : byte;
 }
 
 /* Consumes `word` in either case. `exact` is a letter whose case must match, or 0. */
-static bool take_word(struct rp_view *text, const char *word, char exact)
+static bool consume_word(struct rp_view *text, const char *word, char exact)
 {
     size_t length = strlen(word);
     if (text->length_bytes < length) {
@@ -41,12 +41,12 @@ static bool take_word(struct rp_view *text, const char *word, char exact)
     }
     for (size_t index = 0; index < length; index += 1) {
         uint8_t wanted = (uint8_t)word[index], got = text->bytes[index];
-        bool is_exact = exact != 0 && lower(wanted) == (uint8_t)exact;
-        if (is_exact ? wanted != got : lower(wanted) != lower(got)) {
+        bool is_exact = exact != 0 && to_lower_ascii(wanted) == (uint8_t)exact;
+        if (is_exact ? wanted != got : to_lower_ascii(wanted) != to_lower_ascii(got)) {
             return false;
         }
     }
-    skip(text, length);
+    skip_bytes(text, length);
     return true;
 }
 
@@ -58,13 +58,13 @@ struct decimal {
 };
 
 /* Consumes a number such as "12", "1.5", ".5" or "5.", and the spaces around it. */
-static bool take_decimal(struct rp_view *text, struct decimal *decimal_out)
+static bool parse_decimal(struct rp_view *text, struct decimal *decimal_out)
 {
     struct decimal decimal = {0, 1};
     size_t count = 0;
     bool has_point = false;
     skip_spaces(text);
-    for (; text->length_bytes > 0; skip(text, 1)) {
+    for (; text->length_bytes > 0; skip_bytes(text, 1)) {
         uint8_t byte = text->bytes[0];
         if (byte == '.' && !has_point) {
             has_point = true;
@@ -85,19 +85,19 @@ static bool take_decimal(struct rp_view *text, struct decimal *decimal_out)
     return count > 0;
 }
 
-static bool take_sign(struct rp_view *text)
+static bool consume_minus_sign(struct rp_view *text)
 {
     skip_spaces(text);
     bool is_negative = text->length_bytes > 0 && text->bytes[0] == '-';
     if (is_negative) {
-        skip(text, 1);
+        skip_bytes(text, 1);
     }
     return is_negative;
 }
 
 /* Computes decimal * numerator / denominator, which must be a whole number that fits an int64_t. */
-static int scale_whole(const struct decimal *decimal, uint64_t numerator, uint64_t denominator,
-                       uint64_t *value_out)
+static int scale_to_whole_number(const struct decimal *decimal, uint64_t numerator,
+                                 uint64_t denominator, uint64_t *value_out)
 {
     wide_uint product = (wide_uint)decimal->digits * numerator;
     wide_uint divisor = (wide_uint)decimal->scale * denominator;
@@ -111,27 +111,27 @@ static int scale_whole(const struct decimal *decimal, uint64_t numerator, uint64
 int rp_quantity_count(struct rp_view text, uint64_t *count_out)
 {
     struct decimal decimal;
-    bool is_negative = take_sign(&text);
-    if (!take_decimal(&text, &decimal) || text.length_bytes > 0) {
+    bool is_negative = consume_minus_sign(&text);
+    if (!parse_decimal(&text, &decimal) || text.length_bytes > 0) {
         return RP_ERR_SYNTAX;
     }
-    return is_negative ? RP_ERR_TYPE : scale_whole(&decimal, 1, 1, count_out);
+    return is_negative ? RP_ERR_TYPE : scale_to_whole_number(&decimal, 1, 1, count_out);
 }
 
-int rp_quantity_go_integer(struct rp_view text, int64_t *integer_out)
+int rp_quantity_parse_go_integer(struct rp_view text, int64_t *integer_out)
 {
     static const char DIGITS[] = "0123456789abcdef";
-    bool is_negative = !take_word(&text, "+", 0) && take_word(&text, "-", 0);
-    size_t base = take_word(&text, "0x", 0)                       ? 16
-                  : take_word(&text, "0o", 0)                     ? 8
-                  : take_word(&text, "0b", 0)                     ? 2
+    bool is_negative = !consume_word(&text, "+", 0) && consume_word(&text, "-", 0);
+    size_t base = consume_word(&text, "0x", 0)                    ? 16
+                  : consume_word(&text, "0o", 0)                  ? 8
+                  : consume_word(&text, "0b", 0)                  ? 2
                   : text.length_bytes > 0 && text.bytes[0] == '0' ? 8
                                                                   : 10;
     wide_uint magnitude = 0;
     /* An underscore is allowed between two digits, or after the prefix of the base. */
     bool is_after_digit = false, is_underscore_allowed = base != 10;
-    for (; text.length_bytes > 0; skip(&text, 1)) {
-        const char *digit = memchr(DIGITS, lower(text.bytes[0]), base);
+    for (; text.length_bytes > 0; skip_bytes(&text, 1)) {
+        const char *digit = memchr(DIGITS, to_lower_ascii(text.bytes[0]), base);
         if (digit == NULL && (text.bytes[0] != '_' || !is_underscore_allowed)) {
             return RP_ERR_SYNTAX;
         }
@@ -148,8 +148,8 @@ int rp_quantity_go_integer(struct rp_view text, int64_t *integer_out)
 int rp_quantity_number(struct rp_view text, double *number_out)
 {
     struct decimal decimal;
-    bool is_negative = take_sign(&text);
-    if (!take_decimal(&text, &decimal) || text.length_bytes > 0) {
+    bool is_negative = consume_minus_sign(&text);
+    if (!parse_decimal(&text, &decimal) || text.length_bytes > 0) {
         return RP_ERR_SYNTAX;
     }
     double magnitude = (double)decimal.digits / (double)decimal.scale;
@@ -161,7 +161,7 @@ int rp_quantity_share(struct rp_view text, double *share_out)
 {
     struct rp_view rest = text;
     struct decimal decimal;
-    if (!take_decimal(&rest, &decimal) || !take_word(&rest, "%", 0)) {
+    if (!parse_decimal(&rest, &decimal) || !consume_word(&rest, "%", 0)) {
         return rp_quantity_number(text, share_out);
     }
     skip_spaces(&rest);
@@ -175,7 +175,7 @@ int rp_quantity_flag(struct rp_view text, bool *flag_out)
     static const char *const words[] = {"false", "true", "0", "1"};
     for (size_t row = 0; row < ROWS(words); row += 1) {
         struct rp_view rest = text;
-        if (take_word(&rest, words[row], 0) && rest.length_bytes == 0) {
+        if (consume_word(&rest, words[row], 0) && rest.length_bytes == 0) {
             *flag_out = row % 2 == 1;
             return 0;
         }
@@ -215,13 +215,13 @@ static const struct {
 };
 
 /* Consumes a unit, which no letter may follow. Returns its length in nanoseconds, or 0. */
-static uint64_t take_duration_unit(struct rp_view *text)
+static uint64_t parse_duration_unit(struct rp_view *text)
 {
     for (size_t row = 0; row < ROWS(DURATION_UNITS); row += 1) {
         const char *name = DURATION_UNITS[row].name;
         struct rp_view rest = *text;
         char exact = strcmp(name, "m") == 0 ? 'm' : 0;
-        if (take_word(&rest, name, exact) &&
+        if (consume_word(&rest, name, exact) &&
             (rest.length_bytes == 0 || rest.bytes[0] == ' ' || is_digit(rest.bytes[0]))) {
             *text = rest;
             return DURATION_UNITS[row].ns;
@@ -234,14 +234,14 @@ int rp_quantity_duration(struct rp_view text, uint64_t plain_ns, int64_t *durati
 {
     wide_uint sum_ns = 0;
     uint64_t last_ns = 0;
-    bool is_negative = take_sign(&text);
+    bool is_negative = consume_minus_sign(&text);
     do {
         struct decimal decimal;
-        if (!take_decimal(&text, &decimal)) {
+        if (!parse_decimal(&text, &decimal)) {
             return RP_ERR_SYNTAX;
         }
         bool is_plain = last_ns == 0 && text.length_bytes == 0;
-        uint64_t unit_ns = is_plain ? plain_ns : take_duration_unit(&text);
+        uint64_t unit_ns = is_plain ? plain_ns : parse_duration_unit(&text);
         if (unit_ns == 0 || (last_ns != 0 && unit_ns >= last_ns)) {
             return RP_ERR_SYNTAX;
         }
@@ -275,10 +275,10 @@ static const struct {
     {"P", UINT64_C(1000000000000000)},
 };
 
-static uint64_t take_prefix(struct rp_view *text)
+static uint64_t parse_size_multiplier(struct rp_view *text)
 {
     for (size_t row = 0; row < ROWS(PREFIXES); row += 1) {
-        if (take_word(text, PREFIXES[row].name, 0)) {
+        if (consume_word(text, PREFIXES[row].name, 0)) {
             return PREFIXES[row].factor;
         }
     }
@@ -288,22 +288,22 @@ static uint64_t take_prefix(struct rp_view *text)
 int rp_quantity_size(struct rp_view text, uint64_t plain_bytes, uint64_t *size_bytes_out)
 {
     struct decimal decimal;
-    bool is_negative = take_sign(&text);
-    if (!take_decimal(&text, &decimal)) {
+    bool is_negative = consume_minus_sign(&text);
+    if (!parse_decimal(&text, &decimal)) {
         return RP_ERR_SYNTAX;
     }
     uint64_t factor = plain_bytes;
     if (text.length_bytes > 0) {
         /* "m" means a thousandth in Kubernetes, but a million elsewhere. */
         bool is_milli = text.bytes[0] == 'm' && (text.length_bytes == 1 || text.bytes[1] == ' ');
-        factor = take_prefix(&text);
-        (void)take_word(&text, "B", 0);
+        factor = parse_size_multiplier(&text);
+        (void)consume_word(&text, "B", 0);
         skip_spaces(&text);
         if (is_milli || text.length_bytes > 0) {
             return RP_ERR_SYNTAX;
         }
     }
-    return is_negative ? RP_ERR_TYPE : scale_whole(&decimal, factor, 1, size_bytes_out);
+    return is_negative ? RP_ERR_TYPE : scale_to_whole_number(&decimal, factor, 1, size_bytes_out);
 }
 
 int rp_quantity_rate(struct rp_view text, uint64_t *bytes_per_s_out)
@@ -313,15 +313,15 @@ int rp_quantity_rate(struct rp_view text, uint64_t *bytes_per_s_out)
         uint64_t per_byte;
     } units[] = {{"bit/s", 8}, {"bit", 8}, {"bps", 8}, {"B/s", 1}};
     struct decimal decimal;
-    bool is_negative = take_sign(&text);
-    if (!take_decimal(&text, &decimal)) {
+    bool is_negative = consume_minus_sign(&text);
+    if (!parse_decimal(&text, &decimal)) {
         return RP_ERR_SYNTAX;
     }
     uint64_t factor = 1, per_byte = text.length_bytes == 0 ? 1 : 0;
     if (text.length_bytes > 0) {
-        factor = take_prefix(&text);
+        factor = parse_size_multiplier(&text);
         for (size_t row = 0; row < ROWS(units) && per_byte == 0; row += 1) {
-            per_byte = take_word(&text, units[row].name, 'b') ? units[row].per_byte : 0;
+            per_byte = consume_word(&text, units[row].name, 'b') ? units[row].per_byte : 0;
         }
         skip_spaces(&text);
     }
@@ -330,5 +330,5 @@ int rp_quantity_rate(struct rp_view text, uint64_t *bytes_per_s_out)
     }
     return is_negative || decimal.digits == 0
                ? RP_ERR_TYPE
-               : scale_whole(&decimal, factor, per_byte, bytes_per_s_out);
+               : scale_to_whole_number(&decimal, factor, per_byte, bytes_per_s_out);
 }

@@ -26,7 +26,7 @@ RP_MUST_USE int rp_quantity_rate(struct rp_view text, uint64_t *bytes_per_s_out)
 RP_MUST_USE int rp_quantity_count(struct rp_view text, uint64_t *count_out);
 /* Parses an integer literal of Go without spaces, such as "-12", "010" (8), "0x1f", "0o17", "0b11" or "1_000". Arc
  * reads its configuration by these rules, and kubectl reads YAML by them. */
-RP_MUST_USE int rp_quantity_go_integer(struct rp_view text, int64_t *integer_out);
+RP_MUST_USE int rp_quantity_parse_go_integer(struct rp_view text, int64_t *integer_out);
 /* Parses any decimal number, such as "0.25" or "-3". */
 RP_MUST_USE int rp_quantity_number(struct rp_view text, double *number_out);
 /* Parses a share such as "25%" or "0.25". */

@@ -28,7 +28,7 @@ struct rp_toml_entry {
     uint32_t line; /* the key's line, from 1 */
 };
 
-struct rp_toml {
+struct rp_toml_parser {
     const struct rp_alloc *alloc;
     struct rp_view text; /* borrowed */
     size_t at;
@@ -41,14 +41,14 @@ struct rp_toml {
 };
 
 /* The text must outlive the reader. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int rp_toml_init(struct rp_toml *toml, const struct rp_alloc *alloc,
+RP_MUST_USE int rp_toml_init(struct rp_toml_parser *toml, const struct rp_alloc *alloc,
                              struct rp_view text);
-void rp_toml_clear(struct rp_toml *toml);
+void rp_toml_clear(struct rp_toml_parser *toml);
 
 /* Reads an assignment, valid until the next call. `has_entry_out` is false at the end. Errors: RP_ERR_SYNTAX
  * (`note_out` says what is wrong in line `toml->line`, without that number); nothing can be read after it. */
-RP_MUST_USE int rp_toml_next(struct rp_toml *toml, struct rp_toml_entry *entry_out,
-                             bool *has_entry_out, char note_out[160]);
+RP_MUST_USE int rp_toml_next_entry(struct rp_toml_parser *toml, struct rp_toml_entry *entry_out,
+                                   bool *has_entry_out, char note_out[160]);
 
 /* The entry is borrowed for the call. An error ends the reading, and `note_out` then says why. */
 typedef int (*rp_toml_take)(void *context, const struct rp_toml_entry *entry, char note_out[160]);

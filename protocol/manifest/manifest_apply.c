@@ -61,7 +61,7 @@ static struct rp_effect *add_effect(struct rp_effects *effects, enum rp_effect_k
 
 /* ---- Commands -------------------------------------------------------------------------------- */
 
-struct change {
+struct manifest_change {
     struct rp_state *next;
     struct rp_effects *effects;
     const struct rp_traits *traits;
@@ -70,7 +70,8 @@ struct change {
 };
 
 /* Since Arc's commit fd4a73a, the whole batch is validated before any of it is applied. */
-static int precheck_files(const struct rp_command *command, const struct rp_traits *traits)
+static int validate_file_operations(const struct rp_command *command,
+                                    const struct rp_traits *traits)
 {
     for (size_t i = 0; i < command->operation_count; i++) {
         const struct rp_command_operation *operation = &command->operations[i];
@@ -85,10 +86,10 @@ static int precheck_files(const struct rp_command *command, const struct rp_trai
 
 /* Starts a merge if the operation replaces files. A repeated registration does not get here and leaves its merge
  * unchanged, because its sender only missed the answer. */
-static int begin_merge(struct change *change, const struct rp_command_operation *operation)
+static int begin_merge(struct manifest_change *change, const struct rp_command_operation *operation)
 {
     struct rp_view path = operation->entry->path;
-    int error = rp_merge_leave(change->next, path);
+    int error = rp_merge_remove_path(change->next, path);
     return error != 0 || operation->replaces == 0 || !rp_merge_is_known(change->traits)
                ? error
                : rp_merge_begin(change->next, path, operation->replaces, change->index);
@@ -103,7 +104,8 @@ static const struct rp_file_entry *find_file(const struct rp_state *state, struc
 
 /* Returns true if a merge output may be pending at this path. It must not replace a live file and hide its rows.
  * Nor may it become pending twice: that registration is late, and perhaps no node has the file any more. */
-static bool may_wait(const struct change *change, const struct rp_command_operation *operation)
+static bool may_register_merge_output(const struct manifest_change *change,
+                                      const struct rp_command_operation *operation)
 {
     const struct rp_file_entry *entry = operation->entry;
     const struct rp_file_entry *here = find_file(change->next, entry->path);
@@ -115,7 +117,8 @@ static bool may_wait(const struct change *change, const struct rp_command_operat
            (here == NULL || rp_merge_is_waiting(change->next, entry->path));
 }
 
-static int apply_register(struct change *change, const struct rp_command_operation *operation)
+static int apply_register(struct manifest_change *change,
+                          const struct rp_command_operation *operation)
 {
     const struct rp_file_entry *entry = operation->entry;
     const struct rp_file_entry *before = NULL;
@@ -124,7 +127,7 @@ static int apply_register(struct change *change, const struct rp_command_operati
         return RP_ERR_OVERTAKEN;
     }
     if (operation->replaces > 0 && rp_merge_is_known(change->traits) &&
-        !may_wait(change, operation)) {
+        !may_register_merge_output(change, operation)) {
         return RP_ERR_INVALID;
     }
     int error = rp_state_put_file(change->next, entry, &before);
@@ -148,8 +151,8 @@ static int apply_register(struct change *change, const struct rp_command_operati
 }
 
 /* Deleting an absent path succeeds without effect. `successor` may be empty. */
-static int delete_file(struct change *change, struct rp_view path, struct rp_view successor,
-                       struct rp_view reason)
+static int delete_file(struct manifest_change *change, struct rp_view path,
+                       struct rp_view successor, struct rp_view reason)
 {
     const struct rp_file_entry *before = NULL;
     int error = rp_state_drop_file(change->next, path, &before);
@@ -162,7 +165,7 @@ static int delete_file(struct change *change, struct rp_view path, struct rp_vie
         gone.size_bytes = before->size_bytes;
         gone.origin_node_id = successor;
     }
-    error = rp_merge_leave(change->next, path);
+    error = rp_merge_remove_path(change->next, path);
     error =
         error != 0 ? error : rp_state_remember(change->next, change->traits, &gone, change->index);
     error = error != 0
@@ -200,7 +203,8 @@ static bool may_be_replaced(const struct rp_state *state,
 }
 
 /* Returns true if the operation's precondition still holds. */
-static bool is_still_so(const struct rp_state *state, const struct rp_command_operation *operation)
+static bool delete_precondition_holds(const struct rp_state *state,
+                                      const struct rp_command_operation *operation)
 {
     if (operation->replaced_by.length_bytes > 0) {
         return may_be_replaced(state, operation);
@@ -210,24 +214,27 @@ static bool is_still_so(const struct rp_state *state, const struct rp_command_op
     return is_version && (!operation->takes_back || rp_merge_is_waiting(state, operation->path));
 }
 
-static int apply_delete(struct change *change, const struct rp_command_operation *operation)
+static int apply_delete(struct manifest_change *change,
+                        const struct rp_command_operation *operation)
 {
     struct rp_view nobody = rp_view_make(NULL, 0);
     if (!rp_merge_is_known(change->traits)) {
         return delete_file(change, operation->path, nobody, operation->reason);
     }
-    if (!is_still_so(change->next, operation)) {
+    if (!delete_precondition_holds(change->next, operation)) {
         return RP_ERR_NOT_FOUND;
     }
     if (operation->replaced_by.length_bytes == 0) {
         return delete_file(change, operation->path, nobody, operation->reason);
     }
     change->has_untold = true;
-    return rp_merge_name(change->next, operation->path, operation->replaced_by, change->index);
+    return rp_merge_add_source(change->next, operation->path, operation->replaced_by,
+                               change->index);
 }
 
 /* Deletes the source files of a merge output, as they were listed before the first deletion. */
-static int delete_merged(struct change *change, struct rp_view output, struct rp_view reason)
+static int delete_merge_sources(struct manifest_change *change, struct rp_view output,
+                                struct rp_view reason)
 {
     struct rp_tree tree = rp_state_tree(change->next, RP_TREE_BY_PATH);
     const struct rp_tree_node *merging = rp_tree_retain(change->next->merging);
@@ -246,17 +253,18 @@ static int delete_merged(struct change *change, struct rp_view output, struct rp
 
 /* Makes a merge current. The output's callback comes first, so that whatever waited for a source waits for the
  * output. */
-static int put_in_force(struct change *change, struct rp_view output, struct rp_view reason)
+static int commit_merge(struct manifest_change *change, struct rp_view output,
+                        struct rp_view reason)
 {
     const struct rp_file_entry *entry = find_file(change->next, output);
     struct rp_effect *effect = add_effect(change->effects, RP_EFFECT_FILE_REGISTERED);
     effect->file = rp_file_entry_retain(entry);
     effect->file_before = rp_file_entry_retain(entry);
-    int error = delete_merged(change, output, reason);
-    return error == 0 ? rp_merge_leave(change->next, output) : error;
+    int error = delete_merge_sources(change, output, reason);
+    return error == 0 ? rp_merge_remove_path(change->next, output) : error;
 }
 
-static int finish_merges(struct change *change, const struct rp_command *command)
+static int commit_completed_merges(struct manifest_change *change, const struct rp_command *command)
 {
     struct rp_view last = rp_view_make(NULL, 0);
     int error = 0;
@@ -266,15 +274,15 @@ static int finish_merges(struct change *change, const struct rp_command *command
         bool is_next = output.length_bytes > 0 && !rp_view_equal(output, last);
         last = output;
         if (is_next && rp_merge_is_complete(change->next, output)) {
-            error = put_in_force(change, output, operation->reason);
+            error = commit_merge(change, output, operation->reason);
         }
     }
     return error;
 }
 
-static int apply_files(struct change *change, const struct rp_command *command)
+static int apply_file_operations(struct manifest_change *change, const struct rp_command *command)
 {
-    int error = precheck_files(command, change->traits);
+    int error = validate_file_operations(command, change->traits);
     for (size_t i = 0; error == 0 && i < command->operation_count; i++) {
         const struct rp_command_operation *operation = &command->operations[i];
         error = operation->entry != NULL ? apply_register(change, operation)
@@ -285,12 +293,14 @@ static int apply_files(struct change *change, const struct rp_command *command)
                                               change->index);
         }
     }
-    return error == 0 && rp_merge_is_known(change->traits) ? finish_merges(change, command) : error;
+    return error == 0 && rp_merge_is_known(change->traits)
+               ? commit_completed_merges(change, command)
+               : error;
 }
 
 /* ---- Nodes ----------------------------------------------------------------------------------- */
 
-static int set_node(struct change *change, const struct rp_node_record *record)
+static int store_node_record(struct manifest_change *change, const struct rp_node_record *record)
 {
     const struct rp_node_record *before;
     int error = rp_state_put_node(change->next, record, &before);
@@ -303,27 +313,28 @@ static int set_node(struct change *change, const struct rp_node_record *record)
 }
 
 /* A raft id keeps the index at which it was first recorded for its node, which gives its order of joining. */
-static int apply_node(struct change *change, const struct rp_node_record *record)
+static int apply_add_or_update_node(struct manifest_change *change,
+                                    const struct rp_node_record *record)
 {
     if (record->id.length_bytes == 0) {
         return RP_ERR_INVALID;
     }
     const struct rp_node_record *before = rp_state_node(change->next, record->id);
     if (before == NULL || before->raft_id == 0 || before->raft_id != record->raft_id) {
-        return set_node(change, record);
+        return store_node_record(change, record);
     }
     struct rp_node_record kept = *record;
     kept.born_index = before->born_index;
     const struct rp_node_record *copy;
     int error = rp_node_record_new(change->next->alloc, &kept, &copy);
     if (error == 0) {
-        error = set_node(change, copy);
+        error = store_node_record(change, copy);
         rp_node_record_release(copy);
     }
     return error;
 }
 
-static int apply_remove_node(struct change *change, struct rp_view id)
+static int apply_remove_node(struct manifest_change *change, struct rp_view id)
 {
     const struct rp_node_record *before;
     if (rp_state_node(change->next, id) == NULL) {
@@ -337,8 +348,8 @@ static int apply_remove_node(struct change *change, struct rp_view id)
 }
 
 /* Changes the state or the writer state in the record of `id`. */
-static int alter_node(struct change *change, struct rp_view id, const struct rp_view *state,
-                      const struct rp_view *writer_state)
+static int update_node_state(struct manifest_change *change, struct rp_view id,
+                             const struct rp_view *state, const struct rp_view *writer_state)
 {
     const struct rp_node_record *before = rp_state_node(change->next, id);
     if (before == NULL) {
@@ -350,13 +361,13 @@ static int alter_node(struct change *change, struct rp_view id, const struct rp_
     const struct rp_node_record *copy;
     int error = rp_node_record_new(change->next->alloc, &altered, &copy);
     if (error == 0) {
-        error = set_node(change, copy);
+        error = store_node_record(change, copy);
         rp_node_record_release(copy);
     }
     return error;
 }
 
-static struct rp_view primary_id(const struct rp_state *state)
+static struct rp_view primary_writer_id(const struct rp_state *state)
 {
     return rp_node_table_primary_writer(state->nodes);
 }
@@ -366,43 +377,43 @@ static struct rp_view compactor_id(const struct rp_state *state)
     return rp_node_table_active_compactor(state->nodes);
 }
 
-static int apply_promote(struct change *change, const struct rp_command *command)
+static int apply_promote_writer(struct manifest_change *change, const struct rp_command *command)
 {
     struct rp_view primary = rp_view_text("primary");
     struct rp_view standby = rp_view_text("standby");
-    int error = alter_node(change, command->node_id, NULL, &primary);
+    int error = update_node_state(change, command->node_id, NULL, &primary);
     bool has_other = command->other_id.length_bytes > 0 &&
                      !rp_view_equal(command->other_id, command->node_id) &&
                      rp_state_node(change->next, command->other_id) != NULL;
     if (error == 0 && has_other) {
-        error = alter_node(change, command->other_id, NULL, &standby);
+        error = update_node_state(change, command->other_id, NULL, &standby);
     }
     return error != 0
                ? error
                : rp_state_set_roles(change->next, command->node_id, compactor_id(change->next));
 }
 
-static int apply_demote(struct change *change, struct rp_view id)
+static int apply_demote_writer(struct manifest_change *change, struct rp_view id)
 {
     struct rp_view standby = rp_view_text("standby");
-    int error = alter_node(change, id, NULL, &standby);
-    if (error == 0 && rp_view_equal(primary_id(change->next), id)) {
+    int error = update_node_state(change, id, NULL, &standby);
+    if (error == 0 && rp_view_equal(primary_writer_id(change->next), id)) {
         error = rp_state_set_roles(change->next, rp_view_make(NULL, 0), compactor_id(change->next));
     }
     return error;
 }
 
 /* Assigns the active compactor. An empty id leaves the role vacant. */
-static int apply_assign(struct change *change, struct rp_view id)
+static int apply_assign_compactor(struct manifest_change *change, struct rp_view id)
 {
     if (id.length_bytes > 0 && rp_state_node(change->next, id) == NULL) {
         return RP_ERR_NOT_FOUND;
     }
     change->has_untold = true;
-    return rp_state_set_roles(change->next, primary_id(change->next), id);
+    return rp_state_set_roles(change->next, primary_writer_id(change->next), id);
 }
 
-static int apply_barrier(struct change *change, struct rp_view token)
+static int apply_barrier(struct manifest_change *change, struct rp_view token)
 {
     if (token.length_bytes == 0 || token.length_bytes > RP_BARRIER_TOKEN_MAX) {
         return RP_ERR_INVALID;
@@ -411,38 +422,39 @@ static int apply_barrier(struct change *change, struct rp_view token)
     return 0;
 }
 
-static int apply_by_type(struct change *change, const struct rp_command *command)
+static int apply_by_type(struct manifest_change *change, const struct rp_command *command)
 {
     switch (command->type) {
     case RP_CMD_ADD_NODE:
-    case RP_CMD_UPDATE_NODE: return apply_node(change, command->node);
+    case RP_CMD_UPDATE_NODE: return apply_add_or_update_node(change, command->node);
     case RP_CMD_REMOVE_NODE: return apply_remove_node(change, command->node_id);
     case RP_CMD_UPDATE_NODE_STATE:
-        return alter_node(change, command->node_id, &command->new_state, NULL);
-    case RP_CMD_PROMOTE_WRITER: return apply_promote(change, command);
-    case RP_CMD_DEMOTE_WRITER: return apply_demote(change, command->node_id);
-    case RP_CMD_ASSIGN_COMPACTOR: return apply_assign(change, command->node_id);
+        return update_node_state(change, command->node_id, &command->new_state, NULL);
+    case RP_CMD_PROMOTE_WRITER: return apply_promote_writer(change, command);
+    case RP_CMD_DEMOTE_WRITER: return apply_demote_writer(change, command->node_id);
+    case RP_CMD_ASSIGN_COMPACTOR: return apply_assign_compactor(change, command->node_id);
     case RP_CMD_BARRIER: return apply_barrier(change, command->token);
-    default: return apply_files(change, command);
+    default: return apply_file_operations(change, command);
     }
 }
 
 /* A leader also applies every command type that it accepts from others, however high its number. */
-static bool is_known(const struct rp_traits *traits, uint8_t type)
+static bool is_command_type_supported(const struct rp_traits *traits, uint8_t type)
 {
     return type < traits->first_command_type_unknown ||
            (type < 32 && (traits->forwarded_commands & RP_FORWARDED(type)) != 0);
 }
 
-static int judge(const struct rp_command *command, const struct rp_traits *traits)
+static int validate_command(const struct rp_command *command, const struct rp_traits *traits)
 {
-    if (!is_known(traits, command->type)) {
+    if (!is_command_type_supported(traits, command->type)) {
         return RP_ERR_UNKNOWN_TYPE;
     }
     return command->error;
 }
 
-static void keep_state(struct rp_state *state, int refusal, struct rp_applied *applied_out)
+static void return_unchanged_state(struct rp_state *state, int refusal,
+                                   struct rp_applied *applied_out)
 {
     applied_out->next = rp_state_retain(state);
     applied_out->effects = NULL;
@@ -451,7 +463,7 @@ static void keep_state(struct rp_state *state, int refusal, struct rp_applied *a
 
 /* A promotion changes two nodes at most. An operation changes one file, or completes a merge: of files
  * that take part already, and of an output that the same command may have registered. */
-static size_t effects_max(const struct rp_state *state, const struct rp_command *command)
+static size_t max_effect_count(const struct rp_state *state, const struct rp_command *command)
 {
     size_t count = 2 * command->operation_count + rp_tree_count(state->merging);
     return count > 2 ? count : 2;
@@ -460,13 +472,13 @@ static size_t effects_max(const struct rp_state *state, const struct rp_command 
 int rp_state_apply(struct rp_state *state, const struct rp_command *command,
                    const struct rp_traits *traits, struct rp_applied *applied_out)
 {
-    int refusal = judge(command, traits);
+    int refusal = validate_command(command, traits);
     if (refusal != 0) {
-        keep_state(state, refusal, applied_out);
+        return_unchanged_state(state, refusal, applied_out);
         return 0;
     }
-    size_t effect_max = effects_max(state, command);
-    struct change change = {.traits = traits, .index = command->index};
+    size_t effect_max = max_effect_count(state, command);
+    struct manifest_change change = {.traits = traits, .index = command->index};
     int error = rp_state_copy(state, &change.next);
     if (error == 0) {
         error = effects_new(state->alloc, command, effect_max, &change.effects);
@@ -483,7 +495,7 @@ int rp_state_apply(struct rp_state *state, const struct rp_command *command,
     rp_effects_release(change.effects);
     rp_state_release(change.next);
     if (error != RP_ERR_NOMEM) {
-        keep_state(state, error, applied_out);
+        return_unchanged_state(state, error, applied_out);
         error = 0;
     }
     return error;

@@ -7,7 +7,8 @@ bool rp_merge_is_known(const struct rp_traits *traits)
     return traits->merges == RP_MERGES_AS_A_WHOLE;
 }
 
-static const struct rp_file_entry *find(const struct rp_state *state, struct rp_view path)
+static const struct rp_file_entry *find_merge_entry(const struct rp_state *state,
+                                                    struct rp_view path)
 {
     if (state->merging == NULL) {
         return NULL;
@@ -17,25 +18,25 @@ static const struct rp_file_entry *find(const struct rp_state *state, struct rp_
     return rp_tree_find(&tree, state->merging, key);
 }
 
-static bool is_output(const struct rp_file_entry *entry)
+static bool is_merge_output(const struct rp_file_entry *entry)
 {
     return entry->origin_node_id.length_bytes == 0;
 }
 
-static bool has_named(const struct rp_file_entry *entry, struct rp_view output)
+static bool is_source_of_output(const struct rp_file_entry *entry, struct rp_view output)
 {
-    return !is_output(entry) && rp_view_equal(entry->origin_node_id, output);
+    return !is_merge_output(entry) && rp_view_equal(entry->origin_node_id, output);
 }
 
 bool rp_merge_is_waiting(const struct rp_state *state, struct rp_view path)
 {
-    const struct rp_file_entry *entry = find(state, path);
-    return entry != NULL && is_output(entry);
+    const struct rp_file_entry *entry = find_merge_entry(state, path);
+    return entry != NULL && is_merge_output(entry);
 }
 
 struct rp_view rp_merge_successor(const struct rp_state *state, struct rp_view path)
 {
-    const struct rp_file_entry *entry = find(state, path);
+    const struct rp_file_entry *entry = find_merge_entry(state, path);
     return entry == NULL ? rp_view_make(NULL, 0) : entry->origin_node_id;
 }
 
@@ -46,13 +47,13 @@ const struct rp_file_entry *rp_merge_next(const struct rp_state *state, struct r
     struct rp_tree_walk walk;
     rp_tree_walk_after(&walk, &tree, state->merging, key);
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
-    while (entry != NULL && !is_output(entry)) {
+    while (entry != NULL && !is_merge_output(entry)) {
         entry = rp_tree_walk_next(&walk);
     }
     return entry;
 }
 
-static void set_root(struct rp_state *state, const struct rp_tree_node *root)
+static void replace_merge_tree_root(struct rp_state *state, const struct rp_tree_node *root)
 {
     struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
     rp_tree_release(&tree, state->merging);
@@ -72,7 +73,7 @@ int rp_merge_restore(struct rp_state *state, const struct rp_file_record *record
     error = rp_tree_put(&tree, state->merging, entry, &root, &before);
     rp_file_entry_release(entry);
     if (error == 0) {
-        set_root(state, root);
+        replace_merge_tree_root(state, root);
     }
     return error;
 }
@@ -84,14 +85,14 @@ int rp_merge_begin(struct rp_state *state, struct rp_view path, uint64_t file_co
     return rp_merge_restore(state, &record, index);
 }
 
-int rp_merge_name(struct rp_state *state, struct rp_view path, struct rp_view successor,
-                  uint64_t index)
+int rp_merge_add_source(struct rp_state *state, struct rp_view path, struct rp_view successor,
+                        uint64_t index)
 {
     struct rp_file_record record = {.path = path, .origin_node_id = successor};
     return rp_merge_restore(state, &record, index);
 }
 
-static int drop(struct rp_state *state, struct rp_view path)
+static int remove_merge_entry(struct rp_state *state, struct rp_view path)
 {
     struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
     struct rp_tree_key key = {.path = path};
@@ -99,13 +100,13 @@ static int drop(struct rp_state *state, struct rp_view path)
     const struct rp_file_entry *removed;
     int error = rp_tree_remove(&tree, state->merging, key, &root, &removed);
     if (error == 0) {
-        set_root(state, root);
+        replace_merge_tree_root(state, root);
     }
     return error;
 }
 
 /* Iterates over the old entries, which stay valid as long as the old root is held. */
-static int drop_named(struct rp_state *state, struct rp_view output)
+static int remove_sources_of_output(struct rp_state *state, struct rp_view output)
 {
     struct rp_tree tree = rp_state_tree(state, RP_TREE_BY_PATH);
     const struct rp_tree_node *before = rp_tree_retain(state->merging);
@@ -114,26 +115,26 @@ static int drop_named(struct rp_state *state, struct rp_view output)
     rp_tree_walk_first(&walk, before);
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
     for (; error == 0 && entry != NULL; entry = rp_tree_walk_next(&walk)) {
-        error = has_named(entry, output) ? drop(state, entry->path) : 0;
+        error = is_source_of_output(entry, output) ? remove_merge_entry(state, entry->path) : 0;
     }
     rp_tree_release(&tree, before);
     return error;
 }
 
-int rp_merge_leave(struct rp_state *state, struct rp_view path)
+int rp_merge_remove_path(struct rp_state *state, struct rp_view path)
 {
-    const struct rp_file_entry *entry = find(state, path);
+    const struct rp_file_entry *entry = find_merge_entry(state, path);
     if (entry == NULL) {
         return 0;
     }
-    int error = is_output(entry) ? drop_named(state, path) : 0;
-    return error == 0 ? drop(state, path) : error;
+    int error = is_merge_output(entry) ? remove_sources_of_output(state, path) : 0;
+    return error == 0 ? remove_merge_entry(state, path) : error;
 }
 
 bool rp_merge_is_complete(const struct rp_state *state, struct rp_view path)
 {
-    const struct rp_file_entry *output = find(state, path);
-    if (output == NULL || !is_output(output)) {
+    const struct rp_file_entry *output = find_merge_entry(state, path);
+    if (output == NULL || !is_merge_output(output)) {
         return false;
     }
     int64_t named_count = 0;
@@ -141,7 +142,7 @@ bool rp_merge_is_complete(const struct rp_state *state, struct rp_view path)
     rp_tree_walk_first(&walk, state->merging);
     const struct rp_file_entry *entry = rp_tree_walk_next(&walk);
     for (; entry != NULL; entry = rp_tree_walk_next(&walk)) {
-        named_count += has_named(entry, path);
+        named_count += is_source_of_output(entry, path);
     }
     return named_count >= output->size_bytes;
 }

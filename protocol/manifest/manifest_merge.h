@@ -26,11 +26,11 @@ const struct rp_file_entry *rp_merge_next(const struct rp_state *state, struct r
 /* These functions modify a manifest state in place, so it must not be shared yet. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_merge_begin(struct rp_state *state, struct rp_view path, uint64_t file_count,
                                uint64_t index);
-RP_MUST_USE int rp_merge_name(struct rp_state *state, struct rp_view path, struct rp_view successor,
-                              uint64_t index);
+RP_MUST_USE int rp_merge_add_source(struct rp_state *state, struct rp_view path,
+                                    struct rp_view successor, uint64_t index);
 /* Takes a path out of its merge because it was registered again or deleted. If the path is an output, the files that
  * named it leave the merge too. */
-RP_MUST_USE int rp_merge_leave(struct rp_state *state, struct rp_view path);
+RP_MUST_USE int rp_merge_remove_path(struct rp_state *state, struct rp_view path);
 /* Returns true if all source files of this merge output have been marked as replaced by it. */
 bool rp_merge_is_complete(const struct rp_state *state, struct rp_view path);
 

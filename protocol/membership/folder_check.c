@@ -44,7 +44,7 @@ const char *rp_folder_verdict_advice(enum rp_folder_verdict verdict)
 }
 
 /* Returns the number at that position of the text, or 0. Each is a space and 16 hex digits. */
-static uint64_t number_at(struct rp_view version, size_t position)
+static uint64_t parse_hex_field(struct rp_view version, size_t position)
 {
     static const char DIGITS[NUMBER_DIGITS] = "0123456789abcdef";
     const size_t first = sizeof RP_FOLDER_VERSION + position * (NUMBER_DIGITS + 1);
@@ -63,16 +63,17 @@ static uint64_t number_at(struct rp_view version, size_t position)
     return number;
 }
 
-struct rp_folder_claim rp_folder_claim_parse(struct rp_view version)
+struct rp_data_folder_identity rp_folder_claim_parse(struct rp_view version)
 {
-    struct rp_folder_claim claim = {number_at(version, 0), number_at(version, 1), {0}};
+    struct rp_data_folder_identity claim = {
+        parse_hex_field(version, 0), parse_hex_field(version, 1), {0}};
     for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
-        claim.raft_ids[row] = number_at(version, 2 + row);
+        claim.raft_ids[row] = parse_hex_field(version, 2 + row);
     }
     return claim;
 }
 
-static void append_number(char text[RP_FOLDER_VERSION_BYTES], uint64_t number)
+static void append_hex_field(char text[RP_FOLDER_VERSION_BYTES], uint64_t number)
 {
     (void)snprintf(text + strlen(text), NUMBER_DIGITS + 2, " %016" PRIx64, number);
 }
@@ -83,16 +84,16 @@ struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint
     const bool is_claim = session != 0 && check->has_records;
     memcpy(text, RP_FOLDER_VERSION, sizeof RP_FOLDER_VERSION);
     if (is_claim || rp_folder_check_id(check) != 0) {
-        append_number(text, rp_folder_check_id(check));
+        append_hex_field(text, rp_folder_check_id(check));
     }
     for (size_t row = 0; is_claim && row < RP_FOLDER_MEMBER_MAX; row += 1) {
-        append_number(text, row == 0 ? session : check->members[row].raft_id);
+        append_hex_field(text, row == 0 ? session : check->members[row].raft_id);
     }
     return rp_view_text(text);
 }
 
 /* Returns the index in `members` of that raft id, or else the index of the oldest record. */
-static size_t row_of(const struct rp_folder_check *check, uint64_t raft_id)
+static size_t member_slot_for_raft_id(const struct rp_folder_check *check, uint64_t raft_id)
 {
     size_t found = 1;
     for (size_t row = 2; row < RP_FOLDER_MEMBER_MAX && check->members[found].raft_id != raft_id;
@@ -105,10 +106,11 @@ static size_t row_of(const struct rp_folder_check *check, uint64_t raft_id)
     return found;
 }
 
-void rp_folder_check_record(struct rp_folder_check *check, const struct rp_folder_record *record)
+void rp_folder_check_add_node_record(struct rp_folder_check *check,
+                                     const struct rp_folder_node_record *record)
 {
-    const uint64_t id = number_at(record->version, 0);
-    const size_t row = record->is_own ? 0 : row_of(check, record->raft_id);
+    const uint64_t id = parse_hex_field(record->version, 0);
+    const size_t row = record->is_own ? 0 : member_slot_for_raft_id(check, record->raft_id);
     check->has_records = true;
     if (id != 0 && !record->is_applied) {
         check->tentative_id = id;
@@ -131,7 +133,8 @@ uint64_t rp_folder_check_id(const struct rp_folder_check *check)
 }
 
 /* A cluster with node records but no id was formed by an earlier version, so it gets an id below all time-based ids. */
-void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns, uint64_t raft_id)
+void rp_folder_generate_cluster_id(struct rp_folder_check *check, int64_t wall_unix_ns,
+                                   uint64_t raft_id)
 {
     const uint64_t formed_ms = (uint64_t)wall_unix_ns / RP_NS_PER_MS;
     if (rp_folder_check_id(check) == 0) {
@@ -141,8 +144,8 @@ void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns
     }
 }
 
-bool rp_folder_check_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
-                             bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns)
+bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
+                                   bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns)
 {
     check->rounds_due = ROUNDS_AFTER_VERDICT;
     if (verdict == RP_FOLDER_UNRELATED || (verdict == RP_FOLDER_FOREIGN && is_active)) {

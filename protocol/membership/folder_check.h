@@ -31,13 +31,13 @@ enum rp_folder_verdict {
 };
 
 /* Unused numbers are 0. Of two cluster ids the higher one belongs to the cluster that was formed later. */
-struct rp_folder_claim {
+struct rp_data_folder_identity {
     uint64_t cluster_id, session;
     uint64_t raft_ids[RP_FOLDER_MEMBER_MAX - 1];
 };
 
 /* The fields of a node record that the check needs. */
-struct rp_folder_record {
+struct rp_folder_node_record {
     uint64_t index, raft_id;
     struct rp_view address, version;
     bool is_own, is_applied;
@@ -63,22 +63,24 @@ struct rp_folder_check {
     rp_time_ns refusal_ns; /* when a final verdict refuses the folder; 0 if none came */
 };
 
-void rp_folder_check_record(struct rp_folder_check *check, const struct rp_folder_record *record);
+void rp_folder_check_add_node_record(struct rp_folder_check *check,
+                                     const struct rp_folder_node_record *record);
 /* Returns the cluster id, or 0 while the cluster has none. */
 uint64_t rp_folder_check_id(const struct rp_folder_check *check);
 /* Generates a cluster id unless there is one. A leader calls this before it writes a node record. */
-void rp_folder_check_draw_id(struct rp_folder_check *check, int64_t wall_unix_ns, uint64_t raft_id);
+void rp_folder_generate_cluster_id(struct rp_folder_check *check, int64_t wall_unix_ns,
+                                   uint64_t raft_id);
 
 /* Returns the `version` text in `text`: the whole claim for a join, or only the cluster id if `session` is 0. */
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
                                        char text[RP_FOLDER_VERSION_BYTES]);
 /* Parses the cluster id, session and member ids from the `version` text of a join. Any bytes are accepted. */
-struct rp_folder_claim rp_folder_claim_parse(struct rp_view version);
+struct rp_data_folder_identity rp_folder_claim_parse(struct rp_view version);
 
 /* Returns true if the folder is refused now. `is_active`: the node leads, or consensus has received a message since
  * the start, so the folder's own cluster is running. */
-bool rp_folder_check_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
-                             bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns);
+bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
+                                   bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns);
 void rp_folder_check_round_ended(struct rp_folder_check *check);
 /* Marks the data folder as accepted, because the node has joined or a member of its own cluster has asked to join. */
 void rp_folder_check_clear(struct rp_folder_check *check);

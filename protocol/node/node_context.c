@@ -86,7 +86,7 @@ void node_log(struct rp_node *node, enum rp_log_level level, const char *text)
     }
 }
 
-static const char *kind_text(enum rp_auth_kind kind)
+static const char *auth_kind_name(enum rp_auth_kind kind)
 {
     switch (kind) {
     case RP_AUTH_JOIN: return "join";
@@ -114,7 +114,7 @@ bool node_authenticate(struct rp_node *node, const struct rp_auth_tuple *tuple, 
     }
     struct rp_observation seen = {
         .kind = is_authentic ? RP_SEE_REQUEST_ACCEPTED : RP_SEE_REQUEST_REFUSED,
-        .code = rp_view_text(kind_text(tuple->kind)),
+        .code = rp_view_text(auth_kind_name(tuple->kind)),
         .peer_id = tuple->node_id,
     };
     if (is_authentic) {
@@ -137,7 +137,7 @@ int node_sign(struct rp_node *node, enum rp_auth_kind kind, const struct rp_mess
     }
     node_nonce(node, nonce);
     *timestamp = node_wall_s(node);
-    NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text(kind_text(kind)),
+    NODE_SEE(node, .kind = RP_SEE_SIGNED, .code = rp_view_text(auth_kind_name(kind)),
              .sha256 = rp_view_make(nonce, RP_NONCE_HEX), .value = (uint64_t)*timestamp);
     struct rp_auth_tuple tuple = {
         .kind = kind,

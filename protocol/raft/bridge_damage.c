@@ -5,7 +5,7 @@
 #include "protocol/base/digest.h"
 #include "protocol/raft/bridge_internal.h"
 
-static uint64_t digest_of(const struct raft_buffer *snapshot)
+static uint64_t snapshot_digest(const struct raft_buffer *snapshot)
 {
     struct rp_mixer mixer;
     rp_mixer_begin(&mixer);
@@ -17,13 +17,13 @@ static uint64_t digest_of(const struct raft_buffer *snapshot)
 void rp_bridge_remember_snapshot(struct rp_bridge *bridge, const struct raft_buffer *snapshot)
 {
     bridge->stored.former_digest = bridge->stored.digest;
-    bridge->stored.digest = digest_of(snapshot);
+    bridge->stored.digest = snapshot_digest(snapshot);
     bridge->stored.is_damaged = false;
 }
 
 bool rp_bridge_may_send_snapshot(struct rp_bridge *bridge, const struct raft_buffer *snapshot)
 {
-    const uint64_t digest = digest_of(snapshot);
+    const uint64_t digest = snapshot_digest(snapshot);
     if (digest == bridge->stored.digest || digest == bridge->stored.former_digest) {
         return true;
     }

@@ -18,8 +18,8 @@
 
 /* Adds the other members as standbys. The new leader then contacts them, so that live ones learn of it even if they
  * have a leader of their own. Errors: RP_ERR_NOMEM. */
-static int add_members(const struct raft *raft, const struct raft_configuration *former,
-                       struct raft_configuration *members)
+static int add_self_and_standbys(const struct raft *raft, const struct raft_configuration *former,
+                                 struct raft_configuration *members)
 {
     int status = 0;
     bool is_member = false;
@@ -37,8 +37,8 @@ static int add_members(const struct raft *raft, const struct raft_configuration 
     return status == 0 ? 0 : RP_ERR_NOMEM;
 }
 
-static int make_members(const struct raft *raft, const struct rp_stored_log *log,
-                        struct raft_configuration *members)
+static int build_forced_configuration(const struct raft *raft, const struct rp_stored_log *log,
+                                      struct raft_configuration *members)
 {
     struct raft_configuration former;
     size_t count = log->count;
@@ -46,20 +46,21 @@ static int make_members(const struct raft *raft, const struct rp_stored_log *log
         count -= 1;
     }
     if (count == 0) {
-        return log->snapshot == NULL ? RP_ERR_SYNTAX
-                                     : add_members(raft, &log->snapshot->configuration, members);
+        return log->snapshot == NULL
+                   ? RP_ERR_SYNTAX
+                   : add_self_and_standbys(raft, &log->snapshot->configuration, members);
     }
     if (raft_configuration_decode(&log->entries[count - 1].buf, &former) != 0) {
         return RP_ERR_SYNTAX;
     }
-    int error = add_members(raft, &former, members);
+    int error = add_self_and_standbys(raft, &former, members);
     raft_configuration_close(&former);
     return error;
 }
 
 /* Writes the manifest at the end of the log as the state at entry `index`. */
-static int write_state(struct rp_manifest *manifest, const struct rp_stored_log *log,
-                       uint64_t index, struct raft_buffer *buffer_out)
+static int replay_log_into_snapshot(struct rp_manifest *manifest, const struct rp_stored_log *log,
+                                    uint64_t index, struct raft_buffer *buffer_out)
 {
     struct rp_block *state = NULL;
     int error = rp_stored_log_replay(log, manifest);
@@ -76,8 +77,8 @@ static int write_state(struct rp_manifest *manifest, const struct rp_stored_log 
     return error;
 }
 
-static int make_state(const struct rp_bridge *bridge, const struct rp_stored_log *log,
-                      uint64_t index, struct raft_buffer *buffer_out)
+static int build_snapshot_state(const struct rp_bridge *bridge, const struct rp_stored_log *log,
+                                uint64_t index, struct raft_buffer *buffer_out)
 {
     static const struct rp_manifest_events UNHEARD;
     struct rp_entry_pool *pool = NULL;
@@ -88,7 +89,7 @@ static int make_state(const struct rp_bridge *bridge, const struct rp_stored_log
             rp_manifest_new(bridge->params.force.traits, bridge->alloc, pool, &UNHEARD, &manifest);
     }
     if (error == 0) {
-        error = write_state(manifest, log, index, buffer_out);
+        error = replay_log_into_snapshot(manifest, log, index, buffer_out);
     }
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
@@ -97,8 +98,8 @@ static int make_state(const struct rp_bridge *bridge, const struct rp_stored_log
 
 /* Up to ten members get different histories by their position in the list. The time also contributes, since a restored
  * volume has the same position again. */
-static uint64_t choose_history(const struct rp_bridge *bridge,
-                               const struct raft_configuration *members)
+static uint64_t choose_term_and_index_range(const struct rp_bridge *bridge,
+                                            const struct raft_configuration *members)
 {
     const int64_t wall_unix_ns = bridge->clock.wall_unix_ns(bridge->clock.state);
     const uint64_t drawn = (uint64_t)wall_unix_ns / 1000;
@@ -112,7 +113,7 @@ static uint64_t choose_history(const struct rp_bridge *bridge,
 
 /* ---- Storing the snapshot -------------------------------------------------------------------- */
 
-static void forget_snapshot(struct rp_bridge *bridge)
+static void free_forced_snapshot(struct rp_bridge *bridge)
 {
     raft_configuration_close(&bridge->forcing.snapshot.configuration);
     raft_free(bridge->forcing.state.base);
@@ -128,7 +129,7 @@ static void on_stored(struct raft_io_snapshot_put *request, int status)
                    "forced a new cluster, generation %" PRIu32 ", from this node's log up to entry "
                    "%" PRIu64 ": this node is the only voter until others follow",
                    bridge->params.force.generation, bridge->forcing.last_index);
-    forget_snapshot(bridge);
+    free_forced_snapshot(bridge);
     if (status == 0 && !bridge->is_stopping) {
         rp_bridge_tell(bridge, RP_LOG_WARN, text);
         rp_bridge_start_soon(bridge);
@@ -139,16 +140,16 @@ static int make_snapshot(struct rp_bridge *bridge, const struct rp_stored_log *l
 {
     struct raft_snapshot *snapshot = &bridge->forcing.snapshot;
     raft_configuration_init(&snapshot->configuration);
-    int error = make_members(&bridge->raft, log, &snapshot->configuration);
+    int error = build_forced_configuration(&bridge->raft, log, &snapshot->configuration);
     if (error != 0) {
         return error;
     }
-    const uint64_t history = choose_history(bridge, &snapshot->configuration);
+    const uint64_t history = choose_term_and_index_range(bridge, &snapshot->configuration);
     snapshot->term = history * RP_HISTORY_TERMS;
     snapshot->index = snapshot->configuration_index = history * RP_HISTORY_INDEXES;
     snapshot->bufs = &bridge->forcing.state;
     snapshot->n_bufs = 1;
-    return make_state(bridge, log, snapshot->index, &bridge->forcing.state);
+    return build_snapshot_state(bridge, log, snapshot->index, &bridge->forcing.state);
 }
 
 static int store_snapshot(struct rp_bridge *bridge, const struct rp_stored_log *log)
@@ -163,7 +164,7 @@ static int store_snapshot(struct rp_bridge *bridge, const struct rp_stored_log *
         error = RP_ERR_NOMEM;
     }
     if (error != 0) {
-        forget_snapshot(bridge);
+        free_forced_snapshot(bridge);
         rp_bridge_tell(bridge, RP_LOG_ERROR,
                        error == RP_ERR_NOMEM
                            ? "no new cluster is forced: out of memory"
@@ -176,7 +177,7 @@ static int store_snapshot(struct rp_bridge *bridge, const struct rp_stored_log *
 /* ---- Deciding -------------------------------------------------------------------------------- */
 
 /* An option that was left in a Kubernetes manifest must not split the cluster at each restart. */
-static void start_as_it_is(struct rp_bridge *bridge, uint64_t generation)
+static void start_without_forcing(struct rp_bridge *bridge, uint64_t generation)
 {
     char text[TEXT_BYTES];
     (void)snprintf(text, sizeof text,
@@ -201,13 +202,13 @@ int rp_bridge_force(struct rp_bridge *bridge)
         return RP_ERR_IO;
     }
     const uint64_t last_index = rp_stored_log_last_index(&log);
-    const uint64_t generation = rp_generation_known(term, last_index);
+    const uint64_t generation = rp_generation_latest_known(term, last_index);
     int error = 0;
     if (last_index == 0) {
         rp_bridge_tell(bridge, RP_LOG_ERROR, "no new cluster is forced: " RP_FORCE_NO_LOG_TEXT);
         error = RP_ERR_NOT_FOUND;
     } else if (generation >= bridge->params.force.generation) {
-        start_as_it_is(bridge, generation);
+        start_without_forcing(bridge, generation);
     } else {
         error = store_snapshot(bridge, &log);
     }

@@ -35,5 +35,5 @@ uint64_t rp_bridge_peer_session(void *state, uint64_t raft_id, bool *is_active_o
     *is_active_out =
         heard_ns != RP_TIME_NEVER &&
         rp_bridge_now(bridge) - heard_ns < bridge->params.election_timeout_ms * RP_NS_PER_MS;
-    return rp_raft_guard_session(bridge->params.guard, raft_id);
+    return rp_raft_guard_peer_session(bridge->params.guard, raft_id);
 }

@@ -1,7 +1,8 @@
 /* Derives the parameters of the bridge from a node's configuration and release. */
 #include "protocol/raft/bridge.h"
 
-static uint32_t trailing_count(const struct rp_config *config, const struct rp_traits *traits)
+static uint32_t trailing_log_entry_count(const struct rp_config *config,
+                                         const struct rp_traits *traits)
 {
     if (config->raft_trailing_logs != 0) {
         return config->raft_trailing_logs;
@@ -26,7 +27,7 @@ void rp_bridge_params_configure(struct rp_bridge_params *params, const struct rp
     params->heartbeat_interval_ms = (uint32_t)(tick_ms < 10 ? 10 : tick_ms);
     params->snapshot_interval_ns = config->raft_snapshot_interval_ns;
     params->snapshot_threshold = config->raft_snapshot_threshold;
-    params->snapshot_trailing = trailing_count(config, traits);
+    params->snapshot_trailing = trailing_log_entry_count(config, traits);
     params->voter_max = config->voter_max;
     params->is_vote_by_join = !rp_release_manages_votes(traits);
 }

@@ -6,7 +6,8 @@
 #include "protocol/raft/bridge_internal.h"
 
 /* Only one member is watched at a time, because ending the leadership helps all of them. */
-static void suspect(struct rp_bridge *bridge, uint64_t raft_id, rp_time_ns patience_ns)
+static void watch_for_log_rollback(struct rp_bridge *bridge, uint64_t raft_id,
+                                   rp_time_ns patience_ns)
 {
     struct bridge_setback *setback = &bridge->setback;
     const rp_time_ns now_ns = rp_bridge_now(bridge);
@@ -53,7 +54,7 @@ void rp_bridge_watch_answer(struct rp_bridge *bridge, uint64_t raft_id,
     const bool is_behind =
         answer->last_log_index < match_index || (is_refusal && answer->rejected <= match_index);
     if (is_refusal && is_behind) {
-        suspect(bridge, raft_id, patience_ns);
+        watch_for_log_rollback(bridge, raft_id, patience_ns);
     }
     if (setback->raft_id != raft_id || setback->term != answer->term) {
         return;

@@ -33,7 +33,7 @@ static inline uint64_t rp_generation_of_index(uint64_t index)
 }
 
 /* Returns the latest generation that a member has learned of. */
-static inline uint64_t rp_generation_known(uint64_t term, uint64_t last_index)
+static inline uint64_t rp_generation_latest_known(uint64_t term, uint64_t last_index)
 {
     const uint64_t of_term = rp_generation_of_term(term);
     const uint64_t of_log = rp_generation_of_index(last_index);

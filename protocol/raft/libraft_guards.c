@@ -78,7 +78,7 @@ raft_term rp_guards_term_of(const struct raft *raft, raft_index index)
 }
 
 /* The snapshot of a forced cluster has a later term than the stored one. */
-static int begin_term(struct raft *raft)
+static int begin_new_term(struct raft *raft)
 {
     const raft_term snapshot_term = raft->trail.snapshot.term;
     const raft_term term =
@@ -109,7 +109,7 @@ int rp_guards_started(const struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;
     raft_set_heartbeat_timeout(raft, HEARTBEAT_GAP_MS);
-    return raft->state == RAFT_LEADER ? begin_term(raft) : 0;
+    return raft->state == RAFT_LEADER ? begin_new_term(raft) : 0;
 }
 
 /* A sole voter must store a new term before it leads. If that fails, it tries again at the next tick. */
@@ -118,7 +118,7 @@ void rp_guards_tick(const struct rp_guards *guards)
     struct raft *raft = guards->raft;
     const bool will_lead = raft->state == RAFT_FOLLOWER &&
                            raft->io->time(raft->io) >= raft_timeout(raft) && is_only_voter(raft);
-    if (!will_lead || begin_term(raft) == 0) {
+    if (!will_lead || begin_new_term(raft) == 0) {
         guards->tick(raft->io);
     }
 }
@@ -128,7 +128,7 @@ void rp_guards_tick(const struct rp_guards *guards)
 /* All requests share one header. The library's public header defines no type for a transfer. */
 enum { TRANSFER_TYPE = RAFT_CHANGE + 1 };
 
-static void call_back(struct raft_apply *request)
+static void invoke_request_callback(struct raft_apply *request)
 {
     void *any = request;
     struct raft_barrier *barrier = any;
@@ -152,15 +152,15 @@ void rp_guards_call_back(const struct rp_guards *guards)
         void **next = link[0];
         head[0] = next;
         next[1] = head;
-        call_back((void *)((char *)link - offsetof(struct raft_apply, queue)));
+        invoke_request_callback((void *)((char *)link - offsetof(struct raft_apply, queue)));
     }
 }
 
 /* ---- Sending ------------------------------------------------------------------------------- */
 
 /* Omits the entries that the member was sent a moment ago, so that the request continues after them. */
-static void skip_what_was_sent(struct rp_guards *guards, raft_id id,
-                               struct raft_append_entries *request)
+static void skip_recently_sent_entries(struct rp_guards *guards, raft_id id,
+                                       struct raft_append_entries *request)
 {
     const raft_index last_index = request->prev_log_index + request->n_entries;
     const raft_time now = guards->raft->io->time(guards->raft->io);
@@ -181,7 +181,7 @@ static void skip_what_was_sent(struct rp_guards *guards, raft_id id,
     }
 }
 
-static void forget_sent(struct rp_guards *guards, raft_id id)
+static void reset_last_sent_index(struct rp_guards *guards, raft_id id)
 {
     guards->sent[id % RP_GUARDS_SENT_MAX].last_index = 0;
 }
@@ -200,7 +200,7 @@ int rp_guards_send(struct rp_guards *guards, struct raft_io_send *request,
         copy.request_vote_result.term = raft->current_term;
     }
     if (message->type == RAFT_APPEND_ENTRIES) {
-        skip_what_was_sent(guards, message->server_id, &copy.append_entries);
+        skip_recently_sent_entries(guards, message->server_id, &copy.append_entries);
     }
     return guards->send(raft->io, request, &copy, done);
 }
@@ -222,7 +222,7 @@ static void drop_snapshot(struct raft_install_snapshot *snapshot)
 
 /* ---- Entries --------------------------------------------------------------------------------- */
 
-static void hand_over(struct rp_guards *guards, struct raft_message *message)
+static void deliver_entries_to_libraft(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft_append_entries *request = &message->append_entries;
     const raft_index last_index = request->prev_log_index + request->n_entries;
@@ -234,7 +234,8 @@ static void hand_over(struct rp_guards *guards, struct raft_message *message)
 
 /* Members change one at a time: the last change that is in the log before this one is committed, whether the
  * leader knows it or not. */
-static void commit_change_before(struct rp_guards *guards, const struct raft_message *message)
+static void commit_previous_config_change(struct rp_guards *guards,
+                                          const struct raft_message *message)
 {
     const raft_index before = guards->raft->configuration_uncommitted_index;
     struct raft_message empty = *message;
@@ -247,7 +248,7 @@ static void commit_change_before(struct rp_guards *guards, const struct raft_mes
     if (request->leader_commit < before) {
         request->leader_commit = before;
     }
-    hand_over(guards, &empty);
+    deliver_entries_to_libraft(guards, &empty);
 }
 
 /* Drops the first entries. If that is all of them, their memory is freed too. */
@@ -264,7 +265,7 @@ static void skip_entries(struct raft_append_entries *request, unsigned count)
     }
 }
 
-static void skip_what_snapshot_has(const struct raft *raft, struct raft_append_entries *request)
+static void skip_entries_in_snapshot(const struct raft *raft, struct raft_append_entries *request)
 {
     const raft_index last_index = raft->trail.snapshot.index;
     if (request->prev_log_index < last_index) {
@@ -276,7 +277,7 @@ static void skip_what_snapshot_has(const struct raft *raft, struct raft_append_e
 }
 
 /* Returns how many entries precede the next membership change, ignoring a change at the very start. */
-static unsigned count_until_change(const struct raft_append_entries *request)
+static unsigned count_until_config_change(const struct raft_append_entries *request)
 {
     unsigned count = 1;
     while (count < request->n_entries && request->entries[count].type != RAFT_CHANGE) {
@@ -312,7 +313,8 @@ static struct raft_entry *copy_entries(const struct raft_entry *entries, unsigne
 }
 
 /* Hands the first entries to the library and keeps the others. Returns false if memory is short. */
-static bool hand_over_first(struct rp_guards *guards, struct raft_message *message, unsigned count)
+static bool deliver_first_entries(struct rp_guards *guards, struct raft_message *message,
+                                  unsigned count)
 {
     struct raft_append_entries *rest = &message->append_entries;
     struct raft_message first = *message;
@@ -324,35 +326,35 @@ static bool hand_over_first(struct rp_guards *guards, struct raft_message *messa
     rest->prev_log_index += count;
     rest->prev_log_term = rest->entries[count - 1].term;
     skip_entries(rest, count);
-    hand_over(guards, &first);
+    deliver_entries_to_libraft(guards, &first);
     return true;
 }
 
 static void receive_entries(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft_append_entries *request = &message->append_entries;
-    skip_what_snapshot_has(guards->raft, request);
+    skip_entries_in_snapshot(guards->raft, request);
     while (request->n_entries > 0) {
-        const unsigned count = count_until_change(request);
+        const unsigned count = count_until_config_change(request);
         if (request->entries[0].type == RAFT_CHANGE) {
-            commit_change_before(guards, message);
+            commit_previous_config_change(guards, message);
         }
         if (count == request->n_entries) {
             break;
         }
-        if (!hand_over_first(guards, message, count)) { /* out of memory: drop the message */
+        if (!deliver_first_entries(guards, message, count)) { /* out of memory: drop the message */
             raft_free(request->entries[0].batch);
             raft_free(request->entries);
             return;
         }
     }
-    hand_over(guards, message);
+    deliver_entries_to_libraft(guards, message);
 }
 
 /* ---- Votes ----------------------------------------------------------------------------------- */
 
 /* Returns this node's entry in the configuration if it is a member without a vote, and otherwise NULL. */
-static struct raft_server *own_seat_without_vote(const struct raft *raft)
+static struct raft_server *own_server_if_non_voter(const struct raft *raft)
 {
     for (unsigned at = 0; at < raft->configuration.n; at += 1) {
         struct raft_server *server = &raft->configuration.servers[at];
@@ -364,10 +366,10 @@ static struct raft_server *own_seat_without_vote(const struct raft *raft)
 }
 
 /* A vote request does not change the configuration, so `seat` stays valid across the call into the library. */
-static void receive_candidacy(struct rp_guards *guards, struct raft_message *message)
+static void receive_vote_request(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft *raft = guards->raft;
-    struct raft_server *seat = own_seat_without_vote(raft);
+    struct raft_server *seat = own_server_if_non_voter(raft);
     if (seat == NULL || raft->state != RAFT_FOLLOWER) {
         guards->receive(raft->io, message);
         return;
@@ -382,11 +384,11 @@ static void receive_candidacy(struct rp_guards *guards, struct raft_message *mes
 }
 
 /* The library votes only if its own configuration lists this node, which an empty one does not. */
-static void receive_candidacy_without_log(struct rp_guards *guards, struct raft_message *message)
+static void receive_vote_request_no_log(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft *raft = guards->raft;
     if (raft_configuration_add(&raft->configuration, raft->id, raft->address, RAFT_STANDBY) == 0) {
-        receive_candidacy(guards, message);
+        receive_vote_request(guards, message);
         raft_configuration_close(&raft->configuration);
         raft_configuration_init(&raft->configuration);
     }
@@ -442,9 +444,9 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
         rp_guards_step_down(guards);
     } else if (message->type == RAFT_REQUEST_VOTE && guards->votes_without_log &&
                raft->configuration.n == 0) {
-        receive_candidacy_without_log(guards, message);
+        receive_vote_request_no_log(guards, message);
     } else if (message->type == RAFT_REQUEST_VOTE) {
-        receive_candidacy(guards, message);
+        receive_vote_request(guards, message);
     } else if (message->type == RAFT_APPEND_ENTRIES) {
         receive_entries(guards, message);
     } else if (message->type == RAFT_INSTALL_SNAPSHOT &&
@@ -453,13 +455,13 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
     } else if (message->type != RAFT_REQUEST_VOTE_RESULT || guards->raft->state == RAFT_CANDIDATE) {
         if (message->type == RAFT_APPEND_ENTRIES_RESULT &&
             message->append_entries_result.rejected > 0) {
-            forget_sent(guards, message->server_id);
+            reset_last_sent_index(guards, message->server_id);
         }
         guards->receive(guards->raft->io, message);
     }
 }
 
-static bool differs(const struct raft *raft, raft_index index, raft_term term)
+static bool committed_term_differs(const struct raft *raft, raft_index index, raft_term term)
 {
     const raft_term own = index <= raft->commit_index ? rp_guards_term_of(raft, index) : 0;
     return own != 0 && own != term;
@@ -472,9 +474,10 @@ bool rp_guards_is_contradiction(const struct rp_guards *guards, const struct raf
     if (message->type != RAFT_APPEND_ENTRIES || request->term < raft->current_term) {
         return false;
     }
-    bool is_found = differs(raft, request->prev_log_index, request->prev_log_term);
+    bool is_found = committed_term_differs(raft, request->prev_log_index, request->prev_log_term);
     for (unsigned at = 0; !is_found && at < request->n_entries; at += 1) {
-        is_found = differs(raft, request->prev_log_index + 1 + at, request->entries[at].term);
+        is_found = committed_term_differs(raft, request->prev_log_index + 1 + at,
+                                          request->entries[at].term);
     }
     return is_found;
 }

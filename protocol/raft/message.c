@@ -22,7 +22,7 @@ struct wire_field {
     size_t offset, size_bytes;
     bool is_flag;
 };
-struct wire_kind {
+struct wire_message_layout {
     const char *name;
     enum raft_message_type type; /* libraft's type */
     const struct wire_field *fields;
@@ -88,7 +88,7 @@ static const struct wire_field TIMEOUT_NOW[] = {
     NUMBER("last_log_term", body.timeout_now.last_log_term),
 };
 
-static const struct wire_kind KINDS[] = {
+static const struct wire_message_layout KINDS[] = {
     [RP_RAFT_APPEND] = KIND("AppendEntries", RAFT_APPEND_ENTRIES, APPEND),
     [RP_RAFT_APPEND_RESULT] =
         KIND("AppendEntriesResult", RAFT_APPEND_ENTRIES_RESULT, APPEND_RESULT),
@@ -148,7 +148,7 @@ void rp_raft_message_init(struct rp_raft_message *message, enum rp_raft_kind kin
     }
 }
 
-static const struct wire_field *field_of(const struct rp_raft_message *message, size_t field)
+static const struct wire_field *wire_field_at(const struct rp_raft_message *message, size_t field)
 {
     RP_ASSERT(field < rp_raft_field_count(message));
     return field < ENVELOPE_COUNT ? &ENVELOPE[field]
@@ -162,17 +162,17 @@ size_t rp_raft_field_count(const struct rp_raft_message *message)
 
 const char *rp_raft_field_name(const struct rp_raft_message *message, size_t field)
 {
-    return field_of(message, field)->name;
+    return wire_field_at(message, field)->name;
 }
 
 bool rp_raft_field_is_flag(const struct rp_raft_message *message, size_t field)
 {
-    return field_of(message, field)->is_flag;
+    return wire_field_at(message, field)->is_flag;
 }
 
 uint64_t rp_raft_field_get(const struct rp_raft_message *message, size_t field)
 {
-    const struct wire_field *row = field_of(message, field);
+    const struct wire_field *row = wire_field_at(message, field);
     const char *place = (const char *)message + row->offset;
     switch (row->size_bytes) {
     case sizeof(uint64_t): return *(const uint64_t *)(const void *)place;
@@ -183,7 +183,7 @@ uint64_t rp_raft_field_get(const struct rp_raft_message *message, size_t field)
 
 void rp_raft_field_set(struct rp_raft_message *message, size_t field, uint64_t value)
 {
-    const struct wire_field *row = field_of(message, field);
+    const struct wire_field *row = wire_field_at(message, field);
     char *place = (char *)message + row->offset;
     switch (row->size_bytes) {
     case sizeof(uint64_t): *(uint64_t *)(void *)place = value; break;
@@ -244,8 +244,9 @@ void rp_raft_signer_free(struct rp_raft_signer *signer)
     }
 }
 
-static void hash_padded(struct rp_raft_signer *signer, const char *key, uint8_t pad,
-                        struct rp_view first, struct rp_view second, char hex_out[MAC_BYTES])
+static void hash_with_padded_key(struct rp_raft_signer *signer, const char *key, uint8_t pad,
+                                 struct rp_view first, struct rp_view second,
+                                 char hex_out[MAC_BYTES])
 {
     uint8_t block[BLOCK_BYTES];
     for (unsigned at = 0; at < BLOCK_BYTES; at += 1) {
@@ -259,24 +260,25 @@ static void hash_padded(struct rp_raft_signer *signer, const char *key, uint8_t 
     OPENSSL_cleanse(block, sizeof block);
 }
 
-static void sign_both(struct rp_raft_signer *signer, const char *key, struct rp_view first,
-                      struct rp_view second, char mac_out[MAC_BYTES])
+static void hmac_of_two_parts(struct rp_raft_signer *signer, const char *key, struct rp_view first,
+                              struct rp_view second, char mac_out[MAC_BYTES])
 {
     char inner[MAC_BYTES];
-    hash_padded(signer, key, 0x36, first, second, inner);
-    hash_padded(signer, key, 0x5c, rp_view_make(inner, sizeof inner), rp_view_text(""), mac_out);
+    hash_with_padded_key(signer, key, 0x36, first, second, inner);
+    hash_with_padded_key(signer, key, 0x5c, rp_view_make(inner, sizeof inner), rp_view_text(""),
+                         mac_out);
 }
 
 void rp_raft_sign(struct rp_raft_signer *signer, struct rp_view bytes, char mac_out[MAC_BYTES])
 {
-    sign_both(signer, signer->key, bytes, rp_view_text(""), mac_out);
+    hmac_of_two_parts(signer, signer->key, bytes, rp_view_text(""), mac_out);
 }
 
 static bool is_signed_by(struct rp_raft_signer *signer, const char *key, struct rp_view bytes,
                          const uint8_t *mac)
 {
     char expected[MAC_BYTES];
-    sign_both(signer, key, bytes, rp_view_text(""), expected);
+    hmac_of_two_parts(signer, key, bytes, rp_view_text(""), expected);
     return CRYPTO_memcmp(expected, mac, MAC_BYTES) == 0;
 }
 
@@ -303,27 +305,27 @@ bool rp_raft_is_authentic(struct rp_raft_signer *signer, struct rp_view bytes)
 /* ---- Bytes, both ways -------------------------------------------------------------------------- */
 
 /* One pass over a message, which either writes or reads it. */
-struct walk {
+struct message_codec {
     struct rp_buffer *out; /* NULL when reading */
     struct rp_view in;
     int error; /* the first error, after which nothing is done */
 };
 
-static void put_number(uint8_t *bytes, uint64_t number)
+static void write_u64_big_endian(uint8_t *bytes, uint64_t number)
 {
     for (unsigned at = 0; at < NUMBER_BYTES; at += 1) {
         bytes[at] = (uint8_t)(number >> (56 - 8 * at));
     }
 }
 
-static void walk_number(struct walk *walk, uint64_t *number)
+static void read_or_write_u64(struct message_codec *walk, uint64_t *number)
 {
     uint8_t bytes[NUMBER_BYTES];
     if (walk->error != 0) {
         return;
     }
     if (walk->out != NULL) {
-        put_number(bytes, *number);
+        write_u64_big_endian(bytes, *number);
         walk->error = rp_buffer_append(walk->out, rp_view_make(bytes, sizeof bytes));
         return;
     }
@@ -338,10 +340,10 @@ static void walk_number(struct walk *walk, uint64_t *number)
     walk->in = rp_view_make(walk->in.bytes + NUMBER_BYTES, walk->in.length_bytes - NUMBER_BYTES);
 }
 
-static void walk_view(struct walk *walk, struct rp_view *view)
+static void read_or_write_bytes(struct message_codec *walk, struct rp_view *view)
 {
     uint64_t length_bytes = view->length_bytes;
-    walk_number(walk, &length_bytes);
+    read_or_write_u64(walk, &length_bytes);
     if (walk->error != 0) {
         return;
     }
@@ -358,17 +360,18 @@ static void walk_view(struct walk *walk, struct rp_view *view)
         rp_view_make(walk->in.bytes + length_bytes, walk->in.length_bytes - (size_t)length_bytes);
 }
 
-static void walk_row(struct walk *walk, uint64_t *first, uint64_t *second, struct rp_view *view)
+static void read_or_write_row(struct message_codec *walk, uint64_t *first, uint64_t *second,
+                              struct rp_view *view)
 {
-    walk_number(walk, first);
-    walk_number(walk, second);
-    walk_view(walk, view);
+    read_or_write_u64(walk, first);
+    read_or_write_u64(walk, second);
+    read_or_write_bytes(walk, view);
 }
 
 /* Reads or writes the number of rows that follow. */
-static uint64_t walk_count(struct walk *walk, uint64_t count, uint64_t max)
+static uint64_t read_or_write_row_count(struct message_codec *walk, uint64_t count, uint64_t max)
 {
-    walk_number(walk, &count);
+    read_or_write_u64(walk, &count);
     if (walk->error == 0 && walk->out == NULL &&
         (count > walk->in.length_bytes / ROW_BYTES || count > max)) {
         walk->error = RP_ERR_INVALID;
@@ -376,23 +379,23 @@ static uint64_t walk_count(struct walk *walk, uint64_t count, uint64_t max)
     return walk->error == 0 ? count : 0;
 }
 
-static void write_entries(struct walk *walk, const struct raft_append_entries *request)
+static void write_entries(struct message_codec *walk, const struct raft_append_entries *request)
 {
-    uint64_t count = walk_count(walk, request->n_entries, UINT64_MAX);
+    uint64_t count = read_or_write_row_count(walk, request->n_entries, UINT64_MAX);
     for (uint64_t at = 0; at < count; at += 1) {
         const struct raft_entry *entry = &request->entries[at];
         uint64_t term = entry->term;
         uint64_t type = entry->type;
         struct rp_view bytes = rp_view_make(entry->buf.base, entry->buf.len);
-        walk_row(walk, &term, &type, &bytes);
+        read_or_write_row(walk, &term, &type, &bytes);
     }
 }
 
 /* The library wants one block of memory for all entries. It gets a copy of the rest of the message, lengths
  * included. */
-static void read_entries(struct walk *walk, struct raft_append_entries *request)
+static void read_entries(struct message_codec *walk, struct raft_append_entries *request)
 {
-    uint64_t count = walk_count(walk, 0, UINT32_MAX);
+    uint64_t count = read_or_write_row_count(walk, 0, UINT32_MAX);
     if (count == 0) {
         return;
     }
@@ -406,7 +409,7 @@ static void read_entries(struct walk *walk, struct raft_append_entries *request)
         uint64_t term = 0;
         uint64_t type = 0;
         struct rp_view bytes = rp_view_make(rest.bytes, 0);
-        walk_row(walk, &term, &type, &bytes);
+        read_or_write_row(walk, &term, &type, &bytes);
         entries[at].term = term;
         entries[at].type = (enum raft_entry_type)type;
         entries[at].buf =
@@ -423,15 +426,15 @@ static void read_entries(struct walk *walk, struct raft_append_entries *request)
     request->n_entries = (unsigned)count;
 }
 
-static void write_members(struct walk *walk, const struct raft_install_snapshot *snapshot)
+static void write_members(struct message_codec *walk, const struct raft_install_snapshot *snapshot)
 {
-    uint64_t count = walk_count(walk, snapshot->conf.n, UINT64_MAX);
+    uint64_t count = read_or_write_row_count(walk, snapshot->conf.n, UINT64_MAX);
     for (uint64_t at = 0; at < count; at += 1) {
         const struct raft_server *server = &snapshot->conf.servers[at];
         uint64_t id = server->id;
         uint64_t role = (uint64_t)server->role;
         struct rp_view address = rp_view_text(server->address);
-        walk_row(walk, &id, &role, &address);
+        read_or_write_row(walk, &id, &role, &address);
     }
 }
 
@@ -446,12 +449,12 @@ static char *copy_text(struct rp_view view)
     return text;
 }
 
-static void read_member(struct walk *walk, struct raft_configuration *members)
+static void read_member(struct message_codec *walk, struct raft_configuration *members)
 {
     uint64_t id = 0;
     uint64_t role = 0;
     struct rp_view address = rp_view_text("");
-    walk_row(walk, &id, &role, &address);
+    read_or_write_row(walk, &id, &role, &address);
     if (walk->error != 0) {
         return;
     }
@@ -462,10 +465,10 @@ static void read_member(struct walk *walk, struct raft_configuration *members)
     walk->error = is_added ? 0 : RP_ERR_INVALID;
 }
 
-static void read_members(struct walk *walk, struct raft_configuration *members)
+static void read_members(struct message_codec *walk, struct raft_configuration *members)
 {
     raft_configuration_init(members);
-    uint64_t count = walk_count(walk, 0, MEMBER_COUNT_MAX);
+    uint64_t count = read_or_write_row_count(walk, 0, MEMBER_COUNT_MAX);
     for (uint64_t at = 0; at < count && walk->error == 0; at += 1) {
         read_member(walk, members);
     }
@@ -474,39 +477,39 @@ static void read_members(struct walk *walk, struct raft_configuration *members)
     }
 }
 
-static bool has_data(const struct rp_raft_message *message)
+static bool has_data_payload(const struct rp_raft_message *message)
 {
     return message->kind == RP_RAFT_SNAPSHOT || rp_raft_kind_is_ours(message->kind);
 }
 
 /* Reads or writes the head of a message whose kind is already known. */
-static void walk_head(struct walk *walk, struct rp_raft_message *message)
+static void read_or_write_header(struct message_codec *walk, struct rp_raft_message *message)
 {
     for (size_t field = 0; field < rp_raft_field_count(message); field += 1) {
         uint64_t value = rp_raft_field_get(message, field);
-        walk_number(walk, &value);
+        read_or_write_u64(walk, &value);
         if (walk->out == NULL && walk->error == 0) {
             rp_raft_field_set(message, field, value);
         }
     }
-    walk_view(walk, &message->source_address);
-    walk_view(walk, &message->cluster_name);
+    read_or_write_bytes(walk, &message->source_address);
+    read_or_write_bytes(walk, &message->cluster_name);
 }
 
 int rp_raft_message_encode_head(const struct rp_raft_message *message, struct rp_buffer *bytes_out)
 {
     struct rp_raft_message copy = *message; /* a shallow copy, which is only read */
-    struct walk walk = {.out = bytes_out};
+    struct message_codec walk = {.out = bytes_out};
     walk.error = rp_buffer_append_byte(bytes_out, (uint8_t)message->kind);
-    walk_head(&walk, &copy);
+    read_or_write_header(&walk, &copy);
     if (message->kind == RP_RAFT_APPEND) {
         write_entries(&walk, &message->body.append_entries);
     } else if (message->kind == RP_RAFT_SNAPSHOT) {
         write_members(&walk, &message->body.install_snapshot);
     }
-    if (has_data(message)) {
+    if (has_data_payload(message)) {
         uint64_t length_bytes = message->data.length_bytes;
-        walk_number(&walk, &length_bytes);
+        read_or_write_u64(&walk, &length_bytes);
     }
     return walk.error;
 }
@@ -515,7 +518,7 @@ int rp_raft_message_encode(const struct rp_raft_message *message, struct rp_buff
 {
     uint8_t *mac;
     int error = rp_raft_message_encode_head(message, bytes_out);
-    if (error == 0 && has_data(message)) {
+    if (error == 0 && has_data_payload(message)) {
         error = rp_buffer_append(bytes_out, message->data);
     }
     return error != 0 ? error : rp_buffer_extend(bytes_out, MAC_BYTES, &mac);
@@ -525,8 +528,8 @@ void rp_raft_message_seal(uint8_t *head, size_t head_bytes, struct rp_view data,
                           struct rp_raft_signer *signer, char mac_out[MAC_BYTES])
 {
     RP_ASSERT(head_bytes >= SESSION_AT + NUMBER_BYTES);
-    put_number(head + SESSION_AT, session);
-    sign_both(signer, signer->key, rp_view_make(head, head_bytes), data, mac_out);
+    write_u64_big_endian(head + SESSION_AT, session);
+    hmac_of_two_parts(signer, signer->key, rp_view_make(head, head_bytes), data, mac_out);
 }
 
 int rp_raft_message_decode(struct rp_view bytes, struct rp_raft_message *message_out)
@@ -535,9 +538,10 @@ int rp_raft_message_decode(struct rp_view bytes, struct rp_raft_message *message
         bytes.bytes[0] >= KIND_COUNT) {
         return RP_ERR_INVALID;
     }
-    struct walk walk = {.in = rp_view_make(bytes.bytes + 1, bytes.length_bytes - 1 - MAC_BYTES)};
+    struct message_codec walk = {
+        .in = rp_view_make(bytes.bytes + 1, bytes.length_bytes - 1 - MAC_BYTES)};
     rp_raft_message_init(message_out, (enum rp_raft_kind)bytes.bytes[0]);
-    walk_head(&walk, message_out);
+    read_or_write_header(&walk, message_out);
     if (walk.error != 0) {
         return walk.error;
     }
@@ -549,8 +553,8 @@ int rp_raft_message_decode(struct rp_view bytes, struct rp_raft_message *message
     if (walk.error != 0) {
         return walk.error;
     }
-    if (has_data(message_out)) {
-        walk_view(&walk, &message_out->data);
+    if (has_data_payload(message_out)) {
+        read_or_write_bytes(&walk, &message_out->data);
     }
     if (walk.error != 0 || walk.in.length_bytes > 0) {
         rp_raft_message_clear(message_out);

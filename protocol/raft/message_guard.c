@@ -3,12 +3,12 @@
 #include "protocol/raft/id_rows.h"
 #include "protocol/raft/message.h"
 
-static size_t place_of(const struct rp_raft_guard *guard, uint64_t raft_id)
+static size_t find_peer_row_index(const struct rp_raft_guard *guard, uint64_t raft_id)
 {
     return rp_id_rows_place(guard->rows, sizeof *guard->rows, guard->count, raft_id, guard->latest);
 }
 
-static bool has_room(struct rp_raft_guard *guard)
+static bool ensure_row_capacity(struct rp_raft_guard *guard)
 {
     if (guard->count < guard->capacity) {
         return true;
@@ -23,14 +23,14 @@ static bool has_room(struct rp_raft_guard *guard)
     return true;
 }
 
-static struct rp_raft_guard_peer *peer_of(struct rp_raft_guard *guard, uint64_t raft_id)
+static struct rp_raft_guard_peer *find_or_add_peer(struct rp_raft_guard *guard, uint64_t raft_id)
 {
-    const size_t place = guard->latest = place_of(guard, raft_id);
+    const size_t place = guard->latest = find_peer_row_index(guard, raft_id);
     if (place < guard->count && guard->rows[place].raft_id == raft_id) {
         return guard->rows[place].peer;
     }
     struct rp_raft_guard_peer *peer =
-        has_room(guard) ? rp_allocate_zeroed(guard->alloc, sizeof *peer) : NULL;
+        ensure_row_capacity(guard) ? rp_allocate_zeroed(guard->alloc, sizeof *peer) : NULL;
     if (peer != NULL) {
         memmove(guard->rows + place + 1, guard->rows + place,
                 (guard->count - place) * sizeof *guard->rows);
@@ -40,18 +40,19 @@ static struct rp_raft_guard_peer *peer_of(struct rp_raft_guard *guard, uint64_t 
     return peer;
 }
 
-static struct rp_raft_numbers *numbers_of(struct rp_raft_guard_peer *peer, enum rp_raft_kind kind)
+static struct rp_raft_replay_window *replay_window_for_kind(struct rp_raft_guard_peer *peer,
+                                                            enum rp_raft_kind kind)
 {
     return kind == RP_RAFT_SNAPSHOT ? &peer->snapshots : &peer->messages;
 }
 
 uint64_t rp_raft_guard_next(struct rp_raft_guard *guard, uint64_t target, enum rp_raft_kind kind)
 {
-    struct rp_raft_guard_peer *peer = peer_of(guard, target);
+    struct rp_raft_guard_peer *peer = find_or_add_peer(guard, target);
     if (peer == NULL) {
         return 0;
     }
-    struct rp_raft_numbers *numbers = numbers_of(peer, kind);
+    struct rp_raft_replay_window *numbers = replay_window_for_kind(peer, kind);
     numbers->sent += 1;
     return numbers->sent;
 }
@@ -63,13 +64,13 @@ bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
            message->target == guard->raft_id && message->session == guard->session;
 }
 
-static void forget_taken(struct rp_raft_numbers *numbers)
+static void reset_replay_window(struct rp_raft_replay_window *numbers)
 {
     numbers->top = 0;
     memset(numbers->seen, 0, sizeof numbers->seen);
 }
 
-static void move_top(struct rp_raft_numbers *numbers, uint64_t number)
+static void advance_replay_window(struct rp_raft_replay_window *numbers, uint64_t number)
 {
     uint64_t step = number - numbers->top;
     for (uint64_t gone = 0; gone < step && gone < RP_RAFT_GUARD_WINDOW; gone += 1) {
@@ -79,10 +80,10 @@ static void move_top(struct rp_raft_numbers *numbers, uint64_t number)
     numbers->top = number;
 }
 
-static bool take_number(struct rp_raft_numbers *numbers, uint64_t number)
+static bool accept_sequence_number_once(struct rp_raft_replay_window *numbers, uint64_t number)
 {
     if (number > numbers->top) {
-        move_top(numbers, number);
+        advance_replay_window(numbers, number);
     } else if (numbers->top - number >= RP_RAFT_GUARD_WINDOW) {
         return false; /* too old to distinguish from a replay */
     }
@@ -95,21 +96,22 @@ static bool take_number(struct rp_raft_numbers *numbers, uint64_t number)
 
 bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_message *message)
 {
-    struct rp_raft_guard_peer *peer = peer_of(guard, message->source);
+    struct rp_raft_guard_peer *peer = find_or_add_peer(guard, message->source);
     if (peer == NULL || message->source_session < peer->session) {
         return false;
     }
     if (message->source_session > peer->session) { /* a new process counts from 1 again */
         peer->session = message->source_session;
-        forget_taken(&peer->messages);
-        forget_taken(&peer->snapshots);
+        reset_replay_window(&peer->messages);
+        reset_replay_window(&peer->snapshots);
     }
-    return take_number(numbers_of(peer, message->kind), message->number);
+    return accept_sequence_number_once(replay_window_for_kind(peer, message->kind),
+                                       message->number);
 }
 
-uint64_t rp_raft_guard_session(const struct rp_raft_guard *guard, uint64_t raft_id)
+uint64_t rp_raft_guard_peer_session(const struct rp_raft_guard *guard, uint64_t raft_id)
 {
-    const size_t place = place_of(guard, raft_id);
+    const size_t place = find_peer_row_index(guard, raft_id);
     const bool is_known = place < guard->count && guard->rows[place].raft_id == raft_id;
     return is_known ? guard->rows[place].peer->session : 0;
 }

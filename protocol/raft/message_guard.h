@@ -15,14 +15,14 @@ struct rp_raft_message;
 #define RP_RAFT_GUARD_WINDOW 1024u
 
 /* The message numbers sent to a peer and accepted from it. */
-struct rp_raft_numbers {
+struct rp_raft_replay_window {
     uint64_t sent;
     uint64_t top; /* the highest number accepted */
     uint64_t seen[RP_RAFT_GUARD_WINDOW / 64];
 };
 struct rp_raft_guard_peer {
     uint64_t session; /* the latest known session of the peer */
-    struct rp_raft_numbers messages, snapshots;
+    struct rp_raft_replay_window messages, snapshots;
 };
 
 struct rp_raft_guard_row {
@@ -48,7 +48,7 @@ bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
  * check, or if memory is short. Pass only authenticated messages, because each sender takes a row. */
 bool rp_raft_guard_take(struct rp_raft_guard *guard, const struct rp_raft_message *message);
 /* Returns the latest session from which a message of that member was accepted, or 0. */
-uint64_t rp_raft_guard_session(const struct rp_raft_guard *guard, uint64_t raft_id);
+uint64_t rp_raft_guard_peer_session(const struct rp_raft_guard *guard, uint64_t raft_id);
 void rp_raft_guard_clear(struct rp_raft_guard *guard);
 
 #endif

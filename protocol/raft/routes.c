@@ -12,18 +12,18 @@ char *rp_raft_text(const struct rp_alloc *alloc, struct rp_view view)
     return text;
 }
 
-static size_t place_of(const struct rp_raft_routes *routes, uint64_t raft_id)
+static size_t find_route_index(const struct rp_raft_routes *routes, uint64_t raft_id)
 {
     return rp_id_rows_place(routes->rows, sizeof *routes->rows, routes->count, raft_id,
                             routes->latest);
 }
 
-static bool is_at(const struct rp_raft_routes *routes, size_t place, uint64_t raft_id)
+static bool is_route_at_index(const struct rp_raft_routes *routes, size_t place, uint64_t raft_id)
 {
     return place < routes->count && routes->rows[place].raft_id == raft_id;
 }
 
-static bool insert(struct rp_raft_routes *routes, size_t place, uint64_t raft_id)
+static bool insert_route(struct rp_raft_routes *routes, size_t place, uint64_t raft_id)
 {
     if (routes->count == routes->capacity) {
         size_t capacity = routes->capacity == 0 ? 8 : 2 * routes->capacity;
@@ -44,14 +44,15 @@ static bool insert(struct rp_raft_routes *routes, size_t place, uint64_t raft_id
 
 void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct rp_view address)
 {
-    const size_t place = routes->latest = place_of(routes, raft_id);
-    bool is_same = is_at(routes, place, raft_id) &&
+    const size_t place = routes->latest = find_route_index(routes, raft_id);
+    bool is_same = is_route_at_index(routes, place, raft_id) &&
                    rp_view_equal(rp_view_text(routes->rows[place].address), address);
     if (is_same || address.length_bytes == 0) {
         return;
     }
     char *text = rp_raft_text(routes->alloc, address);
-    if (text == NULL || (!is_at(routes, place, raft_id) && !insert(routes, place, raft_id))) {
+    if (text == NULL ||
+        (!is_route_at_index(routes, place, raft_id) && !insert_route(routes, place, raft_id))) {
         rp_release(routes->alloc, text); /* out of memory: the address will be reported again */
         return;
     }
@@ -61,9 +62,9 @@ void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct 
 
 struct rp_view rp_raft_routes_get(const struct rp_raft_routes *routes, uint64_t raft_id)
 {
-    size_t place = place_of(routes, raft_id);
-    return is_at(routes, place, raft_id) ? rp_view_text(routes->rows[place].address)
-                                         : rp_view_make(NULL, 0);
+    size_t place = find_route_index(routes, raft_id);
+    return is_route_at_index(routes, place, raft_id) ? rp_view_text(routes->rows[place].address)
+                                                     : rp_view_make(NULL, 0);
 }
 
 void rp_raft_routes_clear(struct rp_raft_routes *routes)

@@ -20,7 +20,7 @@ bool rp_members_renew(struct rp_members *members, uint64_t raft_id)
     return true;
 }
 
-static bool continue_renewal(struct rp_members *members)
+static bool continue_readding_member(struct rp_members *members)
 {
     const uint64_t raft_id = members->renewed_id;
     struct rp_member member;
@@ -39,7 +39,7 @@ static bool continue_renewal(struct rp_members *members)
 }
 
 /* Gives the server the rank that the node table implies. A vote that a node already has stays with it. */
-static bool follow_node_table(struct rp_members *members, const struct raft_server *server)
+static bool sync_role_with_node_table(struct rp_members *members, const struct raft_server *server)
 {
     struct rp_member member;
     uint64_t born_index;
@@ -55,9 +55,9 @@ static bool follow_node_table(struct rp_members *members, const struct raft_serv
 
 bool members_run_by_join(struct rp_members *members)
 {
-    bool is_changing = continue_renewal(members);
+    bool is_changing = continue_readding_member(members);
     for (unsigned i = 0; !is_changing && i < members->raft->configuration.n; i++) {
-        is_changing = follow_node_table(members, &members->raft->configuration.servers[i]);
+        is_changing = sync_role_with_node_table(members, &members->raft->configuration.servers[i]);
     }
     return is_changing;
 }

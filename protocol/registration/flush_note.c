@@ -22,7 +22,7 @@ static const struct rp_json_field FIELDS[] = {
 };
 static const struct rp_json_shape SHAPE = RP_JSON_SHAPE(struct rp_flush_note, FIELDS);
 
-static void put_hex(char *out, uint64_t number)
+static void write_u64_hex(char *out, uint64_t number)
 {
     for (unsigned digit = 0; digit < 16; digit += 1) {
         out[digit] = "0123456789abcdef"[(number >> (60 - 4 * digit)) & 15];
@@ -35,8 +35,8 @@ void rp_flush_note_name(const struct rp_flush_note *note, char name_out[RP_FLUSH
     struct rp_digest digest = rp_file_record_identity(&version);
     size_t prefix_bytes = sizeof RP_FLUSH_NOTE_PREFIX - 1;
     memcpy(name_out, RP_FLUSH_NOTE_PREFIX, prefix_bytes);
-    put_hex(name_out + prefix_bytes, digest.high);
-    put_hex(name_out + prefix_bytes + 16, digest.low);
+    write_u64_hex(name_out + prefix_bytes, digest.high);
+    write_u64_hex(name_out + prefix_bytes + 16, digest.low);
 }
 
 int rp_flush_note_encode(const struct rp_flush_note *note, struct rp_buffer *json)

@@ -8,7 +8,7 @@
 #define SEGMENT_COUNT 7
 
 /* Returns false if the number of segments is wrong, or if one is empty, hidden or internal. */
-static bool split(struct rp_view path, struct rp_view segments_out[SEGMENT_COUNT])
+static bool split_path_segments(struct rp_view path, struct rp_view segments_out[SEGMENT_COUNT])
 {
     size_t count = 0;
     for (size_t begin = 0; begin <= path.length_bytes; count += 1) {
@@ -26,7 +26,7 @@ static bool split(struct rp_view path, struct rp_view segments_out[SEGMENT_COUNT
     return count == SEGMENT_COUNT;
 }
 
-static bool has_suffix(struct rp_view name)
+static bool has_parquet_suffix(struct rp_view name)
 {
     size_t suffix_bytes = sizeof SUFFIX - 1;
     return name.length_bytes > suffix_bytes &&
@@ -34,7 +34,7 @@ static bool has_suffix(struct rp_view name)
 }
 
 /* Returns the number, or -1 unless the text has exactly `length` digits. */
-static int64_t number_of(struct rp_view digits, size_t length)
+static int64_t parse_fixed_width_number(struct rp_view digits, size_t length)
 {
     int64_t number = 0;
     if (digits.length_bytes != length) {
@@ -49,15 +49,17 @@ static int64_t number_of(struct rp_view digits, size_t length)
     return number;
 }
 
-bool rp_partition_of(struct rp_view path, struct rp_partition *partition_out)
+bool rp_partition_parse_path(struct rp_view path, struct rp_partition *partition_out)
 {
     struct rp_view segments[SEGMENT_COUNT];
-    if (path.length_bytes == 0 || !split(path, segments) || !has_suffix(segments[6])) {
+    if (path.length_bytes == 0 || !split_path_segments(path, segments) ||
+        !has_parquet_suffix(segments[6])) {
         return false;
     }
-    struct rp_date date = {number_of(segments[2], 4), number_of(segments[3], 2),
-                           number_of(segments[4], 2)};
-    int64_t hour = number_of(segments[5], 2);
+    struct rp_date date = {parse_fixed_width_number(segments[2], 4),
+                           parse_fixed_width_number(segments[3], 2),
+                           parse_fixed_width_number(segments[4], 2)};
+    int64_t hour = parse_fixed_width_number(segments[5], 2);
     if (date.year < 0 || date.month < 1 || date.month > 12 || date.day < 1 ||
         date.day > rp_days_in_month(date.year, date.month) || hour < 0 || hour > 23) {
         return false;

@@ -11,6 +11,6 @@ struct rp_partition {
 };
 
 /* Returns false for any other kind of name. Hidden and internal names begin with '.' or '_'. */
-bool rp_partition_of(struct rp_view path, struct rp_partition *partition_out);
+bool rp_partition_parse_path(struct rp_view path, struct rp_partition *partition_out);
 
 #endif

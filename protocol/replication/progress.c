@@ -47,7 +47,7 @@ void rp_progress_free(struct rp_progress *progress)
 
 /* ---- Files ----------------------------------------------------------------------------------------- */
 
-static bool has_room(struct rp_progress *progress)
+static bool ensure_file_capacity(struct rp_progress *progress)
 {
     if (progress->count < progress->count_max) {
         return true;
@@ -66,7 +66,7 @@ static bool has_room(struct rp_progress *progress)
 void rp_progress_add(struct rp_progress *progress, const struct rp_file_entry *entry,
                      const struct rp_store_stat *stat)
 {
-    if (has_room(progress)) {
+    if (ensure_file_capacity(progress)) {
         progress->files[progress->count] =
             (struct checked_file){rp_file_entry_retain(entry), stat->identity, stat->mtime_unix_ns};
         progress->count += 1;
@@ -88,37 +88,38 @@ size_t rp_progress_count(const struct rp_progress *progress)
 
 /* ---- The note -------------------------------------------------------------------------------------- */
 
-struct noted_file {
+struct checked_file_json {
     struct rp_view path, sha256;
     int64_t size_bytes, mtime_unix_ns;
     uint64_t identity;
 };
 static const struct rp_json_field FILE_FIELDS[] = {
-    {RP_JSON_FIELD(struct noted_file, path, "path", RP_JSON_TEXT)},
-    {RP_JSON_FIELD(struct noted_file, sha256, "sha256", RP_JSON_TEXT)},
-    {RP_JSON_FIELD(struct noted_file, size_bytes, "size_bytes", RP_JSON_INT)},
-    {RP_JSON_FIELD(struct noted_file, identity, "identity", RP_JSON_UINT)},
-    {RP_JSON_FIELD(struct noted_file, mtime_unix_ns, "mtime_unix_ns", RP_JSON_INT)},
+    {RP_JSON_FIELD(struct checked_file_json, path, "path", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct checked_file_json, sha256, "sha256", RP_JSON_TEXT)},
+    {RP_JSON_FIELD(struct checked_file_json, size_bytes, "size_bytes", RP_JSON_INT)},
+    {RP_JSON_FIELD(struct checked_file_json, identity, "identity", RP_JSON_UINT)},
+    {RP_JSON_FIELD(struct checked_file_json, mtime_unix_ns, "mtime_unix_ns", RP_JSON_INT)},
 };
-static const struct rp_json_shape FILE_SHAPE = RP_JSON_SHAPE(struct noted_file, FILE_FIELDS);
+static const struct rp_json_shape FILE_SHAPE = RP_JSON_SHAPE(struct checked_file_json, FILE_FIELDS);
 
-struct document {
-    struct noted_file *files;
+struct progress_json {
+    struct checked_file_json *files;
     size_t file_count;
     bool has_files;
 };
 static const struct rp_json_field DOCUMENT_FIELDS[] = {
-    {RP_JSON_LIST_FIELD(struct document, files, file_count, has_files, "files"),
+    {RP_JSON_LIST_FIELD(struct progress_json, files, file_count, has_files, "files"),
      .item_count_max = RP_PROGRESS_BYTES_MAX / FILE_BYTES_MIN, .shape = &FILE_SHAPE},
 };
-static const struct rp_json_shape DOCUMENT_SHAPE = RP_JSON_SHAPE(struct document, DOCUMENT_FIELDS);
+static const struct rp_json_shape DOCUMENT_SHAPE =
+    RP_JSON_SHAPE(struct progress_json, DOCUMENT_FIELDS);
 
 int rp_progress_write(const struct rp_progress *progress, struct rp_buffer *json)
 {
     int error = rp_buffer_append_text(json, "{\"files\":[");
     for (size_t row = 0; error == 0 && row < progress->count; row += 1) {
         const struct checked_file *file = &progress->files[row];
-        struct noted_file noted = {
+        struct checked_file_json noted = {
             .path = file->entry->path,
             .sha256 = file->entry->sha256,
             .size_bytes = file->entry->size_bytes,
@@ -131,7 +132,7 @@ int rp_progress_write(const struct rp_progress *progress, struct rp_buffer *json
     return error == 0 ? rp_buffer_append_text(json, "]}") : error;
 }
 
-static int take_file(struct rp_progress *progress, const struct noted_file *noted)
+static int load_checked_file(struct rp_progress *progress, const struct checked_file_json *noted)
 {
     const struct rp_file_entry *entry = NULL;
     struct rp_file_record record = {
@@ -154,12 +155,12 @@ static int take_file(struct rp_progress *progress, const struct noted_file *note
 
 int rp_progress_read(struct rp_progress *progress, struct rp_view json)
 {
-    struct document document = {0};
+    struct progress_json document = {0};
     struct rp_arena arena;
     rp_arena_init(&arena, progress->alloc);
     int error = rp_json_decode_object(&DOCUMENT_SHAPE, 0, json, &arena, &document);
     for (size_t row = 0; error == 0 && row < document.file_count; row += 1) {
-        error = take_file(progress, &document.files[row]);
+        error = load_checked_file(progress, &document.files[row]);
     }
     rp_arena_clear(&arena);
     return error;

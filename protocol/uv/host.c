@@ -43,7 +43,7 @@ struct host {
     struct rp_hasher *hasher;
     struct real_consensus *consensus;
     struct real_lag *lag;
-    struct real_refusals refusals;
+    struct real_failure_log refusals;
     struct real_milestones milestones;
     struct rp_observer observer; /* the node's observer, which feeds the three members above */
     struct rp_entry_pool *pool;
@@ -69,7 +69,7 @@ struct host {
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct host *host = state;
-    const struct rp_log_port log = real_log_limited_port(host->log);
+    const struct rp_log_port log = real_log_rate_limited_port(host->log);
     if (level == RP_LOG_ERROR) {
         size_t length = text.length_bytes < sizeof host->last_error ? text.length_bytes
                                                                     : sizeof host->last_error - 1;
@@ -82,7 +82,8 @@ static void write_log(void *state, enum rp_log_level level, struct rp_view text)
 /* ---- Addresses --------------------------------------------------------------------------------- */
 
 /* Names the setting that is wrong after an address could not be opened. */
-static int blame(const struct host *host, const char *key, const char *address, int error)
+static int report_invalid_address(const struct host *host, const char *key, const char *address,
+                                  int error)
 {
     if (error == RP_ERR_INVALID) {
         (void)snprintf(host->note, 160, "%s: %.100s is no address as in 10.0.0.7:9100", key,
@@ -93,7 +94,8 @@ static int blame(const struct host *host, const char *key, const char *address, 
 
 /* Sets the address that peers use to reach `listen_address`, with the host's name in place of a wildcard. `port` is
  * 0 if the address already has the right one. */
-static int advertise(struct host *host, const char *key, const char *listen_address, unsigned port)
+static int set_advertised_address(struct host *host, const char *key, const char *listen_address,
+                                  unsigned port)
 {
     struct real_address address;
     char text[ADDRESS_BYTES], number[8], note[160];
@@ -114,7 +116,7 @@ static int advertise(struct host *host, const char *key, const char *listen_addr
 }
 
 /* Derives a default node id from the host name and the coordinator port, so that it survives restarts. */
-static int name_node(struct host *host)
+static int set_default_node_id(struct host *host)
 {
     char name[REAL_HOST_BYTES], text[REAL_HOST_BYTES + 16], note[160];
     size_t name_bytes = sizeof name;
@@ -133,7 +135,7 @@ static int name_node(struct host *host)
 
 /* Closes everything that was opened. The clock comes first, because a freed node does not disarm its timers. The
  * loop then runs empty. */
-static void close_all(struct host *host)
+static void close_all_components(struct host *host)
 {
     if (host->is_closed) {
         return;
@@ -168,13 +170,13 @@ static void close_all(struct host *host)
     (void)signal(SIGHUP, SIG_IGN); /* libuv has restored the default, which ends the process */
 }
 
-static void on_end(void *context)
+static void on_shutdown_timer(void *context)
 {
-    close_all(context);
+    close_all_components(context);
 }
 
 /* Ends the run from the loop. The caller may be inside the node, whose memory must outlive that call. */
-static void end_soon(struct host *host)
+static void schedule_shutdown(struct host *host)
 {
     struct rp_clock_port *clock = &host->ports.clock;
     clock->arm(clock->state, &host->end, clock->now_ns(clock->state));
@@ -184,7 +186,7 @@ static void on_stopped(void *context)
 {
     struct host *host = context;
     real_log_printf(&host->unlimited_log, RP_LOG_INFO, "stopped");
-    end_soon(host);
+    schedule_shutdown(host);
 }
 
 static void on_consensus_failed(void *context)
@@ -192,7 +194,7 @@ static void on_consensus_failed(void *context)
     struct host *host = context;
     host->error = RP_ERR_IO;
     real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "consensus failed: the process ends");
-    end_soon(host);
+    schedule_shutdown(host);
 }
 
 static void on_signal(uv_signal_t *handle, int number)
@@ -207,14 +209,14 @@ static void on_signal(uv_signal_t *handle, int number)
         host->error = RP_ERR_CANCELLED;
         (void)snprintf(host->note, 160, "stopped at once: it was told to stop twice");
         real_log_printf(&host->unlimited_log, RP_LOG_WARN, "told to stop twice: stopping at once");
-        close_all(host);
+        close_all_components(host);
         return;
     }
     host->is_stopping = true;
     host->stopping_ns = now_ns;
     real_log_printf(&host->unlimited_log, RP_LOG_INFO, "stopping");
     if (rp_node_stop(host->node, on_stopped, host) != 0) {
-        end_soon(host);
+        schedule_shutdown(host);
     }
 }
 
@@ -240,16 +242,16 @@ static void on_hangup(uv_signal_t *handle, int number)
                         "SIGHUP: reload failed, the previous certificates stay in use: %s", note);
     } else {
         real_log_printf(&host->unlimited_log, RP_LOG_INFO, "SIGHUP: reloaded the certificates");
-        real_tls_check_dates(&files, &host->unlimited_log);
+        real_tls_check_cert_dates(&files, &host->unlimited_log);
     }
 }
 
 /* ---- The control address ----------------------------------------------------------------------- */
 
-static struct real_subject subject_of(const struct host *host)
+static struct real_status_source status_source_of(const struct host *host)
 {
-    return (struct real_subject){host->node, &host->config, host->spec->release, host->lag,
-                                 real_consensus_bridge(host->consensus)};
+    return (struct real_status_source){host->node, &host->config, host->spec->release, host->lag,
+                                       real_consensus_bridge(host->consensus)};
 }
 
 static bool is_ready(void *context)
@@ -266,13 +268,13 @@ static bool is_stopping(void *context)
 
 static int write_metrics(void *context, struct rp_buffer *out)
 {
-    struct real_subject subject = subject_of(context);
+    struct real_status_source subject = status_source_of(context);
     return real_metrics_write(&subject, out);
 }
 
 static int write_status(void *context, struct rp_buffer *out)
 {
-    struct real_subject subject = subject_of(context);
+    struct real_status_source subject = status_source_of(context);
     return real_status_write(&subject, out);
 }
 
@@ -283,38 +285,39 @@ static void run_request(void *context, struct real_request *request)
                      rp_release_traits(host->spec->release));
 }
 
-static bool write_failed(void *context, int error, uint64_t size_bytes)
+static bool report_write_failure(void *context, int error, uint64_t size_bytes)
 {
     const struct host *host = context;
     return rp_node_write_failed(host->node, error, size_bytes);
 }
 
-static struct rp_view second_secret(const struct host *host)
+static struct rp_view secondary_shared_secret(const struct host *host)
 {
     return rp_config_second_secret(&host->config, rp_release_traits(host->spec->release));
 }
 
-static int open_control(struct host *host)
+static int open_control_server(struct host *host)
 {
     const struct rp_config *config = &host->config;
     if (config->control_addr[0] == '\0') {
         return 0;
     }
-    const struct real_control_spec spec = {
+    const struct real_control_options spec = {
         .address = rp_view_text(config->control_addr),
         .secret = rp_view_text(config->shared_secret),
-        .second_secret = second_secret(host),
+        .second_secret = secondary_shared_secret(host),
         .cluster_name = rp_view_text(config->cluster_name),
         .host = {host, is_ready, is_stopping, write_metrics, write_status, run_request,
-                 write_failed},
+                 report_write_failure},
         .is_reader = strcmp(config->role, "reader") == 0,
         .store = host->node_ports.store,
         .clock = host->ports.clock,
         .hash = host->ports.hash,
         .log = host->ports.log,
     };
-    return blame(host, "control_addr", config->control_addr,
-                 real_control_new(host->spec->alloc, &host->loop, &spec, &host->control));
+    return report_invalid_address(
+        host, "control_addr", config->control_addr,
+        real_control_new(host->spec->alloc, &host->loop, &spec, &host->control));
 }
 
 /* ---- Start ------------------------------------------------------------------------------------- */
@@ -332,7 +335,7 @@ static void open_signals(struct host *host)
 }
 
 /* Makes malloc keep freed memory. Otherwise each file buffer would return to the kernel, which must zero the next. */
-static void keep_memory(void)
+static void disable_malloc_trimming(void)
 {
 #ifdef __GLIBC__
     (void)mallopt(M_MMAP_THRESHOLD, 4 << 20);
@@ -341,7 +344,7 @@ static void keep_memory(void)
 }
 
 /* Raises the limit on open files, since every peer and every file in transfer needs one. */
-static void allow_files(void)
+static void raise_open_file_limit(void)
 {
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
@@ -373,11 +376,11 @@ static int open_tls(struct host *host)
     if (!host->config.is_tls_enabled) {
         return 0;
     }
-    real_tls_check_dates(&files, &host->ports.log);
+    real_tls_check_cert_dates(&files, &host->ports.log);
     return real_tls_context_new(host->spec->alloc, &files, &host->tls, host->note);
 }
 
-static int listens_already(void *state)
+static int listen_noop(void *state)
 {
     (void)state;
     return 0;
@@ -388,8 +391,9 @@ static int open_net(struct host *host)
 {
     const char *address = host->config.coordinator_addr;
     const struct real_net_spec spec = {rp_view_text(address), host->tls, host->ports.log};
-    int error = blame(host, "coordinator_addr", address,
-                      real_net_new(host->spec->alloc, &host->loop, &spec, &host->net));
+    int error =
+        report_invalid_address(host, "coordinator_addr", address,
+                               real_net_new(host->spec->alloc, &host->loop, &spec, &host->net));
     if (error != 0) {
         return error;
     }
@@ -398,10 +402,11 @@ static int open_net(struct host *host)
         return 0;
     }
     error = host->ports.net.listen(host->ports.net.state);
-    host->ports.net.listen = listens_already;
+    host->ports.net.listen = listen_noop;
     return error != 0 || host->config.advertise_addr[0] != '\0'
                ? error
-               : advertise(host, "advertise_addr", address, real_net_listen_port(host->net));
+               : set_advertised_address(host, "advertise_addr", address,
+                                        real_net_listen_port(host->net));
 }
 
 static int open_store(struct host *host)
@@ -430,17 +435,18 @@ static int open_consensus(struct host *host)
                                              .log = host->ports.log,
                                              .failed = on_consensus_failed,
                                              .context = host,
-                                             .second_secret = second_secret(host),
+                                             .second_secret = secondary_shared_secret(host),
                                              .forced_generation = host->spec->forced_generation,
                                              .traits = rp_release_traits(host->spec->release)};
-    int error = host->config.raft_advertise_addr[0] != '\0'
-                    ? 0
-                    : advertise(host, "raft_advertise_addr", host->config.raft_bind_addr, 0);
+    int error =
+        host->config.raft_advertise_addr[0] != '\0'
+            ? 0
+            : set_advertised_address(host, "raft_advertise_addr", host->config.raft_bind_addr, 0);
     if (error == 0) {
         error = real_consensus_new(host->spec->alloc, &host->loop, &spec, &host->consensus);
     }
     if (error != 0) {
-        return blame(host, "raft_bind_addr", host->config.raft_bind_addr, error);
+        return report_invalid_address(host, "raft_bind_addr", host->config.raft_bind_addr, error);
     }
     host->ports.consensus = real_consensus_port(host->consensus);
     return rp_config_set_text(&host->config, rp_view_text("raft_advertise_addr"),
@@ -465,7 +471,7 @@ static void on_foreign_peer(struct host *host, struct rp_view address)
                        address_bytes < 70 ? address_bytes : 70, (const char *)address.bytes);
         real_log_printf(&host->unlimited_log, RP_LOG_ERROR,
                         "no seed address leads to a replisim cluster: the process ends");
-        end_soon(host);
+        schedule_shutdown(host);
     } else if (!host->has_met_foreign_peer || since_ns >= REAL_MILESTONES_PAUSE_NS) {
         host->has_met_foreign_peer = true;
         host->foreign_peer_ns = now_ns;
@@ -485,15 +491,15 @@ static void on_folder_refused(struct host *host, const struct rp_observation *se
                    (int)seen->peer_address.length_bytes, (const char *)seen->peer_address.bytes,
                    (int)seen->code.length_bytes, (const char *)seen->code.bytes);
     real_log_printf(&host->unlimited_log, RP_LOG_ERROR, "%s", host->note);
-    end_soon(host);
+    schedule_shutdown(host);
 }
 
-static void see(void *context, const struct rp_observation *seen)
+static void dispatch_observation(void *context, const struct rp_observation *seen)
 {
     struct host *host = context;
     rp_observe(real_lag_observer(host->lag), seen);
-    real_refusals_see(&host->refusals, seen);
-    real_milestones_see(&host->milestones, seen);
+    real_failure_log_observe(&host->refusals, seen);
+    real_milestones_observe(&host->milestones, seen);
     if (seen->kind == RP_SEE_JOIN_END && seen->error == RP_ERR_UNSUPPORTED) {
         on_foreign_peer(host, seen->peer_address);
     }
@@ -505,9 +511,9 @@ static void see(void *context, const struct rp_observation *seen)
     }
 }
 
-static int surround(struct host *host)
+static int wrap_ports_with_hooks(struct host *host)
 {
-    const struct real_host_around *around = &host->spec->around;
+    const struct real_host_hooks *around = &host->spec->around;
     host->node_ports = host->ports;
     host->is_surrounded = true;
     host->node_ports.log = host->unlimited_log; /* a drill logs each fault, however many */
@@ -520,12 +526,12 @@ static int surround(struct host *host)
 
 static const struct rp_net_events *net_events_of(const struct host *host)
 {
-    const struct real_host_around *around = &host->spec->around;
+    const struct real_host_hooks *around = &host->spec->around;
     const struct rp_net_events *events = rp_node_net_events(host->node);
     return around->net_events == NULL ? events : around->net_events(around->context, events);
 }
 
-static int refuse_force(const char *reason, char note_out[160])
+static int refuse_force_new_cluster(const char *reason, char note_out[160])
 {
     (void)snprintf(note_out, 160, "--force-new-cluster: %s", reason);
     return RP_ERR_INVALID;
@@ -535,7 +541,7 @@ static int start_node(struct host *host)
 {
     int error = rp_node_start(host->node);
     return error == RP_ERR_NOT_FOUND && host->spec->forced_generation != 0
-               ? refuse_force(RP_FORCE_NO_LOG_TEXT, host->note)
+               ? refuse_force_new_cluster(RP_FORCE_NO_LOG_TEXT, host->note)
                : error;
 }
 
@@ -551,8 +557,8 @@ static int open_node(struct host *host)
         return error;
     }
     host->refusals =
-        (struct real_refusals){.clock = host->node_ports.clock, .log = host->node_ports.log};
-    host->observer = (struct rp_observer){host, see};
+        (struct real_failure_log){.clock = host->node_ports.clock, .log = host->node_ports.log};
+    host->observer = (struct rp_observer){host, dispatch_observation};
     const struct rp_node_options options = {.config = &host->config,
                                             .ports = &host->node_ports,
                                             .observer = &host->observer,
@@ -571,7 +577,7 @@ static int open_node(struct host *host)
     return error;
 }
 
-static void tell_addresses(const struct host *host)
+static void log_listen_addresses(const struct host *host)
 {
     real_log_printf(&host->unlimited_log, RP_LOG_INFO,
                     "started: peers %s, consensus %s, control port %u", host->config.advertise_addr,
@@ -579,11 +585,12 @@ static void tell_addresses(const struct host *host)
                     host->control == NULL ? 0 : real_control_listen_port(host->control));
 }
 
-static int open_all(struct host *host)
+static int open_all_components(struct host *host)
 {
     static int (*const STEPS[])(struct host *) = {
-        name_node,   open_clock_and_log, open_tls, open_net,  open_store,
-        open_hasher, open_consensus,     surround, open_node, open_control};
+        set_default_node_id, open_clock_and_log, open_tls,       open_net,
+        open_store,          open_hasher,        open_consensus, wrap_ports_with_hooks,
+        open_node,           open_control_server};
     int error = 0;
     for (size_t row = 0; row < sizeof STEPS / sizeof STEPS[0] && error == 0; row += 1) {
         error = STEPS[row](host);
@@ -593,7 +600,7 @@ static int open_all(struct host *host)
 
 /* A cluster is formed only on request. If a node formed one whenever it knows no peers, a node that has lost its
  * disk would start a second cluster and accept files for it. */
-static int judge_start(const struct rp_config *config, char note_out[160])
+static int check_can_join_or_bootstrap(const struct rp_config *config, char note_out[160])
 {
     if (config->is_raft_bootstrap || config->seeds[0] != '\0' ||
         real_raft_folder_is_used(config->raft_data_dir)) {
@@ -606,10 +613,10 @@ static int judge_start(const struct rp_config *config, char note_out[160])
 }
 
 /* This check runs before anything is written, so that a wrong --data leaves no folder behind. */
-static int judge_force(const struct real_host_spec *spec, char note_out[160])
+static int check_force_new_cluster(const struct real_host_spec *spec, char note_out[160])
 {
     if (!rp_release_can_force(rp_release_traits(spec->release))) {
-        return refuse_force(RP_FORCE_NO_ABILITY_TEXT, note_out);
+        return refuse_force_new_cluster(RP_FORCE_NO_ABILITY_TEXT, note_out);
     }
     if (!real_raft_folder_is_used(spec->config->raft_data_dir)) {
         (void)snprintf(note_out, 160, "--force-new-cluster: %.70s: " RP_FORCE_NO_LOG_TEXT,
@@ -620,13 +627,13 @@ static int judge_force(const struct real_host_spec *spec, char note_out[160])
 }
 
 /* behaviour.md 13.1, 13.2. A process without a cluster to take part in would have nothing to do. */
-static int judge(const struct real_host_spec *spec, char note_out[160])
+static int validate_host_spec(const struct real_host_spec *spec, char note_out[160])
 {
     const struct rp_traits *traits = rp_release_traits(spec->release);
     switch (rp_config_judge(spec->config, traits, true, note_out)) {
     case RP_CONFIG_RUN:
-        return spec->forced_generation != 0 ? judge_force(spec, note_out)
-                                            : judge_start(spec->config, note_out);
+        return spec->forced_generation != 0 ? check_force_new_cluster(spec, note_out)
+                                            : check_can_join_or_bootstrap(spec->config, note_out);
     case RP_CONFIG_FATAL: return RP_ERR_INVALID;
     case RP_CONFIG_STANDALONE: break;
     }
@@ -638,7 +645,7 @@ static int judge(const struct real_host_spec *spec, char note_out[160])
 int real_host_run(const struct real_host_spec *spec, char note_out[REAL_HOST_NOTE_BYTES])
 {
     struct host host = {.spec = spec, .note = note_out};
-    int error = judge(spec, note_out);
+    int error = validate_host_spec(spec, note_out);
     if (error == 0) {
         error = rp_config_copy(spec->config, &host.config);
     }
@@ -646,21 +653,21 @@ int real_host_run(const struct real_host_spec *spec, char note_out[REAL_HOST_NOT
         return error;
     }
     (void)signal(SIGPIPE, SIG_IGN);
-    allow_files();
-    keep_memory();
+    raise_open_file_limit();
+    disable_malloc_trimming();
     if (uv_loop_init(&host.loop) != 0) {
         rp_config_clear(&host.config);
         return RP_ERR_IO;
     }
     host.ports.alloc = spec->alloc;
     host.ports.random = real_random_pooled(&host.random);
-    host.end = (struct rp_timer){.fire = on_end, .context = &host};
+    host.end = (struct rp_timer){.fire = on_shutdown_timer, .context = &host};
     open_signals(&host);
-    host.error = open_all(&host);
+    host.error = open_all_components(&host);
     if (host.error == 0) {
-        tell_addresses(&host);
+        log_listen_addresses(&host);
     } else {
-        close_all(&host);
+        close_all_components(&host);
     }
     (void)uv_run(&host.loop, UV_RUN_DEFAULT);
     (void)uv_loop_close(&host.loop);

@@ -9,7 +9,7 @@
 
 /* Hooks with which the caller wraps the node, for example to record its observations or to inject faults into its
  * ports. Each may be NULL. All run on the loop of the process. */
-struct real_host_around {
+struct real_host_hooks {
     void *context;
     /* Called when the ports are open, just before the node is created. The node gets what is in `ports` afterwards;
      * the rest of the process keeps the originals. `config` is the node's. Any error ends the run. */
@@ -30,7 +30,7 @@ struct real_host_spec {
     uint32_t forced_generation; /* forces a new cluster (behaviour.md 15.5), unless 0 */
     int log_fd;
     enum rp_log_level log_least;
-    struct real_host_around around; /* all zero for no hooks */
+    struct real_host_hooks around; /* all zero for no hooks */
 };
 
 #define REAL_HOST_NOTE_BYTES 640u

@@ -6,7 +6,7 @@
 #include "protocol/uv/ports/log.h"
 
 /* Logs a new leader. If the leader is not in this node's member list yet, it is logged once it appears there. */
-static void tell_leader(struct real_milestones *milestones)
+static void log_leader_change(struct real_milestones *milestones)
 {
     struct rp_consensus_status status = milestones->consensus->status(milestones->consensus->state);
     const struct rp_peer *peer = NULL;
@@ -29,7 +29,7 @@ static void tell_leader(struct real_milestones *milestones)
                     REAL_LOG_VIEW(peer->id));
 }
 
-static void complain(struct real_milestones *milestones, rp_time_ns now_ns)
+static void log_why_not_joined(struct real_milestones *milestones, rp_time_ns now_ns)
 {
     if (now_ns < milestones->complaint_ns || milestones->asked[0] == '\0') {
         return;
@@ -43,7 +43,7 @@ static void complain(struct real_milestones *milestones, rp_time_ns now_ns)
                                                    : rp_strerror(milestones->asked_error));
 }
 
-static void look(void *context)
+static void log_node_state_changes(void *context)
 {
     struct real_milestones *milestones = context;
     const struct rp_clock_port *clock = milestones->clock;
@@ -54,7 +54,7 @@ static void look(void *context)
         milestones->is_member = true;
         real_log_printf(&milestones->log, RP_LOG_INFO, "member of the cluster");
     }
-    tell_leader(milestones);
+    log_leader_change(milestones);
     if (seen.is_ready && !milestones->is_ready) {
         real_log_printf(&milestones->log, RP_LOG_INFO, "ready");
     }
@@ -65,7 +65,7 @@ static void look(void *context)
     }
     milestones->staleness = staleness;
     if (!milestones->is_member) {
-        complain(milestones, now_ns);
+        log_why_not_joined(milestones, now_ns);
     }
     if (!milestones->is_member || milestones->leader_raft_id == 0) {
         clock->arm(clock->state, &milestones->timer, now_ns + RP_NS_PER_S);
@@ -77,18 +77,20 @@ void real_milestones_begin(struct real_milestones *milestones, struct rp_node *n
                            const struct rp_consensus_port *consensus, struct rp_log_port log)
 {
     rp_time_ns now_ns = clock->now_ns(clock->state);
-    *milestones = (struct real_milestones){.node = node,
-                                           .clock = clock,
-                                           .consensus = consensus,
-                                           .log = log,
-                                           .own_address = own_address,
-                                           .timer = {.fire = look, .context = milestones},
-                                           .complaint_ns = now_ns + REAL_MILESTONES_PATIENCE_NS};
+    *milestones =
+        (struct real_milestones){.node = node,
+                                 .clock = clock,
+                                 .consensus = consensus,
+                                 .log = log,
+                                 .own_address = own_address,
+                                 .timer = {.fire = log_node_state_changes, .context = milestones},
+                                 .complaint_ns = now_ns + REAL_MILESTONES_PATIENCE_NS};
     clock->arm(clock->state, &milestones->timer, now_ns + RP_NS_PER_S);
 }
 
 /* Detects a seed address that is this node: it equals our address, or we receive our own join request. */
-static void note_own(struct real_milestones *milestones, const struct rp_observation *seen)
+static void detect_join_to_self(struct real_milestones *milestones,
+                                const struct rp_observation *seen)
 {
     bool is_own =
         milestones->own_address != NULL && rp_view_is(seen->peer_address, milestones->own_address);
@@ -96,7 +98,8 @@ static void note_own(struct real_milestones *milestones, const struct rp_observa
         is_own || (milestones->is_asking_own && seen->kind != RP_SEE_JOIN_BEGIN);
 }
 
-static void note_asked(struct real_milestones *milestones, const struct rp_observation *seen)
+static void record_seed_join_result(struct real_milestones *milestones,
+                                    const struct rp_observation *seen)
 {
     if (milestones->is_asking_own && milestones->asked[0] != '\0') {
         return;
@@ -107,13 +110,13 @@ static void note_asked(struct real_milestones *milestones, const struct rp_obser
     milestones->is_asked_own = milestones->is_asking_own;
 }
 
-void real_milestones_see(struct real_milestones *milestones, const struct rp_observation *seen)
+void real_milestones_observe(struct real_milestones *milestones, const struct rp_observation *seen)
 {
     if (seen->kind == RP_SEE_JOIN_BEGIN || seen->kind == RP_SEE_JOIN_BELIEVED) {
-        note_own(milestones, seen);
+        detect_join_to_self(milestones, seen);
     }
     if (seen->kind == RP_SEE_JOIN_END) {
-        note_asked(milestones, seen);
+        record_seed_join_result(milestones, seen);
     } else if (seen->kind != RP_SEE_LEADER && seen->kind != RP_SEE_READY) {
         return;
     }

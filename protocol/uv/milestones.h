@@ -31,6 +31,6 @@ void real_milestones_begin(struct real_milestones *milestones, struct rp_node *n
                            const char *own_address, const struct rp_clock_port *clock,
                            const struct rp_consensus_port *consensus, struct rp_log_port log);
 /* Call this with every observation (event) that the node emits. */
-void real_milestones_see(struct real_milestones *milestones, const struct rp_observation *seen);
+void real_milestones_observe(struct real_milestones *milestones, const struct rp_observation *seen);
 
 #endif

@@ -13,7 +13,7 @@
 /* ---- Requests of others ------------------------------------------------------------------------ */
 
 /* The timestamp comes from the sender, and may be any number. */
-static void explain_stamp(int64_t stamp_unix_s, int64_t now_unix_s, char reason_out[100])
+static void describe_clock_skew(int64_t stamp_unix_s, int64_t now_unix_s, char reason_out[100])
 {
     bool is_ahead = stamp_unix_s > now_unix_s;
     uint64_t apart_s = is_ahead ? (uint64_t)stamp_unix_s - (uint64_t)now_unix_s
@@ -22,14 +22,15 @@ static void explain_stamp(int64_t stamp_unix_s, int64_t now_unix_s, char reason_
                    apart_s, is_ahead ? "ahead of" : "behind", (int)RP_MAC_TOLERANCE_S);
 }
 
-static void log_refused(struct real_refusals *refusals, const struct rp_observation *seen)
+static void log_refused_request(struct real_failure_log *refusals,
+                                const struct rp_observation *seen)
 {
     char reason[100] =
         "its MAC is wrong or was used before (compare shared_secret and cluster_name)";
     const struct rp_clock_port *clock = &refusals->clock;
     if (seen->error == RP_ERR_TIME) {
-        explain_stamp((int64_t)seen->lsn, clock->wall_unix_ns(clock->state) / (int64_t)RP_NS_PER_S,
-                      reason);
+        describe_clock_skew((int64_t)seen->lsn,
+                            clock->wall_unix_ns(clock->state) / (int64_t)RP_NS_PER_S, reason);
     }
     if (seen->error == RP_ERR_TIME || seen->error == RP_ERR_AUTH) {
         real_log_printf(&refusals->log, RP_LOG_WARN, "refused a request (%.*s) of %.*s: %s",
@@ -40,8 +41,8 @@ static void log_refused(struct real_refusals *refusals, const struct rp_observat
 /* ---- Files -------------------------------------------------------------------------------------- */
 
 /* Returns NULL if the file had no recent failure and `is_added` is false. */
-static struct real_refusals_file *find_file(struct real_refusals *refusals, struct rp_view path,
-                                            bool is_added)
+static struct real_failure_log_file *find_failure_record(struct real_failure_log *refusals,
+                                                         struct rp_view path, bool is_added)
 {
     uint64_t path_hash = rp_table_hash(path) | 1;
     for (size_t index = 0; index < REAL_REFUSALS_FILE_COUNT && index < refusals->next_index;
@@ -53,18 +54,18 @@ static struct real_refusals_file *find_file(struct real_refusals *refusals, stru
     if (!is_added) {
         return NULL;
     }
-    struct real_refusals_file *file =
+    struct real_failure_log_file *file =
         &refusals->files[refusals->next_index++ % REAL_REFUSALS_FILE_COUNT];
-    *file = (struct real_refusals_file){.path_hash = path_hash};
+    *file = (struct real_failure_log_file){.path_hash = path_hash};
     return file;
 }
 
 /* Records why a pull failed, skipping duplicates. `source` is a peer or the local disk. */
-static void add_cause(struct real_refusals *refusals, struct rp_view path, struct rp_view source,
-                      const char *cause)
+static void add_pull_failure_cause(struct real_failure_log *refusals, struct rp_view path,
+                                   struct rp_view source, const char *cause)
 {
     char entry[200];
-    struct real_refusals_file *file = find_file(refusals, path, true);
+    struct real_failure_log_file *file = find_failure_record(refusals, path, true);
     size_t length = strlen(file->causes);
     (void)snprintf(entry, sizeof entry, "%.*s: %s", REAL_LOG_VIEW(source), cause);
     if (strstr(file->causes, entry) == NULL && length + strlen(entry) + 2 < sizeof file->causes) {
@@ -73,15 +74,17 @@ static void add_cause(struct real_refusals *refusals, struct rp_view path, struc
     }
 }
 
-static void add_disk_cause(struct real_refusals *refusals, const struct rp_observation *seen)
+static void add_disk_failure_cause(struct real_failure_log *refusals,
+                                   const struct rp_observation *seen)
 {
-    add_cause(refusals, seen->path, rp_view_text("local disk"),
-              seen->error == RP_ERR_INVALID ? "a symbolic link, file or folder is in the way"
-              : seen->error == RP_ERR_IO    ? "input/output error"
-                                            : rp_strerror(seen->error));
+    add_pull_failure_cause(refusals, seen->path, rp_view_text("local disk"),
+                           seen->error == RP_ERR_INVALID
+                               ? "a symbolic link, file or folder is in the way"
+                           : seen->error == RP_ERR_IO ? "input/output error"
+                                                      : rp_strerror(seen->error));
 }
 
-static const char *cause_of_ack(struct rp_view code)
+static const char *describe_ack_code(struct rp_view code)
 {
     switch (rp_ack_code_parse(code)) {
     case RP_ACK_CODE_NOT_FOUND: return "does not have the file";
@@ -93,36 +96,38 @@ static const char *cause_of_ack(struct rp_view code)
     }
 }
 
-static bool is_class(const struct rp_observation *seen, enum rp_fetch_class class)
+static bool has_fetch_class(const struct rp_observation *seen, enum rp_fetch_class class)
 {
     return rp_view_is(seen->code, rp_fetch_class_name(class));
 }
 
-static void see_fetch_end(struct real_refusals *refusals, const struct rp_observation *seen)
+static void record_fetch_failure(struct real_failure_log *refusals,
+                                 const struct rp_observation *seen)
 {
     const char *cause =
         seen->error != 0 ? rp_strerror(seen->error) : "sent an invalid or incomplete response";
     if (seen->value == RP_FETCH_OK || seen->value == RP_FETCH_NOT_ON_PEER ||
-        is_class(seen, RP_FETCH_CLASS_REJECTED)) {
+        has_fetch_class(seen, RP_FETCH_CLASS_REJECTED)) {
         return; /* any cause was already recorded from the ack */
     }
-    if (is_class(seen, RP_FETCH_CLASS_SINK)) {
-        add_disk_cause(refusals, seen);
+    if (has_fetch_class(seen, RP_FETCH_CLASS_SINK)) {
+        add_disk_failure_cause(refusals, seen);
         return;
     }
     if (seen->value == RP_FETCH_CHECKSUM_MISMATCH) {
         cause = "sent a damaged copy (checksum mismatch)";
-    } else if (is_class(seen, RP_FETCH_CLASS_SIZE_MISMATCH)) {
+    } else if (has_fetch_class(seen, RP_FETCH_CLASS_SIZE_MISMATCH)) {
         cause = "has a damaged copy or another version (size mismatch)";
     } else if (seen->value == RP_FETCH_CANCELLED) {
         cause = "timed out"; /* a pull that is cancelled for another reason does not fail */
     }
-    add_cause(refusals, seen->path, seen->peer_id, cause);
+    add_pull_failure_cause(refusals, seen->path, seen->peer_id, cause);
 }
 
-static void see_pull_end(struct real_refusals *refusals, const struct rp_observation *seen)
+static void log_pull_failure_or_repair(struct real_failure_log *refusals,
+                                       const struct rp_observation *seen)
 {
-    struct real_refusals_file *file = find_file(refusals, seen->path, false);
+    struct real_failure_log_file *file = find_failure_record(refusals, seen->path, false);
     if (seen->value == RP_PULL_FAILED) {
         real_log_printf(&refusals->log, RP_LOG_WARN,
                         "gave up fetching %.*s after %" PRIu64 " attempt%s: %s",
@@ -143,9 +148,9 @@ static void see_pull_end(struct real_refusals *refusals, const struct rp_observa
     file->causes[0] = '\0';
 }
 
-static void see_damaged(struct real_refusals *refusals, const struct rp_observation *seen)
+static void log_damaged_copy(struct real_failure_log *refusals, const struct rp_observation *seen)
 {
-    struct real_refusals_file *file = find_file(refusals, seen->path, true);
+    struct real_failure_log_file *file = find_failure_record(refusals, seen->path, true);
     if (!file->is_damaged) {
         file->is_damaged = true;
         real_log_printf(
@@ -155,22 +160,22 @@ static void see_damaged(struct real_refusals *refusals, const struct rp_observat
     }
 }
 
-void real_refusals_see(struct real_refusals *refusals, const struct rp_observation *seen)
+void real_failure_log_observe(struct real_failure_log *refusals, const struct rp_observation *seen)
 {
     bool is_failure =
         seen->error != 0 && seen->error != RP_ERR_CANCELLED && seen->error != RP_ERR_STOPPED;
     if (seen->kind == RP_SEE_REQUEST_REFUSED) {
-        log_refused(refusals, seen);
+        log_refused_request(refusals, seen);
     } else if (seen->kind == RP_SEE_ACK && seen->value2 == 0) {
-        add_cause(refusals, seen->path, seen->peer_id, cause_of_ack(seen->code));
+        add_pull_failure_cause(refusals, seen->path, seen->peer_id, describe_ack_code(seen->code));
     } else if (seen->kind == RP_SEE_FETCH_END) {
-        see_fetch_end(refusals, seen);
+        record_fetch_failure(refusals, seen);
     } else if (seen->kind == RP_SEE_PUBLISHED && is_failure) {
-        add_disk_cause(refusals, seen);
+        add_disk_failure_cause(refusals, seen);
     } else if (seen->kind == RP_SEE_PULL_END) {
-        see_pull_end(refusals, seen);
+        log_pull_failure_or_repair(refusals, seen);
     } else if (seen->kind == RP_SEE_ABSENT && (seen->value != 0 || seen->code.length_bytes > 0)) {
-        see_damaged(refusals, seen);
+        log_damaged_copy(refusals, seen);
     } else if (seen->kind == RP_SEE_PROPOSE_END && is_failure) {
         real_log_printf(&refusals->log, RP_LOG_WARN,
                         "a registration or other change of the manifest failed: %s%s%.*s",

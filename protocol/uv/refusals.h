@@ -9,21 +9,21 @@
 
 #define REAL_REFUSALS_FILE_COUNT 256u
 
-struct real_refusals_file {
+struct real_failure_log_file {
     uint64_t path_hash; /* 0 if the slot is unused */
     bool is_damaged;    /* the copy was logged as damaged, and not yet as repaired */
     char causes[400];   /* why the current pull has failed so far */
 };
 
-struct real_refusals {
+struct real_failure_log {
     struct rp_clock_port clock;
     struct rp_log_port log;
-    struct real_refusals_file
+    struct real_failure_log_file
         files[REAL_REFUSALS_FILE_COUNT]; /* a ring of the files that had a failure last */
     size_t next_index;
 };
 
 /* Takes every observation of the node, and ignores those that show no failure. */
-void real_refusals_see(struct real_refusals *refusals, const struct rp_observation *seen);
+void real_failure_log_observe(struct real_failure_log *refusals, const struct rp_observation *seen);
 
 #endif

@@ -6,7 +6,7 @@
 #define PROBE_NODE_ID "replisim-probe"
 #define LAST_STEP     3u
 
-static bool has_wrong_type(unsigned step)
+static bool step_sends_invalid_raft_id(unsigned step)
 {
     return step != 0 && step != LAST_STEP;
 }
@@ -26,7 +26,7 @@ int rp_probe_encode(unsigned step, int64_t now_unix_s, struct rp_buffer *frame_o
         .raft_id = 11,
     };
     int error = rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), &message, frame_out);
-    if (error == 0 && has_wrong_type(step)) {
+    if (error == 0 && step_sends_invalid_raft_id(step)) {
         /* The encoder writes no invalid value, so 11 is turned into -1 afterwards. */
         uint8_t *end = frame_out->bytes + frame_out->length_bytes;
         RP_ASSERT(memcmp(end - (sizeof ENDING - 1), ENDING, sizeof ENDING - 1) == 0);
@@ -39,9 +39,10 @@ enum rp_probe_verdict rp_probe_judge(unsigned step, const struct rp_message *ans
 {
     RP_ASSERT(step <= LAST_STEP);
     if (answer == NULL) {
-        return is_closed && has_wrong_type(step) ? RP_PROBE_NEXT_STEP : RP_PROBE_UNKNOWN;
+        return is_closed && step_sends_invalid_raft_id(step) ? RP_PROBE_NEXT_STEP
+                                                             : RP_PROBE_UNKNOWN;
     }
-    if (has_wrong_type(step) || answer->type != RP_MSG_JOIN_RESPONSE ||
+    if (step_sends_invalid_raft_id(step) || answer->type != RP_MSG_JOIN_RESPONSE ||
         answer->as.join_response.is_success) {
         return RP_PROBE_FOREIGN;
     }

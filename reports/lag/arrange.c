@@ -28,9 +28,9 @@ static int natural_order(const char *left, const char *right)
     return (*left != '\0') - (*right != '\0');
 }
 
-static int order_of_groups(const void *left_pointer, const void *right_pointer)
+static int compare_groups(const void *left_pointer, const void *right_pointer)
 {
-    const struct many_group *left = left_pointer, *right = right_pointer;
+    const struct many_run_group *left = left_pointer, *right = right_pointer;
     int order = strcmp(left->path, right->path);
     order = order != 0 ? order : natural_order(left->params, right->params);
     order = order != 0 ? order
@@ -41,15 +41,15 @@ static int order_of_groups(const void *left_pointer, const void *right_pointer)
                                       right->value != NULL ? right->value : "");
 }
 
-static int order_of_nodes(const void *left, const void *right)
+static int compare_nodes_by_name(const void *left, const void *right)
 {
-    return natural_order(((const struct many_node *)left)->name,
-                         ((const struct many_node *)right)->name);
+    return natural_order(((const struct many_node_totals *)left)->name,
+                         ((const struct many_node_totals *)right)->name);
 }
 
-static int order_of_transfers(const void *left_pointer, const void *right_pointer)
+static int compare_transfers_by_bytes(const void *left_pointer, const void *right_pointer)
 {
-    const struct many_transfer *left = left_pointer, *right = right_pointer;
+    const struct many_transfer_totals *left = left_pointer, *right = right_pointer;
     bool is_left_rest = *left->server == '\0', is_right_rest = *right->server == '\0';
     if (is_left_rest != is_right_rest || left->bytes != right->bytes) {
         return is_left_rest != is_right_rest ? is_left_rest - is_right_rest
@@ -60,8 +60,8 @@ static int order_of_transfers(const void *left_pointer, const void *right_pointe
     return order != 0 ? order : strcmp(left->puller, right->puller);
 }
 
-static void sort(void *list, size_t count, size_t item_bytes,
-                 int (*order)(const void *left, const void *right))
+static void sort_array(void *list, size_t count, size_t item_bytes,
+                       int (*order)(const void *left, const void *right))
 {
     if (count > 1) {
         qsort(list, count, item_bytes, order);
@@ -69,7 +69,7 @@ static void sort(void *list, size_t count, size_t item_bytes,
 }
 
 /* Updates each run to the new index of its group, and gives each group its range of runs. */
-static void assign_runs(struct many_set *set)
+static void assign_runs_to_groups(struct many_result_set *set)
 {
     size_t *new_indices = sim_calloc(set->group_count + 1, sizeof *new_indices);
     for (size_t i = 0; i < set->group_count; i++) {
@@ -81,59 +81,60 @@ static void assign_runs(struct many_set *set)
     free(new_indices);
     many_sort_runs(set);
     for (size_t i = set->run_count; i-- > 0;) {
-        struct many_group *group = &set->groups[set->runs[i].group];
+        struct many_run_group *group = &set->groups[set->runs[i].group];
         group->first_run = i;
         group->run_count += 1;
     }
 }
 
 /* Makes node names printable. They stay raw while reading, because they are compared with database rows. */
-static void make_names_printable(struct many_set *set, struct many_group *group)
+static void make_names_printable(struct many_result_set *set, struct many_run_group *group)
 {
     for (size_t i = 0; i < group->node_count; i++) {
-        group->nodes[i].name = many_keep(set, group->nodes[i].name);
+        group->nodes[i].name = many_copy_printable(set, group->nodes[i].name);
     }
     for (size_t i = 0; i < group->transfer_count; i++) {
-        group->transfers[i].server = many_keep(set, group->transfers[i].server);
-        group->transfers[i].puller = many_keep(set, group->transfers[i].puller);
+        group->transfers[i].server = many_copy_printable(set, group->transfers[i].server);
+        group->transfers[i].puller = many_copy_printable(set, group->transfers[i].puller);
     }
 }
 
 /* The groups that share the name of a scenario. Each array is indexed by `is_traced`. */
-struct namesakes {
+struct same_name_scenarios {
     struct rp_view name;
     const char *paths[2]; /* one of their paths, or NULL */
     bool has_several_paths[2];
 };
 
-static bool has_other_path(const struct namesakes *all, bool is_traced, const char *path)
+static bool has_other_path(const struct same_name_scenarios *all, bool is_traced, const char *path)
 {
     return all->has_several_paths[is_traced] ||
            (all->paths[is_traced] != NULL && strcmp(all->paths[is_traced], path) != 0);
 }
 
-static void mark_namesakes(struct many_set *set)
+static void mark_duplicate_scenario_names(struct many_result_set *set)
 {
     struct rp_table by_name;
     rp_table_init(&by_name, sim_libc_alloc());
     for (size_t i = 0; i < set->group_count; i++) {
-        const struct many_group *group = &set->groups[i];
-        struct namesakes *all =
+        const struct many_run_group *group = &set->groups[i];
+        struct same_name_scenarios *all =
             sim_arena_record(&set->arena, &by_name, rp_view_text(group->scenario), sizeof *all);
         all->has_several_paths[group->is_traced] =
             has_other_path(all, group->is_traced, group->path);
         all->paths[group->is_traced] = group->path;
     }
     for (size_t i = 0; i < set->group_count; i++) {
-        struct many_group *group = &set->groups[i];
-        const struct namesakes *all = rp_table_get(&by_name, rp_view_text(group->scenario));
+        struct many_run_group *group = &set->groups[i];
+        const struct same_name_scenarios *all =
+            rp_table_get(&by_name, rp_view_text(group->scenario));
         group->has_namesake = all->has_several_paths[group->is_traced];
         group->is_also_simulated = group->is_traced && has_other_path(all, false, group->path);
     }
     rp_table_clear(&by_name);
 }
 
-static int check_query(const struct many_set *set, const struct many_query *query,
+static int check_query(const struct many_result_set *set, const struct many_query *query,
                        char note_out[REPORT_NOTE_BYTES])
 {
     bool has_value = query->by == NULL, has_window = query->window == NULL;
@@ -161,19 +162,20 @@ static int check_query(const struct many_set *set, const struct many_query *quer
     return REPORT_ERR_READ;
 }
 
-int many_arrange(struct many_set *set, const struct many_query *query,
-                 char note_out[REPORT_NOTE_BYTES])
+int many_sort_and_validate(struct many_result_set *set, const struct many_query *query,
+                           char note_out[REPORT_NOTE_BYTES])
 {
     RP_ASSERT(set->source_count > 0);
     for (size_t i = 0; i < set->group_count; i++) {
-        struct many_group *group = &set->groups[i];
+        struct many_run_group *group = &set->groups[i];
         group->unsorted_index = i;
         make_names_printable(set, group);
-        sort(group->nodes, group->node_count, sizeof *group->nodes, order_of_nodes);
-        sort(group->transfers, group->transfer_count, sizeof *group->transfers, order_of_transfers);
+        sort_array(group->nodes, group->node_count, sizeof *group->nodes, compare_nodes_by_name);
+        sort_array(group->transfers, group->transfer_count, sizeof *group->transfers,
+                   compare_transfers_by_bytes);
     }
-    sort(set->groups, set->group_count, sizeof *set->groups, order_of_groups);
-    assign_runs(set);
-    mark_namesakes(set);
+    sort_array(set->groups, set->group_count, sizeof *set->groups, compare_groups);
+    assign_runs_to_groups(set);
+    mark_duplicate_scenario_names(set);
     return check_query(set, query, note_out);
 }

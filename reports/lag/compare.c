@@ -25,13 +25,13 @@ const char *many_verdict_name(enum many_verdict verdict, enum sim_measure measur
 
 /* ---- One change -------------------------------------------------------------------------------- */
 
-struct sides {
+struct old_new_samples {
     double *old, *new;   /* owned; a value for each run; equal indices form a pair */
     double *differences; /* owned; one for each pair, on the scale of the gate */
     size_t old_count, new_count, pair_count;
 };
 
-static void sides_clear(struct sides *sides)
+static void samples_clear(struct old_new_samples *sides)
 {
     free(sides->old);
     free(sides->new);
@@ -39,14 +39,15 @@ static void sides_clear(struct sides *sides)
 }
 
 /* Takes the logarithm if the gate is a factor, so that ratios can be compared as differences. */
-static double scale(const struct many_gate *gate, double value)
+static double to_gate_scale(const struct many_regression_gate *gate, double value)
 {
     return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->measure)])) : value;
 }
 
 /* Runs of both groups are sorted by seed. */
-static void collect_pairs(const struct many_set *old_set, const struct many_set *new_set,
-                          const struct many_change *change, struct sides *sides)
+static void collect_pairs(const struct many_result_set *old_set,
+                          const struct many_result_set *new_set,
+                          const struct many_metric_change *change, struct old_new_samples *sides)
 {
     size_t old_end = change->old->first_run + change->old->run_count;
     size_t new_end = change->new->first_run + change->new->run_count;
@@ -66,59 +67,61 @@ static void collect_pairs(const struct many_set *old_set, const struct many_set 
     sides->old_count = sides->new_count = sides->pair_count;
 }
 
-static void subtract_pairs(const struct many_gate *gate, struct sides *sides)
+static void subtract_pairs(const struct many_regression_gate *gate, struct old_new_samples *sides)
 {
     for (size_t i = 0; i < sides->pair_count; i++) {
-        sides->differences[i] =
-            many_subtract(scale(gate, sides->new[i]), scale(gate, sides->old[i]));
+        sides->differences[i] = many_subtract_allowing_inf(to_gate_scale(gate, sides->new[i]),
+                                                           to_gate_scale(gate, sides->old[i]));
     }
 }
 
-static void scale_all(const struct many_gate *gate, double *values, size_t count)
+static void values_to_gate_scale(const struct many_regression_gate *gate, double *values,
+                                 size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        values[i] = scale(gate, values[i]);
+        values[i] = to_gate_scale(gate, values[i]);
     }
 }
 
 /* Turns a percentage gate into an absolute one if the old median, `before`, is below the noise floor. */
-static void choose_gate(struct many_gate *gate, double before)
+static void use_absolute_gate_if_tiny(struct many_regression_gate *gate, double before)
 {
     double floor = floors[sim_measure_unit(gate->measure)];
     if (gate->factor > 0 && before < floor) {
-        *gate = (struct many_gate){.measure = gate->measure, .amount = floor};
+        *gate = (struct many_regression_gate){.measure = gate->measure, .amount = floor};
     }
 }
 
 /* Treats a tiny difference as none, unless the limit is smaller still. */
-static double drop_tiny(const struct many_gate *gate, double difference)
+static double zero_if_negligible(const struct many_regression_gate *gate, double difference)
 {
     double floor = fmin(floors[sim_measure_unit(gate->measure)], gate->amount);
     return fabs(difference) < floor ? 0 : difference;
 }
 
 /* Converts an interval back to factors or differences. */
-static struct many_interval unscale(const struct many_gate *gate, struct many_interval interval)
+static struct many_interval interval_from_gate_scale(const struct many_regression_gate *gate,
+                                                     struct many_interval interval)
 {
     double *values[] = {&interval.value, &interval.low, &interval.high};
     for (size_t i = 0; i < sizeof values / sizeof values[0]; i++) {
-        *values[i] = gate->factor > 0 ? exp(*values[i]) : drop_tiny(gate, *values[i]);
+        *values[i] = gate->factor > 0 ? exp(*values[i]) : zero_if_negligible(gate, *values[i]);
     }
     return interval;
 }
 
 /* Returns the least number of pairs that can reach a corrected p-value of 5 %. */
-static size_t least_pairs(size_t test_count)
+static size_t min_pairs_for_significance(size_t test_count)
 {
     return (size_t)fmax(MANY_SEEDS_MIN, ceil(1 + log2(20 * (double)test_count)));
 }
 
 /* Estimates how many seeds would narrow the interval until it lies on one side of the limit, if the median stays where
  * it is. */
-static size_t estimate_seeds(const struct many_interval *change, double limit, size_t count,
-                             size_t test_count)
+static size_t estimate_seeds_needed(const struct many_interval *change, double limit, size_t count,
+                                    size_t test_count)
 {
-    size_t least = least_pairs(test_count);
+    size_t least = min_pairs_for_significance(test_count);
     if (count < least) {
         return least;
     }
@@ -128,7 +131,7 @@ static size_t estimate_seeds(const struct many_interval *change, double limit, s
     return isfinite(seeds) && seeds <= SEEDS_MAX ? (size_t)fmax(seeds, (double)count + 1) : 0;
 }
 
-static void judge(struct many_change *change, double limit, size_t test_count)
+static void set_change_verdict(struct many_metric_change *change, double limit, size_t test_count)
 {
     const struct many_interval *interval = &change->change;
     bool is_certain = change->probability < 0.05;
@@ -141,12 +144,14 @@ static void judge(struct many_change *change, double limit, size_t test_count)
     } else {
         change->verdict = MANY_CANNOT_TELL;
         change->seeds_needed =
-            change->pairs > 0 ? estimate_seeds(interval, limit, change->pairs, test_count) : 0;
+            change->pairs > 0 ? estimate_seeds_needed(interval, limit, change->pairs, test_count)
+                              : 0;
     }
 }
 
 /* Missing copies and lost files are counted exactly, since any increase is a regression. */
-static void count_missing(struct many_change *change, const struct sides *sides)
+static void compare_exact_counts(struct many_metric_change *change,
+                                 const struct old_new_samples *sides)
 {
     double before = 0, now = 0;
     for (size_t i = 0; i < sides->pair_count; i++) {
@@ -159,7 +164,7 @@ static void count_missing(struct many_change *change, const struct sides *sides)
     change->probability = 0;
 }
 
-static bool is_unchanged(const struct sides *sides)
+static bool is_unchanged(const struct old_new_samples *sides)
 {
     for (size_t i = 0; i < sides->pair_count; i++) {
         if (sides->differences[i] != 0) {
@@ -169,30 +174,33 @@ static bool is_unchanged(const struct sides *sides)
     return sides->pair_count > 0;
 }
 
-static void median_of_pairs(struct many_change *change, struct sides *sides)
+static void compare_paired_medians(struct many_metric_change *change, struct old_new_samples *sides)
 {
     size_t count = sides->pair_count;
     memcpy(sides->differences, sides->old, count * sizeof *sides->old);
-    many_sort(sides->differences, count);
+    many_sort_ascending(sides->differences, count);
     change->before = many_median(sides->differences, count);
-    choose_gate(&change->gate, change->before.value);
+    use_absolute_gate_if_tiny(&change->gate, change->before.value);
     subtract_pairs(&change->gate, sides);
-    change->probability = many_wilcoxon(sides->differences, count);
+    change->probability = many_wilcoxon_p_value(sides->differences, count);
     bool is_same = is_unchanged(sides);
-    many_sort(sides->differences, count);
+    many_sort_ascending(sides->differences, count);
     change->change =
         is_same ? (struct many_interval){0, 0, 0} : many_median(sides->differences, count);
-    many_sort(sides->new, count);
+    many_sort_ascending(sides->new, count);
     change->now = many_median(sides->new, count);
 }
 
 /* Fills in all but the verdict, which needs the p-values of all changes. */
-static void measure_change(const struct many_set *old_set, const struct many_set *new_set,
-                           struct many_change *change, bool is_unpaired, struct sides *sides)
+static void measure_change(const struct many_result_set *old_set,
+                           const struct many_result_set *new_set, struct many_metric_change *change,
+                           bool is_unpaired, struct old_new_samples *sides)
 {
     if (is_unpaired) {
-        sides->old_count = many_collect(old_set, change->old, change->gate.measure, sides->old);
-        sides->new_count = many_collect(new_set, change->new, change->gate.measure, sides->new);
+        sides->old_count =
+            many_collect_metric_values(old_set, change->old, change->gate.measure, sides->old);
+        sides->new_count =
+            many_collect_metric_values(new_set, change->new, change->gate.measure, sides->new);
         change->pairs = sides->old_count < sides->new_count ? sides->old_count : sides->new_count;
     } else {
         collect_pairs(old_set, new_set, change, sides);
@@ -205,35 +213,36 @@ static void measure_change(const struct many_set *old_set, const struct many_set
     }
     if (!is_unpaired) {
         if (sim_measure_unit(change->gate.measure) == SIM_UNIT_COUNT) {
-            count_missing(change, sides);
+            compare_exact_counts(change, sides);
         } else {
-            median_of_pairs(change, sides);
+            compare_paired_medians(change, sides);
         }
         return;
     }
-    struct many_gate *gate = &change->gate;
-    many_sort(sides->old, sides->old_count);
-    many_sort(sides->new, sides->new_count);
+    struct many_regression_gate *gate = &change->gate;
+    many_sort_ascending(sides->old, sides->old_count);
+    many_sort_ascending(sides->new, sides->new_count);
     change->before = many_median(sides->old, sides->old_count);
     change->now = many_median(sides->new, sides->new_count);
-    choose_gate(gate, change->before.value);
-    scale_all(gate, sides->old, sides->old_count);
-    scale_all(gate, sides->new, sides->new_count);
+    use_absolute_gate_if_tiny(gate, change->before.value);
+    values_to_gate_scale(gate, sides->old, sides->old_count);
+    values_to_gate_scale(gate, sides->new, sides->new_count);
     change->change =
         many_median_difference(sides->old, sides->old_count, sides->new, sides->new_count);
     change->probability =
-        many_mann_whitney(sides->old, sides->old_count, sides->new, sides->new_count);
+        many_mann_whitney_p_value(sides->old, sides->old_count, sides->new, sides->new_count);
 }
 
 /* ---- All changes ------------------------------------------------------------------------------- */
 
-static void measure_all(const struct many_set *old, const struct many_set *new, bool is_unpaired,
-                        struct many_comparison *comparison)
+static void measure_all_changes(const struct many_result_set *old,
+                                const struct many_result_set *new, bool is_unpaired,
+                                struct many_comparison *comparison)
 {
     size_t most = old->run_count > new->run_count ? old->run_count : new->run_count;
-    struct sides sides = {.old = sim_calloc(most + 1, sizeof(double)),
-                          .new = sim_calloc(most + 1, sizeof(double)),
-                          .differences = sim_calloc(most + 1, sizeof(double))};
+    struct old_new_samples sides = {.old = sim_calloc(most + 1, sizeof(double)),
+                                    .new = sim_calloc(most + 1, sizeof(double)),
+                                    .differences = sim_calloc(most + 1, sizeof(double))};
     double *probabilities = sim_calloc(comparison->count + 1, sizeof *probabilities);
     for (size_t i = 0; i < comparison->count; i++) {
         sides.old_count = sides.new_count = sides.pair_count = 0;
@@ -245,23 +254,24 @@ static void measure_all(const struct many_set *old, const struct many_set *new, 
         comparison->changes[i].probability = probabilities[i];
     }
     free(probabilities);
-    sides_clear(&sides);
+    samples_clear(&sides);
 }
 
-static void judge_all(struct many_comparison *comparison, bool is_gated)
+static void set_all_verdicts(struct many_comparison *comparison, bool is_gated)
 {
     for (size_t i = 0; i < comparison->count; i++) {
-        struct many_change *change = &comparison->changes[i];
-        const struct many_gate *gate = &change->gate;
-        judge(change, gate->factor > 0 ? log(gate->factor) : gate->amount, comparison->count);
-        change->change = unscale(gate, change->change);
+        struct many_metric_change *change = &comparison->changes[i];
+        const struct many_regression_gate *gate = &change->gate;
+        set_change_verdict(change, gate->factor > 0 ? log(gate->factor) : gate->amount,
+                           comparison->count);
+        change->change = interval_from_gate_scale(gate, change->change);
         change->fails_gate = is_gated && change->verdict == MANY_SLOWER;
         comparison->verdicts[change->verdict] += 1;
         comparison->failed_gates += change->fails_gate;
     }
 }
 
-static double mean_wall(const struct many_set *set)
+static double mean_wall_time_s(const struct many_result_set *set)
 {
     double sum_s = 0;
     for (size_t i = 0; i < set->run_count; i++) {
@@ -271,11 +281,12 @@ static double mean_wall(const struct many_set *set)
 }
 
 /* A difference that several scenarios share is listed once. */
-static void add_differences(struct many_comparison *comparison, const struct many_group *old,
-                            const struct many_group *new)
+static void add_setting_differences(struct many_comparison *comparison,
+                                    const struct many_run_group *old,
+                                    const struct many_run_group *new)
 {
-    struct many_difference list[MANY_DIFFERENCES_MAX];
-    size_t count = many_differences(old, new, list);
+    struct many_setting_difference list[MANY_DIFFERENCES_MAX];
+    size_t count = many_list_changed_settings(old, new, list);
     for (size_t i = 0; i < count; i++) {
         char text[256], other[256];
         size_t at = 0;
@@ -292,7 +303,8 @@ static void add_differences(struct many_comparison *comparison, const struct man
     }
 }
 
-static size_t count_only_old(const struct many_comparison *comparison, const struct many_set *old)
+static size_t count_unmatched_old_groups(const struct many_comparison *comparison,
+                                         const struct many_result_set *old)
 {
     bool *is_compared = sim_calloc(old->group_count + 1, sizeof *is_compared);
     size_t count = old->group_count;
@@ -305,47 +317,48 @@ static size_t count_only_old(const struct many_comparison *comparison, const str
     return count;
 }
 
-int many_compare(const struct many_set *old, const struct many_set *new,
-                 const struct many_gate *gates, size_t gate_count, bool is_unpaired,
+int many_compare(const struct many_result_set *old, const struct many_result_set *new,
+                 const struct many_regression_gate *gates, size_t gate_count, bool is_unpaired,
                  struct many_comparison *comparison_out, char note_out[REPORT_NOTE_BYTES])
 {
-    static const struct many_gate defaults[] = {{SIM_MEASURE_LAG_P50, DEFAULT_FACTOR, 0},
-                                                {SIM_MEASURE_LAG_P99, DEFAULT_FACTOR, 0},
-                                                {SIM_MEASURE_MISSING, 0, 0}};
+    static const struct many_regression_gate defaults[] = {{SIM_MEASURE_LAG_P50, DEFAULT_FACTOR, 0},
+                                                           {SIM_MEASURE_LAG_P99, DEFAULT_FACTOR, 0},
+                                                           {SIM_MEASURE_MISSING, 0, 0}};
     bool is_gated = gate_count > 0, has_missing = !is_gated;
-    const struct many_gate *used = is_gated ? gates : defaults;
+    const struct many_regression_gate *used = is_gated ? gates : defaults;
     size_t used_count = is_gated ? gate_count : sizeof defaults / sizeof defaults[0];
     for (size_t i = 0; i < gate_count; i++) {
         has_missing = has_missing || gates[i].measure == SIM_MEASURE_MISSING;
     }
-    *comparison_out = (struct many_comparison){
-        .changes = sim_calloc(new->group_count *(used_count + 1) + 1, sizeof(struct many_change))};
+    *comparison_out =
+        (struct many_comparison){.changes = sim_calloc(new->group_count *(used_count + 1) + 1,
+                                                       sizeof(struct many_metric_change))};
     for (size_t i = 0; i < new->group_count; i++) {
-        const struct many_group *partner;
-        int status = many_find_partner(old, &new->groups[i], &partner, note_out);
+        const struct many_run_group *partner;
+        int status = many_find_baseline_group(old, &new->groups[i], &partner, note_out);
         if (status != REPORT_OK) {
             return status;
         }
         comparison_out->only_new += partner == NULL;
         if (partner != NULL) {
-            add_differences(comparison_out, partner, &new->groups[i]);
+            add_setting_differences(comparison_out, partner, &new->groups[i]);
         }
         for (size_t k = 0; partner != NULL && k < used_count + !has_missing; k++) {
             comparison_out->changes[comparison_out->count++] =
-                (struct many_change){.old = partner,
-                                     .new = &new->groups[i],
-                                     .gate = k < used_count ? used[k] : defaults[2]};
+                (struct many_metric_change){.old = partner,
+                                            .new = &new->groups[i],
+                                            .gate = k < used_count ? used[k] : defaults[2]};
         }
     }
-    comparison_out->only_old = count_only_old(comparison_out, old);
+    comparison_out->only_old = count_unmatched_old_groups(comparison_out, old);
     is_unpaired = is_unpaired || old->is_traced || new->is_traced;
     comparison_out->is_unpaired = is_unpaired;
     comparison_out->is_old_unfinished = old->is_unfinished;
-    comparison_out->wall_before_s = mean_wall(old);
-    comparison_out->wall_now_s = mean_wall(new);
-    measure_all(old, new, is_unpaired, comparison_out);
-    judge_all(comparison_out, is_gated);
-    return many_check_overlap(comparison_out, old, new, note_out);
+    comparison_out->wall_before_s = mean_wall_time_s(old);
+    comparison_out->wall_now_s = mean_wall_time_s(new);
+    measure_all_changes(old, new, is_unpaired, comparison_out);
+    set_all_verdicts(comparison_out, is_gated);
+    return many_check_comparable(comparison_out, old, new, note_out);
 }
 
 void many_comparison_clear(struct many_comparison *comparison)
@@ -354,9 +367,9 @@ void many_comparison_clear(struct many_comparison *comparison)
     *comparison = (struct many_comparison){0};
 }
 
-size_t many_comparison_lacks_seeds(const struct many_comparison *comparison)
+size_t many_comparison_seeds_required(const struct many_comparison *comparison)
 {
-    size_t least = least_pairs(comparison->count);
+    size_t least = min_pairs_for_significance(comparison->count);
     for (size_t i = 0; i < comparison->count; i++) {
         if (sim_measure_unit(comparison->changes[i].gate.measure) != SIM_UNIT_COUNT &&
             comparison->changes[i].pairs >= least) {

@@ -5,12 +5,12 @@ local document = require "reports.lag.document"
 local csv = {}
 
 --- Follows the rules of sim/base/csv.h: a spreadsheet must neither split the text nor take it for a formula.
-local function field(text)
+local function escape_field(text)
   local guarded = text:find("^'*[=+%-@\t]") and "'" .. text or text
   return text:find('[",;\t\r\n]') and '"' .. guarded:gsub('"', '""') .. '"' or guarded
 end
 
-local function number(value)
+local function format_number(value)
   return value and ("%.9g"):format(value) or ""
 end
 
@@ -21,11 +21,11 @@ local function parameters(report, scenario)
 end
 
 local function add_scenario(lines, report, scenario)
-  local name, settings = field(scenario.scenario), field(parameters(report, scenario))
+  local name, settings = escape_field(scenario.scenario), escape_field(parameters(report, scenario))
   local function add(node, statistic, value, low, high)
     if not value then return end
-    lines[#lines + 1] = ("%s,%s,%s,%s,%s,%s,%d,%s\n"):format(name, field(node), statistic,
-      number(value), number(low), number(high), scenario.seeds, settings)
+    lines[#lines + 1] = ("%s,%s,%s,%s,%s,%s,%d,%s\n"):format(name, escape_field(node), statistic,
+      format_number(value), format_number(low), format_number(high), scenario.seeds, settings)
   end
   for measure, median in pairs(scenario.median_run) do
     local quantile = measure:match("^lag%.(.*)")

@@ -28,10 +28,10 @@ local document = {}
 
 local LARGEST_NUMBER = 1.7976931348623157e308
 
-local function unpack_object(object)
+local function expand_extras_and_infinity(object)
   for key, value in next, object do
     if type(value) == "table" then
-      unpack_object(value)
+      expand_extras_and_infinity(value)
     elseif value == LARGEST_NUMBER or value == -LARGEST_NUMBER then
       object[key] = value * math.huge
     end
@@ -40,7 +40,7 @@ local function unpack_object(object)
 end
 
 --- A page keeps its name from one report to the next, so that links to it stay valid.
-local function name_pages(scenarios)
+local function assign_page_file_names(scenarios)
   local counts = {}
   for _, scenario in ipairs(scenarios) do
     local slug = scenario.scenario:sub(1, 60):lower():gsub("%W", "-")
@@ -52,7 +52,7 @@ end
 
 local SUMMED = { "copies", "missing", "lost_files", "failed_runs", "watched_runs", "behind_runs" }
 
-local function sum_up(scenarios)
+local function sum_scenario_totals(scenarios)
   local totals = {}
   for _, scenario in ipairs(scenarios) do
     for _, key in ipairs(SUMMED) do totals[key] = (totals[key] or 0) + scenario[key] end
@@ -63,7 +63,7 @@ local function sum_up(scenarios)
   return totals
 end
 
-local function rank(scenarios)
+local function rank_scenarios_worst_first(scenarios)
   local ranked = {}
   for _, scenario in ipairs(scenarios) do
     if scenario.copies > 0 then ranked[#ranked + 1] = scenario end
@@ -80,15 +80,15 @@ end
 ---@param report table the document, which is changed in place
 ---@return lag.Report
 function document.load(report)
-  unpack_object(report)
+  expand_extras_and_infinity(report)
   local scenarios, has_traces = report.scenarios, false
   for index, scenario in ipairs(scenarios) do
     scenario.index, scenario.slowest_s = index, scenario.lag.max[1] or nil
     has_traces = has_traces or scenario.is_traced
   end
-  name_pages(scenarios)
-  report.totals = #scenarios == 1 and scenarios[1] or sum_up(scenarios)
-  report.ranked = rank(scenarios)
+  assign_page_file_names(scenarios)
+  report.totals = #scenarios == 1 and scenarios[1] or sum_scenario_totals(scenarios)
+  report.ranked = rank_scenarios_worst_first(scenarios)
   report.is_side_by_side = has_traces and #scenarios > 1
   report.exceeded = {}
   for _, limit in ipairs(report.limits) do

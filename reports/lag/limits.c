@@ -7,18 +7,18 @@
 #include "sim/base/memory.h"
 
 /* A run without copies has no lag, and stays within every limit on it. */
-static bool is_known(const struct many_run *run, enum sim_measure measure)
+static bool run_has_metric(const struct many_run *run, enum sim_measure measure)
 {
     return !isnan(run->values[measure]) || (run->copies == 0 && measure < MANY_QUANTILES);
 }
 
 /* Returns false if a run lacks the measure. */
-static bool check(const struct many_set *set, struct many_limit *limit)
+static bool check_limit_on_worst_run(const struct many_result_set *set, struct many_limit *limit)
 {
     enum sim_measure measure = limit->limit.measure;
     for (size_t i = 0; i < limit->group->run_count; i++) {
         const struct many_run *run = &set->runs[limit->group->first_run + i];
-        if (!is_known(run, measure)) {
+        if (!run_has_metric(run, measure)) {
             return false;
         }
         if (!isnan(run->values[measure]) &&
@@ -31,7 +31,7 @@ static bool check(const struct many_set *set, struct many_limit *limit)
     return true;
 }
 
-int many_limits_check(const struct many_set *set, const struct many_gate *limits,
+int many_limits_check(const struct many_result_set *set, const struct many_regression_gate *limits,
                       size_t limit_count, struct many_limits *limits_out,
                       char note_out[REPORT_NOTE_BYTES])
 {
@@ -41,7 +41,7 @@ int many_limits_check(const struct many_set *set, const struct many_gate *limits
         struct many_limit *limit = &limits_out->list[limits_out->count++];
         *limit = (struct many_limit){.group = &set->groups[i % set->group_count],
                                      .limit = limits[i / set->group_count]};
-        if (!check(set, limit)) {
+        if (!check_limit_on_worst_run(set, limit)) {
             snprintf(note_out, REPORT_NOTE_BYTES,
                      "--at-most %s: the results of %.100s do not say it; with --window only lag "
                      "and missing copies are known, and older databases lack some figures",

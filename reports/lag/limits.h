@@ -5,13 +5,13 @@
 #include "reports/lag/compare.h"
 
 /* Parses "lag.p99=10s" or "missing=0", but no percentage. Returns false with the cause in `note_out`. */
-bool many_limit_read(const char *text, struct many_gate *limit_out,
-                     char note_out[REPORT_NOTE_BYTES]);
+bool many_limit_parse(const char *text, struct many_regression_gate *limit_out,
+                      char note_out[REPORT_NOTE_BYTES]);
 
 /* The outcome of one limit in one group. */
 struct many_limit {
-    const struct many_group *group; /* borrowed */
-    struct many_gate limit;
+    const struct many_run_group *group; /* borrowed */
+    struct many_regression_gate limit;
     const struct many_run *worst; /* borrowed; NULL if there was nothing to replicate */
     bool is_exceeded;
 };
@@ -22,9 +22,9 @@ struct many_limits {
 };
 
 /* The caller clears `limits_out` even after an error. Errors: REPORT_ERR_READ if the results lack a measure. */
-RP_MUST_USE int many_limits_check(const struct many_set *set, const struct many_gate *limits,
-                                  size_t limit_count, struct many_limits *limits_out,
-                                  char note_out[REPORT_NOTE_BYTES]);
+RP_MUST_USE int many_limits_check(const struct many_result_set *set,
+                                  const struct many_regression_gate *limits, size_t limit_count,
+                                  struct many_limits *limits_out, char note_out[REPORT_NOTE_BYTES]);
 void many_limits_clear(struct many_limits *limits);
 
 #endif

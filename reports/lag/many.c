@@ -6,7 +6,7 @@
 #include "reports/lag/many_internal.h"
 #include "sim/base/printable.h"
 
-const char *many_keep(struct many_set *set, const char *text)
+const char *many_copy_printable(struct many_result_set *set, const char *text)
 {
     char *printable = sim_printable_copy(text);
     for (char *at = strpbrk(printable, "\n\t"); at != NULL; at = strpbrk(at, "\n\t")) {
@@ -19,7 +19,7 @@ const char *many_keep(struct many_set *set, const char *text)
     return kept;
 }
 
-static int order_of_runs(const void *left_pointer, const void *right_pointer)
+static int compare_runs(const void *left_pointer, const void *right_pointer)
 {
     const struct many_run *left = left_pointer, *right = right_pointer;
     if (left->group != right->group) {
@@ -31,15 +31,16 @@ static int order_of_runs(const void *left_pointer, const void *right_pointer)
     return (left->source > right->source) - (left->source < right->source);
 }
 
-void many_sort_runs(struct many_set *set)
+void many_sort_runs(struct many_result_set *set)
 {
     if (set->run_count > 1) {
-        qsort(set->runs, set->run_count, sizeof *set->runs, order_of_runs);
+        qsort(set->runs, set->run_count, sizeof *set->runs, compare_runs);
     }
 }
 
-size_t many_collect(const struct many_set *set, const struct many_group *group,
-                    enum sim_measure measure, double *values_out)
+size_t many_collect_metric_values(const struct many_result_set *set,
+                                  const struct many_run_group *group, enum sim_measure measure,
+                                  double *values_out)
 {
     size_t count = 0;
     for (size_t i = 0; i < group->run_count; i++) {
@@ -49,10 +50,10 @@ size_t many_collect(const struct many_set *set, const struct many_group *group,
     return count;
 }
 
-void many_clear(struct many_set *set)
+void many_clear(struct many_result_set *set)
 {
     for (size_t i = 0; i < set->group_count; i++) {
-        struct many_group *group = &set->groups[i];
+        struct many_run_group *group = &set->groups[i];
         free(group->nodes);
         free(group->transfers);
         free(group->bins);
@@ -67,5 +68,5 @@ void many_clear(struct many_set *set)
         rp_table_clear(&set->group_indices);
         rp_arena_clear(&set->arena);
     }
-    *set = (struct many_set){0};
+    *set = (struct many_result_set){0};
 }

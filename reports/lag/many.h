@@ -16,7 +16,7 @@
 #define MANY_QUANTILES 4 /* The first four measures are quantiles of lag. */
 
 /* The number of one run's copies whose lag falls into one histogram bucket. */
-struct many_bin {
+struct many_histogram_bin {
     uint32_t run; /* the run's `number` */
     uint16_t bucket;
     uint64_t count;
@@ -43,7 +43,7 @@ struct many_run {
 };
 
 /* Sums and maxima for one node over all runs of a group. */
-struct many_node {
+struct many_node_totals {
     const char *name;
     uint64_t ends[SIM_LAG_END_COUNT];
     double max_s;
@@ -54,7 +54,7 @@ struct many_node {
     uint64_t *lags; /* a count for each merged bucket, or NULL if unknown */
 };
 
-struct many_transfer {
+struct many_transfer_totals {
     const char *server, *puller; /* both are empty in the row that sums up all other pairs */
     uint64_t files, bytes, wasted_bytes, refused, broken, retries;
 };
@@ -78,7 +78,7 @@ struct many_setting {
     enum many_setting_kind kind;
 };
 
-struct many_group {
+struct many_run_group {
     const char *scenario, *path;
     const char *params;            /* "files=10 release=arc", without the parameter of --by */
     const char *value;             /* the value of the parameter of --by, or NULL */
@@ -91,18 +91,19 @@ struct many_group {
     size_t unmeasured;             /* Counts runs without a result: crashes, timeouts, errors. */
     uint64_t unmeasured_seed;      /* the lowest seed among those runs */
     const char *unmeasured_repeat; /* the command that reproduces that run, or NULL */
-    size_t unsorted_index;         /* the group's index before many_arrange sorted the groups */
+    size_t unsorted_index;  /* the group's index before many_sort_and_validate sorted the groups */
     bool has_namesake;      /* Another file of the same kind uses the name of this scenario. */
     bool is_also_simulated; /* These are traces that have the name of a simulated scenario. */
     bool is_traced;     /* The runs were computed from traces, and have names instead of seeds. */
     const char **notes; /* owned; caveats about the traces */
     size_t note_count, note_capacity;
     struct report_remarks remarks;
-    struct many_bin *bins; /* owned; without refills; empty if the results have no histograms */
+    struct many_histogram_bin
+        *bins; /* owned; without refills; empty if the results have no histograms */
     size_t bin_count, bin_capacity;
-    struct many_node *nodes; /* owned; sorted by name */
+    struct many_node_totals *nodes; /* owned; sorted by name */
     size_t node_count, node_capacity;
-    struct many_transfer *transfers; /* owned; largest first */
+    struct many_transfer_totals *transfers; /* owned; largest first */
     size_t transfer_count, transfer_capacity;
     struct many_slow_copy slow[MANY_SLOW_MAX]; /* slowest first */
     size_t slow_count;
@@ -111,13 +112,13 @@ struct many_group {
 };
 
 /* A zeroed set is empty. */
-struct many_set {
+struct many_result_set {
     struct rp_arena arena;
     struct rp_table
         group_indices; /* Finds a group by path, parameters and value, until the set is sorted. */
     struct many_run *runs; /* owned; sorted by group and seed */
     size_t run_count, run_capacity;
-    struct many_group *groups; /* owned; sorted by path, parameters and value */
+    struct many_run_group *groups; /* owned; sorted by path, parameters and value */
     size_t group_count, group_capacity;
     struct report_remarks remarks; /* the remarks of all groups */
     size_t source_count;
@@ -134,7 +135,7 @@ struct many_query {
 };
 
 /* An open database of results. */
-struct many_source {
+struct many_results_database {
     struct sqlite3 *handle;
     const char *path; /* Names the source in errors, and must outlive the set. */
     bool is_traced;   /* The results were computed from traces. */
@@ -142,12 +143,14 @@ struct many_source {
 
 /* Adds the runs of one source to the set. A run that several sources hold counts once.
  * Errors: REPORT_ERR_READ, also for two different results of one run. */
-RP_MUST_USE int many_read(struct many_set *set, const struct many_source *source,
-                          const struct many_query *query, char note_out[REPORT_NOTE_BYTES]);
+RP_MUST_USE int many_read_database(struct many_result_set *set,
+                                   const struct many_results_database *source,
+                                   const struct many_query *query,
+                                   char note_out[REPORT_NOTE_BYTES]);
 /* Sorts the set after its last source, so that the order of the sources does not matter.
  * Errors: REPORT_ERR_READ if there is no run, or none has the window or parameter of the query. */
-RP_MUST_USE int many_arrange(struct many_set *set, const struct many_query *query,
-                             char note_out[REPORT_NOTE_BYTES]);
-void many_clear(struct many_set *set);
+RP_MUST_USE int many_sort_and_validate(struct many_result_set *set, const struct many_query *query,
+                                       char note_out[REPORT_NOTE_BYTES]);
+void many_clear(struct many_result_set *set);
 
 #endif

@@ -19,15 +19,15 @@ typedef void many_take_part(struct many_reader *reader, struct many_run *run, sq
 
 /* The state of reading one source. */
 struct many_reader {
-    struct many_set *set;
+    struct many_result_set *set;
     const struct many_query *query;
-    const struct many_source *source;
+    const struct many_results_database *source;
     size_t *runs;           /* owned; maps a run's id to its index in the set, or to SIZE_MAX */
     size_t run_id_end;      /* Every run id is below this. */
     struct rp_table files;  /* a record for each scenario file of each sweep */
     size_t first_group_end; /* 1 + the index of the first run's group, or 0 */
     size_t last_node, last_transfer; /* Each search starts near its previous match. */
-    struct many_group *group;        /* borrowed; receives the settings being read */
+    struct many_run_group *group;    /* borrowed; receives the settings being read */
     many_take_part *take_part;       /* receives the rows being read that refer to runs */
     struct many_run_lags current;
     int status; /* the first error; no query runs after it */
@@ -35,12 +35,13 @@ struct many_reader {
 };
 
 /* Returns the text as a printable single line in the set's arena. */
-const char *many_keep(struct many_set *set, const char *text);
+const char *many_copy_printable(struct many_result_set *set, const char *text);
 /* Sorts the runs by group, seed and source. */
-void many_sort_runs(struct many_set *set);
+void many_sort_runs(struct many_result_set *set);
 /* Stores the known values of a measure in a group's runs, and returns their number. */
-size_t many_collect(const struct many_set *set, const struct many_group *group,
-                    enum sim_measure measure, double *values_out);
+size_t many_collect_metric_values(const struct many_result_set *set,
+                                  const struct many_run_group *group, enum sim_measure measure,
+                                  double *values_out);
 
 /* Runs a query with `text` as its parameter, and calls `take` with each row. An error goes to reader->status. */
 void many_for_each_row(struct many_reader *reader, const char *sql, const char *text,
@@ -56,22 +57,24 @@ double many_column_number(sqlite3_stmt *row, int column, double otherwise);
 bool many_has_column(const struct many_reader *reader, const char *table, const char *column);
 
 /* Gives the group the settings of one run. `digest` is that of its scenario file, or NULL. */
-void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id,
-                        const char *digest);
+void many_read_settings(struct many_reader *reader, struct many_run_group *group,
+                        const char *run_id, const char *digest);
 /* Reads the tables that refer to the runs of the source. */
-void many_read_parts(struct many_reader *reader);
+void many_read_run_detail_tables(struct many_reader *reader);
 
 /* Finds the old group of the same scenario whose settings are most similar, or NULL if there is none.
  * Errors: REPORT_ERR_READ if several are equally similar. */
-RP_MUST_USE int many_find_partner(const struct many_set *old, const struct many_group *new,
-                                  const struct many_group **partner_out,
-                                  char note_out[REPORT_NOTE_BYTES]);
+RP_MUST_USE int many_find_baseline_group(const struct many_result_set *old,
+                                         const struct many_run_group *new,
+                                         const struct many_run_group **partner_out,
+                                         char note_out[REPORT_NOTE_BYTES]);
 /* Checks that at least one change could be measured. Errors: REPORT_ERR_READ, with the cause and a remedy. */
-RP_MUST_USE int many_check_overlap(const struct many_comparison *comparison,
-                                   const struct many_set *old, const struct many_set *new,
-                                   char note_out[REPORT_NOTE_BYTES]);
+RP_MUST_USE int many_check_comparable(const struct many_comparison *comparison,
+                                      const struct many_result_set *old,
+                                      const struct many_result_set *new,
+                                      char note_out[REPORT_NOTE_BYTES]);
 
 /* Calls a function of words.lua with `argument`, which it releases. The caller frees the result. */
-char *many_words(const char *function, json_t *argument);
+char *many_format_with_lua(const char *function, json_t *argument);
 
 #endif

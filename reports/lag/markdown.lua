@@ -30,7 +30,7 @@ local function inline(text, suffix)
 end
 
 --- Returns everything that precedes the tables.
-local function head(report)
+local function render_summary(report)
   local paragraphs, answer = {}, words.answer(report, report.totals)
   local function add(template, text)
     if text then table.insert(paragraphs, template:format(text)) end
@@ -65,7 +65,7 @@ local function choose_tables(report)
 end
 
 --- Renders the tables, and takes rows from the longest until all fit into `room` characters.
-local function fit(parts, room)
+local function trim_tables_to_fit(parts, room)
   local widths, sum = {}, 0
   local function render(index, row_count)
     local part = parts[index]
@@ -97,15 +97,15 @@ local function block(part, text)
   return (part.heading and grid.code(part.heading) .. "\n\n" or "") .. text
 end
 
-local function join(parts, room)
+local function render_trimmed_tables(parts, room)
   local blocks = {}
-  fit(parts, room)
+  trim_tables_to_fit(parts, room)
   for index, part in ipairs(parts) do blocks[index] = block(part, part.text) end
   return table.concat(blocks, "\n")
 end
 
 --- Returns the width of the tables without any of their rows.
-local function least_width(parts)
+local function empty_tables_length(parts)
   local width = 0
   for _, part in ipairs(parts) do
     width = width + grid.width(block(part, grid.markdown(part.grid, 0)))
@@ -114,7 +114,7 @@ local function least_width(parts)
 end
 
 --- Gives half of the room to the first tables of --by, which stay whole, and omits the others.
-local function join_first(parts, room)
+local function render_first_tables_only(parts, room)
   local others, blocks, used = {}, {}, 0
   for _, part in ipairs(parts) do
     if not part.heading then
@@ -127,7 +127,7 @@ local function join_first(parts, room)
   end
   local note = ("The first %d of %d tables; `replisim report` shows all.\n"):format(#blocks,
     #parts - #others)
-  if #others > 0 then table.insert(blocks, 1, join(others, room // 2)) end
+  if #others > 0 then table.insert(blocks, 1, render_trimmed_tables(others, room // 2)) end
   blocks[#blocks + 1] = note
   return table.concat(blocks, "\n")
 end
@@ -136,13 +136,13 @@ end
 ---@return string
 function markdown.render(source)
   local report = document.load(source)
-  local text, parts, command = head(report), choose_tables(report), worst_command(report)
+  local text, parts, command = render_summary(report), choose_tables(report), worst_command(report)
   local room = CHARACTERS_MAX - COMMAND_MAX - HEADINGS_MAX - grid.width(text)
-  if least_width(parts) <= CHARACTERS_MAX then
-    local comment = text .. join(parts, room) .. command
+  if empty_tables_length(parts) <= CHARACTERS_MAX then
+    local comment = text .. render_trimmed_tables(parts, room) .. command
     if grid.width(comment) <= CHARACTERS_MAX then return comment end
   end
-  return text .. join_first(parts, room) .. command
+  return text .. render_first_tables_only(parts, room) .. command
 end
 
 return markdown

@@ -30,7 +30,7 @@ local function add_histogram(lines, name, labels, node)
   end
 end
 
-local function gauge(value_of)
+local function make_gauge_writer(value_of)
   return function(lines, name, labels, node)
     local value = value_of(node)
     if value then lines[#lines + 1] = ("%s{%s} %s"):format(name, labels, number("%.9g", value)) end
@@ -41,13 +41,13 @@ local FAMILIES = {
   { name = "replisim_lag_seconds", type = "histogram", unit = "seconds", add = add_histogram,
     help = "From the commit of a file to its presence on a node." },
   { name = "replisim_copies_missing", type = "gauge", help = "Copies that never arrived.",
-    add = gauge(function(node) return node.missing end) },
+    add = make_gauge_writer(function(node) return node.missing end) },
   { name = "replisim_staleness_max_seconds", type = "gauge", unit = "seconds",
     help = "Greatest age of a committed file that the node lacked.",
-    add = gauge(function(node) return node.stalest end) },
+    add = make_gauge_writer(function(node) return node.stalest end) },
   { name = "replisim_ready_behind_seconds", type = "gauge", unit = "seconds",
     help = "How long the node was ready and over a second behind, in all runs.",
-    add = gauge(function(node) return node.runs > 0 and node.behind end) },
+    add = make_gauge_writer(function(node) return node.runs > 0 and node.behind end) },
 }
 
 ---@param source table the document of report.c

@@ -17,7 +17,7 @@ local function is_single_run(report)
   return report.totals.seeds == 1 and not report.comparison and not report.by
 end
 
-local function put_failures(page, scenarios)
+local function write_failures(page, scenarios)
   for _, failure in ipairs(words.failures(scenarios)) do
     page:paragraph("bad", failure.text)
     page:paragraph("soft", failure.reason)
@@ -25,7 +25,7 @@ local function put_failures(page, scenarios)
   end
 end
 
-local function put_worst_run(page, report, scenario, output)
+local function write_worst_run(page, report, scenario, output)
   if scenario.seeds == 0 then return end
   if scenario.seeds > 1 then
     page:put("<h2>The worst run: %s</h2>\n", words.worst_run(scenario))
@@ -60,9 +60,9 @@ local DETAILS = {
   { make = tables.slow_copies, about = "Of all runs." },
 }
 
-local function put_details(page, report, scenario, output)
+local function write_scenario_details(page, report, scenario, output)
   for _, note in ipairs(scenario.notes) do page:paragraph("soft", note) end
-  put_worst_run(page, report, scenario, output)
+  write_worst_run(page, report, scenario, output)
   page:put("<h2>How late copies were</h2>\n")
   gnuplot.put_figure(page, output, output.folder .. "/lags-" .. scenario.index,
     "Share of copies that had arrived within a given lag; the table below sums it up")
@@ -88,16 +88,16 @@ local function scenario_page(report, scenario, output)
   local page = html.page()
   page:put("<h1>%s</h1>\n", scenario.name)
   remarks.put_first(page, scenario.remarks)
-  put_failures(page, { scenario })
+  write_failures(page, { scenario })
   remarks.put_rest(page, scenario.remarks)
   page:paragraph(nil, words.answer(report, scenario))
-  put_details(page, report, scenario, output)
+  write_scenario_details(page, report, scenario, output)
   return page
 end
 
 local WORST_SCENARIOS_MAX = 5
 
-local function put_worst_scenarios(page, report)
+local function write_worst_scenarios(page, report)
   if #report.scenarios == 1 or #report.ranked == 0 then return end
   page:put("<section><ul>\n")
   for rank = 1, math.min(#report.ranked, WORST_SCENARIOS_MAX) do
@@ -112,7 +112,7 @@ local function put_worst_scenarios(page, report)
   page:put("</section>\n")
 end
 
-local function put_changes(page, report, output)
+local function write_comparison(page, report, output)
   page:put("<h2>What changed: %s</h2>\n", words.verdicts(report))
   page:put("<p>What differs: %s</p>\n", words.differences(report))
   page:put('<p class="soft">A run is compared with the run of the same seed before. A verdict \z
@@ -125,8 +125,8 @@ local function put_changes(page, report, output)
   page:paragraph("soft", words.unmatched(report.comparison))
 end
 
-local function put_overview(page, report, output)
-  if report.comparison then put_changes(page, report, output) end
+local function write_overview(page, report, output)
+  if report.comparison then write_comparison(page, report, output) end
   if report.is_side_by_side then
     page:put("<h2>Side by side</h2>\n")
     grid.put(page, tables.side_by_side(report))
@@ -150,16 +150,16 @@ local function index_page(report, output)
   end
   remarks.put_first(page, report.remarks)
   page:paragraph("warn", words.unfinished(report))
-  put_failures(page, report.scenarios)
+  write_failures(page, report.scenarios)
   page:paragraph(#report.exceeded > 0 and "bad" or nil, words.limits(report))
   if #report.exceeded > 0 then grid.put(page, tables.exceeded_limits(report)) end
   remarks.put_rest(page, report.remarks)
   page:paragraph("answer", words.answer(report, report.totals))
-  put_worst_scenarios(page, report)
+  write_worst_scenarios(page, report)
   if is_single_run(report) then
-    put_details(page, report, report.scenarios[1], output)
+    write_scenario_details(page, report, report.scenarios[1], output)
   else
-    put_overview(page, report, output)
+    write_overview(page, report, output)
   end
   return page
 end
@@ -170,15 +170,15 @@ end
 ---@return string?
 function pages.write(source, output)
   local report, template = document.load(source), output.template()
-  local function write(name, page, subject)
+  local function write_page(name, page, subject)
     output.write(name, page:document(template, "Replication lag: " .. subject))
   end
   local script = plots.script(report, output)
   local warning = script:run()
-  write("index.html", index_page(report, output),
+  write_page("index.html", index_page(report, output),
     is_single_run(report) and report.scenarios[1].name or "many runs")
   for _, scenario in ipairs(report.scenarios) do
-    write(scenario.page, scenario_page(report, scenario, output), scenario.name)
+    write_page(scenario.page, scenario_page(report, scenario, output), scenario.name)
   end
   output.write("report.csv", csv.text(report))
   for _, name in ipairs(script.files) do output.remove(name) end -- The pages contain them.

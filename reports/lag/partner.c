@@ -7,28 +7,28 @@
 
 /* ---- Partners ---------------------------------------------------------------------------------- */
 
-static const char *file_of(const char *path)
+static const char *base_name_of(const char *path)
 {
     const char *slash = strrchr(path, '/');
     return slash != NULL ? slash + 1 : path;
 }
 
 /* Compares scenario and file name, ignoring folders. Traces have no scenario file, so only their name counts. */
-static bool is_same_scenario(const struct many_group *left, const struct many_group *right)
+static bool is_same_scenario(const struct many_run_group *left, const struct many_run_group *right)
 {
     if (left->is_traced || right->is_traced) {
         return strcmp(left->scenario, right->scenario) == 0;
     }
     return strcmp(left->scenario, right->scenario) == 0 &&
-           strcmp(file_of(left->path), file_of(right->path)) == 0;
+           strcmp(base_name_of(left->path), base_name_of(right->path)) == 0;
 }
 
 /* Returns 0 for equal settings and paths. A changed version or scenario text is ignored, since it affects all
  * candidates alike. */
-static size_t distance(const struct many_group *old, const struct many_group *new)
+static size_t settings_distance(const struct many_run_group *old, const struct many_run_group *new)
 {
-    struct many_difference list[MANY_DIFFERENCES_MAX];
-    size_t count = many_differences(old, new, list);
+    struct many_setting_difference list[MANY_DIFFERENCES_MAX];
+    size_t count = many_list_changed_settings(old, new, list);
     size_t sum = strcmp(old->path, new->path) != 0;
     for (size_t i = 0; i < count; i++) {
         bool is_setting = list[i].kind != MANY_FILE && strcmp(list[i].name, "replisim") != 0;
@@ -37,18 +37,19 @@ static size_t distance(const struct many_group *old, const struct many_group *ne
     return sum;
 }
 
-int many_find_partner(const struct many_set *old, const struct many_group *new,
-                      const struct many_group **partner_out, char note_out[REPORT_NOTE_BYTES])
+int many_find_baseline_group(const struct many_result_set *old, const struct many_run_group *new,
+                             const struct many_run_group **partner_out,
+                             char note_out[REPORT_NOTE_BYTES])
 {
-    const struct many_group *best = NULL, *rival = NULL;
+    const struct many_run_group *best = NULL, *rival = NULL;
     size_t least = 0;
     for (size_t i = 0; i < old->group_count; i++) {
-        const struct many_group *group = &old->groups[i];
+        const struct many_run_group *group = &old->groups[i];
         bool is_only = old->group_count == 1 && (group->is_traced || new->is_traced);
         if (!is_only && !is_same_scenario(group, new)) {
             continue;
         }
-        size_t here = distance(group, new);
+        size_t here = settings_distance(group, new);
         if (best == NULL || here <= least) {
             rival = best != NULL && here == least ? best : NULL;
             best = group;
@@ -69,8 +70,8 @@ int many_find_partner(const struct many_set *old, const struct many_group *new,
 
 /* ---- No overlap -------------------------------------------------------------------------------- */
 
-static bool has_common_seed(const struct many_set *old, const struct many_set *new,
-                            const struct many_change *change)
+static bool has_common_seed(const struct many_result_set *old, const struct many_result_set *new,
+                            const struct many_metric_change *change)
 {
     size_t old_end = change->old->first_run + change->old->run_count;
     size_t new_end = change->new->first_run + change->new->run_count;
@@ -86,8 +87,8 @@ static bool has_common_seed(const struct many_set *old, const struct many_set *n
 }
 
 /* Formats the group's range of random seeds, such as "1..50". */
-static void seeds_text(const struct many_set *set, const struct many_group *group,
-                       char text_out[48])
+static void format_seed_range(const struct many_result_set *set, const struct many_run_group *group,
+                              char text_out[48])
 {
     const struct many_run *runs = &set->runs[group->first_run];
     unsigned long long first = 0, last = 0;
@@ -98,12 +99,14 @@ static void seeds_text(const struct many_set *set, const struct many_group *grou
     snprintf(text_out, 48, first == last ? "%llu" : "%llu..%llu", first, last);
 }
 
-static int refuse_seeds(const struct many_change *change, const struct many_set *old,
-                        const struct many_set *new, char note_out[REPORT_NOTE_BYTES])
+static int report_no_common_seeds(const struct many_metric_change *change,
+                                  const struct many_result_set *old,
+                                  const struct many_result_set *new,
+                                  char note_out[REPORT_NOTE_BYTES])
 {
     char before[48], now[48];
-    seeds_text(old, change->old, before);
-    seeds_text(new, change->new, now);
+    format_seed_range(old, change->old, before);
+    format_seed_range(new, change->new, now);
     snprintf(note_out, REPORT_NOTE_BYTES,
              "the two sides have no seed in common: %s here, and %s behind --against; sweep with "
              "--seeds %s, which tells far more, or compare them as they are by --unpaired",
@@ -111,8 +114,9 @@ static int refuse_seeds(const struct many_change *change, const struct many_set 
     return REPORT_ERR_READ;
 }
 
-int many_check_overlap(const struct many_comparison *comparison, const struct many_set *old,
-                       const struct many_set *new, char note_out[REPORT_NOTE_BYTES])
+int many_check_comparable(const struct many_comparison *comparison,
+                          const struct many_result_set *old, const struct many_result_set *new,
+                          char note_out[REPORT_NOTE_BYTES])
 {
     bool shares_seed = false;
     for (size_t i = 0; i < comparison->count; i++) {
@@ -122,7 +126,7 @@ int many_check_overlap(const struct many_comparison *comparison, const struct ma
         shares_seed = shares_seed || has_common_seed(old, new, &comparison->changes[i]);
     }
     if (comparison->count > 0 && !shares_seed) {
-        return refuse_seeds(&comparison->changes[0], old, new, note_out);
+        return report_no_common_seeds(&comparison->changes[0], old, new, note_out);
     }
     if (comparison->count > 0) {
         snprintf(note_out, REPORT_NOTE_BYTES,

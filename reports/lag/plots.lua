@@ -4,7 +4,7 @@ local gnuplot = require "reports.run.gnuplot"
 
 local plots = {}
 
-local function add_lags(script, scenario)
+local function add_lag_plot(script, scenario)
   local band = scenario.band
   script:line("$lags << EOD")
   for _, point in ipairs(band) do script:line("%.6g %.5g %.5g %.5g", table.unpack(point)) end
@@ -25,7 +25,7 @@ local function clip(factor)
 end
 
 --- Draws only the changes that are factors, since a difference would need another axis.
-local function add_changes(script, report)
+local function add_change_plot(script, report)
   local drawn, widest = {}, 1.25
   local changes = document.changes(report, { "slower", "faster", "same", "cannot tell" })
   for _, change in ipairs(changes) do
@@ -62,9 +62,9 @@ end
 function plots.script(report, output)
   local script = gnuplot.script(output)
   for _, scenario in ipairs(report.scenarios) do
-    if scenario.band then add_lags(script, scenario) end
+    if scenario.band then add_lag_plot(script, scenario) end
   end
-  add_changes(script, report)
+  add_change_plot(script, report)
   return script
 end
 

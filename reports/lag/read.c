@@ -44,7 +44,7 @@ const char *many_column_text(sqlite3_stmt *row, int column)
 
 const char *many_column_copy(struct many_reader *reader, sqlite3_stmt *row, int column)
 {
-    return many_keep(reader->set, many_column_text(row, column));
+    return many_copy_printable(reader->set, many_column_text(row, column));
 }
 
 const char *many_column_copy_or_null(struct many_reader *reader, sqlite3_stmt *row, int column)
@@ -91,50 +91,53 @@ bool many_has_column(const struct many_reader *reader, const char *table, const 
     " FROM sweep, json_each(sweep.scenarios) WHERE sweep.id IN (SELECT sweep FROM run)"
 
 /* A record of the tables `files` and `group_indices`. */
-struct entry {
+struct group_lookup_entry {
     struct rp_view key;
     size_t group_end;   /* 1 + the index of the group, or 0 */
     const char *digest; /* the digest of a file, or NULL */
 };
 
 /* Finds or adds the table entry for `key`, and frees `key`. */
-static struct entry *find_entry(struct many_set *set, struct rp_table *table, char *key)
+static struct group_lookup_entry *find_entry(struct many_result_set *set, struct rp_table *table,
+                                             char *key)
 {
-    struct entry *entry = sim_arena_record(&set->arena, table, rp_view_text(key), sizeof *entry);
+    struct group_lookup_entry *entry =
+        sim_arena_record(&set->arena, table, rp_view_text(key), sizeof *entry);
     free(key);
     return entry;
 }
 
 /* Returns the entry of the scenario file in a row whose column 1 is the sweep. */
-static struct entry *find_file(struct many_reader *reader, sqlite3_stmt *row, int path_column)
+static struct group_lookup_entry *find_scenario_file_entry(struct many_reader *reader,
+                                                           sqlite3_stmt *row, int path_column)
 {
     return find_entry(
         reader->set, &reader->files,
         sim_format("%lld %s", sqlite3_column_int64(row, 1), many_column_text(row, path_column)));
 }
 
-static void take_digest(struct many_reader *reader, sqlite3_stmt *row)
+static void read_digest_row(struct many_reader *reader, sqlite3_stmt *row)
 {
-    find_file(reader, row, 0)->digest = many_column_copy_or_null(reader, row, 2);
+    find_scenario_file_entry(reader, row, 0)->digest = many_column_copy_or_null(reader, row, 2);
 }
 
-static void take_group(struct many_reader *reader, sqlite3_stmt *row)
+static void read_group_row(struct many_reader *reader, sqlite3_stmt *row)
 {
-    struct many_set *set = reader->set;
-    struct entry *file = find_file(reader, row, 0);
-    struct many_group group = {.path = many_column_copy(reader, row, 0),
-                               .scenario = many_column_copy(reader, row, 2),
-                               .params = many_column_copy(reader, row, 3),
-                               .value = many_column_copy_or_null(reader, row, 4),
-                               .program = many_column_copy(reader, row, 5),
-                               .commit_time = many_column_copy_or_null(reader, row, 6)};
+    struct many_result_set *set = reader->set;
+    struct group_lookup_entry *file = find_scenario_file_entry(reader, row, 0);
+    struct many_run_group group = {.path = many_column_copy(reader, row, 0),
+                                   .scenario = many_column_copy(reader, row, 2),
+                                   .params = many_column_copy(reader, row, 3),
+                                   .value = many_column_copy_or_null(reader, row, 4),
+                                   .program = many_column_copy(reader, row, 5),
+                                   .commit_time = many_column_copy_or_null(reader, row, 6)};
     many_read_settings(reader, &group, many_column_text(row, 7), file->digest);
     /* The label of a sweep takes precedence. */
     if (group.value == NULL && reader->query->by != NULL) {
         group.value = many_setting(&group, reader->query->by);
     }
     /* Path, parameters and value contain no newline, so newlines separate them in the key. */
-    struct entry *known = find_entry(
+    struct group_lookup_entry *known = find_entry(
         set, &set->group_indices,
         group.value != NULL ? sim_format("%s\n%s\n%s", group.path, group.params, group.value)
                             : sim_format("%s\n%s", group.path, group.params));
@@ -166,7 +169,7 @@ static void take_group(struct many_reader *reader, sqlite3_stmt *row)
     " FROM document WHERE document.run = run.id) END"
 
 /* A missing copy is infinitely late, even where older results ignored it in their quantiles. */
-static double read_lag(sqlite3_stmt *row, int column, double share)
+static double read_lag_quantile(sqlite3_stmt *row, int column, double share)
 {
     double count = many_column_number(row, 8, 0), missing = many_column_number(row, 9, 0);
     if (missing > 0 && ceil(share * count) > count - missing) {
@@ -175,7 +178,7 @@ static double read_lag(sqlite3_stmt *row, int column, double share)
     return count == 0 ? NAN : many_column_number(row, column, missing > 0 ? INFINITY : NAN);
 }
 
-static void read_values(sqlite3_stmt *row, struct many_run *run, bool is_whole_run)
+static void read_run_metrics(sqlite3_stmt *row, struct many_run *run, bool is_whole_run)
 {
     static const double shares[MANY_QUANTILES] = {0.5, 0.9, 0.99, 1};
     for (int i = 0; i < SIM_MEASURE_COUNT; i++) {
@@ -184,7 +187,7 @@ static void read_values(sqlite3_stmt *row, struct many_run *run, bool is_whole_r
     run->values[SIM_MEASURE_LOST] = many_column_number(row, 16, NAN);
     if (is_whole_run) {
         for (int i = 0; i < MANY_QUANTILES; i++) {
-            run->values[i] = read_lag(row, 10 + i, shares[i]);
+            run->values[i] = read_lag_quantile(row, 10 + i, shares[i]);
         }
         run->values[SIM_MEASURE_BYTES] = many_column_number(row, 7, NAN);
         run->values[SIM_MEASURE_MISSING] = many_column_number(row, 9, NAN);
@@ -192,14 +195,14 @@ static void read_values(sqlite3_stmt *row, struct many_run *run, bool is_whole_r
     }
 }
 
-static void take_run(struct many_reader *reader, sqlite3_stmt *row)
+static void read_run_row(struct many_reader *reader, sqlite3_stmt *row)
 {
-    struct many_set *set = reader->set;
-    const size_t group_end = find_file(reader, row, 2)->group_end;
+    struct many_result_set *set = reader->set;
+    const size_t group_end = find_scenario_file_entry(reader, row, 2)->group_end;
     if (group_end == 0) {
         return; /* The run's sweep is missing from a damaged file. */
     }
-    struct many_group *group = &set->groups[group_end - 1];
+    struct many_run_group *group = &set->groups[group_end - 1];
     uint64_t seed = strtoull(many_column_text(row, 3), NULL, 10);
     if (sqlite3_column_int(row, 14) == 0) {
         if (group->unmeasured++ == 0 || seed < group->unmeasured_seed) {
@@ -220,14 +223,14 @@ static void take_run(struct many_reader *reader, sqlite3_stmt *row)
                              .repeat = many_column_copy_or_null(reader, row, 5),
                              .loss = many_column_copy_or_null(reader, row, 17)};
     snprintf(run->fingerprint, sizeof run->fingerprint, "%s", many_column_text(row, 4));
-    read_values(row, run, reader->query->window == NULL);
+    read_run_metrics(row, run, reader->query->window == NULL);
     run->number = group->number_end++;
 }
 
 /* Sorts the runs, and drops those that an earlier source had. */
-static void sort_runs(struct many_reader *reader)
+static void sort_and_deduplicate_runs(struct many_reader *reader)
 {
-    struct many_set *set = reader->set;
+    struct many_result_set *set = reader->set;
     size_t kept = 0;
     many_sort_runs(set);
     for (size_t i = 0; i < set->run_count; i++) {
@@ -252,7 +255,7 @@ static void sort_runs(struct many_reader *reader)
 /* Maps the ids of this source to runs of the set. */
 static void index_runs(struct many_reader *reader)
 {
-    const struct many_set *set = reader->set;
+    const struct many_result_set *set = reader->set;
     int64_t highest = 0;
     for (size_t i = 0; i < set->run_count; i++) {
         bool is_here = set->runs[i].source == set->source_count;
@@ -279,13 +282,13 @@ static void index_runs(struct many_reader *reader)
 
 /* ---- Sources ----------------------------------------------------------------------------------- */
 
-static void take_unfinished(struct many_reader *reader, sqlite3_stmt *row)
+static void read_sweep_complete_row(struct many_reader *reader, sqlite3_stmt *row)
 {
     reader->set->is_unfinished = reader->set->is_unfinished || sqlite3_column_int(row, 0) == 0;
 }
 
 /* Appends "name, " unless the list has the name already or is full. */
-static void add_name(char names[256], const char *name)
+static void append_unique_name(char names[256], const char *name)
 {
     char item[64];
     size_t used = strlen(names);
@@ -297,31 +300,31 @@ static void add_name(char names[256], const char *name)
     }
 }
 
-static void take_window(struct many_reader *reader, sqlite3_stmt *row)
+static void read_window_name_row(struct many_reader *reader, sqlite3_stmt *row)
 {
-    add_name(reader->set->windows, many_column_text(row, 0));
+    append_unique_name(reader->set->windows, many_column_text(row, 0));
 }
 
-static void take_note(struct many_reader *reader, sqlite3_stmt *row)
+static void read_trace_note_row(struct many_reader *reader, sqlite3_stmt *row)
 {
-    struct many_group *group = reader->group;
+    struct many_run_group *group = reader->group;
     *SIM_APPEND_IN(sim_libc_alloc(), group->notes, group->note_count, group->note_capacity) =
         many_column_copy(reader, row, 0);
 }
 
-static void take_clocks(struct many_reader *reader, sqlite3_stmt *row)
+static void read_clock_skew_row(struct many_reader *reader, sqlite3_stmt *row)
 {
-    struct many_group *group = reader->group;
+    struct many_run_group *group = reader->group;
     if (sqlite3_column_type(row, 0) != SQLITE_NULL) {
-        char *note = many_words("clocks_agree", json_real(sqlite3_column_double(row, 0)));
+        char *note = many_format_with_lua("clocks_agree", json_real(sqlite3_column_double(row, 0)));
         *SIM_APPEND_IN(sim_libc_alloc(), group->notes, group->note_count, group->note_capacity) =
-            many_keep(reader->set, note);
+            many_copy_printable(reader->set, note);
         free(note);
     }
 }
 
 /* All runs of a source of traces form one group. A note that several runs share is kept once. */
-static void read_notes(struct many_reader *reader)
+static void read_trace_notes(struct many_reader *reader)
 {
     if (!reader->source->is_traced || reader->first_group_end == 0) {
         return;
@@ -331,29 +334,29 @@ static void read_notes(struct many_reader *reader)
     many_for_each_row(reader,
                       "SELECT value FROM document, json_each(result, '$.notes') GROUP BY value"
                       " ORDER BY min(run), min(key)",
-                      NULL, take_note);
+                      NULL, read_trace_note_row);
     many_for_each_row(reader, "SELECT max(json_extract(result, '$.clocks_within_s')) FROM document",
-                      NULL, take_clocks);
+                      NULL, read_clock_skew_row);
 }
 
 /* Collects the valid names for --window and --by. */
-static void read_names(struct many_reader *reader)
+static void collect_valid_option_values(struct many_reader *reader)
 {
     if (reader->query->window != NULL && many_has_column(reader, "stretch", "run")) {
-        many_for_each_row(reader, "SELECT DISTINCT name FROM stretch", NULL, take_window);
+        many_for_each_row(reader, "SELECT DISTINCT name FROM stretch", NULL, read_window_name_row);
     }
     for (size_t i = 0; reader->query->by != NULL && i < reader->set->group_count; i++) {
-        const struct many_group *group = &reader->set->groups[i];
+        const struct many_run_group *group = &reader->set->groups[i];
         for (size_t k = 0; k < group->setting_count; k++) {
             if (group->settings[k].kind != MANY_FILE) {
-                add_name(reader->set->params, group->settings[k].name);
+                append_unique_name(reader->set->params, group->settings[k].name);
             }
         }
     }
 }
 
-int many_read(struct many_set *set, const struct many_source *source,
-              const struct many_query *query, char note_out[REPORT_NOTE_BYTES])
+int many_read_database(struct many_result_set *set, const struct many_results_database *source,
+                       const struct many_query *query, char note_out[REPORT_NOTE_BYTES])
 {
     struct many_reader reader = {.set = set, .query = query, .source = source, .note = note_out};
     note_out[0] = '\0';
@@ -366,18 +369,18 @@ int many_read(struct many_set *set, const struct many_source *source,
     (void)sqlite3_exec(source->handle, "BEGIN", NULL, NULL, NULL); /* A running sweep may write. */
     const bool has_label = many_has_column(&reader, "sweep", "label");
     const bool has_lost = many_has_column(&reader, "run", "lost_files");
-    many_for_each_row(&reader, DIGESTS, NULL, take_digest);
+    many_for_each_row(&reader, DIGESTS, NULL, read_digest_row);
     many_for_each_row(
         &reader, has_label ? GROUPS("sweep.label", "sweep.commit_time") : GROUPS("NULL", "NULL"),
-        query->by, take_group);
-    many_for_each_row(&reader, has_lost ? RUNS(LOSS) : RUNS("NULL, NULL"), NULL, take_run);
-    sort_runs(&reader);
+        query->by, read_group_row);
+    many_for_each_row(&reader, has_lost ? RUNS(LOSS) : RUNS("NULL, NULL"), NULL, read_run_row);
+    sort_and_deduplicate_runs(&reader);
     index_runs(&reader);
-    many_read_parts(&reader);
-    read_names(&reader);
-    read_notes(&reader);
+    many_read_run_detail_tables(&reader);
+    collect_valid_option_values(&reader);
+    read_trace_notes(&reader);
     many_for_each_row(&reader, "SELECT complete FROM sweep ORDER BY id DESC LIMIT 1", NULL,
-                      take_unfinished);
+                      read_sweep_complete_row);
     (void)sqlite3_exec(source->handle, "COMMIT", NULL, NULL, NULL);
     rp_table_clear(&reader.files);
     free(reader.runs);

@@ -7,7 +7,7 @@
 #include "reports/lag/many_internal.h"
 
 /* Skips a row whose run, in column 0, is not in the set or was in an earlier source. */
-static void dispatch(struct many_reader *reader, sqlite3_stmt *row)
+static void dispatch_row_to_its_run(struct many_reader *reader, sqlite3_stmt *row)
 {
     int64_t id = sqlite3_column_int64(row, 0);
     if (id >= 0 && (uint64_t)id < reader->run_id_end && reader->runs[id] != SIZE_MAX) {
@@ -16,14 +16,14 @@ static void dispatch(struct many_reader *reader, sqlite3_stmt *row)
 }
 
 /* Like many_for_each_row, for a query whose first column is a run. */
-static void for_each_part(struct many_reader *reader, const char *sql, const char *text,
-                          many_take_part *take)
+static void for_each_row_by_run(struct many_reader *reader, const char *sql, const char *text,
+                                many_take_part *take)
 {
     reader->take_part = take;
-    many_for_each_row(reader, sql, text, dispatch);
+    many_for_each_row(reader, sql, text, dispatch_row_to_its_run);
 }
 
-static uint64_t column_count(sqlite3_stmt *row, int column)
+static uint64_t column_as_count(sqlite3_stmt *row, int column)
 {
     int64_t count = sqlite3_column_int64(row, column);
     return count > 0 ? (uint64_t)count : 0;
@@ -31,10 +31,10 @@ static uint64_t column_count(sqlite3_stmt *row, int column)
 
 /* Returns the node in column 1, and adds it if it is new. Nodes come in the same order in each run, so the search
  * starts after the previous match. */
-static struct many_node *find_node(struct many_reader *reader, const struct many_run *run,
-                                   sqlite3_stmt *row)
+static struct many_node_totals *find_or_add_node(struct many_reader *reader,
+                                                 const struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_group *group = &reader->set->groups[run->group];
+    struct many_run_group *group = &reader->set->groups[run->group];
     const char *name = many_column_text(row, 1);
     for (size_t i = 0; i < group->node_count; i++) {
         size_t at = (reader->last_node + 1 + i) % group->node_count;
@@ -44,17 +44,17 @@ static struct many_node *find_node(struct many_reader *reader, const struct many
         }
     }
     reader->last_node = group->node_count;
-    struct many_node *node =
+    struct many_node_totals *node =
         SIM_APPEND_IN(sim_libc_alloc(), group->nodes, group->node_count, group->node_capacity);
-    *node = (struct many_node){.name = sim_arena_text(&reader->set->arena, name),
-                               .max_s = NAN,
-                               .stalest_s = NAN,
-                               .ready_stalest_s = NAN};
+    *node = (struct many_node_totals){.name = sim_arena_text(&reader->set->arena, name),
+                                      .max_s = NAN,
+                                      .stalest_s = NAN,
+                                      .ready_stalest_s = NAN};
     return node;
 }
 
 /* Returns the greater of two values, either of which may be unknown. */
-static double greatest(double left, double right)
+static double max_ignoring_nan(double left, double right)
 {
     return isnan(left) || right > left ? right : left;
 }
@@ -62,7 +62,7 @@ static double greatest(double left, double right)
 /* ---- Lags -------------------------------------------------------------------------------------- */
 
 /* Returns a quantile of the histogram and of `missing` infinitely late copies. */
-static double quantile(const uint64_t *lags, uint64_t missing, double share)
+static double histogram_quantile_s(const uint64_t *lags, uint64_t missing, double share)
 {
     uint64_t count = missing, seen = 0;
     for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
@@ -79,11 +79,11 @@ static double quantile(const uint64_t *lags, uint64_t missing, double share)
 }
 
 /* The table `run` covers the whole run, so the metrics of a time window are computed from the window's histograms. */
-static void measure_window(struct many_run_lags *current)
+static void compute_window_lag_metrics(struct many_run_lags *current)
 {
     static const double shares[MANY_QUANTILES - 1] = {0.5, 0.9, 0.99};
     for (int i = 0; i < MANY_QUANTILES - 1; i++) {
-        current->run->values[i] = quantile(current->lags, current->missing, shares[i]);
+        current->run->values[i] = histogram_quantile_s(current->lags, current->missing, shares[i]);
     }
     current->run->values[SIM_MEASURE_LAG_MAX] = current->missing > 0 ? INFINITY : current->max_s;
     current->run->values[SIM_MEASURE_MISSING] = (double)current->missing;
@@ -91,20 +91,20 @@ static void measure_window(struct many_run_lags *current)
 }
 
 /* Adds the lags of the current run to its group. */
-static void end_run(struct many_reader *reader)
+static void add_run_lags_to_group(struct many_reader *reader)
 {
     struct many_run_lags *current = &reader->current;
     if (current->run == NULL) {
         return;
     }
-    struct many_group *group = &reader->set->groups[current->run->group];
+    struct many_run_group *group = &reader->set->groups[current->run->group];
     if (reader->query->window != NULL) {
-        measure_window(current);
+        compute_window_lag_metrics(current);
     }
     for (size_t i = 0; i < SIM_LAG_MERGED_BUCKET_COUNT; i++) {
         if (current->lags[i] > 0) {
             *SIM_APPEND_IN(sim_libc_alloc(), group->bins, group->bin_count, group->bin_capacity) =
-                (struct many_bin){current->run->number, (uint16_t)i, current->lags[i]};
+                (struct many_histogram_bin){current->run->number, (uint16_t)i, current->lags[i]};
         }
     }
     current->run->is_distributed = true;
@@ -112,7 +112,7 @@ static void end_run(struct many_reader *reader)
 }
 
 /* Parses "[[bound, count], ...]", and stops at anything else. */
-static void add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
+static void parse_and_add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
 {
     const char *at = strchr(text, '[');
     for (at = at != NULL ? strchr(at + 1, '[') : NULL; at != NULL; at = strchr(at, '[')) {
@@ -132,52 +132,55 @@ static void add_buckets(const char *text, uint64_t *lags, uint64_t *node_lags)
 }
 
 /* The columns are run, node, kind, the six copy outcomes (enum sim_lag_end), max and buckets. */
-static void take_part(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
+static void read_lag_histogram_row(struct many_reader *reader, struct many_run *run,
+                                   sqlite3_stmt *row)
 {
     struct many_run_lags *current = &reader->current;
     if (run != current->run) {
-        end_run(reader);
+        add_run_lags_to_group(reader);
     }
     current->run = run;
-    struct many_group *group = &reader->set->groups[run->group];
+    struct many_run_group *group = &reader->set->groups[run->group];
     if (strcmp(many_column_text(row, 2), "refill") == 0) {
-        add_buckets(many_column_text(row, 10), group->refills, NULL);
-        group->refill_missing += column_count(row, 3 + SIM_LAG_MISSING);
+        parse_and_add_buckets(many_column_text(row, 10), group->refills, NULL);
+        group->refill_missing += column_as_count(row, 3 + SIM_LAG_MISSING);
         return;
     }
-    struct many_node *node = find_node(reader, run, row);
+    struct many_node_totals *node = find_or_add_node(reader, run, row);
     if (node->lags == NULL) {
         node->lags = sim_arena_allocate(&reader->set->arena,
                                         SIM_LAG_MERGED_BUCKET_COUNT * sizeof *node->lags);
     }
     for (int i = 0; i < SIM_LAG_END_COUNT; i++) {
-        node->ends[i] += column_count(row, 3 + i);
-        current->copies += column_count(row, 3 + i);
+        node->ends[i] += column_as_count(row, 3 + i);
+        current->copies += column_as_count(row, 3 + i);
     }
-    current->missing += column_count(row, 3 + SIM_LAG_MISSING);
+    current->missing += column_as_count(row, 3 + SIM_LAG_MISSING);
     double max_s = many_column_number(row, 9, NAN);
-    current->max_s = greatest(current->max_s, max_s);
-    node->max_s =
-        greatest(node->max_s, column_count(row, 3 + SIM_LAG_MISSING) > 0 ? INFINITY : max_s);
-    add_buckets(many_column_text(row, 10), current->lags, node->lags);
+    current->max_s = max_ignoring_nan(current->max_s, max_s);
+    node->max_s = max_ignoring_nan(
+        node->max_s, column_as_count(row, 3 + SIM_LAG_MISSING) > 0 ? INFINITY : max_s);
+    parse_and_add_buckets(many_column_text(row, 10), current->lags, node->lags);
 }
 
 /* Older versions of replisim recorded only run, node, count, unbounded and max. */
-static void take_older_lag(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
+static void read_legacy_lag_row(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_node *node = find_node(reader, run, row);
-    uint64_t missing = column_count(row, 3), count = column_count(row, 2);
+    struct many_node_totals *node = find_or_add_node(reader, run, row);
+    uint64_t missing = column_as_count(row, 3), count = column_as_count(row, 2);
     node->ends[SIM_LAG_MISSING] += missing;
     node->ends[SIM_LAG_ARRIVED] += count > missing ? count - missing : 0;
-    node->max_s = greatest(node->max_s, missing > 0 ? INFINITY : many_column_number(row, 4, NAN));
+    node->max_s =
+        max_ignoring_nan(node->max_s, missing > 0 ? INFINITY : many_column_number(row, 4, NAN));
 }
 
 /* ---- Presence, stages, transfers --------------------------------------------------------------- */
 
 /* The columns are run, node, down, not ready, behind, stalest, and stalest while ready. */
-static void take_presence(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
+static void read_node_presence_row(struct many_reader *reader, struct many_run *run,
+                                   sqlite3_stmt *row)
 {
-    struct many_node *node = find_node(reader, run, row);
+    struct many_node_totals *node = find_or_add_node(reader, run, row);
     double behind_s = many_column_number(row, 4, 0), stalest_s = many_column_number(row, 5, NAN);
     double ready_s = many_column_number(row, 6, NAN);
     double fresh_s = reader->query->fresh_s;
@@ -187,30 +190,31 @@ static void take_presence(struct many_reader *reader, struct many_run *run, sqli
     node->down_s += many_column_number(row, 2, 0);
     node->not_ready_s += many_column_number(row, 3, 0);
     node->behind_s += behind_s;
-    node->ready_stalest_s = greatest(node->ready_stalest_s, ready_s);
-    node->stalest_s = greatest(node->stalest_s, stalest_s);
+    node->ready_stalest_s = max_ignoring_nan(node->ready_stalest_s, ready_s);
+    node->stalest_s = max_ignoring_nan(node->stalest_s, stalest_s);
     if (reader->query->window == NULL) {
         double *values = run->values;
-        values[SIM_MEASURE_STALE_MAX] = greatest(values[SIM_MEASURE_STALE_MAX], stalest_s);
+        values[SIM_MEASURE_STALE_MAX] = max_ignoring_nan(values[SIM_MEASURE_STALE_MAX], stalest_s);
         values[SIM_MEASURE_BEHIND] =
             (isnan(values[SIM_MEASURE_BEHIND]) ? 0 : values[SIM_MEASURE_BEHIND]) + behind_s;
     }
 }
 
 /* The columns are run, node, stage and seconds. */
-static void take_stage(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
+static void read_lag_stage_row(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
     const char *key = many_column_text(row, 2);
     for (int stage = 0; stage < SIM_LAG_STAGE_COUNT; stage++) {
         if (strcmp(sim_lag_stages[stage].key, key) == 0) {
-            find_node(reader, run, row)->stages_s[stage] += many_column_number(row, 3, 0);
+            find_or_add_node(reader, run, row)->stages_s[stage] += many_column_number(row, 3, 0);
             return;
         }
     }
 }
 
-static struct many_transfer *find_transfer(struct many_reader *reader, struct many_group *group,
-                                           const char *server, const char *puller)
+static struct many_transfer_totals *find_or_add_transfer(struct many_reader *reader,
+                                                         struct many_run_group *group,
+                                                         const char *server, const char *puller)
 {
     for (size_t i = 0; i < group->transfer_count; i++) {
         size_t at = (reader->last_transfer + 1 + i) % group->transfer_count;
@@ -221,32 +225,33 @@ static struct many_transfer *find_transfer(struct many_reader *reader, struct ma
         }
     }
     reader->last_transfer = group->transfer_count;
-    struct many_transfer *pair = SIM_APPEND_IN(sim_libc_alloc(), group->transfers,
-                                               group->transfer_count, group->transfer_capacity);
-    *pair = (struct many_transfer){.server = sim_arena_text(&reader->set->arena, server),
-                                   .puller = sim_arena_text(&reader->set->arena, puller)};
+    struct many_transfer_totals *pair = SIM_APPEND_IN(
+        sim_libc_alloc(), group->transfers, group->transfer_count, group->transfer_capacity);
+    *pair = (struct many_transfer_totals){.server = sim_arena_text(&reader->set->arena, server),
+                                          .puller = sim_arena_text(&reader->set->arena, puller)};
     return pair;
 }
 
 /* The columns are run, server, puller, files, bytes, wasted bytes, refused, broken and retries. */
-static void take_transfer(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
+static void read_transfer_row(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_transfer *pair = find_transfer(reader, &reader->set->groups[run->group],
-                                               many_column_text(row, 1), many_column_text(row, 2));
-    pair->files += column_count(row, 3);
-    pair->bytes += column_count(row, 4);
-    pair->wasted_bytes += column_count(row, 5);
-    pair->refused += column_count(row, 6);
-    pair->broken += column_count(row, 7);
-    pair->retries += column_count(row, 8);
+    struct many_transfer_totals *pair =
+        find_or_add_transfer(reader, &reader->set->groups[run->group], many_column_text(row, 1),
+                             many_column_text(row, 2));
+    pair->files += column_as_count(row, 3);
+    pair->bytes += column_as_count(row, 4);
+    pair->wasted_bytes += column_as_count(row, 5);
+    pair->refused += column_as_count(row, 6);
+    pair->broken += column_as_count(row, 7);
+    pair->retries += column_as_count(row, 8);
 }
 
 /* ---- Slow copies ------------------------------------------------------------------------------- */
 
 /* The columns are run, lag, committed, node, path, server, last code, attempts and the six stages. */
-static void take_slow(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
+static void read_slow_copy_row(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
-    struct many_group *group = &reader->set->groups[run->group];
+    struct many_run_group *group = &reader->set->groups[run->group];
     struct many_slow_copy slow = {.lag_s = many_column_number(row, 1, INFINITY),
                                   .committed_s = many_column_number(row, 2, NAN),
                                   .seed = run->seed};
@@ -265,7 +270,7 @@ static void take_slow(struct many_reader *reader, struct many_run *run, sqlite3_
     slow.path = many_column_copy(reader, row, 4);
     slow.server = many_column_copy_or_null(reader, row, 5);
     slow.last_code = many_column_copy_or_null(reader, row, 6);
-    slow.attempts = column_count(row, 7);
+    slow.attempts = column_as_count(row, 7);
     for (int i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
         slow.stages_s[i] = many_column_number(row, 8 + i, 0);
     }
@@ -276,9 +281,10 @@ static void take_slow(struct many_reader *reader, struct many_run *run, sqlite3_
 
 /* The columns are run, reason, releases, warnings and warnings_first. Older results have nulls, and get the
  * release of their group. */
-static void take_remark(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
+static void read_run_warnings_row(struct many_reader *reader, struct many_run *run,
+                                  sqlite3_stmt *row)
 {
-    struct many_group *group = &reader->set->groups[run->group];
+    struct many_run_group *group = &reader->set->groups[run->group];
     json_t *result = json_pack(
         "{so* ss* so* si}", "releases", json_loads(many_column_text(row, 2), 0, NULL), "release",
         many_setting(group, "release"), "warnings", json_loads(many_column_text(row, 3), 0, NULL),
@@ -296,15 +302,15 @@ static void take_remark(struct many_reader *reader, struct many_run *run, sqlite
     "CASE end WHEN 'fail' THEN (SELECT property || ': ' || detail FROM violation"                  \
     " WHERE violation.run = run.id AND NOT tolerated ORDER BY violation.number) END"
 
-static void read_remarks(struct many_reader *reader)
+static void read_releases_and_warnings(struct many_reader *reader)
 {
-    for_each_part(
+    for_each_row_by_run(
         reader,
         many_has_column(reader, "remark", "run")
             ? "SELECT id, coalesce(reason, " FIRST_VIOLATION "), releases, warnings,"
               " warnings_first FROM run LEFT JOIN remark ON remark.run = run.id ORDER BY id"
             : "SELECT id, " FIRST_VIOLATION ", NULL, NULL, NULL FROM run ORDER BY id",
-        NULL, take_remark);
+        NULL, read_run_warnings_row);
 }
 
 /* ---- All tables -------------------------------------------------------------------------------- */
@@ -317,41 +323,41 @@ static const struct {
     {"lag_part",
      "SELECT run, node, kind, arrived, after_story, superseded, deleted, missing, retired, max,"
      " buckets FROM lag_part WHERE stretch = ?1",
-     take_part},
+     read_lag_histogram_row},
     {"presence",
      "SELECT run, node, down_seconds, not_ready_seconds, behind_seconds, stalest_seconds,"
      " ready_stalest_seconds FROM presence",
-     take_presence},
-    {"stage", "SELECT run, node, stage, seconds FROM stage WHERE stretch = ?1", take_stage},
+     read_node_presence_row},
+    {"stage", "SELECT run, node, stage, seconds FROM stage WHERE stretch = ?1", read_lag_stage_row},
     {"transfer",
      "SELECT run, server, puller, files, bytes, wasted_bytes, refused, broken, retries"
      " FROM transfer",
-     take_transfer},
+     read_transfer_row},
     {"slow_copy",
      "SELECT run, lag_seconds, committed_seconds, node, path, server, last_code, attempts, down,"
      " unheard, queued, failed, transfer, verify FROM slow_copy WHERE ?1 = '' OR EXISTS"
      " (SELECT 1 FROM stretch WHERE stretch.run = slow_copy.run AND name = ?1"
      " AND committed_seconds >= from_seconds AND committed_seconds < to_seconds)",
-     take_slow},
+     read_slow_copy_row},
 };
 
-void many_read_parts(struct many_reader *reader)
+void many_read_run_detail_tables(struct many_reader *reader)
 {
     const char *window = reader->query->window;
     reader->current = (struct many_run_lags){.max_s = NAN};
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         if (many_has_column(reader, parts[i].table, "run")) {
-            for_each_part(reader, parts[i].sql, window != NULL ? window : "", parts[i].take);
-            end_run(reader);
+            for_each_row_by_run(reader, parts[i].sql, window != NULL ? window : "", parts[i].take);
+            add_run_lags_to_group(reader);
         }
     }
     if (window == NULL) {
-        for_each_part(reader,
-                      many_has_column(reader, "lag_part", "run")
-                          ? "SELECT run, node, count, unbounded, max FROM lag WHERE NOT"
-                            " EXISTS (SELECT 1 FROM lag_part WHERE lag_part.run = lag.run)"
-                          : "SELECT run, node, count, unbounded, max FROM lag",
-                      NULL, take_older_lag);
+        for_each_row_by_run(reader,
+                            many_has_column(reader, "lag_part", "run")
+                                ? "SELECT run, node, count, unbounded, max FROM lag WHERE NOT"
+                                  " EXISTS (SELECT 1 FROM lag_part WHERE lag_part.run = lag.run)"
+                                : "SELECT run, node, count, unbounded, max FROM lag",
+                            NULL, read_legacy_lag_row);
     }
-    read_remarks(reader);
+    read_releases_and_warnings(reader);
 }

@@ -15,7 +15,7 @@
 /* The large parts of the JSON document are included only for the output formats that show them. */
 enum bulk { NO_BULK, HISTOGRAMS, SLOW_COPIES_AND_TRANSFERS };
 
-void many_report_init(struct many_report *report, const struct many_set *set,
+void many_report_init(struct many_report *report, const struct many_result_set *set,
                       const struct many_query *query)
 {
     *report = (struct many_report){.set = set, .query = query};
@@ -34,45 +34,46 @@ void many_report_clear(struct many_report *report)
 /* ---- Values ------------------------------------------------------------------------------------ */
 
 /* JSON has neither infinity nor NaN. They become the largest number and null. */
-static json_t *number(double value)
+static json_t *number_to_json(double value)
 {
     return sim_json_real(isinf(value) ? copysign(DBL_MAX, value) : value);
 }
 
 /* Accepts NULL, and text that is not UTF-8: a command-line argument, or a name that was cut. */
-static json_t *bytes(const char *text)
+static json_t *unchecked_text_to_json(const char *text)
 {
     return text != NULL ? json_string_nocheck(text) : json_null();
 }
 
-static json_t *make_estimate(struct many_interval interval)
+static json_t *interval_to_json(struct many_interval interval)
 {
-    return json_pack("[ooo]", number(interval.value), number(interval.low), number(interval.high));
+    return json_pack("[ooo]", number_to_json(interval.value), number_to_json(interval.low),
+                     number_to_json(interval.high));
 }
 
-static json_t *make_stages(const double stages_s[SIM_LAG_STAGE_COUNT])
+static json_t *lag_stages_to_json(const double stages_s[SIM_LAG_STAGE_COUNT])
 {
     json_t *stages = json_object();
     for (int i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
         json_object_set_new(stages, sim_lag_stages[i].key,
-                            number(isnan(stages_s[i]) ? 0 : stages_s[i]));
+                            number_to_json(isnan(stages_s[i]) ? 0 : stages_s[i]));
     }
     return stages;
 }
 
-static json_t *make_gate(const struct many_gate *gate)
+static json_t *gate_to_json(const struct many_regression_gate *gate)
 {
     static const char *const units[] = {
         [SIM_UNIT_SECONDS] = "seconds", [SIM_UNIT_BYTES] = "bytes", [SIM_UNIT_COUNT] = "count"};
-    return json_pack("{so so ss}", "factor", number(gate->factor), "amount", number(gate->amount),
-                     "unit", units[sim_measure_unit(gate->measure)]);
+    return json_pack("{so so ss}", "factor", number_to_json(gate->factor), "amount",
+                     number_to_json(gate->amount), "unit", units[sim_measure_unit(gate->measure)]);
 }
 
 /* ---- Names ------------------------------------------------------------------------------------- */
 
 /* Returns the scenario's own name. Its path is added if another file uses the same name, and traces are marked if the
  * scenario was also simulated. The caller frees the result. */
-static char *base_name_of(const struct many_group *group)
+static char *scenario_base_name(const struct many_run_group *group)
 {
     /* Keep the end of a long path, where paths tend to differ. */
     const size_t length = strlen(group->path);
@@ -84,14 +85,15 @@ static char *base_name_of(const struct many_group *group)
 }
 
 /* Returns the base name, with the parameters if several groups come from one file. */
-static json_t *make_name(const struct many_report *report, const struct many_group *group)
+static json_t *scenario_name_to_json(const struct many_report *report,
+                                     const struct many_run_group *group)
 {
-    const struct many_group *groups = report->set->groups; /* Groups are sorted by path. */
+    const struct many_run_group *groups = report->set->groups; /* Groups are sorted by path. */
     const bool shares_file =
         (group > groups && strcmp(group[-1].path, group->path) == 0) ||
         (group + 1 < groups + report->set->group_count && strcmp(group[1].path, group->path) == 0);
     struct sim_builder name = {0};
-    char *base_name = base_name_of(group);
+    char *base_name = scenario_base_name(group);
     sim_builder_text(&name, base_name);
     if (shares_file && group->value != NULL) {
         sim_builder_format(&name, " %.60s=%.60s", report->query->by, group->value);
@@ -108,7 +110,7 @@ static json_t *make_name(const struct many_report *report, const struct many_gro
 /* ---- Scenarios --------------------------------------------------------------------------------- */
 
 /* Returns [lag bound, copies within it] pairs for the bucket bounds that metrics exporters commonly use. */
-static json_t *make_histogram(const struct many_node *node)
+static json_t *lag_histogram_to_json(const struct many_node_totals *node)
 {
     static const double bounds_s[] = {0.001, 0.0025, 0.005, 0.01, 0.025, 0.05,   0.1,
                                       0.25,  0.5,    1,     2.5,  5,     10,     25,
@@ -122,37 +124,39 @@ static json_t *make_histogram(const struct many_node *node)
             count += node->lags[bucket];
         }
         count += isinf(bounds_s[i]) ? node->ends[SIM_LAG_MISSING] : 0;
-        json_array_append_new(histogram,
-                              json_pack("[oo]", number(bounds_s[i]), sim_json_count(count)));
+        json_array_append_new(
+            histogram, json_pack("[oo]", number_to_json(bounds_s[i]), sim_json_count(count)));
     }
     return histogram;
 }
 
-static json_t *make_node(const struct many_node *node, enum bulk bulk)
+static json_t *node_lag_to_json(const struct many_node_totals *node, enum bulk bulk)
 {
-    json_t *histogram = bulk == HISTOGRAMS && node->lags != NULL ? make_histogram(node) : NULL;
-    json_t *object = json_pack("{ss so so so so so so so s{so so?}}", "node", node->name, "max",
-                               number(node->max_s), "stalest", number(node->stalest_s),
-                               "ready_stalest", number(node->ready_stalest_s), "behind",
-                               number(node->behind_s), "down", number(node->down_s), "not_ready",
-                               number(node->not_ready_s), "stages", make_stages(node->stages_s),
-                               "extra", "runs", sim_json_count(node->runs), "histogram", histogram);
+    json_t *histogram =
+        bulk == HISTOGRAMS && node->lags != NULL ? lag_histogram_to_json(node) : NULL;
+    json_t *object =
+        json_pack("{ss so so so so so so so s{so so?}}", "node", node->name, "max",
+                  number_to_json(node->max_s), "stalest", number_to_json(node->stalest_s),
+                  "ready_stalest", number_to_json(node->ready_stalest_s), "behind",
+                  number_to_json(node->behind_s), "down", number_to_json(node->down_s), "not_ready",
+                  number_to_json(node->not_ready_s), "stages", lag_stages_to_json(node->stages_s),
+                  "extra", "runs", sim_json_count(node->runs), "histogram", histogram);
     for (int i = 0; i < SIM_LAG_END_COUNT; i++) {
         json_object_set_new(object, sim_lag_end_keys[i], sim_json_count(node->ends[i]));
     }
     return object;
 }
 
-static json_t *make_slow_copy(const struct many_slow_copy *slow)
+static json_t *slow_copy_to_json(const struct many_slow_copy *slow)
 {
     return json_pack("{ss ss so so so ss? so ss? so}", "node", slow->node, "path", slow->path,
-                     "seed", sim_json_seed(slow->seed), "committed_s", number(slow->committed_s),
-                     "lag_s", number(slow->lag_s), "server", slow->server, "attempts",
-                     sim_json_count(slow->attempts), "last_code", slow->last_code, "stages",
-                     make_stages(slow->stages_s));
+                     "seed", sim_json_seed(slow->seed), "committed_s",
+                     number_to_json(slow->committed_s), "lag_s", number_to_json(slow->lag_s),
+                     "server", slow->server, "attempts", sim_json_count(slow->attempts),
+                     "last_code", slow->last_code, "stages", lag_stages_to_json(slow->stages_s));
 }
 
-static json_t *make_transfer(const struct many_transfer *pair)
+static json_t *transfer_to_json(const struct many_transfer_totals *pair)
 {
     return json_pack("{ss ss so so so so so so}", "server", pair->server, "puller", pair->puller,
                      "files", sim_json_count(pair->files), "bytes", sim_json_count(pair->bytes),
@@ -175,9 +179,9 @@ static void add_failure(json_t *failures, const char *key, size_t runs, uint64_t
     }
 }
 
-static json_t *make_failures(const struct many_summary *summary)
+static json_t *run_failures_to_json(const struct many_summary *summary)
 {
-    const struct many_group *group = summary->group;
+    const struct many_run_group *group = summary->group;
     const struct many_run unmeasured = {.seed = group->unmeasured_seed,
                                         .repeat = group->unmeasured_repeat};
     json_t *failures = json_object();
@@ -188,53 +192,55 @@ static json_t *make_failures(const struct many_summary *summary)
     return failures;
 }
 
-static json_t *make_scenario_extra(const struct many_report *report,
-                                   const struct many_summary *summary)
+static json_t *scenario_extra_to_json(const struct many_report *report,
+                                      const struct many_summary *summary)
 {
-    const struct many_group *group = summary->group;
-    char *base_name = base_name_of(group);
+    const struct many_run_group *group = summary->group;
+    char *base_name = scenario_base_name(group);
     json_t *extra = json_pack(
-        "{so so ss ss? sb sb so so so so so so so so so}", "name", make_name(report, group),
-        "base_name", bytes(base_name), "program", group->program, "node_kind",
-        many_setting(group, "nodes"), "is_traced", group->is_traced, "is_distributed",
-        summary->is_distributed, "outdated", sim_json_count(summary->outdated), "lost_files",
-        sim_json_count(summary->lost_files), "failed_runs", sim_json_count(summary->failed_runs),
-        "watched_runs", sim_json_count(summary->watched_runs), "behind_runs",
-        sim_json_count(summary->behind_runs), "ready_stalest", number(summary->ready_stalest_s),
-        "refill_p99", number(summary->refill_p99), "stage_sum_s", number(summary->stage_sum_s),
+        "{so so ss ss? sb sb so so so so so so so so so}", "name",
+        scenario_name_to_json(report, group), "base_name", unchecked_text_to_json(base_name),
+        "program", group->program, "node_kind", many_setting(group, "nodes"), "is_traced",
+        group->is_traced, "is_distributed", summary->is_distributed, "outdated",
+        sim_json_count(summary->outdated), "lost_files", sim_json_count(summary->lost_files),
+        "failed_runs", sim_json_count(summary->failed_runs), "watched_runs",
+        sim_json_count(summary->watched_runs), "behind_runs", sim_json_count(summary->behind_runs),
+        "ready_stalest", number_to_json(summary->ready_stalest_s), "refill_p99",
+        number_to_json(summary->refill_p99), "stage_sum_s", number_to_json(summary->stage_sum_s),
         "remarks", report_remarks_document(&group->remarks));
     free(base_name);
     return extra;
 }
 
-static json_t *make_scenario(const struct many_report *report, const struct many_summary *summary,
-                             enum bulk bulk)
+static json_t *scenario_summary_to_json(const struct many_report *report,
+                                        const struct many_summary *summary, enum bulk bulk)
 {
-    const struct many_group *group = summary->group;
+    const struct many_run_group *group = summary->group;
     const struct many_run *worst = summary->worst;
     const char *repeat = worst != NULL ? worst->repeat : NULL;
     json_t *lag = json_object(), *median = json_object(), *ranges = json_object();
     json_t *worst_extra =
         json_pack("{so?}", "arguments", group->is_traced ? sim_arguments_parse(repeat) : NULL);
     for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
-        json_object_set_new(median, sim_measure_name(i), make_estimate(summary->median[i]));
+        json_object_set_new(median, sim_measure_name(i), interval_to_json(summary->median[i]));
     }
     for (enum sim_measure i = 0; i < MANY_QUANTILES; i++) {
         const char *key = sim_measure_name(i) + strlen("lag.");
-        json_object_set_new(lag, key, make_estimate(summary->lag[i]));
-        json_object_set_new(ranges, sim_measure_name(i), make_estimate(summary->range[i]));
-        json_object_set_new(worst_extra, key, number(worst != NULL ? worst->values[i] : NAN));
+        json_object_set_new(lag, key, interval_to_json(summary->lag[i]));
+        json_object_set_new(ranges, sim_measure_name(i), interval_to_json(summary->range[i]));
+        json_object_set_new(worst_extra, key,
+                            number_to_json(worst != NULL ? worst->values[i] : NAN));
     }
     json_t *nodes = json_array(), *slow = json_array(), *transfers = json_array();
     json_t *notes = json_array();
     for (size_t i = 0; i < group->node_count; i++) {
-        json_array_append_new(nodes, make_node(&group->nodes[i], bulk));
+        json_array_append_new(nodes, node_lag_to_json(&group->nodes[i], bulk));
     }
     for (size_t i = 0; bulk == SLOW_COPIES_AND_TRANSFERS && i < group->slow_count; i++) {
-        json_array_append_new(slow, make_slow_copy(&group->slow[i]));
+        json_array_append_new(slow, slow_copy_to_json(&group->slow[i]));
     }
     for (size_t i = 0; bulk == SLOW_COPIES_AND_TRANSFERS && i < group->transfer_count; i++) {
-        json_array_append_new(transfers, make_transfer(&group->transfers[i]));
+        json_array_append_new(transfers, transfer_to_json(&group->transfers[i]));
     }
     for (size_t i = 0; i < group->note_count; i++) {
         json_array_append_new(notes, json_string(group->notes[i]));
@@ -244,11 +250,11 @@ static json_t *make_scenario(const struct many_report *report, const struct many
         group->scenario, "path", group->path, "params", group->params, "value", group->value,
         "seeds", (int)group->run_count, "without_result", (int)group->unmeasured, "copies",
         sim_json_count(summary->copies), "missing", sim_json_count(summary->missing), "lag", lag,
-        "median_run", median, "stages", make_stages(summary->stages_s), "worst", "seed",
+        "median_run", median, "stages", lag_stages_to_json(summary->stages_s), "worst", "seed",
         worst != NULL ? sim_json_seed(worst->seed) : json_null(), "repeat", repeat, "extra",
         worst_extra, "nodes", nodes, "slow_copies", slow, "transfers", transfers, "run_range",
-        ranges, "notes", notes, "troubles", make_failures(summary), "extra",
-        make_scenario_extra(report, summary));
+        ranges, "notes", notes, "troubles", run_failures_to_json(summary), "extra",
+        scenario_extra_to_json(report, summary));
     RP_ASSERT(scenario != NULL);
     report_remarks_json(&group->remarks, scenario);
     return scenario;
@@ -256,18 +262,20 @@ static json_t *make_scenario(const struct many_report *report, const struct many
 
 /* ---- Comparison and limits --------------------------------------------------------------------- */
 
-static json_t *make_change(const struct many_report *report, const struct many_change *change)
+static json_t *metric_change_to_json(const struct many_report *report,
+                                     const struct many_metric_change *change)
 {
-    const struct many_gate *gate = &change->gate;
+    const struct many_regression_gate *gate = &change->gate;
     return json_pack(
-        "{so ss so so so ss so ss sb so so s{ss so}}", "scenario", make_name(report, change->new),
-        "figure", sim_measure_name(gate->measure), "before", make_estimate(change->before), "now",
-        make_estimate(change->now), "change", make_estimate(change->change), "change_is",
-        gate->factor > 0 ? "factor" : "difference", "pairs", sim_json_count(change->pairs),
-        "verdict", many_verdict_name(change->verdict, gate->measure), "closed", change->fails_gate,
-        "probability", number(change->probability), "seeds_needed",
+        "{so ss so so so ss so ss sb so so s{ss so}}", "scenario",
+        scenario_name_to_json(report, change->new), "figure", sim_measure_name(gate->measure),
+        "before", interval_to_json(change->before), "now", interval_to_json(change->now), "change",
+        interval_to_json(change->change), "change_is", gate->factor > 0 ? "factor" : "difference",
+        "pairs", sim_json_count(change->pairs), "verdict",
+        many_verdict_name(change->verdict, gate->measure), "closed", change->fails_gate,
+        "probability", number_to_json(change->probability), "seeds_needed",
         sim_json_count(change->seeds_needed), "extra", "outcome",
-        many_verdict_name(change->verdict, SIM_MEASURE_LAG_MAX), "gate", make_gate(gate));
+        many_verdict_name(change->verdict, SIM_MEASURE_LAG_MAX), "gate", gate_to_json(gate));
 }
 
 static void add_comparison(const struct many_report *report, json_t *document)
@@ -275,50 +283,54 @@ static void add_comparison(const struct many_report *report, json_t *document)
     const struct many_comparison *comparison = report->comparison;
     for (size_t i = 0; i < comparison->count; i++) {
         json_array_append_new(json_object_get(document, "changes"),
-                              make_change(report, &comparison->changes[i]));
+                              metric_change_to_json(report, &comparison->changes[i]));
     }
     for (size_t i = 0; i < comparison->difference_count; i++) {
-        const struct many_difference *one = &comparison->differences[i];
+        const struct many_setting_difference *one = &comparison->differences[i];
         char text[256];
         many_difference_text(one, text);
         json_array_append_new(json_object_get(document, "differences"),
                               json_pack("{ss ss? ss? s{so}}", "name", one->name, "before",
                                         one->before, "now", one->now, "extra", "text",
-                                        bytes(text)));
+                                        unchecked_text_to_json(text)));
     }
-    json_object_set_new(
-        json_object_get(document, "extra"), "comparison",
-        json_pack("{sb sb so so so so}", "is_unpaired", comparison->is_unpaired, "is_unfinished",
-                  comparison->is_old_unfinished, "only_new", sim_json_count(comparison->only_new),
-                  "only_old", sim_json_count(comparison->only_old), "wall_before_s",
-                  number(comparison->wall_before_s), "wall_now_s", number(comparison->wall_now_s)));
+    json_object_set_new(json_object_get(document, "extra"), "comparison",
+                        json_pack("{sb sb so so so so}", "is_unpaired", comparison->is_unpaired,
+                                  "is_unfinished", comparison->is_old_unfinished, "only_new",
+                                  sim_json_count(comparison->only_new), "only_old",
+                                  sim_json_count(comparison->only_old), "wall_before_s",
+                                  number_to_json(comparison->wall_before_s), "wall_now_s",
+                                  number_to_json(comparison->wall_now_s)));
 }
 
-static json_t *make_limit(const struct many_report *report, const struct many_limit *limit)
+static json_t *limit_result_to_json(const struct many_report *report,
+                                    const struct many_limit *limit)
 {
     const struct many_run *worst = limit->worst;
     const enum sim_measure measure = limit->limit.measure;
-    return json_pack("{so ss so so so ss? sb s{so}}", "scenario", make_name(report, limit->group),
-                     "figure", sim_measure_name(measure), "at_most", number(limit->limit.amount),
-                     "worst", number(worst != NULL ? worst->values[measure] : NAN), "seed",
+    return json_pack("{so ss so so so ss? sb s{so}}", "scenario",
+                     scenario_name_to_json(report, limit->group), "figure",
+                     sim_measure_name(measure), "at_most", number_to_json(limit->limit.amount),
+                     "worst", number_to_json(worst != NULL ? worst->values[measure] : NAN), "seed",
                      worst != NULL ? sim_json_seed(worst->seed) : json_null(), "repeat",
                      worst != NULL ? worst->repeat : NULL, "exceeded", limit->is_exceeded, "extra",
-                     "gate", make_gate(&limit->limit));
+                     "gate", gate_to_json(&limit->limit));
 }
 
 /* ---- The document and its output formats ------------------------------------------------------- */
 
-static json_t *make_document(const struct many_report *report, enum bulk bulk)
+static json_t *report_to_json(const struct many_report *report, enum bulk bulk)
 {
-    const struct many_set *set = report->set;
+    const struct many_result_set *set = report->set;
     json_t *scenarios = json_array(), *limits = json_array();
     json_t *stages = json_array(), *ends = json_array();
     RP_ASSERT(set->group_count > 0);
     for (size_t i = 0; i < set->group_count; i++) {
-        json_array_append_new(scenarios, make_scenario(report, &report->summaries[i], bulk));
+        json_array_append_new(scenarios,
+                              scenario_summary_to_json(report, &report->summaries[i], bulk));
     }
     for (size_t i = 0; report->limits != NULL && i < report->limits->count; i++) {
-        json_array_append_new(limits, make_limit(report, &report->limits->list[i]));
+        json_array_append_new(limits, limit_result_to_json(report, &report->limits->list[i]));
     }
     for (size_t i = 0; i < SIM_LAG_STAGE_COUNT; i++) {
         json_array_append_new(stages, json_pack("{ss ss}", "key", sim_lag_stages[i].key,
@@ -329,10 +341,11 @@ static json_t *make_document(const struct many_report *report, enum bulk bulk)
     }
     json_t *document = json_pack(
         "{si so so so s[] s[] so s{so so si so sb so}}", "version", 1, "window",
-        bytes(report->query->window), "by", bytes(report->query->by), "scenarios", scenarios,
-        "changes", "differences", "limits", limits, "extra", "stages", stages, "ends", ends,
-        "seeds_min", MANY_SEEDS_MIN, "fresh_s", number(report->query->fresh_s), "is_unfinished",
-        set->is_unfinished, "remarks", report_remarks_document(&set->remarks));
+        unchecked_text_to_json(report->query->window), "by",
+        unchecked_text_to_json(report->query->by), "scenarios", scenarios, "changes", "differences",
+        "limits", limits, "extra", "stages", stages, "ends", ends, "seeds_min", MANY_SEEDS_MIN,
+        "fresh_s", number_to_json(report->query->fresh_s), "is_unfinished", set->is_unfinished,
+        "remarks", report_remarks_document(&set->remarks));
     report_remarks_json(&set->remarks, document);
     if (report->comparison != NULL) {
         add_comparison(report, document);
@@ -341,7 +354,7 @@ static json_t *make_document(const struct many_report *report, enum bulk bulk)
 }
 
 /* Copies a value as `report --json` shows it: without `extra`, with null for infinity, and in valid UTF-8. */
-static json_t *make_public(json_t *value)
+static json_t *copy_as_public_json(json_t *value)
 {
     if (json_is_string(value)) {
         return sim_json_text(json_string_value(value));
@@ -354,16 +367,16 @@ static json_t *make_public(json_t *value)
     json_object_foreach(value, key, member)
     {
         if (strcmp(key, "extra") != 0) {
-            json_object_set_new(copy, key, make_public(member));
+            json_object_set_new(copy, key, copy_as_public_json(member));
         }
     }
     for (size_t i = 0; i < json_array_size(value); i++) {
-        json_array_append_new(copy, make_public(json_array_get(value, i)));
+        json_array_append_new(copy, copy_as_public_json(json_array_get(value, i)));
     }
     return copy;
 }
 
-static char *render(const char *module, const char *function, json_t *argument)
+static char *render_with_lua(const char *module, const char *function, json_t *argument)
 {
     struct sim_builder text = {0};
     if (sim_lua_render(module, function, argument, &text) != 0) {
@@ -373,18 +386,18 @@ static char *render(const char *module, const char *function, json_t *argument)
     return sim_builder_take(&text);
 }
 
-char *many_words(const char *function, json_t *argument)
+char *many_format_with_lua(const char *function, json_t *argument)
 {
-    return render("reports.lag.words", function, argument);
+    return render_with_lua("reports.lag.words", function, argument);
 }
 
-char *many_gate_text(const struct many_gate *gate)
+char *many_gate_text(const struct many_regression_gate *gate)
 {
-    return many_words("gate", make_gate(gate));
+    return many_format_with_lua("gate", gate_to_json(gate));
 }
 
 void many_report_print(const struct many_report *report, enum many_form form,
-                       const struct many_colours *colours, FILE *file)
+                       const struct many_terminal_colours *colours, FILE *file)
 {
     static const struct {
         const char *module;
@@ -394,9 +407,9 @@ void many_report_print(const struct many_report *report, enum many_form form,
                  [MANY_CSV] = {"reports.lag.csv", NO_BULK},
                  [MANY_OPENMETRICS] = {"reports.lag.openmetrics", HISTOGRAMS},
                  [MANY_JSON] = {NULL, SLOW_COPIES_AND_TRANSFERS}};
-    json_t *document = make_document(report, forms[form].bulk);
+    json_t *document = report_to_json(report, forms[form].bulk);
     if (form == MANY_JSON) {
-        json_t *shown = make_public(document);
+        json_t *shown = copy_as_public_json(document);
         (void)json_dumpf(shown, file, JSON_COMPACT | JSON_REAL_PRECISION(12));
         (void)fputc('\n', file);
         json_decref(shown);
@@ -408,18 +421,19 @@ void many_report_print(const struct many_report *report, enum many_form form,
                             json_pack("{ss ss ss ss}", "plain", colours->plain, "good",
                                       colours->good, "bad", colours->bad, "warn", colours->warn));
     }
-    char *text = render(forms[form].module, "render", document);
+    char *text = render_with_lua(forms[form].module, "render", document);
     (void)fputs(text, file);
     free(text);
 }
 
 /* Returns the rows [bound, low, median, high] of a band, from the last bound within which no run has a copy to the
  * first beyond which none has one. Returns NULL if the results have no histograms. */
-static json_t *make_band(const struct many_set *set, const struct many_group *group)
+static json_t *percentile_band_to_json(const struct many_result_set *set,
+                                       const struct many_run_group *group)
 {
     struct many_interval band[SIM_LAG_MERGED_BUCKET_COUNT];
     size_t first = 0, last = SIM_LAG_MERGED_BUCKET_COUNT - 1;
-    if (group->bin_count == 0 || !many_summarize_band(set, group, band)) {
+    if (group->bin_count == 0 || !many_compute_percentile_band(set, group, band)) {
         return NULL;
     }
     while (first < last && band[first + 1].high == 0) {
@@ -437,17 +451,18 @@ static json_t *make_band(const struct many_set *set, const struct many_group *gr
     return rows;
 }
 
-int many_report_write_pages(const struct many_report *report, const struct many_rerun *reruns,
-                            const char *folder, const char *plots_folder,
-                            char note_out[REPORT_NOTE_BYTES])
+int many_report_write_pages(const struct many_report *report,
+                            const struct many_worst_run_rerun *reruns, const char *folder,
+                            const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
 {
-    json_t *document = make_document(report, SLOW_COPIES_AND_TRANSFERS);
+    json_t *document = report_to_json(report, SLOW_COPIES_AND_TRANSFERS);
     for (size_t i = 0; i < report->set->group_count; i++) {
-        json_object_update_new(json_array_get(json_object_get(document, "scenarios"), i),
-                               json_pack("{so? so so}", "band",
-                                         make_band(report->set, &report->set->groups[i]),
-                                         "rerun_folder", bytes(reruns[i].folder), "rerun_note",
-                                         bytes(reruns[i].note)));
+        json_object_update_new(
+            json_array_get(json_object_get(document, "scenarios"), i),
+            json_pack("{so? so so}", "band",
+                      percentile_band_to_json(report->set, &report->set->groups[i]), "rerun_folder",
+                      unchecked_text_to_json(reruns[i].folder), "rerun_note",
+                      unchecked_text_to_json(reruns[i].note)));
     }
     return report_render("reports.lag.pages", "write", document, folder, plots_folder, note_out);
 }

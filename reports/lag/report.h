@@ -8,7 +8,7 @@
 #include "reports/lag/summary.h"
 
 struct many_report {
-    const struct many_set *set;               /* borrowed */
+    const struct many_result_set *set;        /* borrowed */
     const struct many_query *query;           /* borrowed */
     struct many_summary *summaries;           /* owned; one for each group */
     const struct many_comparison *comparison; /* borrowed; may be NULL */
@@ -16,23 +16,23 @@ struct many_report {
 };
 
 /* Makes a report without a comparison or limits, which the caller may then set. */
-void many_report_init(struct many_report *report, const struct many_set *set,
+void many_report_init(struct many_report *report, const struct many_result_set *set,
                       const struct many_query *query);
 void many_report_clear(struct many_report *report);
 
 enum many_form { MANY_TERMINAL, MANY_MARKDOWN, MANY_CSV, MANY_OPENMETRICS, MANY_JSON };
 
 /* Escape sequences for the terminal. `plain` resets the colour. */
-struct many_colours {
+struct many_terminal_colours {
     const char *plain, *good, *bad, *warn;
 };
 
 /* Only MANY_TERMINAL needs `colours`. */
 void many_report_print(const struct many_report *report, enum many_form form,
-                       const struct many_colours *colours, FILE *file);
+                       const struct many_terminal_colours *colours, FILE *file);
 
 /* The outcome of running a group's worst run again. Databases keep no curves, but runs are deterministic. */
-struct many_rerun {
+struct many_worst_run_rerun {
     char folder[256]; /* Holds the plots of report_run_draw_staleness; empty if there are none. */
     char note[256];   /* Why plots are absent, or that the run has changed; may be empty. */
 };
@@ -40,10 +40,11 @@ struct many_rerun {
 /* Writes the pages and report.csv into `folder`, which must exist. `reruns` has an entry for each group. The other
  * arguments and the errors are those of report_render. */
 RP_MUST_USE int many_report_write_pages(const struct many_report *report,
-                                        const struct many_rerun *reruns, const char *folder,
-                                        const char *plots_folder, char note_out[REPORT_NOTE_BYTES]);
+                                        const struct many_worst_run_rerun *reruns,
+                                        const char *folder, const char *plots_folder,
+                                        char note_out[REPORT_NOTE_BYTES]);
 
 /* Returns the gate's threshold as text, such as "5 %" or "200 ms", which the caller frees. */
-char *many_gate_text(const struct many_gate *gate);
+char *many_gate_text(const struct many_regression_gate *gate);
 
 #endif

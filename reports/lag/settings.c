@@ -28,7 +28,7 @@ static const char settings_sql[] =
     "sweep.id"
     " WHERE run.id = ?1";
 
-static void add_setting(struct many_group *group, struct many_setting setting)
+static void add_setting(struct many_run_group *group, struct many_setting setting)
 {
     if (setting.value != NULL) {
         *SIM_APPEND_IN(sim_libc_alloc(), group->settings, group->setting_count,
@@ -36,7 +36,7 @@ static void add_setting(struct many_group *group, struct many_setting setting)
     }
 }
 
-static void take_setting(struct many_reader *reader, sqlite3_stmt *row)
+static void read_setting_row(struct many_reader *reader, sqlite3_stmt *row)
 {
     add_setting(reader->group,
                 (struct many_setting){many_column_copy(reader, row, 1),
@@ -44,18 +44,18 @@ static void take_setting(struct many_reader *reader, sqlite3_stmt *row)
                                       (enum many_setting_kind)sqlite3_column_int(row, 0)});
 }
 
-void many_read_settings(struct many_reader *reader, struct many_group *group, const char *run_id,
-                        const char *digest)
+void many_read_settings(struct many_reader *reader, struct many_run_group *group,
+                        const char *run_id, const char *digest)
 {
     reader->group = group;
-    many_for_each_row(reader, settings_sql, run_id, take_setting);
+    many_for_each_row(reader, settings_sql, run_id, read_setting_row);
     add_setting(group, (struct many_setting){group->path, digest, MANY_FILE});
 }
 
 /* ---- Lookup ------------------------------------------------------------------------------------ */
 
-static const char *find(const struct many_group *group, enum many_setting_kind kind,
-                        const char *name)
+static const char *find_setting_value(const struct many_run_group *group,
+                                      enum many_setting_kind kind, const char *name)
 {
     for (size_t i = 0; i < group->setting_count; i++) {
         if (group->settings[i].kind == kind && strcmp(group->settings[i].name, name) == 0) {
@@ -66,10 +66,10 @@ static const char *find(const struct many_group *group, enum many_setting_kind k
 }
 
 /* An unset key has its default, unless the results are too old to record what the scenario set. */
-static const char *find_config(const struct many_group *group, const char *name)
+static const char *find_config_or_default(const struct many_run_group *group, const char *name)
 {
-    const char *value = find(group, MANY_CONFIG, name);
-    bool is_newer = find(group, MANY_ORIGIN, "release") != NULL;
+    const char *value = find_setting_value(group, MANY_CONFIG, name);
+    bool is_newer = find_setting_value(group, MANY_ORIGIN, "release") != NULL;
     for (size_t i = 0; value == NULL && is_newer && i < rp_config_key_count(); i++) {
         const struct rp_config_key *key = rp_config_key_at(i);
         value = strcmp(key->name, name) == 0 ? key->default_text : NULL;
@@ -77,19 +77,20 @@ static const char *find_config(const struct many_group *group, const char *name)
     return value;
 }
 
-const char *many_setting(const struct many_group *group, const char *name)
+const char *many_setting(const struct many_run_group *group, const char *name)
 {
-    const char *value = find(group, MANY_PARAM, name);
-    value = value != NULL ? value : find_config(group, name);
-    return value != NULL ? value : find(group, MANY_ORIGIN, name);
+    const char *value = find_setting_value(group, MANY_PARAM, name);
+    value = value != NULL ? value : find_config_or_default(group, name);
+    return value != NULL ? value : find_setting_value(group, MANY_ORIGIN, name);
 }
 
 /* ---- Differences ------------------------------------------------------------------------------- */
 
-static const char *value_of(const struct many_group *group, const struct many_setting *like)
+static const char *matching_setting_value(const struct many_run_group *group,
+                                          const struct many_setting *like)
 {
     switch (like->kind) {
-    case MANY_CONFIG: return find_config(group, like->name);
+    case MANY_CONFIG: return find_config_or_default(group, like->name);
     case MANY_FILE: /* Ignore the path: the scenario file may have moved. */
         for (size_t i = 0; i < group->setting_count; i++) {
             if (group->settings[i].kind == MANY_FILE) {
@@ -97,13 +98,13 @@ static const char *value_of(const struct many_group *group, const struct many_se
             }
         }
         return NULL;
-    default: return find(group, like->kind, like->name);
+    default: return find_setting_value(group, like->kind, like->name);
     }
 }
 
 /* A value that only one side has is a difference only for parameters and configuration, which the other side left
  * unset. Traces do not record those. */
-static bool is_different(const struct many_difference *difference, bool is_traced)
+static bool is_different(const struct many_setting_difference *difference, bool is_traced)
 {
     if (difference->before == NULL || difference->now == NULL) {
         return !is_traced && (difference->kind == MANY_PARAM || difference->kind == MANY_CONFIG);
@@ -111,28 +112,30 @@ static bool is_different(const struct many_difference *difference, bool is_trace
     return strcmp(difference->before, difference->now) != 0;
 }
 
-size_t many_differences(const struct many_group *old, const struct many_group *new,
-                        struct many_difference list_out[MANY_DIFFERENCES_MAX])
+size_t many_list_changed_settings(const struct many_run_group *old,
+                                  const struct many_run_group *new,
+                                  struct many_setting_difference list_out[MANY_DIFFERENCES_MAX])
 {
     size_t count = 0;
     for (int side = 0; side < 2; side++) {
-        const struct many_group *group = side == 0 ? new : old;
+        const struct many_run_group *group = side == 0 ? new : old;
         for (size_t i = 0; i < group->setting_count && count < MANY_DIFFERENCES_MAX; i++) {
             const struct many_setting *setting = &group->settings[i];
-            if (side == 1 && find(new, setting->kind, setting->name) != NULL) {
+            if (side == 1 && find_setting_value(new, setting->kind, setting->name) != NULL) {
                 continue; /* The first pass compared this setting. */
             }
-            list_out[count] = (struct many_difference){.kind = setting->kind,
-                                                       .name = setting->name,
-                                                       .before = value_of(old, setting),
-                                                       .now = value_of(new, setting)};
+            list_out[count] =
+                (struct many_setting_difference){.kind = setting->kind,
+                                                 .name = setting->name,
+                                                 .before = matching_setting_value(old, setting),
+                                                 .now = matching_setting_value(new, setting)};
             count += is_different(&list_out[count], old->is_traced || new->is_traced);
         }
     }
     return count;
 }
 
-void many_difference_text(const struct many_difference *difference, char text_out[256])
+void many_difference_text(const struct many_setting_difference *difference, char text_out[256])
 {
     static const char *const unknown[] = {
         [MANY_PARAM] = "not set", [MANY_CONFIG] = "as in the scenario"};

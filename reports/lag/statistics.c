@@ -9,20 +9,20 @@
 /* With more values than this, a sum of ranks is close enough to a normal distribution. */
 #define EXACT_MAX 60
 
-static int order(const void *left_pointer, const void *right_pointer)
+static int compare_doubles(const void *left_pointer, const void *right_pointer)
 {
     double left = *(const double *)left_pointer, right = *(const double *)right_pointer;
     return (left > right) - (left < right);
 }
 
-void many_sort(double *values, size_t count)
+void many_sort_ascending(double *values, size_t count)
 {
     if (count > 1) {
-        qsort(values, count, sizeof *values, order);
+        qsort(values, count, sizeof *values, compare_doubles);
     }
 }
 
-size_t many_rank(size_t count, double share)
+size_t many_quantile_index(size_t count, double share)
 {
     double rank = ceil(share * (double)count - 1e-9);
     return rank < 1 ? 0 : rank > (double)count ? count - 1 : (size_t)rank - 1;
@@ -33,7 +33,7 @@ size_t many_rank(size_t count, double share)
 /* Returns how many of `count` sorted values can be cut from each end so that the true median lies outside the rest
  * with a probability of at most `risk`, or -1 if even the full range is too narrow. The number of values below the
  * median has a binomial distribution. */
-static long cut_count(size_t count, double risk)
+static long median_interval_trim_count(size_t count, double risk)
 {
     double n = (double)count, tail = 0;
     long cut = -1;
@@ -48,16 +48,16 @@ static long cut_count(size_t count, double risk)
     return cut;
 }
 
-static double middle(const double *sorted, size_t count)
+static double median_of_sorted(const double *sorted, size_t count)
 {
     double low = sorted[(count - 1) / 2], high = sorted[count / 2];
     return low == high ? low : (low + high) / 2; /* The mean of equal values needs no sum. */
 }
 
-static struct many_interval median_with(const double *sorted, size_t count, double risk)
+static struct many_interval median_with_interval(const double *sorted, size_t count, double risk)
 {
-    struct many_interval median = {middle(sorted, count), NAN, NAN};
-    long cut = cut_count(count, risk);
+    struct many_interval median = {median_of_sorted(sorted, count), NAN, NAN};
+    long cut = median_interval_trim_count(count, risk);
     if (cut >= 0) {
         median.low = sorted[cut];
         median.high = sorted[count - 1 - (size_t)cut];
@@ -67,10 +67,10 @@ static struct many_interval median_with(const double *sorted, size_t count, doub
 
 struct many_interval many_median(const double *sorted, size_t count)
 {
-    return median_with(sorted, count, 0.05);
+    return median_with_interval(sorted, count, 0.05);
 }
 
-double many_subtract(double from, double amount)
+double many_subtract_allowing_inf(double from, double amount)
 {
     return from == amount ? 0 : from - amount;
 }
@@ -79,22 +79,22 @@ double many_subtract(double from, double amount)
 struct many_interval many_median_difference(const double *old, size_t old_count, const double *new,
                                             size_t new_count)
 {
-    struct many_interval before = median_with(old, old_count, 0.025);
-    struct many_interval now = median_with(new, new_count, 0.025);
-    return (struct many_interval){many_subtract(now.value, before.value),
-                                  many_subtract(now.low, before.high),
-                                  many_subtract(now.high, before.low)};
+    struct many_interval before = median_with_interval(old, old_count, 0.025);
+    struct many_interval now = median_with_interval(new, new_count, 0.025);
+    return (struct many_interval){many_subtract_allowing_inf(now.value, before.value),
+                                  many_subtract_allowing_inf(now.low, before.high),
+                                  many_subtract_allowing_inf(now.high, before.low)};
 }
 
 /* ---- Tests ------------------------------------------------------------------------------------- */
 
 /* Returns the probability that a normal variable lies beyond `z` on either side. */
-static double normal_tails(double z)
+static double normal_two_sided_p_value(double z)
 {
     return erfc(fabs(z) / sqrt(2));
 }
 
-static int order_of_sizes(const void *left_pointer, const void *right_pointer)
+static int compare_absolute_values(const void *left_pointer, const void *right_pointer)
 {
     double left = fabs(*(const double *)left_pointer), right = fabs(*(const double *)right_pointer);
     return (left > right) - (left < right);
@@ -102,7 +102,7 @@ static int order_of_sizes(const void *left_pointer, const void *right_pointer)
 
 /* Ties share the mean of their ranks, so ranks are doubled to keep them whole. The distribution of the sum over all
  * choices of signs is built up one rank at a time. */
-static double signed_rank_exact(const size_t *ranks, size_t count, size_t sum)
+static double signed_rank_exact_p_value(const size_t *ranks, size_t count, size_t sum)
 {
     double ways[EXACT_MAX * (EXACT_MAX + 1) + 1];
     size_t most = count * (count + 1);
@@ -121,10 +121,10 @@ static double signed_rank_exact(const size_t *ranks, size_t count, size_t sum)
     return fmin(1, 2 * fmin(below, above));
 }
 
-static double signed_rank(double *differences, size_t *ranks, size_t count)
+static double signed_rank_p_value(double *differences, size_t *ranks, size_t count)
 {
     double sum = 0, squares = 0, all = 0;
-    qsort(differences, count, sizeof *differences, order_of_sizes);
+    qsort(differences, count, sizeof *differences, compare_absolute_values);
     for (size_t first = 0, last; first < count; first = last) {
         for (last = first; last < count && fabs(differences[last]) == fabs(differences[first]);) {
             last++;
@@ -136,11 +136,11 @@ static double signed_rank(double *differences, size_t *ranks, size_t count)
             sum += differences[i] > 0 ? (double)ranks[i] : 0;
         }
     }
-    return count <= EXACT_MAX ? signed_rank_exact(ranks, count, (size_t)sum)
-                              : normal_tails((sum - all / 2) / sqrt(squares / 4));
+    return count <= EXACT_MAX ? signed_rank_exact_p_value(ranks, count, (size_t)sum)
+                              : normal_two_sided_p_value((sum - all / 2) / sqrt(squares / 4));
 }
 
-double many_wilcoxon(const double *differences, size_t count)
+double many_wilcoxon_p_value(const double *differences, size_t count)
 {
     double *changed = sim_calloc(count + 1, sizeof *changed);
     size_t *ranks = sim_calloc(count + 1, sizeof *ranks);
@@ -152,14 +152,15 @@ double many_wilcoxon(const double *differences, size_t count)
         }
     }
     if (changed_count > 0) {
-        probability = signed_rank(changed, ranks, changed_count);
+        probability = signed_rank_p_value(changed, ranks, changed_count);
     }
     free(changed);
     free(ranks);
     return probability;
 }
 
-double many_mann_whitney(const double *old, size_t old_count, const double *new, size_t new_count)
+double many_mann_whitney_p_value(const double *old, size_t old_count, const double *new,
+                                 size_t new_count)
 {
     double n = (double)old_count, m = (double)new_count, all = n + m;
     double wins = 0, ties = 0; /* `wins` counts pairs whose new value is greater; a tie is half. */
@@ -180,14 +181,14 @@ double many_mann_whitney(const double *old, size_t old_count, const double *new,
         ties += here * here * here - here;
     }
     double variance = n * m / 12 * (all + 1 - ties / (all * (all - 1)));
-    return variance > 0 ? normal_tails((wins - n * m / 2) / sqrt(variance)) : 1;
+    return variance > 0 ? normal_two_sided_p_value((wins - n * m / 2) / sqrt(variance)) : 1;
 }
 
 void many_holm_correct(double *probabilities, size_t count)
 {
     double *sorted = sim_calloc(count + 1, sizeof *sorted);
     memcpy(sorted, probabilities, count * sizeof *sorted);
-    many_sort(sorted, count);
+    many_sort_ascending(sorted, count);
     /* Equal values get the same correction, because the first of them has the greatest product. */
     double *corrected = sim_calloc(count + 1, sizeof *corrected), highest = 0;
     for (size_t k = 0; k < count; k++) {
@@ -195,7 +196,8 @@ void many_holm_correct(double *probabilities, size_t count)
         corrected[k] = fmin(1, highest);
     }
     for (size_t i = 0; i < count; i++) {
-        const double *found = bsearch(&probabilities[i], sorted, count, sizeof *sorted, order);
+        const double *found =
+            bsearch(&probabilities[i], sorted, count, sizeof *sorted, compare_doubles);
         RP_ASSERT(found != NULL);
         probabilities[i] = corrected[found - sorted];
     }
@@ -203,7 +205,7 @@ void many_holm_correct(double *probabilities, size_t count)
     free(sorted);
 }
 
-double many_student(size_t count)
+double many_student_t_95(size_t count)
 {
     /* Student's t values by degrees of freedom, starting at one. */
     static const double factors[] = {12.706, 4.303, 3.182, 2.776, 2.571, 2.447, 2.365, 2.306,

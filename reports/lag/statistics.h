@@ -16,13 +16,13 @@ struct many_interval {
 };
 
 /* Sorts ascending. */
-void many_sort(double *values, size_t count);
+void many_sort_ascending(double *values, size_t count);
 
 /* Returns the index of a quantile by nearest rank. `count` must be above 0. */
-size_t many_rank(size_t count, double share);
+size_t many_quantile_index(size_t count, double share);
 
 /* Returns `from - amount`, which is 0 for equal infinities. */
-double many_subtract(double from, double amount);
+double many_subtract_allowing_inf(double from, double amount);
 
 /* Returns the median of sorted values, with a confidence interval of at least 95 %. */
 struct many_interval many_median(const double *sorted, size_t count);
@@ -32,15 +32,16 @@ struct many_interval many_median_difference(const double *old, size_t old_count,
                                             size_t new_count);
 
 /* Returns the two-sided p-value of Wilcoxon's signed-rank test. Differences of 0 are ignored. */
-double many_wilcoxon(const double *differences, size_t count);
+double many_wilcoxon_p_value(const double *differences, size_t count);
 
 /* Returns the two-sided p-value of the Mann-Whitney test for two sorted, unpaired samples. */
-double many_mann_whitney(const double *old, size_t old_count, const double *new, size_t new_count);
+double many_mann_whitney_p_value(const double *old, size_t old_count, const double *new,
+                                 size_t new_count);
 
 /* Corrects p-values for multiple comparisons by Holm's method. */
 void many_holm_correct(double *probabilities, size_t count);
 
 /* Returns Student's t for the 95 % confidence interval of the mean of `count` values. */
-double many_student(size_t count);
+double many_student_t_95(size_t count);
 
 #endif

@@ -6,7 +6,7 @@
 #include "reports/lag/statistics.h"
 
 struct many_summary {
-    const struct many_group *group;                 /* borrowed */
+    const struct many_run_group *group;             /* borrowed */
     struct many_interval median[SIM_MEASURE_COUNT]; /* each measure's median over the runs */
     struct many_interval range[MANY_QUANTILES];     /* the median, least and greatest run */
     /* Quantiles over all copies of all runs. The interval allows for correlation within a run. Without histograms
@@ -25,12 +25,13 @@ struct many_summary {
     double stages_s[SIM_LAG_STAGE_COUNT], stage_sum_s;
 };
 
-void many_summarize(const struct many_set *set, const struct many_group *group,
+void many_summarize(const struct many_result_set *set, const struct many_run_group *group,
                     struct many_summary *summary_out);
 
 /* Computes the percentage of copies that arrived within each bucket's bound, as the median over the runs with their
  * 5th and 95th percentile. Returns false if no run has a histogram. */
-bool many_summarize_band(const struct many_set *set, const struct many_group *group,
-                         struct many_interval band_out[SIM_LAG_MERGED_BUCKET_COUNT]);
+bool many_compute_percentile_band(const struct many_result_set *set,
+                                  const struct many_run_group *group,
+                                  struct many_interval band_out[SIM_LAG_MERGED_BUCKET_COUNT]);
 
 #endif

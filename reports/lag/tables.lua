@@ -13,30 +13,30 @@ local function name(text, link) return { text = text, is_name = true, link = lin
 local function bad_if(is_bad, text) return { text = text, tone = is_bad and "bad" or nil } end
 local function bad_count(count) return bad_if(count > 0, words.count(count)) end
 local function seconds(value) return bad_if(value == math.huge, words.seconds(value)) end
-local function estimate(value) return bad_if(value[1] == math.huge, words.estimate(value)) end
+local function estimate_cell(value) return bad_if(value[1] == math.huge, words.estimate(value)) end
 
 --- Returns a function that shows one member of an item.
 local function member(key, show)
   return function(item) return show(item[key]) end
 end
 
-local function lost_files(scenario)
+local function lost_files_cell(scenario)
   return scenario.median_run.lost[1] and bad_count(scenario.lost_files) or "not known"
 end
 
-local function failed_runs(scenario)
+local function failed_runs_cell(scenario)
   return bad_count(scenario.failed_runs + scenario.without_result)
 end
 
-local function behind_runs(scenario)
+local function behind_runs_cell(scenario)
   if scenario.watched_runs == 0 then return "not known" end
   return bad_if(scenario.behind_runs > 0, words.behind_runs(scenario))
 end
 
-local function p50(scenario) return estimate(scenario.lag.p50) end
-local function worst(scenario) return estimate(scenario.lag.max) end
+local function p50(scenario) return estimate_cell(scenario.lag.p50) end
+local function worst(scenario) return estimate_cell(scenario.lag.max) end
 local function p99(scenario)
-  return estimate(scenario.lag[scenario.copies < words.P99_COPIES_MIN and "max" or "p99"])
+  return estimate_cell(scenario.lag[scenario.copies < words.P99_COPIES_MIN and "max" or "p99"])
 end
 
 ---@param report lag.Report
@@ -45,10 +45,10 @@ end
 function tables.scenarios(report, has_pages)
   local columns = {
     left("scenario", function(row) return name(row.name, has_pages and row.page or nil) end),
-    right("lost files", lost_files),
-    right("failed runs", failed_runs),
+    right("lost files", lost_files_cell),
+    right("failed runs", failed_runs_cell),
     right("missing", member("missing", bad_count)),
-    right("ready but behind", behind_runs),
+    right("ready but behind", behind_runs_cell),
     right("worst", worst),
     right("p99", p99),
     right("p50", p50),
@@ -64,8 +64,8 @@ end
 
 local BY_ROWS = {
   { "seeds", member("seeds", words.count) }, { "p50", p50 }, { "p99", p99 }, { "worst", worst },
-  { "ready but behind", behind_runs }, { "missing", member("missing", bad_count) },
-  { "lost files", lost_files }, { "failed runs", failed_runs },
+  { "ready but behind", behind_runs_cell }, { "missing", member("missing", bad_count) },
+  { "lost files", lost_files_cell }, { "failed runs", failed_runs_cell },
 }
 local BY_VALUES_MAX = 23
 
@@ -95,10 +95,10 @@ end
 ---@param report lag.Report
 ---@return grid.Grid
 function tables.side_by_side(report)
-  local function median(key)
+  local function median_cell_getter(key)
     return function(scenario) return seconds(scenario.run_range[key][1]) end
   end
-  local function range(key)
+  local function range_cell_getter(key)
     return function(scenario)
       local _, low, high = table.unpack(scenario.run_range[key])
       return low and words.seconds(low) .. " to " .. words.seconds(high) or ""
@@ -106,10 +106,10 @@ function tables.side_by_side(report)
   end
   return grid.new("Side by side", report.scenarios, {
     left("name", member("name", name)),
-    right("p50", median("lag.p50")),
-    right("p99", median("lag.p99")),
-    right("p50 of all runs", range("lag.p50")),
-    right("p99 of all runs", range("lag.p99")),
+    right("p50", median_cell_getter("lag.p50")),
+    right("p99", median_cell_getter("lag.p99")),
+    right("p50 of all runs", range_cell_getter("lag.p50")),
+    right("p99 of all runs", range_cell_getter("lag.p99")),
     right("runs", member("seeds", words.count)),
     left("nodes", function(scenario) return scenario.node_kind or "simulated" end),
   })
@@ -117,7 +117,7 @@ end
 
 local TONES = { slower = "bad", faster = "good", ["cannot tell"] = "warn" }
 
-local function verdict(change)
+local function verdict_cell(change)
   local remark = change.closed and ": gate closed" or ""
   if change.seeds_needed > 0 then remark = ("; %d seeds might"):format(change.seeds_needed) end
   return { text = change.verdict .. remark, tone = TONES[change.outcome] }
@@ -131,7 +131,7 @@ function tables.changes(report)
   return grid.new("Changes", changes, {
     left("scenario", member("scenario", name)),
     left("figure", member("figure", tostring)),
-    left("verdict", verdict),
+    left("verdict", verdict_cell),
     right("before", function(change) return words.value(change.before[1], change.gate.unit) end),
     right("now", function(change) return words.value(change.now[1], change.gate.unit) end),
     right(is_unpaired and "change" or "change by seed", words.change),
@@ -208,12 +208,12 @@ end
 ---@param scenario lag.Scenario
 ---@return grid.Grid
 function tables.nodes(scenario)
-  local function mean(key)
+  local function mean_cell_getter(key)
     return function(node) return seconds(node.runs > 0 and node[key] and node[key] / node.runs) end
   end
   return grid.new("Nodes", first_rows(scenario.nodes), {
     left("node", member("node", name)),
-    right("ready but behind", mean("behind")),
+    right("ready but behind", mean_cell_getter("behind")),
     right("longest at once", member("ready_stalest", seconds)),
     right("latest", member("max", seconds)),
     right("stalest", member("stalest", seconds)),
@@ -221,8 +221,8 @@ function tables.nodes(scenario)
     right("arrived", member("arrived", words.count)),
     right("in the closing", member("after_story", words.count)),
     right("replaced before", function(node) return words.count(node.superseded + node.deleted) end),
-    right("not ready", mean("not_ready")),
-    right("down", mean("down")),
+    right("not ready", mean_cell_getter("not_ready")),
+    right("down", mean_cell_getter("down")),
   })
 end
 

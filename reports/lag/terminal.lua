@@ -52,7 +52,7 @@ local function print_stages(screen, scenario, stages)
   screen.line("  why          %s of all lag", table.concat(parts, ", "))
 end
 
-local function headline(screen, report, scenario)
+local function format_scenario_headline(screen, report, scenario)
   local parts = { ("%d %s%s"):format(scenario.seeds, scenario.is_traced and "run" or "seed",
     scenario.seeds == 1 and "" or "s") }
   if report.window then parts[2] = ('window "%s"'):format(report.window) end
@@ -76,7 +76,7 @@ local function headline(screen, report, scenario)
 end
 
 local function print_scenario(screen, report, scenario)
-  screen.line("\n%s   %s", scenario.name, headline(screen, report, scenario))
+  screen.line("\n%s   %s", scenario.name, format_scenario_headline(screen, report, scenario))
   if #report.scenarios > 1 then
     screen.line("  release      %s", remarks.release(scenario.remarks))
   end

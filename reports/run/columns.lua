@@ -8,7 +8,7 @@ local columns = {}
 ---@param kind string
 ---@param show fun(value: any): html.Cell
 ---@return fun(title: string, getter: string|fun(row: any): any): html.Column
-local function column_of(kind, show)
+local function make_column_constructor(kind, show)
   return function(title, getter)
     return { title, kind, function(row)
       local value
@@ -20,21 +20,21 @@ end
 
 local function as_is(value) return value end
 local function as_code(text) return html.fragment("<code>%s</code>", html.path(text)) end
-local function printf(template)
+local function make_number_formatter(template)
   return function(number) return template:format(number) end
 end
 
-columns.name = column_of("name", as_is)
-columns.text = column_of("text", as_is)
-columns.sentence = column_of("path", as_is)
-columns.path = column_of("path", as_code)
-columns.code = column_of("text", as_code)
-columns.keyword = column_of("name", as_code)
-columns.count = column_of("number", printf("%.0f"))
-columns.real = column_of("number", printf("%.6g"))
-columns.percent = column_of("number", printf("%.0f %%"))
-columns.moment = column_of("number", printf("%.3f s"))
-columns.seconds = column_of("number", format.seconds)
-columns.bytes = column_of("number", format.bytes)
+columns.name = make_column_constructor("name", as_is)
+columns.text = make_column_constructor("text", as_is)
+columns.sentence = make_column_constructor("path", as_is)
+columns.path = make_column_constructor("path", as_code)
+columns.code = make_column_constructor("text", as_code)
+columns.keyword = make_column_constructor("name", as_code)
+columns.count = make_column_constructor("number", make_number_formatter("%.0f"))
+columns.real = make_column_constructor("number", make_number_formatter("%.6g"))
+columns.percent = make_column_constructor("number", make_number_formatter("%.0f %%"))
+columns.moment = make_column_constructor("number", make_number_formatter("%.3f s"))
+columns.seconds = make_column_constructor("number", format.seconds)
+columns.bytes = make_column_constructor("number", format.bytes)
 
 return columns

@@ -9,7 +9,7 @@
 #include "reports/run/read.h"
 
 /* Reads one field and the comma or line end after it. Returns false at a stray quote. */
-static bool take_field(struct report_csv *csv, const char **field_out, bool *is_last_out)
+static bool parse_next_field(struct report_csv *csv, const char **field_out, bool *is_last_out)
 {
     char *from = csv->at, *to = csv->at;
     *field_out = from;
@@ -38,7 +38,7 @@ static bool take_field(struct report_csv *csv, const char **field_out, bool *is_
 }
 
 /* The writer puts an apostrophe before text that a spreadsheet would take for a formula (docs/results.md). */
-static const char *without_guard(const char *field)
+static const char *strip_formula_escape(const char *field)
 {
     size_t count = strspn(field, "'");
     bool is_guarded = count > 0 && field[count] != '\0' && strchr("=+-@\t", field[count]) != NULL;
@@ -52,7 +52,8 @@ static bool read_header(struct report_csv *csv, const char *const *wanted, size_
     size_t found_count = 0;
     while (is_good && !is_last) {
         const char *name = NULL;
-        is_good = csv->column_count < REPORT_CSV_COLUMNS_MAX && take_field(csv, &name, &is_last);
+        is_good =
+            csv->column_count < REPORT_CSV_COLUMNS_MAX && parse_next_field(csv, &name, &is_last);
         if (is_good) {
             size_t index = 0;
             while (wanted[index] != NULL && strcmp(wanted[index], name) != 0) {
@@ -97,9 +98,10 @@ int report_csv_next(struct report_csv *csv, char note_out[REPORT_NOTE_BYTES])
     for (size_t column = 0; column < csv->column_count && is_good; column += 1) {
         const char *field = NULL;
         bool is_last = false;
-        is_good = take_field(csv, &field, &is_last) && is_last == (column + 1 == csv->column_count);
+        is_good =
+            parse_next_field(csv, &field, &is_last) && is_last == (column + 1 == csv->column_count);
         if (is_good && csv->indices[column] != SIZE_MAX) {
-            csv->fields[csv->indices[column]] = without_guard(field);
+            csv->fields[csv->indices[column]] = strip_formula_escape(field);
         }
     }
     return is_good ? 1 : report_csv_refuse(csv, note_out);

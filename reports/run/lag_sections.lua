@@ -35,7 +35,7 @@ function lag_sections.put_answer(page, result)
   end
 end
 
-local function put_nodes(page, result, output)
+local function put_node_staleness_section(page, result, output)
   local nodes = {}
   for index, node in ipairs(result.staleness) do
     node.value.name, node.value.index = node.name, index
@@ -78,7 +78,7 @@ local function put_faults(page, faults)
   })
 end
 
-local function put_stages(page, run, output)
+local function put_lag_stages_section(page, run, output)
   if #run.groups == 0 then return end
   page:put("<h2>Where did the time go?</h2>\n")
   page:paragraph("soft",
@@ -103,7 +103,7 @@ local function put_lag_by_node(page, result)
     if part.window == "" then parts[#parts + 1] = part end
   end
   if #parts == 0 then return end
-  local function quantile(key)
+  local function lag_quantile_getter(key)
     return function(part) return part[key] or part.missing > 0 and math.huge end
   end
   page:section(parts, {
@@ -112,15 +112,15 @@ local function put_lag_by_node(page, result)
     columns.text("files", function(part) return KINDS[part.kind] or part.kind end),
     columns.count("copies",
       function(part) return part.arrived + part.after_story + part.missing end),
-    columns.seconds("median lag", quantile("p50")),
-    columns.seconds("99 % within", quantile("p99")),
-    columns.seconds("slowest", quantile("max")),
+    columns.seconds("median lag", lag_quantile_getter("p50")),
+    columns.seconds("99 % within", lag_quantile_getter("p99")),
+    columns.seconds("slowest", lag_quantile_getter("max")),
     columns.count("only after the story", "after_story"),
     columns.count("never arrived", "missing"),
   })
 end
 
-local function put_distribution(page, run, result, output)
+local function put_lag_distribution(page, run, result, output)
   page:put("<h2>How late were copies?</h2>\n")
   if run.copy_count == 0 then
     page:put("<section>No file %s replicated in this run.</section>\n",
@@ -148,7 +148,7 @@ local function put_slow_copies(page, copies, stages)
   page:section(copies, section)
 end
 
-local function put_missing(page, run)
+local function put_missing_copies(page, run)
   if run.missing_count == 0 then return end
   page:put("<h2>Never arrived (%d)</h2>\n", run.missing_count)
   page:section(run.missing, {
@@ -184,12 +184,12 @@ end
 ---@param result table as result.read returns it
 ---@param output report.Output
 function lag_sections.put(page, run, result, output)
-  put_nodes(page, result, output)
+  put_node_staleness_section(page, result, output)
   put_faults(page, run.faults)
-  put_stages(page, run, output)
-  put_distribution(page, run, result, output)
+  put_lag_stages_section(page, run, output)
+  put_lag_distribution(page, run, result, output)
   put_slow_copies(page, result.slow_copies, run.stages)
-  put_missing(page, run)
+  put_missing_copies(page, run)
   put_transfers(page, result.transfers)
 end
 

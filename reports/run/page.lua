@@ -24,7 +24,7 @@ local run_page = {}
 ---@field groups table[] see lag.h
 ---@field distribution table? see lag.h
 
-local function put_head(page, run, result)
+local function put_title_and_verdict(page, run, result)
   local verdict = result.verdict or "error"
   page:put('<h1>%s<span class="verdict %s">%s</span></h1>\n', result.scenario or "(no name)",
     (verdict == "pass" or verdict == "fail") and verdict or "error", verdict)
@@ -43,7 +43,7 @@ local function put_explain_command(page, arguments)
   page:put("<pre>replisim explain %s%s</pre>\n", arguments.text, has_option and "" or " --no-loss")
 end
 
-local function put_lost(page, lost, arguments)
+local function put_lost_files(page, lost, arguments)
   if lost.count <= 0 then return end
   -- The first loss is also described in a sentence, which a narrow screen shows in full.
   local first = lost.files[1] or { time_s = 0, node = "", path = "?", reason = "" }
@@ -76,23 +76,23 @@ local function put_key_numbers(page, result)
     page:put(is_bad and '<div><dt>%s</dt><dd class="bad">%s</dd></div>\n'
       or "<div><dt>%s</dt><dd>%s</dd></div>\n", label, value)
   end
-  local function put_count(label, count, is_bad)
+  local function put_count_metric(label, count, is_bad)
     put(label, ("%.0f"):format(count), is_bad and count > 0)
   end
-  local function quantile(key)
+  local function format_lag_quantile(key)
     if lag.count <= 0 then return "none" end
     return format.seconds(lag.unbounded >= lag.count and math.huge or lag[key])
   end
   page:put('<dl class="figures">\n')
-  put_count("files lost", result.lost.count, true)
+  put_count_metric("files lost", result.lost.count, true)
   if lag.unbounded > 0 or result.lost.count <= 0 then -- Lag does not count lost files.
-    put_count("copies never arrived", lag.unbounded, true)
+    put_count_metric("copies never arrived", lag.unbounded, true)
   end
-  put("median lag", quantile("p50"))
-  put("99 % within", quantile("p99"))
-  put("slowest copy", quantile("max"))
-  put_count("nodes", result.nodes)
-  put_count("files", result.files)
+  put("median lag", format_lag_quantile("p50"))
+  put("99 % within", format_lag_quantile("p99"))
+  put("slowest copy", format_lag_quantile("max"))
+  put_count_metric("nodes", result.nodes)
+  put_count_metric("files", result.files)
   put("replicated", format.bytes(result.bytes_replicated))
   put("virtual time", format.seconds(result.virtual_seconds))
   page:put("</dl>\n")
@@ -164,7 +164,7 @@ local function put_metrics(page, metrics)
   })
 end
 
-local function put_reached(page, names)
+local function put_reached_branches(page, names)
   if #names == 0 then return end
   page:put("<h2>Reached</h2>\n<section>")
   for index, name in ipairs(names) do
@@ -180,8 +180,8 @@ end
 function run_page.write(run, output)
   local page, result = html.page(), read_result(run.result, run.stages)
   local warning = plots.draw(run, output)
-  put_head(page, run, result)
-  put_lost(page, result.lost, run.arguments)
+  put_title_and_verdict(page, run, result)
+  put_lost_files(page, result.lost, run.arguments)
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
   put_violations(page, result)
@@ -191,7 +191,7 @@ function run_page.write(run, output)
   put_params(page, run.params)
   put_counters(page, result.counters)
   put_metrics(page, result.metrics)
-  put_reached(page, result.reached)
+  put_reached_branches(page, result.reached)
   plots.remove_narrow(output)
   local title = ("%s, seed %s"):format(result.scenario or "run", run.seed)
   output.write("index.html", page:document(output.template(), title))

@@ -11,7 +11,7 @@ local HEIGHTS = {
   distribution = { wide = { 30, 0 }, narrow = { 32, 0 } },
 }
 
-local function draw(script, name, lane_count, variants)
+local function draw_plot_variants(script, name, lane_count, variants)
   for _, variant in ipairs(variants) do
     local heights = HEIGHTS[name][variant.is_narrow and "narrow" or "wide"]
     local lane_height = heights[2] * variant.font
@@ -58,7 +58,7 @@ local function add_slots(script, slots, axis_end, lane)
   end
 end
 
-local function add_staleness(script, staleness, faults)
+local function add_staleness_plot_data(script, staleness, faults)
   local time_unit, time_scale = axis_unit(staleness.end_s)
   local stale_unit, stale_scale = axis_unit(staleness.highest_s)
   local axis_end, lanes, curves = staleness.end_s / time_scale, staleness.lanes, staleness.curves
@@ -89,7 +89,7 @@ local function add_staleness(script, staleness, faults)
   script:line("fault_count = %d\nfaults_text = %s", #faults, gnuplot.quote(name_faults(faults)))
 end
 
-local function add_stages(script, groups)
+local function add_stages_plot_data(script, groups)
   script:line("group_count = %d\narray group_names[4]\narray group_bounds[4]", #groups)
   for index, group in ipairs(groups) do
     script:line("group_names[%d] = '%s'", index, group.name)
@@ -111,23 +111,23 @@ local function shown_lag_s(point)
   return math.max(point[1], 1e-6)
 end
 
-local function add_shares(script, points)
+local function add_lag_curve_points(script, points)
   for _, point in ipairs(points) do
     script:line(point[2] == 0 and "%.9f 0" or "%.9f %.6f", shown_lag_s(point), point[2])
   end
 end
 
-local function add_distribution(script, run)
+local function add_distribution_plot_data(script, run)
   local all, nodes = run.distribution.all, run.distribution.nodes
   table.sort(nodes, function(a, b) return a.node < b.node end)
   script:line("sample_count = %d\nunbounded_count = %d", run.copy_count, run.missing_count)
   script:line("$all << EOD")
-  add_shares(script, all)
+  add_lag_curve_points(script, all)
   -- The statistics of gnuplot would ignore whatever lies beyond the axis of the previous plot.
   script:line("EOD\nfastest = %.9f\nslowest = %.9f", shown_lag_s(all[1]), shown_lag_s(all[#all]))
   script:line("$nodes << EOD")
   for _, curve in ipairs(nodes) do
-    add_shares(script, curve.points)
+    add_lag_curve_points(script, curve.points)
     script:line("\n")
   end
   script:line("EOD\narray node_names[8]\narray node_colours[8]")
@@ -143,8 +143,8 @@ local function begin_script(run, output, variants)
   local scenario = type(run.result.scenario) == "string" and run.result.scenario or "?"
   script:line("run_title = %s", gnuplot.quote(scenario:sub(1, 120) .. ", seed " .. run.seed))
   if run.staleness then
-    add_staleness(script, run.staleness, run.faults)
-    draw(script, "staleness", #run.staleness.lanes, variants)
+    add_staleness_plot_data(script, run.staleness, run.faults)
+    draw_plot_variants(script, "staleness", #run.staleness.lanes, variants)
   end
   return script
 end
@@ -157,12 +157,12 @@ function plots.draw(run, output)
   local variants = { gnuplot.WIDE, gnuplot.NARROW, gnuplot.PNG }
   local script = begin_script(run, output, variants)
   if #run.groups > 0 then
-    add_stages(script, run.groups)
-    draw(script, "stages", #run.groups, variants)
+    add_stages_plot_data(script, run.groups)
+    draw_plot_variants(script, "stages", #run.groups, variants)
   end
   if run.distribution then
-    add_distribution(script, run)
-    draw(script, "distribution", 0, variants)
+    add_distribution_plot_data(script, run)
+    draw_plot_variants(script, "distribution", 0, variants)
   end
   return script:run()
 end

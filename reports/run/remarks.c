@@ -7,7 +7,7 @@
 #include "sim/base/memory.h"
 
 /* Result files are untrusted input, so control characters become spaces. */
-static char *copy_line(const char *text)
+static char *copy_without_control_chars(const char *text)
 {
     char *copy = sim_copy_text(text);
     for (char *at = copy; *at != '\0'; at++) {
@@ -62,7 +62,8 @@ static void insert_warning(struct report_remarks *remarks, struct report_warning
 static void add_warning(struct report_remarks *remarks, const char *scenario, const char *text,
                         bool is_first)
 {
-    struct report_warning added = {copy_line(text), copy_line(scenario), 1, is_first};
+    struct report_warning added = {copy_without_control_chars(text),
+                                   copy_without_control_chars(scenario), 1, is_first};
     for (size_t i = 0; i < remarks->warning_count; i++) {
         struct report_warning *known = &remarks->warnings[i];
         if (known->is_first == is_first && strcmp(known->text, added.text) == 0) {

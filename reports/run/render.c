@@ -13,35 +13,35 @@
 #include "sim/base/process/spawn.h"
 
 /* The C state behind the Lua table `output`, through which a report writes its files. */
-struct output {
+struct render_context {
     const char *module, *function, *folder, *plots_folder;
     json_t *document;
     int status;
     char *note; /* REPORT_NOTE_BYTES */
 };
 
-static struct output *output_of(lua_State *lua)
+static struct render_context *render_context_of(lua_State *lua)
 {
     return lua_touserdata(lua, lua_upvalueindex(1));
 }
 
 /* Returns the path of the file that the first argument names in the output folder. */
-static const char *push_path(lua_State *lua)
+static const char *push_output_file_path(lua_State *lua)
 {
-    return lua_pushfstring(lua, "%s/%s", output_of(lua)->folder, luaL_checkstring(lua, 1));
+    return lua_pushfstring(lua, "%s/%s", render_context_of(lua)->folder, luaL_checkstring(lua, 1));
 }
 
 /* Ends the Lua function because a system call failed. */
-static int fail_to_write(lua_State *lua, const char *subject)
+static int raise_write_error(lua_State *lua, const char *subject)
 {
-    struct output *output = output_of(lua);
+    struct render_context *output = render_context_of(lua);
     (void)snprintf(output->note, REPORT_NOTE_BYTES, "%.300s: %s", subject, strerror(errno));
     output->status = REPORT_ERR_WRITE;
     return lua_error(lua);
 }
 
 /* Pushes the text of a file, or pushes nil and returns false. */
-static bool push_text(lua_State *lua, const char *path, char note_out[REPORT_NOTE_BYTES])
+static bool push_file_contents(lua_State *lua, const char *path, char note_out[REPORT_NOTE_BYTES])
 {
     size_t length_bytes = 0;
     char *text = report_read_text(path, &length_bytes, note_out);
@@ -53,15 +53,15 @@ static bool push_text(lua_State *lua, const char *path, char note_out[REPORT_NOT
 static int read_file(lua_State *lua)
 {
     char ignored[REPORT_NOTE_BYTES];
-    (void)push_text(lua, luaL_checkstring(lua, 1), ignored);
+    (void)push_file_contents(lua, luaL_checkstring(lua, 1), ignored);
     return 1;
 }
 
 static int read_template(lua_State *lua)
 {
-    struct output *output = output_of(lua);
+    struct render_context *output = render_context_of(lua);
     const char *path = lua_pushfstring(lua, "%s/../page.html.in", output->plots_folder);
-    if (!push_text(lua, path, output->note)) {
+    if (!push_file_contents(lua, path, output->note)) {
         output->status = REPORT_ERR_READ;
         return lua_error(lua);
     }
@@ -70,15 +70,15 @@ static int read_template(lua_State *lua)
 
 static int write_file(lua_State *lua)
 {
-    const char *text = luaL_checkstring(lua, 2), *path = push_path(lua);
+    const char *text = luaL_checkstring(lua, 2), *path = push_output_file_path(lua);
     FILE *file = fopen(path, "w");
     const bool is_written = file != NULL && fputs(text, file) >= 0;
-    return file != NULL && fclose(file) == 0 && is_written ? 0 : fail_to_write(lua, path);
+    return file != NULL && fclose(file) == 0 && is_written ? 0 : raise_write_error(lua, path);
 }
 
 static int remove_file(lua_State *lua)
 {
-    (void)unlink(push_path(lua));
+    (void)unlink(push_output_file_path(lua));
     return 0;
 }
 
@@ -88,17 +88,17 @@ static int run_gnuplot(lua_State *lua)
     const char *text = luaL_checkstring(lua, 1);
     FILE *script = tmpfile();
     if (script == NULL) {
-        return fail_to_write(lua, "plots: no temporary file");
+        return raise_write_error(lua, "plots: no temporary file");
     }
     if (fputs(text, script) < 0 || fseek(script, 0, SEEK_SET) != 0 ||
         lseek(fileno(script), 0, SEEK_SET) != 0) {
         (void)fclose(script);
-        return fail_to_write(lua, "plots: the script could not be written");
+        return raise_write_error(lua, "plots: the script could not be written");
     }
     const int status = process_run(&(struct process_spec){
         .arguments = (const char *const[]){"gnuplot", "-d", "-", NULL},
         .environment = (const char *const[]){"LC_ALL=C", "GNUTERM=", "DISPLAY=", NULL},
-        .folder = output_of(lua)->folder,
+        .folder = render_context_of(lua)->folder,
         .input = fileno(script),
         .output = PROCESS_DISCARD,
         .errors = PROCESS_DISCARD});
@@ -107,12 +107,12 @@ static int run_gnuplot(lua_State *lua)
     return 1;
 }
 
-static void call(lua_State *lua, void *context)
+static void call_report_function(lua_State *lua, void *context)
 {
     static const luaL_Reg functions[] = {{"read", read_file},      {"template", read_template},
                                          {"write", write_file},    {"remove", remove_file},
                                          {"gnuplot", run_gnuplot}, {NULL, NULL}};
-    struct output *output = context;
+    struct render_context *output = context;
     sim_lua_push_function(lua, output->module, output->function);
     sim_lua_push_json(lua, output->document);
     lua_newtable(lua);
@@ -132,9 +132,10 @@ int report_render(const char *module, const char *function, json_t *document, co
                   const char *plots_folder, char note_out[REPORT_NOTE_BYTES])
 {
     RP_ASSERT(json_is_object(document));
-    struct output output = {module, function, folder, plots_folder, document, REPORT_OK, note_out};
+    struct render_context output = {module,   function,  folder,  plots_folder,
+                                    document, REPORT_OK, note_out};
     struct sim_builder error = {0};
-    if (sim_lua_run(call, &output, &error) != 0 && output.status == REPORT_OK) {
+    if (sim_lua_run(call_report_function, &output, &error) != 0 && output.status == REPORT_OK) {
         (void)snprintf(note_out, REPORT_NOTE_BYTES, "%s", error.bytes); /* a bug in the module */
         output.status = REPORT_ERR_WRITE;
     }

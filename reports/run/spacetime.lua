@@ -59,7 +59,7 @@ local ARROW_HEAD = markup.raw(' marker-end="url(#st-head)"')
 local VIOLATION_DOT = '<circle cx="%.1f" cy="%.1f" r="7" fill="#b3261e"/>\n'
 
 --- Breaks text into lines, between words where possible.
-local function wrap(text, letters_max)
+local function wrap_text(text, letters_max)
   local lines = {}
   while text ~= "" do
     local length, letters, space_at = #text, 0, nil
@@ -85,26 +85,26 @@ local RANKS = { begin = 1, sent = 2, arrived = 2, point = 2, finish = 2, violati
 ---@return table[]
 local function make_rows(diagram)
   local rows = {}
-  local function add(kind, time_s, index, item, column, label)
+  local function add_row(kind, time_s, index, item, column, label)
     rows[#rows + 1] = { kind = kind, time_s = time_s, index = index, number = #rows, item = item,
       column = column, label = label or "" }
   end
-  add("violation", diagram.violated_s, 0, diagram, diagram.violated_column)
+  add_row("violation", diagram.violated_s, 0, diagram, diagram.violated_column)
   for index, arrow in ipairs(diagram.arrows) do
-    add("sent", arrow.sent_s, index, arrow, arrow.from, arrow.label)
-    if arrow.arrived_s then add("arrived", arrow.arrived_s, index, arrow, arrow.to) end
+    add_row("sent", arrow.sent_s, index, arrow, arrow.from, arrow.label)
+    if arrow.arrived_s then add_row("arrived", arrow.arrived_s, index, arrow, arrow.to) end
   end
   for index, point in ipairs(diagram.points) do
-    add("point", point.time_s, index, point, point.column, point.label)
+    add_row("point", point.time_s, index, point, point.column, point.label)
   end
   for index, band in ipairs(diagram.bands) do
-    local lines = wrap(band.label, BAND_LETTERS_MAX)
+    local lines = wrap_text(band.label, BAND_LETTERS_MAX)
     for number = 1, math.max(#lines, 1) do
-      add("begin", band.begin_s, index, number == 1 and band or {}, band.column, lines[number])
+      add_row("begin", band.begin_s, index, number == 1 and band or {}, band.column, lines[number])
       rows[#rows].letters = #lines > 1 and BAND_LETTERS_MAX -- Keep a label's lines on one side.
     end
     if band.end_s and band.end_s <= diagram.violated_s then
-      add("finish", band.end_s, index, band)
+      add_row("finish", band.end_s, index, band)
     end
   end
   table.sort(rows, function(a, b)
@@ -147,7 +147,7 @@ local function place_label(layout, row)
 end
 
 --- Returns whether the label of rows[index], drawn at `y`, would touch the label of an earlier row.
-local function overlaps(rows, index, y)
+local function label_overlaps_earlier(rows, index, y)
   local row = rows[index]
   for earlier = index - 1, 1, -1 do
     local other = rows[earlier]
@@ -160,13 +160,13 @@ end
 --- Returns the sizes of the picture and its rows with their positions. layout.y[kind][item] finds a row's position.
 ---@param diagram spacetime.Diagram
 ---@return table
-local function lay_out(diagram)
+local function compute_diagram_layout(diagram)
   local room = (WIDTH_MIN - AXIS_WIDTH - MARGIN) / #diagram.columns
   local rows = make_rows(diagram)
   local layout = { rows = rows, y = {} }
   layout.column_width = math.min(math.max(room, COLUMN_MIN), COLUMN_MAX)
   layout.width = math.max(AXIS_WIDTH + layout.column_width * #diagram.columns + MARGIN, WIDTH_MIN)
-  layout.lines = wrap(diagram.violation, (layout.width - AXIS_WIDTH - MARGIN) // BOLD_WIDTH)
+  layout.lines = wrap_text(diagram.violation, (layout.width - AXIS_WIDTH - MARGIN) // BOLD_WIDTH)
   for kind in pairs(RANKS) do layout.y[kind] = {} end
 
   local quiet_s, y = quiet_threshold_s(rows), HEAD_HEIGHT + ROW_HEIGHT
@@ -176,7 +176,7 @@ local function lay_out(diagram)
     if row.label ~= "" then place_label(layout, row) end
     local step = row.label ~= "" and TIME_HEIGHT or STEP_HEIGHT
     y = y + (row.follows_quiet and QUIET_HEIGHT or row.gap_s > 0 and step or 0)
-    while row.left and overlaps(rows, index, y) do y = y + 3 end
+    while row.left and label_overlaps_earlier(rows, index, y) do y = y + 3 end
     row.y = row.kind == "violation" and y + ROW_HEIGHT or y
     layout.y[row.kind][row.item] = row.y
     if row.kind == "violation" then y = row.y + math.max(#layout.lines - 1, 0) * LINE_HEIGHT end
@@ -280,7 +280,7 @@ end
 --- Explains the symbols that the diagram uses.
 local function draw_legend(svg, diagram, y)
   local x, is_used = 8, {}
-  local function caption(text)
+  local function draw_legend_caption(text)
     svg:put('<text x="%.1f" y="%.1f">%s</text>\n', x + 30, y + 4, text)
     x = x + 30 + #text * LETTER_WIDTH + 22
   end
@@ -289,20 +289,20 @@ local function draw_legend(svg, diagram, y)
   local line = '<line class="%s" x1="%.1f" x2="%.1f" y1="%.1f" y2="%.1f"%s/>'
   if is_used.sent then
     svg:put(line .. "\n", "sent", x, x + 24, y, y, ARROW_HEAD)
-    caption("message")
+    draw_legend_caption("message")
   end
   if is_used.lost then
     svg:put(line, "lost", x, x + 20, y, y, "")
     svg:put('<path class="cross" d="M%.1f %.1fl8 8m0 -8l-8 8" fill="none"/>\n', x + 16, y - 4)
-    caption("lost message")
+    draw_legend_caption("lost message")
   end
   svg:put(VIOLATION_DOT, x + 16, y)
-  caption("violation")
+  draw_legend_caption("violation")
   for _, band in ipairs(BANDS) do
     if is_used[band.kind] then
       svg:put('<rect x="%.1f" y="%.1f" width="14" height="14" rx="3" fill="%s" \z
         fill-opacity="0.45"/>\n', x + 10, y - 7, band.colour)
-      caption(band.legend)
+      draw_legend_caption(band.legend)
     end
   end
 end
@@ -312,7 +312,7 @@ end
 ---@return string
 function spacetime.draw(diagram)
   if #diagram.columns == 0 then return "" end
-  local svg, layout = html.page(), lay_out(diagram)
+  local svg, layout = html.page(), compute_diagram_layout(diagram)
   svg:put('<div class="scroll" tabindex="0" role="region" aria-label="Diagram">\n')
   svg:put('<svg class="st" xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %.0f %.0f" \z
     style="width:%.0fpx;max-width:none" role="img">\n%s', layout.width, layout.height,

@@ -25,7 +25,7 @@ struct nodes {
 
 /* ---- Nodes ----------------------------------------------------------------------------------- */
 
-static size_t index_of(struct nodes *nodes, const char *name)
+static size_t find_or_add_node_index(struct nodes *nodes, const char *name)
 {
     const json_t *known = json_object_get(nodes->indices, name);
     if (known != NULL) {
@@ -42,12 +42,12 @@ static void collect_nodes(const struct report_run *run, struct nodes *nodes)
 {
     for (size_t row = 0; row < run->lane_count; row += 1) {
         const struct report_lane *lane = &run->lanes[row];
-        const size_t index = index_of(nodes, lane->node);
+        const size_t index = find_or_add_node_index(nodes, lane->node);
         nodes->list.items[index].behind_s +=
             lane->state == REPORT_BEHIND ? lane->to_s - lane->from_s : 0;
     }
     for (size_t row = 0; row < run->corner_count; row += 1) {
-        const size_t index = index_of(nodes, run->corners[row].node);
+        const size_t index = find_or_add_node_index(nodes, run->corners[row].node);
         struct node *node = &nodes->list.items[index];
         node->first_corner = node->corner_count == 0 ? row : node->first_corner;
         node->corner_count += 1;
@@ -55,13 +55,13 @@ static void collect_nodes(const struct report_run *run, struct nodes *nodes)
     }
 }
 
-static int order_by_number(const void *left_pointer, const void *right_pointer)
+static int compare_by_first_appearance(const void *left_pointer, const void *right_pointer)
 {
     const struct node *left = left_pointer, *right = right_pointer;
     return (left->number > right->number) - (left->number < right->number);
 }
 
-static int order_by_rank(const void *left_pointer, const void *right_pointer)
+static int compare_most_behind_first(const void *left_pointer, const void *right_pointer)
 {
     const struct node *left = left_pointer, *right = right_pointer;
     if (left->behind_s != right->behind_s) {
@@ -70,25 +70,27 @@ static int order_by_rank(const void *left_pointer, const void *right_pointer)
     if (left->max_s != right->max_s) {
         return left->max_s > right->max_s ? -1 : 1;
     }
-    return order_by_number(left, right);
+    return compare_by_first_appearance(left, right);
 }
 
 /* ---- Curves ---------------------------------------------------------------------------------- */
 
-static size_t slot_of(double time_s, double end_s)
+static size_t time_to_slot_index(double time_s, double end_s)
 {
     double slot = time_s / end_s * SLOT_COUNT;
     return slot >= SLOT_COUNT ? SLOT_COUNT : (size_t)slot;
 }
 
 /* Downsamples a curve: keeps the first, highest, lowest and last point of each time slot. */
-static json_t *make_points(const struct report_corner *corners, size_t count, double end_s)
+static json_t *downsample_curve_points(const struct report_corner *corners, size_t count,
+                                       double end_s)
 {
     json_t *points = json_array();
     for (size_t from = 0, to = 0; from < count; from = to) {
         size_t high = from, low = from;
-        size_t slot = slot_of(corners[from].time_s, end_s);
-        for (to = from; to < count && slot_of(corners[to].time_s, end_s) == slot; to += 1) {
+        size_t slot = time_to_slot_index(corners[from].time_s, end_s);
+        for (to = from; to < count && time_to_slot_index(corners[to].time_s, end_s) == slot;
+             to += 1) {
             high = corners[to].staleness_s > corners[high].staleness_s ? to : high;
             low = corners[to].staleness_s < corners[low].staleness_s ? to : low;
         }
@@ -104,12 +106,12 @@ static json_t *make_points(const struct report_corner *corners, size_t count, do
 }
 
 /* Sorts the nodes, most behind first, and gives the first ones a colour and a curve. */
-static void add_curves(const struct report_run *run, struct nodes *nodes, double end_s,
-                       struct report_coloured *coloured, json_t *plot)
+static void add_staleness_curves(const struct report_run *run, struct nodes *nodes, double end_s,
+                                 struct report_coloured *coloured, json_t *plot)
 {
     json_t *curves = json_array();
     double highest_s = 0;
-    qsort(nodes->list.items, nodes->list.count, sizeof(struct node), order_by_rank);
+    qsort(nodes->list.items, nodes->list.count, sizeof(struct node), compare_most_behind_first);
     for (size_t rank = 0; rank < nodes->list.count; rank += 1) {
         struct node *node = &nodes->list.items[rank];
         highest_s = fmax(highest_s, node->max_s);
@@ -118,8 +120,8 @@ static void add_curves(const struct report_run *run, struct nodes *nodes, double
             node->curve = node->max_s > 0 ? (int)rank + 1 : 0;
         }
         if (node->curve > 0) {
-            json_t *points =
-                make_points(run->corners + node->first_corner, node->corner_count, end_s);
+            json_t *points = downsample_curve_points(run->corners + node->first_corner,
+                                                     node->corner_count, end_s);
             json_array_append_new(curves,
                                   json_pack("{si so}", "number", node->curve, "points", points));
         }
@@ -130,18 +132,19 @@ static void add_curves(const struct report_run *run, struct nodes *nodes, double
 /* ---- Lanes ----------------------------------------------------------------------------------- */
 
 /* A state that lasts for less than a slot still fills one. */
-static void fill_slots(double from_s, double to_s, double end_s, enum report_state state,
-                       char *slots)
+static void mark_state_in_time_slots(double from_s, double to_s, double end_s,
+                                     enum report_state state, char *slots)
 {
     const char digit = (char)('0' + state);
-    size_t from = slot_of(from_s, end_s), to = slot_of(to_s, end_s);
+    size_t from = time_to_slot_index(from_s, end_s), to = time_to_slot_index(to_s, end_s);
     for (size_t slot = from; slot < SLOT_COUNT && (slot < to || slot == from); slot += 1) {
         slots[slot] = (char)(slots[slot] > digit ? slots[slot] : digit);
     }
 }
 
 /* Expects the nodes sorted most behind first. Nodes with their own lane are re-sorted as in the result files. */
-static void add_lanes(const struct report_run *run, struct nodes *nodes, double end_s, json_t *plot)
+static void add_node_state_lanes(const struct report_run *run, struct nodes *nodes, double end_s,
+                                 json_t *plot)
 {
     char slots[LANES_MAX + 2][SLOT_COUNT];
     char *down = slots[LANES_MAX], *faults = slots[LANES_MAX + 1];
@@ -149,23 +152,24 @@ static void add_lanes(const struct report_run *run, struct nodes *nodes, double 
     const size_t own_count = count > LANES_MAX ? REPORT_CURVES_MAX : count;
     bool is_any_down = false;
     memset(slots, '0' + REPORT_ABSENT, sizeof slots);
-    qsort(nodes->list.items, own_count, sizeof(struct node), order_by_number);
+    qsort(nodes->list.items, own_count, sizeof(struct node), compare_by_first_appearance);
     for (size_t index = 0; index < count; index += 1) {
         json_integer_set(json_object_get(nodes->indices, nodes->list.items[index].name),
                          (json_int_t)index);
     }
     for (size_t row = 0; row < run->lane_count; row += 1) {
         const struct report_lane *part = &run->lanes[row];
-        const size_t index = index_of(nodes, part->node);
-        fill_slots(part->from_s, part->to_s, end_s, part->state,
-                   slots[index < own_count ? index : own_count]);
+        const size_t index = find_or_add_node_index(nodes, part->node);
+        mark_state_in_time_slots(part->from_s, part->to_s, end_s, part->state,
+                                 slots[index < own_count ? index : own_count]);
         if (part->state == REPORT_DOWN) {
-            fill_slots(part->from_s, part->to_s, end_s, REPORT_DOWN, down);
+            mark_state_in_time_slots(part->from_s, part->to_s, end_s, REPORT_DOWN, down);
             is_any_down = true;
         }
     }
     for (size_t row = 0; row < run->fault_count; row += 1) {
-        fill_slots(run->faults[row].from_s, run->faults[row].to_s, end_s, REPORT_DOWN, faults);
+        mark_state_in_time_slots(run->faults[row].from_s, run->faults[row].to_s, end_s, REPORT_DOWN,
+                                 faults);
     }
     json_t *lanes = json_array();
     for (size_t lane = 0; lane <= own_count && lane < count; lane += 1) {
@@ -193,8 +197,8 @@ json_t *report_staleness_reduce(const struct report_run *run, struct report_colo
     collect_nodes(run, &nodes);
     RP_ASSERT(nodes.list.count > 0);
     json_t *plot = json_pack("{sf sI}", "end_s", end_s, "node_count", (json_int_t)nodes.list.count);
-    add_curves(run, &nodes, end_s, coloured_out, plot);
-    add_lanes(run, &nodes, end_s, plot);
+    add_staleness_curves(run, &nodes, end_s, coloured_out, plot);
+    add_node_state_lanes(run, &nodes, end_s, plot);
     free(nodes.list.items);
     json_decref(nodes.indices);
     return plot;

@@ -86,7 +86,7 @@ static const struct request_kind {
     {"forward", RP_MSG_FORWARD_APPLY, RP_AUTH_FORWARD, RP_AUTH_BOUND_FORWARD},
 };
 
-static const struct request_kind *kind_of(enum rp_message_type type)
+static const struct request_kind *request_kind_for_type(enum rp_message_type type)
 {
     size_t row = 0;
     while (KINDS[row].type != type) {
@@ -96,7 +96,7 @@ static const struct request_kind *kind_of(enum rp_message_type type)
     return &KINDS[row];
 }
 
-static struct rp_auth_statement statement_of(const struct rp_join_request *join)
+static struct rp_auth_statement join_signed_fields(const struct rp_join_request *join)
 {
     return (struct rp_auth_statement){
         .node_name = join->node_name,
@@ -112,7 +112,7 @@ static struct rp_auth_statement statement_of(const struct rp_join_request *join)
 }
 
 /* Returns the signed fields of a request, except kind, cluster and addressee. */
-static struct rp_auth_tuple tuple_of(struct rp_message *request)
+static struct rp_auth_tuple request_signed_fields(struct rp_message *request)
 {
     struct sim_proof_fields fields = sim_proof_fields_of(request);
     RP_ASSERT(fields.node_id != NULL);
@@ -126,14 +126,14 @@ static struct rp_auth_tuple tuple_of(struct rp_message *request)
     } else if (request->type == RP_MSG_FORWARD_APPLY) {
         tuple.command = request->as.forward_apply.command_json.view;
     } else if (request->type == RP_MSG_JOIN_REQUEST) {
-        tuple.statement = statement_of(&request->as.join_request);
+        tuple.statement = join_signed_fields(&request->as.join_request);
     }
     return tuple;
 }
 
 /* Returns the MAC, or an empty view if the release has no MAC of that kind. */
-static struct rp_view mac_of(const struct rp_auth *auth, struct rp_auth_tuple tuple,
-                             enum rp_auth_kind kind, char text[RP_SHA256_HEX])
+static struct rp_view compute_request_mac(const struct rp_auth *auth, struct rp_auth_tuple tuple,
+                                          enum rp_auth_kind kind, char text[RP_SHA256_HEX])
 {
     tuple.kind = kind;
     return rp_view_make(text, rp_auth_sign(auth, &tuple, text) == 0 ? RP_SHA256_HEX : 0);
@@ -144,7 +144,7 @@ static void notify_checkers(struct sim_pod *member, const struct sim_pod *target
 {
     const struct rp_observation seen = {
         .kind = RP_SEE_SIGNED,
-        .code = rp_view_text(kind_of(tuple->message->type)->name),
+        .code = rp_view_text(request_kind_for_type(tuple->message->type)->name),
         .path = tuple->path,
         .peer_id = is_bound ? tuple->addressee : rp_view_make(NULL, 0),
         .sha256 = tuple->nonce,
@@ -170,14 +170,14 @@ void sim_attacker_sign(struct sim_attacker *attacker, const struct sim_pod *targ
     sim_must_succeed(
         rp_auth_new(&traits, rp_view_text(config->shared_secret), sim_libc_alloc(), &auth));
 
-    const struct request_kind *kind = kind_of(request->type);
+    const struct request_kind *kind = request_kind_for_type(request->type);
     struct sim_proof_fields fields = sim_proof_fields_of(request);
-    struct rp_auth_tuple tuple = tuple_of(request);
+    struct rp_auth_tuple tuple = request_signed_fields(request);
     tuple.cluster = rp_view_text(sim_pod_cluster_name(attacker->member));
     tuple.addressee = addressee;
-    *fields.hmac = mac_of(auth, tuple, kind->first, texts->hmac);
+    *fields.hmac = compute_request_mac(auth, tuple, kind->first, texts->hmac);
     if (fields.bound_hmac != NULL) {
-        *fields.bound_hmac = mac_of(auth, tuple, kind->second, texts->bound_hmac);
+        *fields.bound_hmac = compute_request_mac(auth, tuple, kind->second, texts->bound_hmac);
     }
     rp_auth_free(auth);
 

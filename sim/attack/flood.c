@@ -32,7 +32,7 @@ struct sim_flood {
     struct sim_endpoint *endpoint; /* owned by the network */
     const struct rp_net_port *port;
     struct sim_flood_spec spec;
-    struct sim_request request; /* the most recent request */
+    struct sim_attack_request request; /* the most recent request */
     rp_time_ns until_ns, drip_ns;
     sim_event event;
     bool is_stopped;
@@ -42,7 +42,7 @@ struct sim_flood {
 
 /* ---- Connections and stopping ---------------------------------------------------------------- */
 
-static struct connection *find(struct sim_flood *flood, rp_conn conn)
+static struct connection *find_connection(struct sim_flood *flood, rp_conn conn)
 {
     size_t index = 0;
     while (index < flood->connection_count && flood->connections[index].conn != conn) {
@@ -52,7 +52,7 @@ static struct connection *find(struct sim_flood *flood, rp_conn conn)
     return &flood->connections[index];
 }
 
-static void destroy(struct sim_flood *flood)
+static void free_flood(struct sim_flood *flood)
 {
     sim_net_detach(flood->endpoint, SIM_NET_PROCESS_ENDED);
     sim_request_clear(&flood->request);
@@ -60,23 +60,23 @@ static void destroy(struct sim_flood *flood)
 }
 
 /* Forgets a connection. A stopped flood is freed with its last connection. */
-static void forget(struct sim_flood *flood, struct connection *connection)
+static void remove_connection(struct sim_flood *flood, struct connection *connection)
 {
     flood->connection_count -= 1;
     size_t later_count = flood->connection_count - (size_t)(connection - flood->connections);
     memmove(connection, connection + 1, later_count * sizeof *connection);
     if (flood->is_stopped && flood->connection_count == 0) {
-        destroy(flood);
+        free_flood(flood);
     }
 }
 
-static void hang_up(struct sim_flood *flood, struct connection *connection)
+static void close_and_remove_connection(struct sim_flood *flood, struct connection *connection)
 {
     flood->port->close(flood->port->state, connection->conn);
-    forget(flood, connection);
+    remove_connection(flood, connection);
 }
 
-static void stop(struct sim_flood *flood)
+static void stop_flood(struct sim_flood *flood)
 {
     struct sim_flood **link = &flood->attacker->floods;
     while (*link != flood) {
@@ -86,12 +86,12 @@ static void stop(struct sim_flood *flood)
     sim_world_cancel(flood->attacker->world, flood->event);
     for (size_t index = flood->connection_count; index > 0; index -= 1) {
         if (!flood->connections[index - 1].is_left_to_node) {
-            hang_up(flood, &flood->connections[index - 1]);
+            close_and_remove_connection(flood, &flood->connections[index - 1]);
         }
     }
     flood->is_stopped = true;
     if (flood->connection_count == 0) {
-        destroy(flood);
+        free_flood(flood);
     }
 }
 
@@ -99,7 +99,7 @@ void sim_flood_stop_all(struct sim_attacker *attacker)
 {
     for (struct sim_flood *flood = attacker->floods, *next; flood != NULL; flood = next) {
         next = flood->next;
-        stop(flood);
+        stop_flood(flood);
     }
 }
 
@@ -123,7 +123,7 @@ static void send_garbage(struct sim_flood *flood, rp_conn conn)
 }
 
 static void send_request(struct sim_flood *flood, struct connection *connection,
-                         void (*make)(struct sim_request *request))
+                         void (*make)(struct sim_attack_request *request))
 {
     make(&flood->request);
     struct rp_view frame = rp_buffer_view(&flood->request.frame);
@@ -132,10 +132,10 @@ static void send_request(struct sim_flood *flood, struct connection *connection,
     connection->ends_with_answer = !connection->is_left_to_node && manner != MANNER_LINGERS;
     send_bytes(flood, connection->conn, frame);
     if (manner == MANNER_HANGS_UP) {
-        hang_up(flood, connection);
+        close_and_remove_connection(flood, connection);
     } else if (manner == MANNER_RESETS) {
         flood->port->abort(flood->port->state, connection->conn);
-        forget(flood, connection);
+        remove_connection(flood, connection);
     } else if (manner == MANNER_REPEATS) {
         send_bytes(flood, connection->conn, frame);
     }
@@ -154,7 +154,7 @@ static void on_connected(void *context, rp_conn conn, int error)
     static const uint8_t slow_header[] = {0, 0, 4, 0, RP_MSG_FETCH_FILE};
     struct sim_flood *flood = context;
     if (error != 0) {
-        forget(flood, find(flood, conn));
+        remove_connection(flood, find_connection(flood, conn));
         return;
     }
     switch (flood->spec.kind) {
@@ -163,18 +163,24 @@ static void on_connected(void *context, rp_conn conn, int error)
     case SIM_FLOOD_SLOW_FRAME:
         send_bytes(flood, conn, rp_view_make(slow_header, sizeof slow_header));
         break;
-    case SIM_FLOOD_REFUSED: send_request(flood, find(flood, conn), sim_request_refused); break;
-    case SIM_FLOOD_FETCHES: send_request(flood, find(flood, conn), sim_request_fetch); break;
-    case SIM_FLOOD_COMMANDS: send_request(flood, find(flood, conn), sim_request_command); break;
+    case SIM_FLOOD_REFUSED:
+        send_request(flood, find_connection(flood, conn), sim_request_build_invalid);
+        break;
+    case SIM_FLOOD_FETCHES:
+        send_request(flood, find_connection(flood, conn), sim_request_build_fetch);
+        break;
+    case SIM_FLOOD_COMMANDS:
+        send_request(flood, find_connection(flood, conn), sim_request_build_command);
+        break;
     }
 }
 
 static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
 {
-    struct connection *connection = find(context, conn);
+    struct connection *connection = find_connection(context, conn);
     connection->received_bytes += chunk.length_bytes;
     if (connection->ends_with_answer || connection->received_bytes > ANSWER_BYTES_MAX) {
-        hang_up(context, connection);
+        close_and_remove_connection(context, connection);
     }
 }
 
@@ -187,15 +193,15 @@ static void on_writable(void *context, rp_conn conn)
 static void on_ended(void *context, rp_conn conn, int error)
 {
     if (error == 0) {
-        hang_up(context, find(context, conn));
+        close_and_remove_connection(context, find_connection(context, conn));
     } else {
-        forget(context, find(context, conn));
+        remove_connection(context, find_connection(context, conn));
     }
 }
 
 /* ---- Ticks ------------------------------------------------------------------------------------ */
 
-static void dial_one(struct sim_flood *flood)
+static void dial_if_below_limit(struct sim_flood *flood)
 {
     rp_conn conn = 0;
     if (flood->connection_count < flood->spec.connection_max &&
@@ -205,7 +211,7 @@ static void dial_one(struct sim_flood *flood)
     }
 }
 
-static void drip(struct sim_flood *flood, rp_time_ns now_ns)
+static void send_next_slow_frame_byte(struct sim_flood *flood, rp_time_ns now_ns)
 {
     if (flood->spec.kind != SIM_FLOOD_SLOW_FRAME || now_ns < flood->drip_ns) {
         return;
@@ -216,21 +222,21 @@ static void drip(struct sim_flood *flood, rp_time_ns now_ns)
     }
 }
 
-static void tick(void *context, uint64_t argument)
+static void on_flood_tick(void *context, uint64_t argument)
 {
     struct sim_flood *flood = context;
     struct sim_world *world = flood->attacker->world;
     rp_time_ns now_ns = sim_world_now(world);
     flood->event = 0;
     if (now_ns >= flood->until_ns || world->run->phase != SIM_PHASE_STORY) {
-        stop(flood);
+        stop_flood(flood);
         return;
     }
-    dial_one(flood);
-    drip(flood, now_ns);
+    dial_if_below_limit(flood);
+    send_next_slow_frame_byte(flood, now_ns);
     rp_time_ns next_ns = now_ns + RP_NS_PER_S / flood->spec.rate_per_s;
     next_ns = next_ns < flood->until_ns ? next_ns : flood->until_ns;
-    flood->event = sim_world_at(world, next_ns, tick, flood, argument);
+    flood->event = sim_world_at(world, next_ns, on_flood_tick, flood, argument);
 }
 
 int sim_flood_begin(struct sim_attacker *attacker, struct sim_pod *target,
@@ -258,6 +264,6 @@ int sim_flood_begin(struct sim_attacker *attacker, struct sim_pod *target,
     sim_request_init(&flood->request, attacker, target);
     flood->next = attacker->floods;
     attacker->floods = flood;
-    tick(flood, 0);
+    on_flood_tick(flood, 0);
     return 0;
 }

@@ -23,32 +23,32 @@ static const enum rp_message_type REQUEST_TYPES[] = {RP_MSG_JOIN_REQUEST, RP_MSG
 #define NOBODY  "nobody"                     /* no node has this name */
 #define NO_FILE "db/cpu/never-there.parquet" /* no file has this path */
 
-static size_t below(struct sim_request *request, size_t bound)
+static size_t random_below(struct sim_attack_request *request, size_t bound)
 {
     return (size_t)sim_rng_below(&request->attacker->rng, bound);
 }
 
-static const struct rp_traits *target_traits(const struct sim_request *request)
+static const struct rp_traits *target_traits(const struct sim_attack_request *request)
 {
     return rp_release_traits(sim_pod_release(request->target));
 }
 
 /* Returns a random node of the target's cluster, possibly one that is gone. */
-static struct sim_pod *any_pod(struct sim_request *request)
+static struct sim_pod *random_pod(struct sim_attack_request *request)
 {
     struct sim_world *world = request->target->world;
-    return world->pods[below(request, world->pod_count)];
+    return world->pods[random_below(request, world->pod_count)];
 }
 
-void sim_request_init(struct sim_request *request, struct sim_attacker *attacker,
+void sim_request_init(struct sim_attack_request *request, struct sim_attacker *attacker,
                       struct sim_pod *target)
 {
-    *request = (struct sim_request){.attacker = attacker, .target = target};
+    *request = (struct sim_attack_request){.attacker = attacker, .target = target};
     rp_buffer_init(&request->frame, &attacker->world->held.alloc, FRAME_BYTES_MAX);
     rp_buffer_init(&request->text, &attacker->world->held.alloc, FRAME_BYTES_MAX);
 }
 
-void sim_request_clear(struct sim_request *request)
+void sim_request_clear(struct sim_attack_request *request)
 {
     rp_buffer_clear(&request->frame);
     rp_buffer_clear(&request->text);
@@ -56,7 +56,7 @@ void sim_request_clear(struct sim_request *request)
 
 /* ---- Invalid frames (wire.md 1.2) ------------------------------------------------------------ */
 
-static void make_bad_frame(struct sim_request *request)
+static void make_bad_frame(struct sim_attack_request *request)
 {
     static const struct {
         uint32_t length;
@@ -74,9 +74,9 @@ static void make_bad_frame(struct sim_request *request)
         {14, 0, "{\"node_id\":7}"},
         {1000, 0, "{\"node_id\":"}, /* the rest of the frame is never sent */
     };
-    size_t row = below(request, ROWS(frames));
+    size_t row = random_below(request, ROWS(frames));
     uint32_t length = frames[row].length;
-    uint8_t any = (uint8_t)REQUEST_TYPES[below(request, ROWS(REQUEST_TYPES))];
+    uint8_t any = (uint8_t)REQUEST_TYPES[random_below(request, ROWS(REQUEST_TYPES))];
     const uint8_t head[] = {(uint8_t)(length >> 24), (uint8_t)(length >> 16),
                             (uint8_t)(length >> 8), (uint8_t)length,
                             frames[row].type == 0 ? any : frames[row].type};
@@ -99,13 +99,13 @@ enum flaw {
 };
 
 /* Returns true if this flaw makes every release refuse the request before it reads its content. */
-static bool is_fatal(enum flaw flaw)
+static bool is_refused_by_every_release(enum flaw flaw)
 {
     return flaw < FLAW_FOR_ANOTHER;
 }
 
-static void authenticate(struct sim_request *request, enum flaw flaw, struct rp_message *message,
-                         struct sim_proof_texts *texts)
+static void fill_auth_fields_with_flaw(struct sim_attack_request *request, enum flaw flaw,
+                                       struct rp_message *message, struct sim_proof_texts *texts)
 {
     struct sim_attacker *attacker = request->attacker;
     struct sim_proof_fields fields = sim_proof_fields_of(message);
@@ -128,10 +128,11 @@ static void authenticate(struct sim_request *request, enum flaw flaw, struct rp_
     }
 }
 
-static void finish(struct sim_request *request, enum flaw flaw, struct rp_message *message)
+static void sign_and_encode_request(struct sim_attack_request *request, enum flaw flaw,
+                                    struct rp_message *message)
 {
     struct sim_proof_texts texts;
-    authenticate(request, flaw, message, &texts);
+    fill_auth_fields_with_flaw(request, flaw, message, &texts);
     rp_buffer_reset(&request->frame);
     /* Encode as `current`, even if the target's release does not know the type or some keys. */
     sim_must_succeed(
@@ -139,14 +140,14 @@ static void finish(struct sim_request *request, enum flaw flaw, struct rp_messag
 }
 
 /* Picks the sender id. An attacker that is a cluster member uses its own id in half of its requests. */
-static struct rp_view draw_sender(struct sim_request *request)
+static struct rp_view random_sender_id(struct sim_attack_request *request)
 {
-    size_t choice = below(request, 8);
+    size_t choice = random_below(request, 8);
     if (choice == 0) {
         return rp_view_text(NOBODY);
     }
     struct sim_pod *member = request->attacker->member;
-    return sim_pod_goes_by(member != NULL && choice >= 4 ? member : any_pod(request));
+    return sim_pod_goes_by(member != NULL && choice >= 4 ? member : random_pod(request));
 }
 
 /* ---- Paths and offsets of fetches ------------------------------------------------------------ */
@@ -154,29 +155,30 @@ static struct rp_view draw_sender(struct sim_request *request)
 #define LISTED_MAX 64
 #define LONG_BYTES 5000 /* behaviour.md 1.4 allows 4096 */
 
-static void append(struct sim_request *request, struct rp_view text)
+static void append_request_text(struct sim_attack_request *request, struct rp_view text)
 {
     sim_must_succeed(rp_buffer_append(&request->text, text));
 }
 
 /* Returns a random registered file, or NULL if there is none. */
-static const struct sim_truth_file *draw_file(struct sim_request *request)
+static const struct sim_truth_file *random_registered_file(struct sim_attack_request *request)
 {
     struct sim_truth *truth = request->target->world->truth;
     const struct sim_truth_file *file = NULL;
     size_t count = sim_truth_registered_count(truth),
            place = sim_truth_place(truth, rp_view_text(""));
-    for (size_t left = count == 0 ? 0 : 1 + below(request, count); left > 0; left -= 1) {
+    for (size_t left = count == 0 ? 0 : 1 + random_below(request, count); left > 0; left -= 1) {
         file = sim_truth_registered(truth, &place);
     }
     return file;
 }
 
 /* Returns a random unregistered path among the first files on the target's disk, from the start or from `near`. */
-static struct rp_view draw_unregistered(struct sim_request *request, struct rp_view near)
+static struct rp_view random_unregistered_path(struct sim_attack_request *request,
+                                               struct rp_view near)
 {
     struct rp_view paths[LISTED_MAX];
-    struct rp_view cursor = below(request, 2) == 0 ? near : rp_view_text("");
+    struct rp_view cursor = random_below(request, 2) == 0 ? near : rp_view_text("");
     struct rp_view chosen = rp_view_text(NO_FILE);
     size_t listed_count = sim_pod_files(request->target, cursor, paths, LISTED_MAX);
     size_t count = 0;
@@ -185,14 +187,14 @@ static struct rp_view draw_unregistered(struct sim_request *request, struct rp_v
             sim_truth_file(request->target->world->truth, paths[row]);
         if (file == NULL || !file->is_registered) {
             count += 1;
-            chosen = below(request, count) == 0 ? paths[row] : chosen;
+            chosen = random_below(request, count) == 0 ? paths[row] : chosen;
         }
     }
     return chosen;
 }
 
 /* Appends a variant of `path` that a careless parser would mostly treat as the same path. */
-static void append_misspelt(struct sim_request *request, struct rp_view path)
+static void append_path_variant(struct sim_attack_request *request, struct rp_view path)
 {
     static const struct {
         struct rp_view before, after;
@@ -204,60 +206,62 @@ static void append_misspelt(struct sim_request *request, struct rp_view path)
         {TEXT(""), TEXT(".part")},      {TEXT(""), TEXT("\0")},
         {TEXT(""), TEXT("\0/../../x")}, {TEXT("/"), TEXT("\",\"code\":\"%s\n")},
     };
-    size_t row = below(request, ROWS(spellings));
-    append(request, spellings[row].before);
-    append(request, path);
-    append(request, spellings[row].after);
+    size_t row = random_below(request, ROWS(spellings));
+    append_request_text(request, spellings[row].before);
+    append_request_text(request, path);
+    append_request_text(request, spellings[row].after);
 }
 
-static void append_nonsense(struct sim_request *request)
+static void append_invalid_path(struct sim_attack_request *request)
 {
     static const char *const paths[] = {"", ".", "..", "db", NO_FILE};
-    size_t row = below(request, ROWS(paths) + 1);
+    size_t row = random_below(request, ROWS(paths) + 1);
     if (row < ROWS(paths)) {
-        append(request, rp_view_text(paths[row]));
+        append_request_text(request, rp_view_text(paths[row]));
         return;
     }
     while (request->text.length_bytes < LONG_BYTES) {
-        append(request, rp_view_text("long/name"));
+        append_request_text(request, rp_view_text("long/name"));
     }
 }
 
-static bool is_inside(int64_t offset, int64_t size_bytes)
+static bool is_offset_within_file(int64_t offset, int64_t size_bytes)
 {
     return offset == 0 || (offset > 0 && offset < size_bytes);
 }
 
-static int64_t draw_offset(struct sim_request *request, int64_t size_bytes, bool is_refused)
+static int64_t random_boundary_offset(struct sim_attack_request *request, int64_t size_bytes,
+                                      bool is_refused)
 {
     /* A registration may claim any size. */
     int64_t size = size_bytes > 0 && size_bytes < INT64_MAX ? size_bytes : 0;
     const int64_t offsets[] = {
         0, 1, size / 2, size - 1, size, size + 1, -1, -size, INT64_MIN, INT64_MAX, INT64_C(1) << 32,
     };
-    int64_t offset = offsets[below(request, ROWS(offsets))];
-    return is_refused && is_inside(offset, size) ? -1 : offset;
+    int64_t offset = offsets[random_below(request, ROWS(offsets))];
+    return is_refused && is_offset_within_file(offset, size) ? -1 : offset;
 }
 
 /* Draws a registered file at a boundary offset, a different spelling of its path, an unregistered file on the target's
  * disk, or a file that does not exist. The fetch borrows from `request->text`. Returns true if a node that has the file
  * must serve it. With `is_refused` it returns false. */
-static bool draw_fetch(struct sim_request *request, bool is_refused, struct rp_fetch_file *fetch)
+static bool choose_fetch_path_and_offset(struct sim_attack_request *request, bool is_refused,
+                                         struct rp_fetch_file *fetch)
 {
-    const struct sim_truth_file *file = draw_file(request);
+    const struct sim_truth_file *file = random_registered_file(request);
     struct rp_view path = file != NULL ? file->path : rp_view_text(NO_FILE);
     bool is_servable = false;
     rp_buffer_reset(&request->text);
-    switch (below(request, 6)) {
-    case 0: append(request, draw_unregistered(request, path)); break;
-    case 1: append_nonsense(request); break;
+    switch (random_below(request, 6)) {
+    case 0: append_request_text(request, random_unregistered_path(request, path)); break;
+    case 1: append_invalid_path(request); break;
     case 2:
-    case 3: append_misspelt(request, path); break;
+    case 3: append_path_variant(request, path); break;
     default: {
         int64_t size_bytes = file != NULL ? file->size_bytes : 0;
-        append(request, path);
-        fetch->byte_offset = draw_offset(request, size_bytes, is_refused);
-        is_servable = file != NULL && is_inside(fetch->byte_offset, size_bytes);
+        append_request_text(request, path);
+        fetch->byte_offset = random_boundary_offset(request, size_bytes, is_refused);
+        is_servable = file != NULL && is_offset_within_file(fetch->byte_offset, size_bytes);
     }
     }
     fetch->path = rp_buffer_view(&request->text);
@@ -269,14 +273,14 @@ static bool draw_fetch(struct sim_request *request, bool is_refused, struct rp_f
 #define ANY_SHA256 "5555555555555555555555555555555555555555555555555555555555555555"
 
 /* Only a leader proposes commands about nodes (behaviour.md 3). */
-static int encode_about_node(struct sim_request *request)
+static int encode_random_node_command(struct sim_attack_request *request)
 {
     static const enum rp_command_type types[] = {RP_CMD_ADD_NODE,        RP_CMD_REMOVE_NODE,
                                                  RP_CMD_UPDATE_NODE,     RP_CMD_UPDATE_NODE_STATE,
                                                  RP_CMD_PROMOTE_WRITER,  RP_CMD_DEMOTE_WRITER,
                                                  RP_CMD_ASSIGN_COMPACTOR};
-    enum rp_command_type type = types[below(request, ROWS(types))];
-    struct rp_view id = sim_pod_goes_by(any_pod(request));
+    enum rp_command_type type = types[random_below(request, ROWS(types))];
+    struct rp_view id = sim_pod_goes_by(random_pod(request));
     const struct rp_node_record record = {.id = id, .role = rp_view_text("reader")};
     switch (type) {
     case RP_CMD_ADD_NODE:
@@ -288,8 +292,8 @@ static int encode_about_node(struct sim_request *request)
     }
 }
 
-static struct rp_file_record file_of(const struct sim_request *request, struct rp_view path,
-                                     struct rp_view origin)
+static struct rp_file_record make_fake_file_record(const struct sim_attack_request *request,
+                                                   struct rp_view path, struct rp_view origin)
 {
     const struct rp_wall_time now = {.unix_s = sim_pod_wall_s(request->target)};
     return (struct rp_file_record){.path = path,
@@ -304,15 +308,16 @@ static struct rp_file_record file_of(const struct sim_request *request, struct r
 }
 
 /* Registers or updates the file, either alone or in a batch before or after a valid operation. */
-static int encode_about_file(struct sim_request *request, struct rp_view sender,
-                             const struct rp_file_record *file)
+static int encode_register_or_update(struct sim_attack_request *request, struct rp_view sender,
+                                     const struct rp_file_record *file)
 {
     const struct rp_file_record good =
-        file_of(request, rp_view_text("db/cpu/beside-a-bad-one.parquet"), sender);
-    enum rp_command_type type = below(request, 2) == 0 ? RP_CMD_REGISTER_FILE : RP_CMD_UPDATE_FILE;
+        make_fake_file_record(request, rp_view_text("db/cpu/beside-a-bad-one.parquet"), sender);
+    enum rp_command_type type =
+        random_below(request, 2) == 0 ? RP_CMD_REGISTER_FILE : RP_CMD_UPDATE_FILE;
     struct rp_batch_operation operations[] = {{.type = RP_CMD_REGISTER_FILE, .file = &good},
                                               {.type = RP_CMD_REGISTER_FILE, .file = &good}};
-    size_t place = below(request, ROWS(operations) + 1);
+    size_t place = random_below(request, ROWS(operations) + 1);
     if (place == ROWS(operations)) {
         return rp_command_encode_register(&request->text, type, file);
     }
@@ -321,7 +326,7 @@ static int encode_about_file(struct sim_request *request, struct rp_view sender,
 }
 
 /* Every release that accepts forwarded commands refuses these paths (behaviour.md 1.4). */
-static int encode_bad_path(struct sim_request *request, struct rp_view sender)
+static int encode_bad_path(struct sim_attack_request *request, struct rp_view sender)
 {
     static const struct rp_view paths[] = {
         TEXT(""),
@@ -334,16 +339,17 @@ static int encode_bad_path(struct sim_request *request, struct rp_view sender)
         TEXT("file:/db/a.parquet"),
         TEXT("db/cpu/a.parquet\0/../../x"),
     };
-    const struct rp_file_record file = file_of(request, paths[below(request, ROWS(paths))], sender);
-    return encode_about_file(request, sender, &file);
+    const struct rp_file_record file =
+        make_fake_file_record(request, paths[random_below(request, ROWS(paths))], sender);
+    return encode_register_or_update(request, sender, &file);
 }
 
 /* The origin is another node, an unknown node, or a name with the same prefix as the sender's. */
-static int encode_foreign_file(struct sim_request *request, struct rp_view sender)
+static int encode_file_with_wrong_origin(struct sim_attack_request *request, struct rp_view sender)
 {
     char longer[RP_ALIAS_BYTES_MAX + 2];
     (void)snprintf(longer, sizeof longer, "%.*s0", (int)sender.length_bytes, sender.bytes);
-    struct rp_view other = sim_pod_id(any_pod(request));
+    struct rp_view other = sim_pod_id(random_pod(request));
     bool is_sender = rp_view_equal(sender, other) || rp_alias_is_of(sender, other);
     const struct rp_view origins[] = {
         is_sender ? rp_view_text("") : other,
@@ -352,12 +358,12 @@ static int encode_foreign_file(struct sim_request *request, struct rp_view sende
         rp_view_make(sender.bytes, sender.length_bytes - 1),
     };
     const struct rp_file_record file =
-        file_of(request, rp_view_text("db/cpu/in-another-name.parquet"),
-                origins[below(request, ROWS(origins))]);
-    return encode_about_file(request, sender, &file);
+        make_fake_file_record(request, rp_view_text("db/cpu/in-another-name.parquet"),
+                              origins[random_below(request, ROWS(origins))]);
+    return encode_register_or_update(request, sender, &file);
 }
 
-static int encode_nonsense(struct sim_request *request)
+static int encode_malformed_command(struct sim_attack_request *request)
 {
     static const char *const commands[] = {
         "",
@@ -368,18 +374,18 @@ static int encode_nonsense(struct sim_request *request)
         "{\"type\":8,\"payload\":\"W10=\"}",
         "{\"type\":10,\"payload\":\"eyJvcHMiOlt7InR5cGUiOjJ9XX0=\"}", /* {"ops":[{"type":2}]} */
     };
-    return rp_buffer_append_text(&request->text, commands[below(request, ROWS(commands))]);
+    return rp_buffer_append_text(&request->text, commands[random_below(request, ROWS(commands))]);
 }
 
 /* Encodes a random command that the node must refuse. */
-static int encode_any(struct sim_request *request, struct rp_view sender)
+static int encode_random_invalid_command(struct sim_attack_request *request, struct rp_view sender)
 {
     bool is_origin_judged = target_traits(request)->forward_origin == RP_FORWARD_ORIGIN_SENDER;
-    switch (below(request, is_origin_judged ? 4 : 3)) {
-    case 0: return encode_about_node(request);
+    switch (random_below(request, is_origin_judged ? 4 : 3)) {
+    case 0: return encode_random_node_command(request);
     case 1: return encode_bad_path(request, sender);
-    case 2: return encode_nonsense(request);
-    default: return encode_foreign_file(request, sender);
+    case 2: return encode_malformed_command(request);
+    default: return encode_file_with_wrong_origin(request, sender);
     }
 }
 
@@ -387,14 +393,14 @@ static int encode_any(struct sim_request *request, struct rp_view sender)
 
 /* Makes a join. If it is correctly signed, it names a role that does not exist. A join for another node is forwarded
  * to the leader. */
-static void make_join(struct sim_request *request, enum flaw flaw)
+static void make_join(struct sim_attack_request *request, enum flaw flaw)
 {
     const struct rp_traits *traits = target_traits(request);
     bool is_binding = traits->join_binding == RP_JOIN_BINDING_STATEMENT;
-    if (!is_fatal(flaw) && traits->unknown_role != RP_UNKNOWN_ROLE_REFUSED) {
+    if (!is_refused_by_every_release(flaw) && traits->unknown_role != RP_UNKNOWN_ROLE_REFUSED) {
         flaw = FLAW_WRONG_MAC;
     }
-    bool is_of_other_cluster = flaw == FLAW_WRONG_MAC && below(request, 2) == 0;
+    bool is_of_other_cluster = flaw == FLAW_WRONG_MAC && random_below(request, 2) == 0;
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     message.as.join_request = (struct rp_join_request){
         .node_id = rp_view_text(NOBODY),
@@ -403,58 +409,59 @@ static void make_join(struct sim_request *request, enum flaw flaw)
             rp_view_text(is_of_other_cluster ? "elsewhere" : sim_pod_cluster_name(request->target)),
         .is_bound_fetch = is_binding,
     };
-    finish(request, flaw, &message);
+    sign_and_encode_request(request, flaw, &message);
 }
 
 /* Makes a heartbeat or a leave notice. If it is correctly signed, it comes from an unknown node. */
-static void make_notice(struct sim_request *request, enum flaw flaw, enum rp_message_type type)
+static void make_heartbeat_or_leave(struct sim_attack_request *request, enum flaw flaw,
+                                    enum rp_message_type type)
 {
     struct rp_message message = {.type = type};
     if (type == RP_MSG_HEARTBEAT) {
         message.as.heartbeat.state = rp_view_text("healthy");
-        message.as.heartbeat.is_leaving = below(request, 4) == 0;
+        message.as.heartbeat.is_leaving = random_below(request, 4) == 0;
     }
     *sim_proof_fields_of(&message).node_id =
-        is_fatal(flaw) ? draw_sender(request) : rp_view_text(NOBODY);
-    finish(request, flaw, &message);
+        is_refused_by_every_release(flaw) ? random_sender_id(request) : rp_view_text(NOBODY);
+    sign_and_encode_request(request, flaw, &message);
 }
 
-static void make_fetch(struct sim_request *request, enum flaw flaw, bool is_refused)
+static void make_fetch(struct sim_attack_request *request, enum flaw flaw, bool is_refused)
 {
     struct rp_message message = {.type = RP_MSG_FETCH_FILE};
-    message.as.fetch_file.node_id = draw_sender(request);
-    bool is_servable = draw_fetch(request, is_refused, &message.as.fetch_file);
-    request->is_closed_by_node = !is_servable || is_fatal(flaw);
-    finish(request, flaw, &message);
+    message.as.fetch_file.node_id = random_sender_id(request);
+    bool is_servable = choose_fetch_path_and_offset(request, is_refused, &message.as.fetch_file);
+    request->is_closed_by_node = !is_servable || is_refused_by_every_release(flaw);
+    sign_and_encode_request(request, flaw, &message);
 }
 
-static void make_forward(struct sim_request *request, enum flaw flaw, bool is_idle)
+static void make_forwarded_command(struct sim_attack_request *request, enum flaw flaw, bool is_idle)
 {
     struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
     struct rp_forward_apply *forward = &message.as.forward_apply;
-    forward->node_id = draw_sender(request);
+    forward->node_id = random_sender_id(request);
     rp_buffer_reset(&request->text);
     /* With `is_idle` the command is a no-op: it deletes a file that does not exist. */
     sim_must_succeed(is_idle ? rp_command_encode_delete(&request->text, rp_view_text(NO_FILE),
                                                         rp_view_text("retention"))
-                             : encode_any(request, forward->node_id));
+                             : encode_random_invalid_command(request, forward->node_id));
     forward->command_json = (struct rp_bytes){rp_buffer_view(&request->text), true};
     request->is_closed_by_node = false; /* wire.md 5.5 */
-    finish(request, flaw, &message);
+    sign_and_encode_request(request, flaw, &message);
 }
 
 /* An attacker that is a cluster member authenticates half of its requests correctly. */
-static enum flaw draw_flaw(struct sim_request *request)
+static enum flaw random_auth_flaw(struct sim_attack_request *request)
 {
     if (request->attacker->member == NULL) {
-        return (enum flaw)below(request, FLAW_FOR_ANOTHER);
+        return (enum flaw)random_below(request, FLAW_FOR_ANOTHER);
     }
-    return below(request, 2) == 0 ? FLAW_NONE : (enum flaw)below(request, FLAW_NONE);
+    return random_below(request, 2) == 0 ? FLAW_NONE : (enum flaw)random_below(request, FLAW_NONE);
 }
 
-void sim_request_refused(struct sim_request *request)
+void sim_request_build_invalid(struct sim_attack_request *request)
 {
-    size_t choice = below(request, 8);
+    size_t choice = random_below(request, 8);
     if (choice == 0 && request->attacker->member != NULL && request->frame.length_bytes > 0) {
         return; /* repeat the previous request */
     }
@@ -462,25 +469,25 @@ void sim_request_refused(struct sim_request *request)
         make_bad_frame(request);
         return;
     }
-    enum rp_message_type type = REQUEST_TYPES[below(request, ROWS(REQUEST_TYPES))];
-    enum flaw flaw = draw_flaw(request);
+    enum rp_message_type type = REQUEST_TYPES[random_below(request, ROWS(REQUEST_TYPES))];
+    enum flaw flaw = random_auth_flaw(request);
     request->is_closed_by_node = true;
     switch (type) {
     case RP_MSG_JOIN_REQUEST: make_join(request, flaw); break;
-    case RP_MSG_FETCH_FILE: make_fetch(request, flaw, !is_fatal(flaw)); break;
-    case RP_MSG_FORWARD_APPLY: make_forward(request, flaw, flaw != FLAW_NONE); break;
-    default: make_notice(request, flaw, type); break;
+    case RP_MSG_FETCH_FILE: make_fetch(request, flaw, !is_refused_by_every_release(flaw)); break;
+    case RP_MSG_FORWARD_APPLY: make_forwarded_command(request, flaw, flaw != FLAW_NONE); break;
+    default: make_heartbeat_or_leave(request, flaw, type); break;
     }
 }
 
-void sim_request_fetch(struct sim_request *request)
+void sim_request_build_fetch(struct sim_attack_request *request)
 {
     RP_ASSERT(request->attacker->member != NULL);
     make_fetch(request, FLAW_NONE, false);
 }
 
-void sim_request_command(struct sim_request *request)
+void sim_request_build_command(struct sim_attack_request *request)
 {
     RP_ASSERT(request->attacker->member != NULL);
-    make_forward(request, FLAW_NONE, below(request, 8) == 0);
+    make_forwarded_command(request, FLAW_NONE, random_below(request, 8) == 0);
 }

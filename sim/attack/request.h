@@ -9,7 +9,7 @@
 #include "protocol/base/buffer.h"
 #include "sim/attack/attacker.h"
 
-struct sim_request {
+struct sim_attack_request {
     struct sim_attacker *attacker; /* borrowed */
     struct sim_pod *target;        /* borrowed */
     struct rp_buffer frame;        /* the bytes to send */
@@ -17,19 +17,19 @@ struct sim_request {
     struct rp_buffer text;  /* the path or command of the request that is being made */
 };
 
-void sim_request_init(struct sim_request *request, struct sim_attacker *attacker,
+void sim_request_init(struct sim_attack_request *request, struct sim_attacker *attacker,
                       struct sim_pod *target);
-void sim_request_clear(struct sim_request *request);
+void sim_request_clear(struct sim_attack_request *request);
 
 /* Each function below builds the next `frame`. */
 
 /* Builds an invalid frame, or a request of any kind with flawed authentication. A member may also repeat its last
  * request, or send a correctly signed one that is refused for its content. */
-void sim_request_refused(struct sim_request *request);
+void sim_request_build_invalid(struct sim_attack_request *request);
 /* Builds a member's correctly signed fetch with a random sender, path and offset. Some of these must be served. */
-void sim_request_fetch(struct sim_request *request);
+void sim_request_build_fetch(struct sim_attack_request *request);
 /* Builds a member's correctly signed command with a random sender. It must be refused, or it deletes a file that
  * never existed. */
-void sim_request_command(struct sim_request *request);
+void sim_request_build_command(struct sim_attack_request *request);
 
 #endif

@@ -8,7 +8,7 @@
 
 #define PROGRAM "replisim "
 
-static const char *member(const json_t *object, const char *key)
+static const char *required_string_member(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));
     RP_ASSERT(text != NULL);
@@ -16,13 +16,13 @@ static const char *member(const json_t *object, const char *key)
 }
 
 /* Appends `prefix` and the quoted word to the member `text`. */
-static void append_word(json_t *arguments, const char *prefix, const char *word)
+static void append_shell_quoted_word(json_t *arguments, const char *prefix, const char *word)
 {
     static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
                                 "_-+=./:,@%";
     const char *quote = word[0] == '\0' || word[strspn(word, plain)] != '\0' ? "'" : "";
     struct sim_builder text = {0};
-    sim_builder_format(&text, "%s%s%s", member(arguments, "text"), prefix, quote);
+    sim_builder_format(&text, "%s%s%s", required_string_member(arguments, "text"), prefix, quote);
     for (; *word != '\0'; word++) {
         sim_builder_append(&text, *word == '\'' ? rp_view_text("'\\''") : rp_view_make(word, 1));
     }
@@ -37,7 +37,7 @@ json_t *sim_arguments_new(const char *command, const char *path)
     char *safe_path = sim_format("%s%s", here, path);
     json_t *arguments = json_pack("{ss so s[] ss}", "command", command, "path",
                                   json_string_nocheck(safe_path), "options", "text", "");
-    append_word(arguments, here, path);
+    append_shell_quoted_word(arguments, here, path);
     free(safe_path);
     return arguments;
 }
@@ -46,15 +46,16 @@ void sim_arguments_add(json_t *arguments, const char *option, const char *value)
 {
     json_array_append_new(json_object_get(arguments, "options"),
                           json_pack("[so*]", option, json_string_nocheck(value)));
-    append_word(arguments, " ", option);
+    append_shell_quoted_word(arguments, " ", option);
     if (value != NULL) {
-        append_word(arguments, " ", value);
+        append_shell_quoted_word(arguments, " ", value);
     }
 }
 
 char *sim_arguments_line(const json_t *arguments)
 {
-    return sim_format(PROGRAM "%s %s", member(arguments, "command"), member(arguments, "text"));
+    return sim_format(PROGRAM "%s %s", required_string_member(arguments, "command"),
+                      required_string_member(arguments, "text"));
 }
 
 static json_t *printable_copy(const json_t *value)
@@ -84,7 +85,7 @@ void sim_arguments_store(const json_t *arguments, json_t *result)
 }
 
 /* Returns the next word without its quotes and advances `line`, or returns NULL if the word is not plain. */
-static json_t *parse_word(const char **line)
+static json_t *parse_shell_word(const char **line)
 {
     struct sim_builder word = {0};
     bool is_quoted = false, is_plain = **line != '\0';
@@ -113,15 +114,15 @@ json_t *sim_arguments_parse(const char *repeat)
         return NULL;
     }
     const char *line = repeat + strlen(PROGRAM);
-    json_t *command = parse_word(&line);
+    json_t *command = parse_shell_word(&line);
     json_t *arguments = json_pack("{so so}", "command", command, "text", json_string_nocheck(line));
-    json_t *path = parse_word(&line), *options = json_array();
+    json_t *path = parse_shell_word(&line), *options = json_array();
     bool is_plain = path != NULL;
     while (is_plain && *line != '\0') {
-        json_t *name = parse_word(&line), *option = json_pack("[o]", name);
+        json_t *name = parse_shell_word(&line), *option = json_pack("[o]", name);
         is_plain = json_array_append_new(options, option) == 0;
         if (is_plain && *line != '\0' && strcmp(json_string_value(name), "--no-loss") != 0) {
-            is_plain = json_array_append_new(option, parse_word(&line)) == 0;
+            is_plain = json_array_append_new(option, parse_shell_word(&line)) == 0;
         }
     }
     if (is_plain) {

@@ -5,7 +5,7 @@
 #include "sim/base/printable.h"
 
 /* A formula that already follows apostrophes gets one more, so that a reader can always remove exactly one. */
-static bool needs_guard(const char *text)
+static bool needs_formula_escape(const char *text)
 {
     char first = text[strspn(text, "'")];
     return first != '\0' && strchr("=+-@\t", first) != NULL;
@@ -15,7 +15,7 @@ void sim_csv_text(const char *text, FILE *file)
 {
     /* Spreadsheets also split at semicolons and tabs. */
     const char *quote = strpbrk(text, "\",;\t\r\n") != NULL ? "\"" : "";
-    (void)fprintf(file, "%s%s", quote, needs_guard(text) ? "'" : "");
+    (void)fprintf(file, "%s%s", quote, needs_formula_escape(text) ? "'" : "");
     for (; *text != '\0'; text += 1) {
         if (*text == '"') {
             (void)fputc('"', file);
@@ -25,7 +25,7 @@ void sim_csv_text(const char *text, FILE *file)
     (void)fputs(quote, file);
 }
 
-void sim_csv_name(struct rp_view name, FILE *file)
+void sim_csv_write_escaped_bytes(struct rp_view name, FILE *file)
 {
     char *text = sim_printable_view(name);
     sim_csv_text(text, file);

@@ -9,6 +9,6 @@
 /* Writes a printable text as one field. A text that a spreadsheet would take for a formula gets an apostrophe in front. */
 void sim_csv_text(const char *text, FILE *file);
 /* Writes arbitrary bytes as one field. They are escaped as in results (sim/base/printable.h). */
-void sim_csv_name(struct rp_view name, FILE *file);
+void sim_csv_write_escaped_bytes(struct rp_view name, FILE *file);
 
 #endif

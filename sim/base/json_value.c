@@ -7,14 +7,14 @@
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
 
-static void *allocate(size_t size_bytes)
+static void *malloc_or_exit(size_t size_bytes)
 {
     return sim_must(malloc(size_bytes));
 }
 
 void sim_json_set_allocator(void)
 {
-    json_set_alloc_funcs(allocate, free);
+    json_set_alloc_funcs(malloc_or_exit, free);
 }
 
 json_t *sim_json_text(const char *text)

@@ -8,7 +8,7 @@ const char *const sim_lag_end_keys[] = {SIM_LAG_END_TABLE(KEY)};
 const char *const sim_lag_kind_keys[] = {SIM_LAG_KIND_TABLE(KEY)};
 const struct sim_lag_stage_names sim_lag_stages[] = {SIM_LAG_STAGE_TABLE(STAGE)};
 
-double sim_lag_bound_s(size_t bucket)
+double sim_lag_bucket_upper_bound_s(size_t bucket)
 {
     /* The powers of 2^(1/32) are constants, because exp2 differs between C libraries. */
     static const double roots[SIM_LAG_BUCKETS_PER_OCTAVE] = {

@@ -47,7 +47,7 @@ extern const struct sim_lag_stage_names sim_lag_stages[SIM_LAG_STAGE_COUNT];
 #define SIM_LAG_BUCKETS_PER_OCTAVE 32
 
 /* Returns the bound of a bucket of `lag_parts`. The first is 1 us, and all are the same on every host. */
-double sim_lag_bound_s(size_t bucket);
+double sim_lag_bucket_upper_bound_s(size_t bucket);
 
 /* The database's table `lag` keeps every eighth bucket bound. Its last bucket also holds all longer lags. */
 #define SIM_LAG_COARSE_STEP         8

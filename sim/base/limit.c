@@ -27,7 +27,7 @@ const char *sim_measure_about(enum sim_measure measure)
     return measures[measure].about;
 }
 
-const char *sim_limit_form(enum sim_measure measure)
+const char *sim_limit_value_syntax(enum sim_measure measure)
 {
     static const char *const forms[] = {[SIM_UNIT_SECONDS] = "duration such as 200ms",
                                         [SIM_UNIT_BYTES] = "size such as 10MiB",
@@ -86,7 +86,7 @@ bool sim_limit_parse(const char *text, struct sim_limit *limit_out,
         return false;
     }
     (void)snprintf(note_out, SIM_LIMIT_NOTE_BYTES, "the limit is not a %s",
-                   sim_limit_form(limit_out->measure));
+                   sim_limit_value_syntax(limit_out->measure));
     return snprintf(limit_out->text, SIM_LIMIT_TEXT_BYTES, "%s", value) < SIM_LIMIT_TEXT_BYTES &&
            parse_amount(sim_measure_unit(limit_out->measure), value, &limit_out->amount);
 }

@@ -51,6 +51,6 @@ const char *sim_limit_parse_name(const char *text, enum sim_measure *measure_out
 bool sim_limit_parse(const char *text, struct sim_limit *limit_out,
                      char note_out[SIM_LIMIT_NOTE_BYTES]);
 /* Describes the values that a measure takes: "duration such as 200ms". */
-const char *sim_limit_form(enum sim_measure measure);
+const char *sim_limit_value_syntax(enum sim_measure measure);
 
 #endif

@@ -11,7 +11,7 @@ static bool is_hex(uint8_t byte)
 }
 
 /* Returns the length of the character at `at` if it needs no escape, or 0 if its first byte must be escaped. */
-static size_t plain_length(const uint8_t *at, const uint8_t *end)
+static size_t printable_char_length(const uint8_t *at, const uint8_t *end)
 {
     if (*at >= 0x20 && *at < 0x7F && *at != '\\') {
         return 1;
@@ -27,7 +27,7 @@ static size_t plain_length(const uint8_t *at, const uint8_t *end)
     return length == 2 && at[0] == 0xC2 && at[1] < 0xA0 ? 0 : length;
 }
 
-static char *put_escape(char *to, uint8_t byte)
+static char *write_hex_escape(char *to, uint8_t byte)
 {
     static const char hex[] = "0123456789abcdef";
     *to++ = '\\';
@@ -43,16 +43,16 @@ size_t sim_printable(struct rp_view text, char *printable_out)
     const uint8_t *end = text.length_bytes == 0 ? at : at + text.length_bytes;
     char *to = printable_out;
     while (at != end) {
-        size_t length = plain_length(at, end);
+        size_t length = printable_char_length(at, end);
         if (length != 0) {
             memcpy(to, at, length);
             to += length;
             at += length;
         } else if (end - at >= 2 && at[0] == 0xC0 && at[1] == 0x80) {
-            to = put_escape(to, 0);
+            to = write_hex_escape(to, 0);
             at += 2;
         } else {
-            to = put_escape(to, *at);
+            to = write_hex_escape(to, *at);
             at += 1;
         }
     }
@@ -81,14 +81,14 @@ void sim_make_printable(char **text)
 }
 
 /* Returns the length of the character at `at` if it is safe in single-line output, else 0. */
-static size_t one_line_length(const char *text, const char *at, const char *end)
+static size_t one_line_safe_char_length(const char *text, const char *at, const char *end)
 {
     bool is_command = strncmp(at, "##[", 3) == 0 ||
                       (strncmp(at, "::", 2) == 0 && at == text + strspn(text, " \t"));
     if (*at == '\n' || is_command) {
         return 0;
     }
-    return *at == '\\' ? 1 : plain_length((const uint8_t *)at, (const uint8_t *)end);
+    return *at == '\\' ? 1 : printable_char_length((const uint8_t *)at, (const uint8_t *)end);
 }
 
 char *sim_one_line_copy(const char *text)
@@ -96,9 +96,9 @@ char *sim_one_line_copy(const char *text)
     const char *end = text + strlen(text);
     char *copy = sim_must(malloc((size_t)(end - text) * SIM_PRINTABLE_GROWTH + 1)), *to = copy;
     for (const char *at = text; at != end;) {
-        size_t length = one_line_length(text, at, end);
+        size_t length = one_line_safe_char_length(text, at, end);
         memcpy(to, at, length);
-        to = length == 0 ? put_escape(to, (uint8_t)*at) : to + length;
+        to = length == 0 ? write_hex_escape(to, (uint8_t)*at) : to + length;
         at += length == 0 ? 1 : length;
     }
     *to = '\0';

@@ -73,7 +73,7 @@ size_t sim_text_decode(struct sim_text_decoder *decoder, struct rp_view piece, c
     return (size_t)(to - decoded_out);
 }
 
-static void decode(struct sim_text *text)
+static void convert_utf16_to_utf8(struct sim_text *text)
 {
     struct rp_view whole = rp_view_make(text->bytes, text->length_bytes);
     struct sim_text_decoder decoder;
@@ -89,7 +89,7 @@ static void decode(struct sim_text *text)
 }
 
 /* Removes the byte-order mark and converts all line ends to "\n", as Lua does. Works in place. */
-static void unify(struct sim_text *text)
+static void normalize_bom_and_newlines(struct sim_text *text)
 {
     const char *at = text->bytes, *end = at + text->length_bytes;
     char *to = text->bytes;
@@ -112,7 +112,7 @@ static void unify(struct sim_text *text)
 /* ---- Strings and comments -------------------------------------------------------------------- */
 
 /* Skips `[==[ ... ]==]`. Returns the end of the text if it is not closed, and `at` if no long bracket starts there. */
-static const char *skip_bracket(const char *at, const char *end)
+static const char *skip_lua_long_bracket(const char *at, const char *end)
 {
     const char *open = at + 1;
     if (at == end || *at != '[') {
@@ -149,15 +149,15 @@ static const char *skip_quoted(const char *at, const char *end)
     return at < end && *at == quote ? at + 1 : at;
 }
 
-const char *sim_text_skip(const char *at, const char *end)
+const char *sim_text_skip_string_or_comment(const char *at, const char *end)
 {
     if (*at == '"' || *at == '\'') {
         return skip_quoted(at, end);
     }
     if (end - at < 2 || at[0] != '-' || at[1] != '-') {
-        return skip_bracket(at, end);
+        return skip_lua_long_bracket(at, end);
     }
-    const char *behind = skip_bracket(at + 2, end);
+    const char *behind = skip_lua_long_bracket(at + 2, end);
     if (behind == at + 2) {
         const char *line_end = memchr(behind, '\n', (size_t)(end - behind));
         behind = line_end == NULL ? end : line_end;
@@ -170,7 +170,8 @@ const char *sim_text_skip(const char *at, const char *end)
 enum sign { SIGN_PLAIN, SIGN_SPACE, SIGN_INVISIBLE, SIGN_QUOTE, SIGN_OTHER };
 
 /* Classifies the character at `at` by its appearance. A byte that is not valid UTF-8 is read as Windows-1252. */
-static enum sign sign_at(const char *at, const char *end, size_t *length_out, uint32_t *code_out)
+static enum sign classify_character(const char *at, const char *end, size_t *length_out,
+                                    uint32_t *code_out)
 {
     size_t length = rp_utf8_length((const uint8_t *)at, (const uint8_t *)end);
     uint32_t code = (uint8_t)*at & (length < 2 ? 0xFFu : 0x7Fu >> length);
@@ -196,7 +197,7 @@ static enum sign sign_at(const char *at, const char *end, size_t *length_out, ui
 }
 
 /* Replaces look-alike characters in place. No replacement makes the text longer. */
-static void tidy(struct sim_text *text)
+static void replace_lookalike_characters(struct sim_text *text)
 {
     const char *at = text->bytes, *end = at + text->length_bytes;
     char *to = text->bytes;
@@ -207,8 +208,8 @@ static void tidy(struct sim_text *text)
     while (at < end) {
         size_t length = 0;
         uint32_t code = 0;
-        const char *behind = sim_text_skip(at, end);
-        enum sign sign = behind == at ? sign_at(at, end, &length, &code) : SIGN_PLAIN;
+        const char *behind = sim_text_skip_string_or_comment(at, end);
+        enum sign sign = behind == at ? classify_character(at, end, &length, &code) : SIGN_PLAIN;
         length += (size_t)(behind - at);
         if (sign == SIGN_SPACE) {
             *to++ = ' ';
@@ -256,8 +257,8 @@ int sim_text_read_any(const char *path, size_t bytes_max, struct sim_text *text_
         errno = cause;
         return error;
     }
-    decode(text_out);
-    unify(text_out);
+    convert_utf16_to_utf8(text_out);
+    normalize_bom_and_newlines(text_out);
     return 0;
 }
 
@@ -265,7 +266,7 @@ int sim_text_read(const char *path, struct sim_text *text_out)
 {
     int error = sim_text_read_any(path, SIM_TEXT_BYTES_MAX, text_out);
     if (error == 0) {
-        tidy(text_out);
+        replace_lookalike_characters(text_out);
     }
     return error;
 }
@@ -292,14 +293,14 @@ void sim_text_clear(struct sim_text *text)
 /* ---- Characters that Lua rejects ------------------------------------------------------------- */
 
 /* Finds the first character outside strings and comments that Lua does not accept. */
-static bool find_odd(struct rp_view text, const char **at_out, size_t *length_out,
-                     uint32_t *code_out, enum sign *sign_out)
+static bool find_character_lua_rejects(struct rp_view text, const char **at_out, size_t *length_out,
+                                       uint32_t *code_out, enum sign *sign_out)
 {
     const char *at = (const char *)text.bytes, *end = at + text.length_bytes;
     while (at < end) {
-        const char *behind = sim_text_skip(at, end);
+        const char *behind = sim_text_skip_string_or_comment(at, end);
         if (behind == at) {
-            *sign_out = sign_at(at, end, length_out, code_out);
+            *sign_out = classify_character(at, end, length_out, code_out);
             if (*sign_out != SIGN_PLAIN) {
                 *at_out = at;
                 return true;
@@ -329,7 +330,7 @@ bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_o
     }
     /* Lua names the character at which it stopped, unless that is a zero byte. */
     bool is_odd = strstr(lua_message, "near '<\\") != NULL || strstr(lua_message, " near ") == NULL;
-    if (!is_odd || !find_odd(text, &at, &length, &code, &sign)) {
+    if (!is_odd || !find_character_lua_rejects(text, &at, &length, &code, &sign)) {
         return false;
     }
     (void)snprintf(note_out, note_bytes, "%.*s: '%.*s' (U+%04X) outside a string%s", place,

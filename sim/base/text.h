@@ -35,7 +35,7 @@ size_t sim_text_decode(struct sim_text_decoder *decoder, struct rp_view piece, c
 
 /* Returns the end of the Lua string or comment that starts at `at`, or `at` if none starts there. An unclosed one
  * extends as far as Lua would read it. */
-const char *sim_text_skip(const char *at, const char *end);
+const char *sim_text_skip_string_or_comment(const char *at, const char *end);
 
 /* Improves Lua's syntax error: names a character that Lua shows only as a number, or points out a missing `return`.
  * The message starts with the location, like Lua's. Returns false if there is nothing to add. */

@@ -12,13 +12,13 @@
 #define POD_NAME         "%.*s.%.50s"
 #define POD_ID_BYTES_MAX 63
 
-static int id_length(size_t length)
+static int clamp_pod_id_length(size_t length)
 {
     return length < POD_ID_BYTES_MAX ? (int)length : POD_ID_BYTES_MAX;
 }
 
-static void set_record(struct sim_world *world, const char *key, const char *service,
-                       const char *host)
+static void set_dns_record(struct sim_world *world, const char *key, const char *service,
+                           const char *host)
 {
     if (host[0] == '\0') {
         sim_dns_remove(world->dns, sim_world_true_now(world), rp_view_text(key));
@@ -32,15 +32,15 @@ void sim_pod_publish(struct sim_pod *pod, const char *host)
 {
     struct sim_world *world = pod->world;
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
-    set_record(world, pod->label, world->is_formed && cluster->seeds != NULL ? "" : cluster->name,
-               host);
+    set_dns_record(world, pod->label,
+                   world->is_formed && cluster->seeds != NULL ? "" : cluster->name, host);
     if (cluster->seeds != NULL || cluster->advertises_names || strcmp(pod->role, "writer") == 0) {
         /* The pod's name is a service of its own, so that it also resolves to a second pod with the same id. */
         char key[32], name[SIM_ADDRESS_BYTES_MAX];
         (void)snprintf(key, sizeof key, "pod %llu", (unsigned long long)pod->number);
-        (void)snprintf(name, sizeof name, POD_NAME, id_length(pod->id_bytes), pod->id,
+        (void)snprintf(name, sizeof name, POD_NAME, clamp_pod_id_length(pod->id_bytes), pod->id,
                        cluster->name);
-        set_record(world, key, name, host);
+        set_dns_record(world, key, name, host);
     }
 }
 
@@ -63,7 +63,7 @@ void sim_pod_advertised(const struct sim_pod *pod, const char *port,
     const struct sim_cluster_spec *cluster = &pod->world->spec.cluster;
     if (cluster->advertises_names) {
         (void)snprintf(address_out, SIM_ADDRESS_BYTES_MAX, POD_NAME "%.6s",
-                       id_length(pod->id_bytes), pod->id, cluster->name, port);
+                       clamp_pod_id_length(pod->id_bytes), pod->id, cluster->name, port);
     } else {
         (void)snprintf(address_out, SIM_ADDRESS_BYTES_MAX, "%.100s%.6s", pod->host, port);
     }
@@ -72,7 +72,7 @@ void sim_pod_advertised(const struct sim_pod *pod, const char *port,
 static void add_seed(struct sim_builder *seeds, const struct sim_pod *pod, struct rp_view id)
 {
     char address[2 * SIM_ADDRESS_BYTES_MAX];
-    (void)snprintf(address, sizeof address, POD_NAME PORT ",", id_length(id.length_bytes),
+    (void)snprintf(address, sizeof address, POD_NAME PORT ",", clamp_pod_id_length(id.length_bytes),
                    (const char *)id.bytes, pod->world->spec.cluster.name);
     if (!rp_view_equal(id, sim_pod_id(pod))) { /* as in Arc, a node is not its own seed */
         sim_builder_text(seeds, address);
@@ -102,7 +102,7 @@ char *sim_pod_seed_addresses(const struct sim_pod *pod)
     return sim_builder_take(&seeds);
 }
 
-static bool is_listed(const char *ids, const struct sim_pod *pod)
+static bool is_pod_in_id_list(const char *ids, const struct sim_pod *pod)
 {
     for (const char *id = ids; id != NULL && *id != '\0'; id += strcspn(id, ",") + 1) {
         if (rp_view_equal(rp_view_make(id, strcspn(id, ",")), sim_pod_id(pod))) {
@@ -114,7 +114,7 @@ static bool is_listed(const char *ids, const struct sim_pod *pod)
 
 /* Returns true if a pod other than the founder runs with this raft id. A voter on an empty volume counts, but the
  * founder would vote only in its own cluster. */
-static bool is_running(const struct sim_pod *founder, uint64_t raft_id)
+static bool is_voter_running(const struct sim_pod *founder, uint64_t raft_id)
 {
     const struct sim_world *world = founder->world;
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -128,12 +128,12 @@ static bool is_running(const struct sim_pod *founder, uint64_t raft_id)
 }
 
 /* Returns whether most voters that this member knows are running, so that it has a leader or will soon have one. */
-static bool has_majority(const struct sim_pod *member, const struct sim_pod *founder)
+static bool has_running_majority(const struct sim_pod *member, const struct sim_pod *founder)
 {
     uint64_t voters[SIM_NODE_COUNT_MAX];
     size_t count = sim_pod_counted_voters(member, voters, SIM_NODE_COUNT_MAX), running_count = 0;
     for (size_t row = 0; row < count && row < SIM_NODE_COUNT_MAX; row += 1) {
-        running_count += is_running(founder, voters[row]);
+        running_count += is_voter_running(founder, voters[row]);
     }
     return 2 * running_count > count;
 }
@@ -143,7 +143,8 @@ static bool is_cluster_reachable(struct sim_pod *pod)
     struct sim_world *world = pod->world;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_pod *other = world->pods[index];
-        if (other != pod && !sim_world_is_cut(world, other, pod) && has_majority(other, pod)) {
+        if (other != pod && !sim_world_is_cut(world, other, pod) &&
+            has_running_majority(other, pod)) {
             return true;
         }
     }
@@ -159,6 +160,6 @@ bool sim_pod_bootstraps(struct sim_pod *pod)
     if (!pod->world->is_formed) {
         return pod->is_bootstrap;
     }
-    return is_listed(pod->world->spec.cluster.bootstrap, pod) &&
+    return is_pod_in_id_list(pod->world->spec.cluster.bootstrap, pod) &&
            (pod->release == RP_RELEASE_CURRENT || !is_cluster_reachable(pod));
 }

@@ -8,7 +8,7 @@
 
 /* ---- Forcing a new cluster ------------------------------------------------------------------- */
 
-static bool has_log(const struct sim_pod *pod)
+static bool has_own_cluster_log(const struct sim_pod *pod)
 {
     return !pod->is_gone && !sim_pod_is_foreign(pod) && sim_raft_folder_end(pod->folder).index != 0;
 }
@@ -21,7 +21,7 @@ const char *sim_history_force_obstacle(const struct sim_pod *pod)
     if (!rp_release_can_force(rp_release_traits(pod->release))) {
         return RP_FORCE_NO_ABILITY_TEXT;
     }
-    return has_log(pod) ? NULL : RP_FORCE_NO_LOG_TEXT;
+    return has_own_cluster_log(pod) ? NULL : RP_FORCE_NO_LOG_TEXT;
 }
 
 void sim_history_force(struct sim_pod *pod, uint32_t generation)
@@ -34,8 +34,8 @@ static uint32_t next_generation(const struct sim_world *world)
     uint64_t generation = 1;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         const struct sim_raft_folder *folder = world->pods[index]->folder;
-        const uint64_t known =
-            rp_generation_known(sim_raft_folder_term(folder), sim_raft_folder_end(folder).index);
+        const uint64_t known = rp_generation_latest_known(sim_raft_folder_term(folder),
+                                                          sim_raft_folder_end(folder).index);
         generation = known > generation ? known : generation;
     }
     return generation < RP_GENERATION_MAX ? (uint32_t)generation + 1 : RP_GENERATION_MAX;
@@ -50,8 +50,8 @@ uint32_t sim_history_take_order(struct sim_pod *pod)
 
 /* ---- Following the new history --------------------------------------------------------------- */
 
-static void follow_manifest(struct sim_pod *pod, const struct rp_manifest *manifest,
-                            const char *mark)
+static void adopt_manifest_as_history(struct sim_pod *pod, const struct rp_manifest *manifest,
+                                      const char *mark)
 {
     struct sim_world *world = pod->world;
     world->history = rp_history_of(rp_manifest_applied_index(manifest));
@@ -61,10 +61,10 @@ static void follow_manifest(struct sim_pod *pod, const struct rp_manifest *manif
 }
 
 /* Returns true if no disk remembers anything newer than the snapshots. */
-static bool is_all_restored(const struct sim_world *world)
+static bool are_all_volumes_restored(const struct sim_world *world)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
-        if (has_log(world->pods[index]) && !world->pods[index]->is_restored) {
+        if (has_own_cluster_log(world->pods[index]) && !world->pods[index]->is_restored) {
             return false;
         }
     }
@@ -72,7 +72,7 @@ static bool is_all_restored(const struct sim_world *world)
 }
 
 /* A leader commits every entry of its log. */
-static void follow_log(struct sim_pod *leader)
+static void adopt_leader_log_as_history(struct sim_pod *leader)
 {
     static const struct rp_manifest_events UNHEARD;
     struct sim_world *world = leader->world;
@@ -82,7 +82,7 @@ static void follow_log(struct sim_pod *leader)
     sim_must_succeed(rp_manifest_new(rp_release_traits(leader->life_release), &world->alloc, pool,
                                      &UNHEARD, &manifest));
     RP_ASSERT(sim_raft_folder_replay(leader->folder, manifest) == 0);
-    follow_manifest(leader, manifest, "history-restored");
+    adopt_manifest_as_history(leader, manifest, "history-restored");
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
@@ -90,18 +90,18 @@ static void follow_log(struct sim_pod *leader)
 /* A pod restored from a volume snapshot stops counting as restored once it has seen a leader. */
 static void on_leader(struct sim_pod *pod, const struct rp_observation *seen)
 {
-    if (pod->is_restored && seen->value2 != 0 && is_all_restored(pod->world)) {
-        follow_log(pod);
+    if (pod->is_restored && seen->value2 != 0 && are_all_volumes_restored(pod->world)) {
+        adopt_leader_log_as_history(pod);
     }
     pod->is_restored = pod->is_restored && seen->value == 0;
 }
 
 /* A node restores the whole snapshot into its manifest before it reports the snapshot's first file. */
-static void on_index(struct sim_pod *pod, uint64_t index)
+static void adopt_history_if_forced(struct sim_pod *pod, uint64_t index)
 {
     if (rp_history_of(index) > pod->world->history) {
         pod->is_restored = false;
-        follow_manifest(pod, rp_node_manifest(pod->node), "history-forced");
+        adopt_manifest_as_history(pod, rp_node_manifest(pod->node), "history-forced");
     }
 }
 
@@ -112,7 +112,7 @@ void sim_history_see(struct sim_pod *pod, const struct rp_observation *seen)
     case RP_SEE_FILE_WAITS:
     case RP_SEE_FILE_DELETED:
     case RP_SEE_FILE_REGISTERED:
-    case RP_SEE_RESTORED: on_index(pod, seen->value); break;
+    case RP_SEE_RESTORED: adopt_history_if_forced(pod, seen->value); break;
     default: break;
     }
 }

@@ -16,8 +16,8 @@ const char *sim_loss_cause_name(enum sim_loss_cause cause)
 
 /* ---- Counting -------------------------------------------------------------------------------- */
 
-static void note_loss(struct sim_copies *copies, const struct sim_pod *pod, rp_time_ns now_ns,
-                      enum sim_loss_cause cause)
+static void record_loss(struct sim_copies *copies, const struct sim_pod *pod, rp_time_ns now_ns,
+                        enum sim_loss_cause cause)
 {
     copies->cause = cause;
     copies->lost_ns = now_ns;
@@ -26,7 +26,8 @@ static void note_loss(struct sim_copies *copies, const struct sim_pod *pod, rp_t
 }
 
 /* A fault of the whole volume overrides the cause that the disk reports for each lost copy. */
-static enum sim_loss_cause cause_on(const struct sim_pod *pod, enum sim_loss_cause cause)
+static enum sim_loss_cause effective_loss_cause(const struct sim_pod *pod,
+                                                enum sim_loss_cause cause)
 {
     return pod->harm != SIM_LOSS_NONE ? pod->harm : cause;
 }
@@ -34,7 +35,7 @@ static enum sim_loss_cause cause_on(const struct sim_pod *pod, enum sim_loss_cau
 void sim_loss_version(struct sim_copies *copies, const struct sim_pod *pod,
                       enum sim_loss_cause cause)
 {
-    note_loss(copies, pod, sim_world_true_now(pod->world), cause_on(pod, cause));
+    record_loss(copies, pod, sim_world_true_now(pod->world), effective_loss_cause(pod, cause));
 }
 
 void sim_loss_copy(struct sim_truth_file *file, const struct sim_pod *pod, bool is_there,
@@ -64,7 +65,8 @@ void sim_loss_registered(struct sim_truth_file *file, struct sim_world *world, s
     *copies = (struct sim_copies){.count = count, .count_max = count};
     if (count == 0 && file->version != NULL) {
         const struct sim_pod *writer = world->run->pods[file->version->origin_pod];
-        note_loss(copies, writer->world == world ? writer : NULL, file->commit_ns, SIM_LOSS_ABSENT);
+        record_loss(copies, writer->world == world ? writer : NULL, file->commit_ns,
+                    SIM_LOSS_ABSENT);
     }
 }
 
@@ -75,7 +77,7 @@ void sim_loss_mark(const struct sim_pod *pod, struct rp_view path, enum sim_loss
         SIM_LOSS_TABLE(SIM_LOSS_MARK_NAME)
 #undef SIM_LOSS_MARK_NAME
     };
-    sim_pod_mark(pod, marks[cause_on(pod, cause)], path);
+    sim_pod_mark(pod, marks[effective_loss_cause(pod, cause)], path);
 }
 
 /* ---- Explanations ---------------------------------------------------------------------------- */
@@ -98,7 +100,8 @@ static void format_duration(rp_time_ns duration_ns, char text_out[32])
 }
 
 /* A file may be registered before its writer's disk is lost, and be committed afterwards. */
-static void explain_absent(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT_BYTES])
+static void explain_missing_at_commit(const struct sim_truth_file *file,
+                                      char text_out[SIM_LOSS_TEXT_BYTES])
 {
     const struct sim_pod *pod = file->copies.pod;
     char before[32];
@@ -113,36 +116,39 @@ static void explain_absent(const struct sim_truth_file *file, char text_out[SIM_
 }
 
 /* The words before and after the pod's name in the explanation of a loss. */
-struct words {
+struct loss_phrase {
     const char *before, *after;
 };
 
-static struct words words_of(const struct sim_copies *copies)
+static struct loss_phrase phrase_for_loss_cause(const struct sim_copies *copies)
 {
     switch (copies->cause) {
     case SIM_LOSS_VOLUME:
-        return (struct words){"", copies->was_stopped ? " was stopped in order and lost its volume"
-                                                      : " was killed and lost its volume"};
+        return (struct loss_phrase){"", copies->was_stopped
+                                            ? " was stopped in order and lost its volume"
+                                            : " was killed and lost its volume"};
     case SIM_LOSS_RESTORED:
-        return (struct words){"the volume of ", " was restored from a snapshot"};
-    case SIM_LOSS_POWER: return (struct words){"", " lost it in a crash, before it was synced,"};
-    case SIM_LOSS_DAMAGED: return (struct words){"it was damaged on the disk of ", ""};
-    case SIM_LOSS_REMOVED: return (struct words){"the story removed it from the disk of ", ""};
-    case SIM_LOSS_DELETED: return (struct words){"", " deleted it"};
+        return (struct loss_phrase){"the volume of ", " was restored from a snapshot"};
+    case SIM_LOSS_POWER:
+        return (struct loss_phrase){"", " lost it in a crash, before it was synced,"};
+    case SIM_LOSS_DAMAGED: return (struct loss_phrase){"it was damaged on the disk of ", ""};
+    case SIM_LOSS_REMOVED:
+        return (struct loss_phrase){"the story removed it from the disk of ", ""};
+    case SIM_LOSS_DELETED: return (struct loss_phrase){"", " deleted it"};
     case SIM_LOSS_OVERWRITTEN:
-        return (struct words){"", " overwrote it with a version that was never committed,"};
-    case SIM_LOSS_ABSENT: return (struct words){"", " never had it whole on its disk"};
+        return (struct loss_phrase){"", " overwrote it with a version that was never committed,"};
+    case SIM_LOSS_ABSENT: return (struct loss_phrase){"", " never had it whole on its disk"};
     case SIM_LOSS_UNDONE:
     case SIM_LOSS_UNREGISTERED:
     case SIM_LOSS_NONE: break;
     }
-    return (struct words){"", ""};
+    return (struct loss_phrase){"", ""};
 }
 
 void sim_loss_explain_unregistered(const struct sim_copies *copies,
                                    char text_out[SIM_LOSS_TEXT_BYTES])
 {
-    struct words words = words_of(copies);
+    struct loss_phrase words = phrase_for_loss_cause(copies);
     (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before the file was registered",
                    words.before, copies->pod->label, words.after);
 }
@@ -163,13 +169,13 @@ void sim_loss_say(const struct sim_truth_file *file, char text_out[SIM_LOSS_TEXT
     char after[32];
     text_out[0] = '\0';
     if (copies->cause == SIM_LOSS_ABSENT) {
-        explain_absent(file, text_out);
+        explain_missing_at_commit(file, text_out);
     } else if (copies->cause != SIM_LOSS_NONE && copies->lost_ns < file->commit_ns) {
-        struct words words = words_of(copies);
+        struct loss_phrase words = phrase_for_loss_cause(copies);
         (void)snprintf(text_out, SIM_LOSS_TEXT_BYTES, "%s%s%s before it came into force again",
                        words.before, copies->pod->label, words.after);
     } else if (copies->cause != SIM_LOSS_NONE) {
-        struct words words = words_of(copies);
+        struct loss_phrase words = phrase_for_loss_cause(copies);
         /* The rows of a merge or a rewrite had copies in the files that it was made from. */
         bool was_alone =
             copies->count_max == 1 && (file->version == NULL || file->version->source_count == 0);

@@ -8,7 +8,7 @@
 /* Arc's transport closes a connection after this long without an answer. */
 #define CONNECTION_TIMEOUT_NS (10 * RP_NS_PER_S)
 
-static void warn_of_settings(struct sim_world *world)
+static void warn_of_vote_settings_for_arc(struct sim_world *world)
 {
     if (world->spec.cluster.consensus == SIM_CONSENSUS_IDEAL) {
         sim_world_warn(world,
@@ -26,7 +26,7 @@ void sim_pod_prepare_member(struct sim_pod *pod)
     const struct rp_traits *traits = rp_release_traits(pod->release);
     struct sim_world *world = pod->world;
     if (!rp_release_manages_votes(traits)) {
-        warn_of_settings(world);
+        warn_of_vote_settings_for_arc(world);
     }
     /* Nodes without replication stand in for standalone pods, whose successors take over their volume. */
     const bool inherits = pod->member_id == 0 && !pod->config.is_replication_enabled;
@@ -54,7 +54,7 @@ static rp_time_ns draw_latency(struct sim_pod *pod, sim_site from, sim_site to)
 }
 
 /* The dialing side waits two round trips: for the challenge, and for the answer to its own challenge. */
-static rp_time_ns draw_handshake(struct sim_pod *pod, sim_site from)
+static rp_time_ns draw_handshake_duration(struct sim_pod *pod, sim_site from)
 {
     rp_time_ns total_ns = 0;
     for (int trip = 0; trip < 2; trip += 1) {
@@ -65,7 +65,7 @@ static rp_time_ns draw_handshake(struct sim_pod *pod, sim_site from)
 }
 
 /* Returns true for a Raft response, which uses the connection of its request. */
-static bool is_answer(const struct sim_raft_message *message)
+static bool is_raft_response(const struct sim_raft_message *message)
 {
     const enum rp_raft_kind kind = sim_raft_message_kind(message);
     return kind == RP_RAFT_APPEND_RESULT || kind == RP_RAFT_VOTE_RESULT;
@@ -96,12 +96,12 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
     if (connection->session != session) {
         *connection = (struct sim_raft_connection){session, pod_at_site(world, from), 0, 0};
     }
-    if (is_answer(message)) {
+    if (is_raft_response(message)) {
         connection->outbound_until_ns = now_ns + CONNECTION_TIMEOUT_NS;
         return true;
     }
     if (now_ns >= connection->inbound_until_ns && limit_ns != 0 && world->is_formed &&
-        draw_handshake(pod, from) > limit_ns) {
+        draw_handshake_duration(pod, from) > limit_ns) {
         return false;
     }
     connection->inbound_until_ns = now_ns + CONNECTION_TIMEOUT_NS;
@@ -117,8 +117,8 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
     for (size_t slot = 0; slot < count; slot += 1) {
         const struct sim_raft_connection *connection = &pod->connections[slot];
         const struct sim_pod *peer = connection->peer;
-        const rp_time_ns until_ns =
-            is_answer(message) ? connection->inbound_until_ns : connection->outbound_until_ns;
+        const rp_time_ns until_ns = is_raft_response(message) ? connection->inbound_until_ns
+                                                              : connection->outbound_until_ns;
         if (peer != NULL && peer->endpoint != NULL &&
             sim_endpoint_session(peer->endpoint) == connection->session &&
             peer->member_id == sim_raft_envelope_of(message).target &&

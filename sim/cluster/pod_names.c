@@ -25,7 +25,7 @@ struct rp_view sim_pod_name(const struct sim_pod *pod)
     return rp_view_text(pod->has_twin ? pod->rank_name : pod->id);
 }
 
-static struct sim_pod *newest_twin(struct sim_world *world, struct sim_pod *first)
+static struct sim_pod *newest_pod_with_same_id(struct sim_world *world, struct sim_pod *first)
 {
     struct sim_pod *newest = first;
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -40,10 +40,10 @@ static struct sim_pod *newest_twin(struct sim_world *world, struct sim_pod *firs
 struct sim_pod *sim_world_pod(struct sim_world *world, struct rp_view node_id)
 {
     struct sim_pod *first = rp_table_get(&world->pods_by_id, node_id);
-    return first != NULL && first->has_twin ? newest_twin(world, first) : first;
+    return first != NULL && first->has_twin ? newest_pod_with_same_id(world, first) : first;
 }
 
-static struct sim_pod *by_rank_name(struct sim_world *world, struct rp_view name)
+static struct sim_pod *find_pod_by_numbered_name(struct sim_world *world, struct rp_view name)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
         if (rp_view_equal(rp_view_text(world->pods[index]->rank_name), name)) {
@@ -56,18 +56,18 @@ static struct sim_pod *by_rank_name(struct sim_world *world, struct rp_view name
 struct sim_pod *sim_world_named(struct sim_world *world, struct rp_view name)
 {
     struct sim_pod *pod = sim_world_pod(world, name);
-    return pod != NULL ? pod : by_rank_name(world, name);
+    return pod != NULL ? pod : find_pod_by_numbered_name(world, name);
 }
 
 struct sim_pod *sim_world_once_named(struct sim_world *world, struct rp_view name)
 {
     struct sim_pod *first = rp_table_get(&world->pods_by_id, name);
-    return first != NULL ? first : by_rank_name(world, name);
+    return first != NULL ? first : find_pod_by_numbered_name(world, name);
 }
 
 /* ---- Twins ------------------------------------------------------------------------------------ */
 
-static uint32_t count_with_id(const struct sim_world *world, struct rp_view node_id)
+static uint32_t count_pods_with_id(const struct sim_world *world, struct rp_view node_id)
 {
     uint32_t count = 0;
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -94,8 +94,8 @@ int sim_pod_twin_as(struct sim_pod *pod, const struct sim_add_spec *changes,
     if (sim_world_pod(world, rp_view_text(pod->rank_name)) != NULL) {
         return RP_ERR_INVALID; /* the name that it would get is another pod's id */
     }
-    int error =
-        sim_world_new_ranked(world, &spec, count_with_id(world, sim_pod_id(pod)) + 1, twin_out);
+    int error = sim_world_new_ranked(world, &spec, count_pods_with_id(world, sim_pod_id(pod)) + 1,
+                                     twin_out);
     world->has_namesakes = world->has_namesakes || error == 0;
     for (size_t index = 0; error == 0 && index < world->pod_count; index += 1) {
         world->pods[index]->has_twin |= has_id(world->pods[index], sim_pod_id(pod));
@@ -145,13 +145,13 @@ struct rp_view sim_pod_went_by(const struct sim_pod *pod, struct rp_view name)
     return rp_view_equal(sim_pod_id(pod), name) ? sim_pod_id(pod) : rp_view_make(NULL, 0);
 }
 
-static bool went_by(const struct sim_pod *pod, struct rp_view name)
+static bool has_ever_used_name(const struct sim_pod *pod, struct rp_view name)
 {
     return sim_pod_went_by(pod, name).length_bytes != 0;
 }
 
 /* Returns true if the record describes this pod. Pods on copies of one volume differ only by their addresses. */
-static bool is_recorded(const struct sim_pod *pod, const struct rp_node_record *record)
+static bool matches_node_record(const struct sim_pod *pod, const struct rp_node_record *record)
 {
     return record != NULL &&
            (rp_view_equal(record->address, sim_pod_address(pod)) ||
@@ -170,7 +170,8 @@ struct sim_pod *sim_pod_means(struct sim_pod *pod, struct rp_view name)
         manifest == NULL ? NULL : rp_manifest_node(manifest, name);
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *other = world->pods[index];
-        if (went_by(other, name) && (meant == NULL || is_recorded(other, record))) {
+        if (has_ever_used_name(other, name) &&
+            (meant == NULL || matches_node_record(other, record))) {
             meant = other;
         }
     }
@@ -182,8 +183,9 @@ struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observ
     const struct sim_version *version =
         world->has_namesakes ? sim_truth_version(world->truth, seen->path, seen->sha256) : NULL;
     struct sim_pod *maker = version == NULL ? NULL : world->run->pods[version->origin_pod];
-    return maker != NULL && went_by(maker, seen->peer_id) ? maker
-                                                          : sim_world_pod(world, seen->peer_id);
+    return maker != NULL && has_ever_used_name(maker, seen->peer_id)
+               ? maker
+               : sim_world_pod(world, seen->peer_id);
 }
 
 struct rp_view sim_pod_peer_label(struct sim_pod *pod, const struct rp_observation *seen)

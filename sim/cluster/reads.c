@@ -6,7 +6,7 @@
 #include "sim/store/store.h"
 
 /* Returns true if the pod's disk has this version. The path decides, unless it was reused: then the bytes do. */
-static bool is_visible(const void *context, const struct rp_file_entry *version)
+static bool is_entry_on_disk(const void *context, const struct rp_file_entry *version)
 {
     struct sim_pod *pod = *(struct sim_pod *const *)context;
     const struct sim_content *content = sim_store_content(sim_pod_store(pod), version->path);
@@ -29,12 +29,12 @@ bool sim_pod_reads(struct sim_pod *pod, struct rp_view path)
     }
     const struct rp_file_entry *entry = rp_manifest_file(manifest, path);
     bool is_outdated = rp_node_has_outdated(sim_pod_node(pod), path);
-    if (entry != NULL && (!is_outdated || is_visible((const void *)&pod, entry))) {
+    if (entry != NULL && (!is_outdated || is_entry_on_disk((const void *)&pod, entry))) {
         return !rp_manifest_is_waiting(manifest, path);
     }
     const struct rp_file_entry *deletion = rp_manifest_last_deletion(manifest, path);
-    return deletion != NULL && (!is_outdated || is_visible((const void *)&pod, deletion)) &&
-           rp_manifest_missing_successor(manifest, deletion, is_visible, (const void *)&pod)
+    return deletion != NULL && (!is_outdated || is_entry_on_disk((const void *)&pod, deletion)) &&
+           rp_manifest_missing_successor(manifest, deletion, is_entry_on_disk, (const void *)&pod)
                    .length_bytes > 0;
 }
 

@@ -23,7 +23,7 @@ static uint64_t missing_bytes(const struct sim_pod *pod)
 }
 
 /* A node can remove merged sources, and damaged or outdated copies, to make room. */
-static uint64_t replaced_bytes(const struct sim_pod *pod)
+static uint64_t reclaimable_bytes(const struct sim_pod *pod)
 {
     size_t cursor = 0;
     const struct sim_truth_file *file = NULL;
@@ -41,20 +41,20 @@ static uint64_t replaced_bytes(const struct sim_pod *pod)
     return sum_bytes;
 }
 
-bool sim_room_is_short(const struct sim_pod *pod)
+bool sim_pod_lacks_disk_space(const struct sim_pod *pod)
 {
     return sim_store_faults(pod->store).has_free_bytes ||
            missing_bytes(pod) + sim_store_used_bytes(pod->store) > sim_store_capacity(pod->store);
 }
 
 /* Appends an explanation and returns true if the pod lacks space. Otherwise the text stays unchanged. */
-static bool explain(const struct sim_pod *pod, char *text, size_t text_bytes)
+static bool append_space_shortage(const struct sim_pod *pod, char *text, size_t text_bytes)
 {
     const uint64_t capacity_bytes = sim_store_capacity(pod->store);
     const uint64_t used_bytes = sim_store_used_bytes(pod->store);
     const uint64_t free_bytes = used_bytes < capacity_bytes ? capacity_bytes - used_bytes : 0;
     const uint64_t needed_bytes = missing_bytes(pod);
-    if (needed_bytes <= free_bytes || needed_bytes - free_bytes <= replaced_bytes(pod)) {
+    if (needed_bytes <= free_bytes || needed_bytes - free_bytes <= reclaimable_bytes(pod)) {
         return false;
     }
     const size_t length = strlen(text);
@@ -65,9 +65,9 @@ static bool explain(const struct sim_pod *pod, char *text, size_t text_bytes)
     return true;
 }
 
-void sim_room_explain(struct sim_pod *pod, char *text, size_t text_bytes)
+void sim_pod_explain_disk_shortage(struct sim_pod *pod, char *text, size_t text_bytes)
 {
-    (void)explain(pod, text, text_bytes);
+    (void)append_space_shortage(pod, text, text_bytes);
 }
 
 void sim_room_explain_all(struct sim_world *world, char *text, size_t text_bytes)
@@ -75,7 +75,8 @@ void sim_room_explain_all(struct sim_world *world, char *text, size_t text_bytes
     size_t explained_count = 0;
     for (size_t index = 0; index < world->pod_count && explained_count < EXPLAINED_PODS_MAX;
          index += 1) {
-        if (sim_pod_is_up(world->pods[index]) && explain(world->pods[index], text, text_bytes)) {
+        if (sim_pod_is_up(world->pods[index]) &&
+            append_space_shortage(world->pods[index], text, text_bytes)) {
             explained_count += 1;
         }
     }

@@ -5,11 +5,11 @@
 #include "sim/cluster/world.h"
 
 /* Returns true if the registered files that the pod lacks exceed its free space. This scans all files. */
-bool sim_room_is_short(const struct sim_pod *pod);
+bool sim_pod_lacks_disk_space(const struct sim_pod *pod);
 /* Appends "; the volume of ... is too small ..." to the text, if the registered files do not fit, even in place of
  * the sources of merges. This scans all files. */
-void sim_room_explain(struct sim_pod *pod, char *text, size_t text_bytes);
-/* Calls sim_room_explain for the first few running pods that lack space. */
+void sim_pod_explain_disk_shortage(struct sim_pod *pod, char *text, size_t text_bytes);
+/* Calls sim_pod_explain_disk_shortage for the first few running pods that lack space. */
 void sim_room_explain_all(struct sim_world *world, char *text, size_t text_bytes);
 
 #endif

@@ -4,7 +4,7 @@
 #include "sim/base/memory.h"
 
 /* Makes room for one more item in an array whose size doubles. */
-static void *with_room(const struct rp_alloc *alloc, void *array, size_t count)
+static void *grow_array_if_full(const struct rp_alloc *alloc, void *array, size_t count)
 {
     if ((count & (count - 1)) == 0) {
         array = sim_must(rp_resize(alloc, array, (count == 0 ? 1 : count * 2) * sizeof(void *)));
@@ -13,14 +13,15 @@ static void *with_room(const struct rp_alloc *alloc, void *array, size_t count)
 }
 
 /* Adds the rows to the version only once: merge sources may share rows if an earlier merge went wrong. */
-static void hold(const struct rp_alloc *alloc, struct sim_version *version, struct sim_rows *rows)
+static void add_rows_to_version(const struct rp_alloc *alloc, struct sim_version *version,
+                                struct sim_rows *rows)
 {
     if (rows->holder_count > 0 && rows->holders[rows->holder_count - 1] == version) {
         return;
     }
-    rows->holders = with_room(alloc, (void *)rows->holders, rows->holder_count);
+    rows->holders = grow_array_if_full(alloc, (void *)rows->holders, rows->holder_count);
     rows->holders[rows->holder_count++] = version;
-    version->parts = with_room(alloc, (void *)version->parts, version->part_count);
+    version->parts = grow_array_if_full(alloc, (void *)version->parts, version->part_count);
     version->parts[version->part_count++] = rows;
 }
 
@@ -30,14 +31,15 @@ void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
     RP_ASSERT(version->part_count == 0);
     if (source_count == 0) {
         struct sim_rows *rows = sim_allocate(alloc, sizeof *rows);
-        hold(alloc, version, rows);
+        add_rows_to_version(alloc, version, rows);
         return;
     }
     for (size_t row = 0; row < source_count; row += 1) {
-        version->sources = with_room(alloc, (void *)version->sources, version->source_count);
+        version->sources =
+            grow_array_if_full(alloc, (void *)version->sources, version->source_count);
         version->sources[version->source_count++] = sources[row];
         for (size_t part = 0; part < sources[row]->part_count; part += 1) {
-            hold(alloc, version, sources[row]->parts[part]);
+            add_rows_to_version(alloc, version, sources[row]->parts[part]);
         }
     }
 }
@@ -76,7 +78,7 @@ void sim_rows_undone(const struct sim_version *version)
 }
 
 /* Searches from the end, because the newest versions that contain the rows come last. */
-static bool is_holder(const struct sim_rows *rows, const struct sim_version *version)
+static bool version_contains_rows(const struct sim_rows *rows, const struct sim_version *version)
 {
     size_t row = rows->holder_count;
     while (row > 0 && rows->holders[row - 1] != version) {
@@ -89,7 +91,7 @@ void sim_rows_registered(const struct sim_version *version, const struct sim_ver
 {
     for (size_t part = 0; replaced != NULL && part < replaced->part_count; part += 1) {
         struct sim_rows *rows = replaced->parts[part];
-        rows->is_deleted = rows->is_deleted || !is_holder(rows, version);
+        rows->is_deleted = rows->is_deleted || !version_contains_rows(rows, version);
     }
     for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
         version->parts[part]->is_committed = true;

@@ -45,7 +45,7 @@ struct sim_rows {
 };
 
 /* Returns true if the cluster must still have these rows. */
-static inline bool sim_rows_are_owed(const struct sim_rows *rows)
+static inline bool sim_rows_must_be_retained(const struct sim_rows *rows)
 {
     return rows->is_committed && !rows->is_deleted && !rows->is_undone;
 }

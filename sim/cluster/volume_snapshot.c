@@ -13,7 +13,8 @@ struct sim_volume_snapshot {
     uint8_t text[];
 };
 
-static struct sim_volume_snapshot *find(const struct sim_pod *pod, struct rp_view name)
+static struct sim_volume_snapshot *find_snapshot_by_name(const struct sim_pod *pod,
+                                                         struct rp_view name)
 {
     struct sim_volume_snapshot *snapshot = pod->snapshots;
     while (snapshot != NULL && !rp_view_equal(snapshot->name, name)) {
@@ -25,7 +26,7 @@ static struct sim_volume_snapshot *find(const struct sim_pod *pod, struct rp_vie
 int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name)
 {
     RP_ASSERT(name.length_bytes > 0);
-    if (find(pod, name) != NULL) {
+    if (find_snapshot_by_name(pod, name) != NULL) {
         return RP_ERR_INVALID;
     }
     struct sim_volume_snapshot *snapshot =
@@ -60,7 +61,7 @@ bool sim_pod_is_foreign(const struct sim_pod *pod)
 }
 
 /* Returns another pod whose volume is a copy of this pod's, preferably a running one. */
-static struct sim_pod *find_double(const struct sim_pod *pod)
+static struct sim_pod *find_pod_with_cloned_volume(const struct sim_pod *pod)
 {
     struct sim_pod *found = NULL;
     for (size_t index = 0; index < pod->world->pod_count; index += 1) {
@@ -75,12 +76,12 @@ static struct sim_pod *find_double(const struct sim_pod *pod)
 
 bool sim_pod_has_double(const struct sim_pod *pod)
 {
-    return find_double(pod) != NULL;
+    return find_pod_with_cloned_volume(pod) != NULL;
 }
 
 const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod)
 {
-    const struct sim_pod *other = find_double(pod);
+    const struct sim_pod *other = find_pod_with_cloned_volume(pod);
     const bool is_heard = other != NULL && sim_pod_is_ready(other) && !other->is_frozen &&
                           sim_world_leader(pod->world) != NULL &&
                           sim_recover_reaches_leader(pod->world, other) &&
@@ -91,7 +92,7 @@ const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod)
 int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, struct rp_view name)
 {
     struct sim_world *world = pod->world;
-    const struct sim_volume_snapshot *snapshot = find(source, name);
+    const struct sim_volume_snapshot *snapshot = find_snapshot_by_name(source, name);
     if (snapshot == NULL) {
         return RP_ERR_NOT_FOUND;
     }
@@ -137,7 +138,7 @@ static struct sim_snapshot_damage draw_damage(const struct sim_pod *pod,
                                         rp_release_traits(pod->life_release)};
 }
 
-static void note_damage(struct sim_pod *pod, const char *which)
+static void publish_snapshot_fault(struct sim_pod *pod, const char *which)
 {
     sim_reach_fault(sim_world_reach(pod->world), "corrupt_snapshot");
     sim_pod_publish_fault(
@@ -150,7 +151,7 @@ bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind
     if (sim_raft_folder_damage(pod->folder, &damage) != 0) {
         return false;
     }
-    note_damage(pod, "the stored snapshot");
+    publish_snapshot_fault(pod, "the stored snapshot");
     return true;
 }
 
@@ -158,7 +159,7 @@ void sim_pod_corrupt_next_snapshot(struct sim_pod *pod, enum fault_snapshot_kind
 {
     const struct sim_snapshot_damage damage = draw_damage(pod, kind);
     sim_raft_folder_damage_next(pod->folder, &damage);
-    note_damage(pod, "the next snapshot");
+    publish_snapshot_fault(pod, "the next snapshot");
 }
 
 void sim_pod_mend_snapshot(struct sim_pod *pod)

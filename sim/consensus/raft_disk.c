@@ -9,18 +9,18 @@
 /* The size of an entry's header. */
 #define ENTRY_HEAD_BYTES 16u
 
-static rp_time_ns now_of(const struct raft_disk *disk)
+static rp_time_ns disk_now_ns(const struct raft_disk *disk)
 {
     return disk->clock.now_ns(disk->clock.state);
 }
 
-static void arm(struct raft_disk *disk, struct rp_timer *timer, rp_time_ns deadline_ns)
+static void arm_disk_timer(struct raft_disk *disk, struct rp_timer *timer, rp_time_ns deadline_ns)
 {
     disk->clock.arm(disk->clock.state, timer, deadline_ns);
 }
 
-static void note(const struct raft_disk *disk, enum sim_raft_note what, uint64_t first,
-                 uint64_t second, uint64_t third)
+static void report_disk_event(const struct raft_disk *disk, enum sim_raft_note what, uint64_t first,
+                              uint64_t second, uint64_t third)
 {
     if (disk->note != NULL) {
         const uint64_t detail[4] = {first, second, third, 0};
@@ -30,12 +30,12 @@ static void note(const struct raft_disk *disk, enum sim_raft_note what, uint64_t
 
 /* ---- Operations ------------------------------------------------------------------------------ */
 
-static void push(struct raft_disk_queue *queue, struct raft_disk_op *op)
+static void enqueue_op(struct raft_disk_queue *queue, struct raft_disk_op *op)
 {
     RP_QUEUE_APPEND(queue->first, queue->last, op);
 }
 
-static struct raft_disk_op *pop(struct raft_disk_queue *queue)
+static struct raft_disk_op *dequeue_op(struct raft_disk_queue *queue)
 {
     struct raft_disk_op *op = queue->first;
     RP_QUEUE_REMOVE(queue->first, queue->last, op);
@@ -52,7 +52,7 @@ static void op_free(struct raft_disk *disk, struct raft_disk_op *op)
 /* ---- Starting writes and reads --------------------------------------------------------------- */
 
 /* Shortens pending appends, so that they do not mark entries as durable that have been overwritten since. */
-static void forget_replaced(struct raft_disk *disk, uint64_t first_index)
+static void trim_overwritten_appends(struct raft_disk *disk, uint64_t first_index)
 {
     for (struct raft_disk_op *op = disk->taken.first; op != NULL; op = op->next) {
         if (op->kind == RAFT_DISK_APPEND && op->last_index >= first_index) {
@@ -61,7 +61,7 @@ static void forget_replaced(struct raft_disk *disk, uint64_t first_index)
     }
 }
 
-static bool takes_append(struct raft_disk *disk, struct raft_disk_op *op)
+static bool try_append_entries(struct raft_disk *disk, struct raft_disk_op *op)
 {
     uint64_t size_bytes = 0;
     for (size_t row = 0; row < op->entry_count; row += 1) {
@@ -76,17 +76,17 @@ static bool takes_append(struct raft_disk *disk, struct raft_disk_op *op)
         disk->segment_left_bytes = size_bytes > SEGMENT_BYTES ? size_bytes : SEGMENT_BYTES;
     }
     disk->segment_left_bytes -= size_bytes;
-    forget_replaced(disk, op->first_index);
+    trim_overwritten_appends(disk, op->first_index);
     rp_release(disk->alloc, op->entries); /* the folder has the blocks now */
     op->entries = NULL;
     op->entry_count = 0;
     return true;
 }
 
-static bool takes(struct raft_disk *disk, struct raft_disk_op *op)
+static bool try_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
 {
     switch (op->kind) {
-    case RAFT_DISK_APPEND: return takes_append(disk, op);
+    case RAFT_DISK_APPEND: return try_append_entries(disk, op);
     case RAFT_DISK_SNAPSHOT_PUT:
         return sim_store_log_write(disk->volume, op->snapshot.block->length_bytes);
     case RAFT_DISK_SNAPSHOT_GET: return sim_store_log_read(disk->volume);
@@ -95,7 +95,7 @@ static bool takes(struct raft_disk *disk, struct raft_disk_op *op)
 }
 
 /* A sync that has not begun yet makes this write durable too, because libraft batches the writes that are waiting. */
-static rp_time_ns sync_time(struct raft_disk *disk, rp_time_ns now_ns, rp_time_ns start_ns)
+static rp_time_ns draw_sync_duration(struct raft_disk *disk, rp_time_ns now_ns, rp_time_ns start_ns)
 {
     if (disk->sync_ns.high == 0 || disk->sync_begins_ns > now_ns) {
         return 0;
@@ -104,28 +104,28 @@ static rp_time_ns sync_time(struct raft_disk *disk, rp_time_ns now_ns, rp_time_n
     return sim_rng_range(&disk->random, disk->sync_ns);
 }
 
-static void begin(struct raft_disk *disk, struct raft_disk_op *op)
+static void schedule_op_completion(struct raft_disk *disk, struct raft_disk_op *op)
 {
-    const rp_time_ns now_ns = now_of(disk);
+    const rp_time_ns now_ns = disk_now_ns(disk);
     const rp_time_ns start_ns = disk->busy_until_ns > now_ns ? disk->busy_until_ns : now_ns;
     op->due_ns = start_ns + sim_rng_range(&disk->random, disk->latency_ns);
     if (op->kind != RAFT_DISK_SNAPSHOT_GET) {
-        op->due_ns += sync_time(disk, now_ns, start_ns);
+        op->due_ns += draw_sync_duration(disk, now_ns, start_ns);
     }
     disk->busy_until_ns = op->due_ns;
-    push(&disk->taken, op);
+    enqueue_op(&disk->taken, op);
     if (!rp_timer_is_armed(&disk->timer)) {
-        arm(disk, &disk->timer, disk->taken.first->due_ns);
+        arm_disk_timer(disk, &disk->timer, disk->taken.first->due_ns);
     }
 }
 
 /* ---- Turns ----------------------------------------------------------------------------------- */
 
-static void log_turn(void *context);
-static void metadata_turn(void *context);
+static void run_waiting_log_io(void *context);
+static void write_term_and_vote(void *context);
 
 /* Queues for access to the disk. All log entries waiting now are written then, and later ones at the next access. */
-static void ask_log_turn(struct raft_disk *disk)
+static void request_log_io(struct raft_disk *disk)
 {
     if (disk->asked_count > 0 || disk->waiting.first == NULL || disk->is_metadata_waiting) {
         return;
@@ -133,14 +133,14 @@ static void ask_log_turn(struct raft_disk *disk)
     for (const struct raft_disk_op *op = disk->waiting.first; op != NULL; op = op->next) {
         disk->asked_count += 1;
     }
-    if (sim_store_wait_turn(disk->volume, log_turn, disk) != 0) {
+    if (sim_store_wait_turn(disk->volume, run_waiting_log_io, disk) != 0) {
         disk->asked_count = 0;
-        arm(disk, &disk->retry_timer, now_of(disk) + RETRY_NS);
+        arm_disk_timer(disk, &disk->retry_timer, disk_now_ns(disk) + RETRY_NS);
     }
 }
 
 /* Writes the log in order: appends after a failed write wait for it, while reads may pass. */
-static void log_turn(void *context)
+static void run_waiting_log_io(void *context)
 {
     struct raft_disk *disk = context;
     struct raft_disk_queue kept = {NULL, NULL};
@@ -150,37 +150,37 @@ static void log_turn(void *context)
         return;
     }
     for (; disk->asked_count > 0; disk->asked_count -= 1) {
-        struct raft_disk_op *op = pop(&disk->waiting);
+        struct raft_disk_op *op = dequeue_op(&disk->waiting);
         const bool is_write = op->kind != RAFT_DISK_SNAPSHOT_GET;
-        if (!(is_write && has_failed_write) && takes(disk, op)) {
-            begin(disk, op);
+        if (!(is_write && has_failed_write) && try_disk_op(disk, op)) {
+            schedule_op_completion(disk, op);
         } else {
             const bool is_own_snapshot = op->kind == RAFT_DISK_SNAPSHOT_PUT && op->trailing != 0;
             has_failed_write =
                 has_failed_write || (is_write && !(is_own_snapshot && disk->has_reserve));
-            push(&kept, op);
+            enqueue_op(&kept, op);
         }
     }
     if (kept.first == NULL) {
-        ask_log_turn(disk);
+        request_log_io(disk);
         return;
     }
     while (disk->waiting.first != NULL) {
-        push(&kept, pop(&disk->waiting));
+        enqueue_op(&kept, dequeue_op(&disk->waiting));
     }
     disk->waiting = kept;
-    arm(disk, &disk->retry_timer, now_of(disk) + RETRY_NS);
+    arm_disk_timer(disk, &disk->retry_timer, disk_now_ns(disk) + RETRY_NS);
 }
 
-static void ask_metadata_turn(struct raft_disk *disk)
+static void request_metadata_write(struct raft_disk *disk)
 {
-    if (sim_store_wait_turn(disk->volume, metadata_turn, disk) != 0) {
-        arm(disk, &disk->metadata_timer, now_of(disk) + RETRY_NS);
+    if (sim_store_wait_turn(disk->volume, write_term_and_vote, disk) != 0) {
+        arm_disk_timer(disk, &disk->metadata_timer, disk_now_ns(disk) + RETRY_NS);
     }
 }
 
 /* Term and vote are written in place, so a full volume still has room for them. */
-static void metadata_turn(void *context)
+static void write_term_and_vote(void *context)
 {
     struct raft_disk *disk = context;
     struct sim_raft_folder *folder = disk->folder;
@@ -188,32 +188,32 @@ static void metadata_turn(void *context)
         return;
     }
     if (!sim_store_log_write(disk->volume, 0)) {
-        arm(disk, &disk->metadata_timer, now_of(disk) + RETRY_NS);
+        arm_disk_timer(disk, &disk->metadata_timer, disk_now_ns(disk) + RETRY_NS);
         return;
     }
     if (folder->term != disk->term) {
-        note(disk, SIM_RAFT_NOTE_TERM, disk->term, 0, 0);
+        report_disk_event(disk, SIM_RAFT_NOTE_TERM, disk->term, 0, 0);
     }
     if (disk->vote != 0) {
-        note(disk, SIM_RAFT_NOTE_VOTE, disk->term, disk->vote, 0);
+        report_disk_event(disk, SIM_RAFT_NOTE_VOTE, disk->term, disk->vote, 0);
     }
     folder->term = disk->term;
     folder->vote = disk->vote;
     disk->is_metadata_waiting = false;
     if (disk->is_held_up) {
-        arm(disk, &disk->timer, now_of(disk));
+        arm_disk_timer(disk, &disk->timer, disk_now_ns(disk));
     }
-    ask_log_turn(disk);
+    request_log_io(disk);
 }
 
 static void on_log_retry(void *context)
 {
-    ask_log_turn(context);
+    request_log_io(context);
 }
 
 static void on_metadata_retry(void *context)
 {
-    ask_metadata_turn(context);
+    request_metadata_write(context);
 }
 
 /* ---- Calls ----------------------------------------------------------------------------------- */
@@ -242,19 +242,19 @@ void raft_disk_submit(struct raft_disk *disk, struct raft_disk_op *op)
         op->first_index = disk->next_index;
         op->last_index = op->first_index + op->entry_count - 1;
         disk->next_index = op->last_index + 1;
-        note(disk, SIM_RAFT_NOTE_APPEND, op->first_index, op->entry_count,
-             op->entries[op->entry_count - 1].term);
+        report_disk_event(disk, SIM_RAFT_NOTE_APPEND, op->first_index, op->entry_count,
+                          op->entries[op->entry_count - 1].term);
     }
-    push(&disk->waiting, op);
+    enqueue_op(&disk->waiting, op);
     if (!rp_timer_is_armed(&disk->retry_timer)) {
-        ask_log_turn(disk);
+        request_log_io(disk);
     }
 }
 
 void raft_disk_truncate(struct raft_disk *disk, uint64_t index)
 {
     if (index != disk->next_index) { /* the library calls this before every append */
-        note(disk, SIM_RAFT_NOTE_TRUNCATE, index, 0, 0);
+        report_disk_event(disk, SIM_RAFT_NOTE_TRUNCATE, index, 0, 0);
         disk->next_index = index;
     }
 }
@@ -265,24 +265,24 @@ void raft_disk_set_metadata(struct raft_disk *disk, uint64_t term, uint64_t vote
     disk->vote = vote;
     if (!disk->is_metadata_waiting) {
         disk->is_metadata_waiting = true;
-        ask_metadata_turn(disk);
+        request_metadata_write(disk);
     }
     disk->is_held_up = disk->is_held_up || disk->is_metadata_waiting;
 }
 
 /* ---- Completions ----------------------------------------------------------------------------- */
 
-static void finish_put(struct raft_disk *disk, struct raft_disk_op *op)
+static void complete_snapshot_put(struct raft_disk *disk, struct raft_disk_op *op)
 {
-    note(disk, SIM_RAFT_NOTE_SNAPSHOT, op->snapshot.index, op->snapshot.term,
-         op->snapshot.block->length_bytes);
+    report_disk_event(disk, SIM_RAFT_NOTE_SNAPSHOT, op->snapshot.index, op->snapshot.term,
+                      op->snapshot.block->length_bytes);
     if (raft_folder_install(disk->folder, &op->snapshot, op->trailing)) {
         disk->next_index = sim_raft_folder_last_index(disk->folder) + 1;
     }
     op->put_done(op->put, 0);
 }
 
-static void finish_get(const struct raft_disk *disk, const struct raft_disk_op *op)
+static void complete_snapshot_get(const struct raft_disk *disk, const struct raft_disk_op *op)
 {
     struct raft_snapshot *snapshot = NULL;
     int status = disk->folder->snapshot.block == NULL
@@ -291,41 +291,41 @@ static void finish_get(const struct raft_disk *disk, const struct raft_disk_op *
     op->get_done(op->get, snapshot, status);
 }
 
-static void finish(struct raft_disk *disk, struct raft_disk_op *op)
+static void complete_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
 {
     switch (op->kind) {
     case RAFT_DISK_APPEND:
         if (op->last_index >= op->first_index) {
             raft_folder_synced(disk->folder, op->last_index);
-            note(disk, SIM_RAFT_NOTE_DURABLE, op->last_index, 0, 0);
+            report_disk_event(disk, SIM_RAFT_NOTE_DURABLE, op->last_index, 0, 0);
         }
         op->append_done(op->append, 0);
         break;
-    case RAFT_DISK_SNAPSHOT_PUT: finish_put(disk, op); break;
-    case RAFT_DISK_SNAPSHOT_GET: finish_get(disk, op); break;
+    case RAFT_DISK_SNAPSHOT_PUT: complete_snapshot_put(disk, op); break;
+    case RAFT_DISK_SNAPSHOT_GET: complete_snapshot_get(disk, op); break;
     }
     op_free(disk, op);
 }
 
 void raft_disk_finish_due(struct raft_disk *disk)
 {
-    const rp_time_ns now_ns = now_of(disk);
+    const rp_time_ns now_ns = disk_now_ns(disk);
     while (disk->taken.first != NULL && disk->taken.first->due_ns <= now_ns) {
-        finish(disk, pop(&disk->taken));
+        complete_disk_op(disk, dequeue_op(&disk->taken));
     }
     if (disk->taken.first != NULL && !rp_timer_is_armed(&disk->timer)) {
-        arm(disk, &disk->timer, disk->taken.first->due_ns);
+        arm_disk_timer(disk, &disk->timer, disk->taken.first->due_ns);
     }
 }
 
 /* On cancellation the library only releases its resources. It frees memory that it never set when a read fails, so
  * reads are completed (protocol/raft/libraft_guards.c, 10). */
-static void cancel(struct raft_disk *disk, struct raft_disk_op *op)
+static void cancel_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
 {
     switch (op->kind) {
     case RAFT_DISK_APPEND: op->append_done(op->append, RAFT_CANCELED); break;
     case RAFT_DISK_SNAPSHOT_PUT: op->put_done(op->put, RAFT_CANCELED); break;
-    case RAFT_DISK_SNAPSHOT_GET: finish_get(disk, op); break;
+    case RAFT_DISK_SNAPSHOT_GET: complete_snapshot_get(disk, op); break;
     }
     op_free(disk, op);
 }
@@ -337,9 +337,9 @@ void raft_disk_close(struct raft_disk *disk)
     disk->clock.disarm(disk->clock.state, &disk->retry_timer);
     disk->clock.disarm(disk->clock.state, &disk->metadata_timer);
     while (disk->taken.first != NULL) {
-        cancel(disk, pop(&disk->taken));
+        cancel_disk_op(disk, dequeue_op(&disk->taken));
     }
     while (disk->waiting.first != NULL) {
-        cancel(disk, pop(&disk->waiting));
+        cancel_disk_op(disk, dequeue_op(&disk->waiting));
     }
 }

@@ -10,7 +10,8 @@ static uint64_t digest_of(struct rp_view secret)
 }
 
 /* Finds the second secret without the node's own function, so that the checkers do not share its bugs. */
-static struct rp_view second_of(const struct rp_config *config, enum rp_release release)
+static struct rp_view second_shared_secret_of(const struct rp_config *config,
+                                              enum rp_release release)
 {
     const char *text = config->second_shared_secret;
     bool is_blank = text == NULL || text[strspn(text, " \t\r\n\v\f")] == '\0';
@@ -20,7 +21,7 @@ static struct rp_view second_of(const struct rp_config *config, enum rp_release 
 
 struct sim_secrets sim_secrets_of(const struct rp_config *config, enum rp_release release)
 {
-    const struct rp_view second = second_of(config, release);
+    const struct rp_view second = second_shared_secret_of(config, release);
     return (struct sim_secrets){digest_of(rp_view_text(config->shared_secret)),
                                 second.length_bytes == 0 ? 0 : digest_of(second)};
 }

@@ -48,8 +48,8 @@ static const struct bad_entry {
     {FAULT_SNAPSHOT_BAD_FIELD, "db/cpu/short_hash.parquet", "5f70bf18", 1, SOME_TIME},
 };
 
-static void add_file(const struct rp_alloc *alloc, struct rp_state *state,
-                     const struct bad_entry *bad, uint64_t lsn)
+static void add_invalid_file_entry(const struct rp_alloc *alloc, struct rp_state *state,
+                                   const struct bad_entry *bad, uint64_t lsn)
 {
     const struct rp_file_record file = {.path = rp_view_text(bad->path),
                                         .sha256 = rp_view_text(bad->sha256),
@@ -90,7 +90,7 @@ static int add_invalid_entries(const struct rp_alloc *alloc, struct rp_view byte
     }
     for (size_t row = 0; row < sizeof BAD_ENTRIES / sizeof BAD_ENTRIES[0]; row += 1) {
         if (BAD_ENTRIES[row].kind == damage->kind) {
-            add_file(alloc, state, &BAD_ENTRIES[row], index);
+            add_invalid_file_entry(alloc, state, &BAD_ENTRIES[row], index);
         }
     }
     error = rp_snapshot_write(state, damage->traits, index, alloc, block_out);

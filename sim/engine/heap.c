@@ -29,25 +29,25 @@
 _Static_assert(STEP_BYTES % _Alignof(max_align_t) == 0, "blocks are aligned as those of malloc");
 
 /* A released block, or the beginning of a region. */
-struct link {
-    struct link *next;
+struct free_list_node {
+    struct free_list_node *next;
 };
 
 struct sim_heap {
     struct rp_alloc alloc;
     uint8_t *rest; /* the next block in the newest region, after its word */
     size_t rest_bytes;
-    size_t region_bytes;  /* the size of the next region */
-    struct link *regions; /* owned */
-    struct link *released[CLASS_COUNT];
+    size_t region_bytes;            /* the size of the next region */
+    struct free_list_node *regions; /* owned */
+    struct free_list_node *released[CLASS_COUNT];
 };
 
-static size_t *class_of(void *block)
+static size_t *size_class_header(void *block)
 {
     return (size_t *)block - 1;
 }
 
-static size_t class_for(size_t size_bytes)
+static size_t size_class_for_bytes(size_t size_bytes)
 {
     return (size_bytes + sizeof(size_t) + STEP_BYTES - 1) / STEP_BYTES;
 }
@@ -68,7 +68,7 @@ static void ask_for_huge_pages(uint8_t *memory, size_t size_bytes)
 /* ---- Large blocks ------------------------------------------------------------------------------ */
 
 /* Resizes a block that comes from libc, or allocates one if `block` is NULL. */
-static void *large_resize(uint8_t *block, size_t size_bytes)
+static void *resize_large_block(uint8_t *block, size_t size_bytes)
 {
     if (size_bytes > SIZE_MAX - STEP_BYTES) {
         return NULL;
@@ -76,7 +76,7 @@ static void *large_resize(uint8_t *block, size_t size_bytes)
     uint8_t *memory =
         sim_must(realloc(block == NULL ? NULL : block - STEP_BYTES, STEP_BYTES + size_bytes));
     ask_for_huge_pages(memory, size_bytes);
-    *class_of(memory + STEP_BYTES) = CLASS_LARGE;
+    *size_class_header(memory + STEP_BYTES) = CLASS_LARGE;
     return memory + STEP_BYTES;
 }
 
@@ -85,7 +85,7 @@ static void *large_resize(uint8_t *block, size_t size_bytes)
 static void add_region(struct sim_heap *heap)
 {
     size_t size_bytes = heap->region_bytes;
-    struct link *region = sim_must(
+    struct free_list_node *region = sim_must(
         aligned_alloc(size_bytes < HUGE_PAGE_BYTES ? STEP_BYTES : HUGE_PAGE_BYTES, size_bytes));
     ask_for_huge_pages((uint8_t *)region, size_bytes);
     region->next = heap->regions;
@@ -95,7 +95,7 @@ static void add_region(struct sim_heap *heap)
     heap->region_bytes = size_bytes < REGION_BYTES_MAX ? 2 * size_bytes : size_bytes;
 }
 
-static void *small_cut(struct sim_heap *heap, size_t size_class)
+static void *allocate_from_region(struct sim_heap *heap, size_t size_class)
 {
     size_t size_bytes = size_class * STEP_BYTES;
     if (heap->rest_bytes < size_bytes) {
@@ -104,7 +104,7 @@ static void *small_cut(struct sim_heap *heap, size_t size_class)
     void *block = heap->rest;
     heap->rest += size_bytes;
     heap->rest_bytes -= size_bytes;
-    *class_of(block) = size_class;
+    *size_class_header(block) = size_class;
     return block;
 }
 
@@ -114,12 +114,12 @@ static void *allocate(void *state, size_t size_bytes)
 {
     struct sim_heap *heap = state;
     if (size_bytes > SMALL_BYTES_MAX) {
-        return large_resize(NULL, size_bytes);
+        return resize_large_block(NULL, size_bytes);
     }
-    size_t size_class = class_for(size_bytes);
-    struct link *block = heap->released[size_class];
+    size_t size_class = size_class_for_bytes(size_bytes);
+    struct free_list_node *block = heap->released[size_class];
     if (block == NULL) {
-        return small_cut(heap, size_class);
+        return allocate_from_region(heap, size_class);
     }
     heap->released[size_class] = block->next;
     __builtin_prefetch(block->next, 1); /* the next free block may have left the CPU cache */
@@ -132,13 +132,13 @@ static void release(void *state, void *block)
     if (block == NULL) {
         return;
     }
-    size_t size_class = *class_of(block);
+    size_t size_class = *size_class_header(block);
     RP_ASSERT(size_class < CLASS_COUNT);
     if (size_class == CLASS_LARGE) {
         free((uint8_t *)block - STEP_BYTES);
         return;
     }
-    struct link *link = block;
+    struct free_list_node *link = block;
     link->next = heap->released[size_class];
     heap->released[size_class] = link;
 }
@@ -148,10 +148,10 @@ static void *resize(void *state, void *block, size_t size_bytes)
     if (block == NULL) {
         return allocate(state, size_bytes);
     }
-    if (*class_of(block) == CLASS_LARGE) {
-        return large_resize(block, size_bytes);
+    if (*size_class_header(block) == CLASS_LARGE) {
+        return resize_large_block(block, size_bytes);
     }
-    size_t room_bytes = *class_of(block) * STEP_BYTES - sizeof(size_t);
+    size_t room_bytes = *size_class_header(block) * STEP_BYTES - sizeof(size_t);
     if (size_bytes <= room_bytes) {
         return block;
     }
@@ -180,7 +180,7 @@ struct sim_heap *sim_heap_new(void)
 void sim_heap_free(struct sim_heap *heap)
 {
     while (heap != NULL && heap->regions != NULL) {
-        struct link *region = heap->regions;
+        struct free_list_node *region = heap->regions;
         heap->regions = region->next;
         free(region);
     }

@@ -16,7 +16,7 @@ void sim_paths_clear(struct sim_paths *paths)
     sim_paths_init(paths, paths->table.alloc);
 }
 
-static const struct sim_path *add(struct sim_paths *paths, struct rp_view text)
+static const struct sim_path *intern_new_path(struct sim_paths *paths, struct rp_view text)
 {
     struct sim_path *path =
         sim_must(rp_allocate(paths->table.alloc, sizeof *path + text.length_bytes));
@@ -43,7 +43,7 @@ const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view
     const struct sim_path **guess = &paths->guesses[(mixed >> 32) % SIM_PATHS_GUESS_COUNT];
     if (*guess == NULL || !rp_view_equal((*guess)->text, text)) {
         const struct sim_path *known = rp_table_get(&paths->table, text);
-        *guess = known != NULL ? known : add(paths, text);
+        *guess = known != NULL ? known : intern_new_path(paths, text);
     }
     paths->last = *guess;
     return paths->last;

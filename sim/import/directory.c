@@ -20,7 +20,7 @@ static int compare_names(const struct dirent **left, const struct dirent **right
 }
 
 /* Returns advice if a file of this name shows that the directory holds sources of manifests, else NULL. */
-static const char *advice_for(const char *name)
+static const char *helm_or_kustomize_advice(const char *name)
 {
     if (strcmp(name, "Chart.yaml") == 0) {
         return "is a Helm chart; render it first: helm template NAME CHART | replisim import-k8s -";
@@ -44,7 +44,7 @@ const char *import_list_directory(const char *directory, import_paths *paths)
     for (int index = 0; index < entry_count; index += 1) {
         struct stat about;
         char *path = sim_format("%s%s%s", directory, separator, entries[index]->d_name);
-        advice = advice != NULL ? advice : advice_for(entries[index]->d_name);
+        advice = advice != NULL ? advice : helm_or_kustomize_advice(entries[index]->d_name);
         if (stat(path, &about) == 0 && (S_ISDIR(about.st_mode) || about.st_size == 0)) {
             free(path);
         } else {

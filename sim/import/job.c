@@ -19,7 +19,7 @@ void import_job_begin(struct import_job *job, const struct import_options *optio
     rp_arena_init(&job->arena, &job->scope.alloc);
     job->names = import_new_table(job);
     job->notes_by_text = import_new_table(job);
-    job->sources = import_keep(job, json_object());
+    job->sources = import_own_json(job, json_object());
 }
 
 bool import_job_end(struct import_job *job)
@@ -48,7 +48,7 @@ bool import_has_failed(const struct import_job *job)
     return job->result->error[0] != '\0';
 }
 
-bool import_fail(struct import_job *job, struct import_place place, const char *format, ...)
+bool import_fail(struct import_job *job, struct import_file_location place, const char *format, ...)
 {
     if (import_has_failed(job)) {
         return false;
@@ -64,7 +64,7 @@ bool import_fail(struct import_job *job, struct import_place place, const char *
     return false;
 }
 
-bool import_check_memory(struct import_job *job, struct import_place place)
+bool import_check_memory(struct import_job *job, struct import_file_location place)
 {
     if (job->kept_bytes + job->arrays.asked_bytes > (size_t)IMPORT_KEPT_MIB_MAX << 20) {
         return import_fail(job, place,
@@ -97,8 +97,8 @@ struct rp_table import_new_table(struct import_job *job)
     return table;
 }
 
-void *import_record(struct import_job *job, struct rp_table *table, struct rp_view key,
-                    size_t size_bytes)
+void *import_table_get_or_create(struct import_job *job, struct rp_table *table, struct rp_view key,
+                                 size_t size_bytes)
 {
     void *record = rp_table_get(table, key);
     if (record == NULL) {
@@ -109,7 +109,7 @@ void *import_record(struct import_job *job, struct rp_table *table, struct rp_vi
     return record;
 }
 
-json_t *import_keep(struct import_job *job, json_t *value)
+json_t *import_own_json(struct import_job *job, json_t *value)
 {
     (void)json_array_append_new(job->values, value);
     return value;
@@ -118,10 +118,10 @@ json_t *import_keep(struct import_job *job, json_t *value)
 /* ---- Texts ----------------------------------------------------------------------------------- */
 
 /* Moves the builder's text into the job. */
-static char *keep_text(struct import_job *job, struct sim_builder *builder)
+static char *move_text_into_job(struct import_job *job, struct sim_builder *builder)
 {
     char *text = sim_builder_take(builder);
-    char *copy = import_prefix(job, text, strlen(text));
+    char *copy = import_copy_prefix(job, text, strlen(text));
     free(text);
     return copy;
 }
@@ -133,17 +133,17 @@ char *import_format(struct import_job *job, const char *format, ...)
     va_start(arguments, format);
     sim_builder_vformat(&builder, format, arguments);
     va_end(arguments);
-    return keep_text(job, &builder);
+    return move_text_into_job(job, &builder);
 }
 
-char *import_prefix(struct import_job *job, const void *text, size_t length_bytes)
+char *import_copy_prefix(struct import_job *job, const void *text, size_t length_bytes)
 {
     const size_t length = length_bytes == 0 ? 0 : strnlen(text, length_bytes);
     char *copy = import_allocate(job, length + 1);
     return length == 0 ? copy : memcpy(copy, text, length);
 }
 
-const char *import_name(struct import_job *job, const char *text)
+const char *import_intern_printable(struct import_job *job, const char *text)
 {
     char shown[NAME_BYTES_MAX * SIM_PRINTABLE_GROWTH + 1];
     struct rp_view view = rp_view_make(text, text == NULL ? 0 : strnlen(text, NAME_BYTES_MAX));
@@ -153,7 +153,7 @@ const char *import_name(struct import_job *job, const char *text)
     }
     char *name = rp_table_get(&job->names, rp_view_text(shown));
     if (name == NULL) {
-        name = import_prefix(job, shown, sizeof shown);
+        name = import_copy_prefix(job, shown, sizeof shown);
         sim_table_put(&job->names, rp_view_text(name), name);
         job->kept_bytes += TABLE_PAIR_BYTES;
     }
@@ -169,10 +169,10 @@ const char *import_join(struct import_job *job, const import_texts *texts, size_
     if (texts->count > count_max) {
         sim_builder_format(&joined, " and %zu more", texts->count - count_max);
     }
-    return keep_text(job, &joined);
+    return move_text_into_job(job, &joined);
 }
 
-const char *import_count(struct import_job *job, size_t count, const char *noun)
+const char *import_format_count(struct import_job *job, size_t count, const char *noun)
 {
     return import_format(job, "%zu %s%s", count, noun, count == 1 ? "" : "s");
 }
@@ -218,11 +218,11 @@ void import_note(struct import_job *job, enum import_section section, const char
     va_start(arguments, format);
     sim_builder_vformat(&text, format, arguments);
     va_end(arguments);
-    (void)add_note(job, section, keep_text(job, &text), section <= IMPORT_WARNING);
+    (void)add_note(job, section, move_text_into_job(job, &text), section <= IMPORT_WARNING);
 }
 
-void import_note_about(struct import_job *job, enum import_section section, const char *subject,
-                       const char *text)
+void import_note_with_subject(struct import_job *job, enum import_section section,
+                              const char *subject, const char *text)
 {
     import_texts *subjects = &add_note(job, section, text, true)->subjects;
     if (subjects->count == 0 || strcmp(subjects->items[subjects->count - 1], subject) != 0) {
@@ -239,7 +239,7 @@ const char *import_note_text(struct import_job *job, enum import_section section
 }
 
 /* Returns the length of as many words as fit on a line, but of at least one. */
-static size_t line_length(const char *text, size_t columns)
+static size_t wrapped_line_length(const char *text, size_t columns)
 {
     size_t length = strcspn(text, " ");
     while (text[length] != '\0') {
@@ -256,7 +256,7 @@ static void write_note(struct sim_builder *output, const char *margin, const cha
 {
     size_t own_indent = strspn(note, " ") < 2 ? 0 : 2, indent = 2 + own_indent;
     for (const char *at = note + own_indent; *at != '\0'; indent = 6 + own_indent) {
-        size_t length = line_length(at, NOTE_COLUMNS - indent);
+        size_t length = wrapped_line_length(at, NOTE_COLUMNS - indent);
         sim_builder_format(output, "%s%*s%.*s\n", margin, (int)indent, "", (int)length, at);
         at += length + (at[length] == ' ');
     }

@@ -30,7 +30,7 @@ enum import_section {
 
 typedef SIM_ARRAY(const char *) import_texts;
 
-struct import_place {
+struct import_file_location {
     const char *file;
     size_t line; /* 0 stands for the file as a whole */
 };
@@ -44,7 +44,7 @@ struct import_job {
     struct sim_alloc_watch arrays; /* counts the memory of arrays */
     struct rp_arena arena;
     size_t kept_bytes; /* an estimate of all other memory in use */
-    json_t *values;    /* owned; the JSON values passed to import_keep */
+    json_t *values;    /* owned; the JSON values passed to import_own_json */
     json_t *sources;   /* the ConfigMaps and Secrets; see workload/container.c */
     struct rp_table names, notes_by_text;
     SIM_ARRAY(struct import_note *) notes[IMPORT_SECTION_COUNT];
@@ -59,13 +59,13 @@ bool import_job_end(struct import_job *job);
 /* ---- Errors ---------------------------------------------------------------------------------- */
 
 /* Both calls record the job's first error and return false. IMPORT_REFUSE names the whole input instead of a line. */
-bool import_fail(struct import_job *job, struct import_place place, const char *format, ...)
+bool import_fail(struct import_job *job, struct import_file_location place, const char *format, ...)
     IMPORT_PRINTF(3);
 #define IMPORT_REFUSE(job, ...)                                                                    \
-    import_fail(job, (struct import_place){(job)->input_name, 0}, __VA_ARGS__)
+    import_fail(job, (struct import_file_location){(job)->input_name, 0}, __VA_ARGS__)
 bool import_has_failed(const struct import_job *job);
 /* Fails the job if it exceeds IMPORT_KEPT_MIB_MAX. Returns false if the job has failed for any reason. */
-bool import_check_memory(struct import_job *job, struct import_place place);
+bool import_check_memory(struct import_job *job, struct import_file_location place);
 
 /* ---- Memory ---------------------------------------------------------------------------------- */
 
@@ -79,40 +79,40 @@ void *import_allocate(struct import_job *job, size_t size_bytes);
 void import_sort(void *pointers, size_t count, int (*compare)(const void *left, const void *right));
 struct rp_table import_new_table(struct import_job *job);
 /* Returns the table's record for the key, and creates a zeroed one if there is none. */
-void *import_record(struct import_job *job, struct rp_table *table, struct rp_view key,
-                    size_t size_bytes);
+void *import_table_get_or_create(struct import_job *job, struct rp_table *table, struct rp_view key,
+                                 size_t size_bytes);
 /* Takes over a reference to the value, which may be NULL, and returns the value. */
-json_t *import_keep(struct import_job *job, json_t *value);
+json_t *import_own_json(struct import_job *job, json_t *value);
 
 /* ---- Texts ----------------------------------------------------------------------------------- */
 
 char *import_format(struct import_job *job, const char *format, ...) IMPORT_PRINTF(2);
 /* Returns a copy of the beginning of the text. */
-char *import_prefix(struct import_job *job, const void *text, size_t length_bytes);
+char *import_copy_prefix(struct import_job *job, const void *text, size_t length_bytes);
 /* Makes a text from the input safe to show: one printable line, no longer than a Kubernetes name. Equal texts give the
  * same pointer. NULL counts as "". */
-const char *import_name(struct import_job *job, const char *text);
+const char *import_intern_printable(struct import_job *job, const char *text);
 /* Joins the first `count_max` texts with commas, and says how many more there are. */
 const char *import_join(struct import_job *job, const import_texts *texts, size_t count_max);
 /* Returns "1 pod" or "2 pods". */
-const char *import_count(struct import_job *job, size_t count, const char *noun);
+const char *import_format_count(struct import_job *job, size_t count, const char *noun);
 /* Appends the text unless the array contains it or has `count_max` texts. */
 void import_append_unique(struct import_job *job, import_texts *texts, const char *text,
                           size_t count_max);
 
-/* ---- Notes: texts from the input must have passed import_name -------------------------------- */
+/* ---- Notes: texts from the input must have passed import_intern_printable -------------------------------- */
 
 /* Adds a line to a section of the import's summary. A warning is added only once. */
 void import_note(struct import_job *job, enum import_section section, const char *format, ...)
     IMPORT_PRINTF(3);
 /* Adds "SUBJECT: TEXT". Subjects with the same text share one line. */
-void import_note_about(struct import_job *job, enum import_section section, const char *subject,
-                       const char *text);
+void import_note_with_subject(struct import_job *job, enum import_section section,
+                              const char *subject, const char *text);
 const char *import_note_text(struct import_job *job, enum import_section section, size_t index);
 /* Writes all sections into the summary, or all but the warnings as a comment into the scenario. */
 void import_write_notes(struct import_job *job, struct sim_builder *output);
 
-static inline int import_order(int64_t left, int64_t right)
+static inline int import_compare_int64(int64_t left, int64_t right)
 {
     return (left > right) - (left < right);
 }

@@ -5,7 +5,7 @@
 
 #include "protocol/base/calendar.h"
 
-json_t *import_get(const json_t *object, const char *path)
+json_t *import_json_at_path(const json_t *object, const char *path)
 {
     for (;;) {
         size_t length = strcspn(path, ".");
@@ -18,43 +18,43 @@ json_t *import_get(const json_t *object, const char *path)
     }
 }
 
-const char *import_text(const json_t *object, const char *path)
+const char *import_json_string(const json_t *object, const char *path)
 {
-    const char *text = json_string_value(import_get(object, path));
+    const char *text = json_string_value(import_json_at_path(object, path));
     return text == NULL ? "" : text;
 }
 
-bool import_has(const json_t *object, const char *path)
+bool import_json_has_path(const json_t *object, const char *path)
 {
-    return import_get(object, path) != NULL;
+    return import_json_at_path(object, path) != NULL;
 }
 
-const char *import_name_at(struct import_job *job, const json_t *object, const char *path)
+const char *import_json_printable(struct import_job *job, const json_t *object, const char *path)
 {
-    return import_name(job, import_text(object, path));
+    return import_intern_printable(job, import_json_string(object, path));
 }
 
-bool import_text_is(const json_t *object, const char *path, const char *text)
+bool import_json_string_equals(const json_t *object, const char *path, const char *text)
 {
-    return strcmp(import_text(object, path), text) == 0;
+    return strcmp(import_json_string(object, path), text) == 0;
 }
 
-json_t *import_find(const json_t *list, const char *path, const char *text)
+json_t *import_json_find_element(const json_t *list, const char *path, const char *text)
 {
     size_t index = 0;
     while (index < json_array_size(list) &&
-           !import_text_is(json_array_get(list, index), path, text)) {
+           !import_json_string_equals(json_array_get(list, index), path, text)) {
         index += 1;
     }
     return json_array_get(list, index);
 }
 
-bool import_begins(const char *text, const char *beginning)
+bool import_starts_with(const char *text, const char *beginning)
 {
     return strncmp(text, beginning, strlen(beginning)) == 0;
 }
 
-bool import_is_among(const char *text, const char *words)
+bool import_is_in_word_list(const char *text, const char *words)
 {
     const size_t length = strcspn(text, " ");
     for (const char *at = words; length > 0 && (at = strstr(at, text)) != NULL; at += length) {
@@ -68,7 +68,7 @@ bool import_is_among(const char *text, const char *words)
 /* ---- Times ----------------------------------------------------------------------------------- */
 
 /* Returns true if the text starts with the pattern `shape`, where "0" is any digit and "T" also matches a space. */
-static bool has_shape(const char *text, const char *shape)
+static bool matches_digit_pattern(const char *text, const char *shape)
 {
     for (; *shape != '\0'; shape += 1, text += 1) {
         bool is_same = *text == *shape || (*shape == 'T' && *text == ' ');
@@ -79,23 +79,23 @@ static bool has_shape(const char *text, const char *shape)
     return true;
 }
 
-static int64_t number_at(const char *text)
+static int64_t parse_leading_integer(const char *text)
 {
     return strtoll(text, NULL, 10);
 }
 
-static bool parse_offset(const char *text, int64_t *offset_s_out)
+static bool parse_utc_offset(const char *text, int64_t *offset_s_out)
 {
     *offset_s_out = 0;
     if (*text != '+' && *text != '-') {
         return strcmp(text, "Z") == 0;
     }
     const char *shape = strchr(text, ':') != NULL ? "00:00" : "0000";
-    if (!has_shape(text + 1, shape) || text[1 + strlen(shape)] != '\0') {
+    if (!matches_digit_pattern(text + 1, shape) || text[1 + strlen(shape)] != '\0') {
         return false;
     }
     int64_t hours = (text[1] - '0') * INT64_C(10) + (text[2] - '0');
-    int64_t minutes = number_at(text + strlen(shape) - 1);
+    int64_t minutes = parse_leading_integer(text + strlen(shape) - 1);
     *offset_s_out = (*text == '-' ? -60 : 60) * (hours * 60 + minutes);
     return hours < 24 && minutes < 60;
 }
@@ -103,19 +103,20 @@ static bool parse_offset(const char *text, int64_t *offset_s_out)
 bool import_parse_time(const char *text, int64_t *unix_s_out)
 {
     static const char shape[] = "0000-00-00T00:00:00";
-    if (!has_shape(text, shape)) {
+    if (!matches_digit_pattern(text, shape)) {
         return false;
     }
-    const struct rp_date date = {number_at(text), number_at(text + 5), number_at(text + 8)};
-    int64_t hour = number_at(text + 11), minute = number_at(text + 14);
-    int64_t second = number_at(text + 17), offset_s = 0;
+    const struct rp_date date = {parse_leading_integer(text), parse_leading_integer(text + 5),
+                                 parse_leading_integer(text + 8)};
+    int64_t hour = parse_leading_integer(text + 11), minute = parse_leading_integer(text + 14);
+    int64_t second = parse_leading_integer(text + 17), offset_s = 0;
     const char *rest = text + strlen(shape);
-    if (has_shape(rest, ".0")) {
+    if (matches_digit_pattern(rest, ".0")) {
         rest += 1 + strspn(rest + 1, IMPORT_DIGITS);
     }
     bool is_date = date.month >= 1 && date.month <= 12 && date.day >= 1 &&
                    date.day <= rp_days_in_month(date.year, date.month);
-    if (!is_date || hour > 23 || minute > 59 || second > 60 || !parse_offset(rest, &offset_s)) {
+    if (!is_date || hour > 23 || minute > 59 || second > 60 || !parse_utc_offset(rest, &offset_s)) {
         return false;
     }
     *unix_s_out =
@@ -141,7 +142,7 @@ struct quantity {
     int64_t tens, twos;
 };
 
-static bool parse_suffix(const char *suffix, struct quantity *quantity)
+static bool parse_quantity_suffix(const char *suffix, struct quantity *quantity)
 {
     static const char decimal[] = "num kMGTPE", binary[] = "KMGTPE";
     if (*suffix == '\0') {
@@ -161,11 +162,11 @@ static bool parse_suffix(const char *suffix, struct quantity *quantity)
         exponent[length] != '\0') {
         return false;
     }
-    quantity->tens += number_at(suffix + 1);
+    quantity->tens += parse_leading_integer(suffix + 1);
     return true;
 }
 
-static bool multiply(uint64_t *number, uint64_t factor, int64_t count)
+static bool multiply_by_power(uint64_t *number, uint64_t factor, int64_t count)
 {
     for (; count > 0; count -= 1) {
         if (*number > INT64_MAX / factor) {
@@ -181,21 +182,21 @@ bool import_parse_quantity(const char *text, uint64_t *size_bytes_out)
     struct quantity quantity = {0, 0, 0};
     bool has_point = false, has_digit = false;
     const char *at = text + (*text == '+');
-    for (; has_shape(at, "0") || (*at == '.' && !has_point); at += 1) {
+    for (; matches_digit_pattern(at, "0") || (*at == '.' && !has_point); at += 1) {
         if (*at == '.') {
             has_point = true;
             continue;
         }
-        if (!multiply(&quantity.digits, 10, 1)) {
+        if (!multiply_by_power(&quantity.digits, 10, 1)) {
             return false;
         }
         quantity.digits += (uint64_t)(*at - '0');
         quantity.tens -= has_point;
         has_digit = true;
     }
-    if (!has_digit || !parse_suffix(at, &quantity) ||
-        !multiply(&quantity.digits, 2, quantity.twos) ||
-        !multiply(&quantity.digits, 10, quantity.tens)) {
+    if (!has_digit || !parse_quantity_suffix(at, &quantity) ||
+        !multiply_by_power(&quantity.digits, 2, quantity.twos) ||
+        !multiply_by_power(&quantity.digits, 10, quantity.tens)) {
         return false;
     }
     for (; quantity.tens < 0; quantity.tens += 1) {

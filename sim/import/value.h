@@ -8,17 +8,17 @@
 #define IMPORT_DIGITS "0123456789"
 
 /* For an absent value, the next four getters return NULL, false, "" and "". The fourth applies import_name. */
-json_t *import_get(const json_t *object, const char *path);
-bool import_has(const json_t *object, const char *path);
-const char *import_text(const json_t *object, const char *path);
-const char *import_name_at(struct import_job *job, const json_t *object, const char *path);
-bool import_text_is(const json_t *object, const char *path, const char *text);
+json_t *import_json_at_path(const json_t *object, const char *path);
+bool import_json_has_path(const json_t *object, const char *path);
+const char *import_json_string(const json_t *object, const char *path);
+const char *import_json_printable(struct import_job *job, const json_t *object, const char *path);
+bool import_json_string_equals(const json_t *object, const char *path, const char *text);
 /* Returns the first element of the list that has this text at the path, or NULL. */
-json_t *import_find(const json_t *list, const char *path, const char *text);
+json_t *import_json_find_element(const json_t *list, const char *path, const char *text);
 
-bool import_begins(const char *text, const char *beginning);
+bool import_starts_with(const char *text, const char *beginning);
 /* Returns true if the text is one of the words, which are separated by spaces. */
-bool import_is_among(const char *text, const char *words);
+bool import_is_in_word_list(const char *text, const char *words);
 
 /* Parses a quantity such as "10Gi", "1.5G", "12e6" or "1288490188800m", rounded up to whole bytes. Returns false if the
  * text is not a quantity, is negative, or is 8Ei or more. */

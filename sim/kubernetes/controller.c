@@ -6,7 +6,7 @@
 
 struct sim_controller_spec sim_controller_defaults(enum sim_controller_kind kind)
 {
-    const struct sim_kube_amount quarter = {25, true}, one = {1, false};
+    const struct sim_kube_int_or_percent quarter = {25, true}, one = {1, false};
     return (struct sim_controller_spec){
         .kind = kind,
         .replicas = 1,
@@ -23,22 +23,22 @@ struct sim_controller_spec sim_controller_defaults(enum sim_controller_kind kind
     };
 }
 
-uint32_t kube_amount_up(struct sim_kube_amount amount, uint32_t replicas)
+uint32_t kube_pod_count_round_up(struct sim_kube_int_or_percent amount, uint32_t replicas)
 {
     return amount.is_percent ? (amount.value * replicas + 99) / 100 : amount.value;
 }
 
-uint32_t kube_amount_down(struct sim_kube_amount amount, uint32_t replicas)
+uint32_t kube_pod_count_round_down(struct sim_kube_int_or_percent amount, uint32_t replicas)
 {
     return amount.is_percent ? amount.value * replicas / 100 : amount.value;
 }
 
 /* ---- Members ---------------------------------------------------------------------------------- */
 
-static void add_member(struct sim_controller *controller, const char *role, enum rp_release release,
-                       const struct rp_config *config)
+static void add_ordinal_slot(struct sim_controller *controller, const char *role,
+                             enum rp_release release, const struct rp_config *config)
 {
-    struct kube_member *member = sim_world_hold(controller->kube->world, sizeof *member);
+    struct kube_ordinal_slot *member = sim_world_hold(controller->kube->world, sizeof *member);
     member->ordinal = controller->member_count;
     member->role = role;
     member->release = release;
@@ -58,7 +58,7 @@ struct kube_pod *kube_next_pod(const struct sim_controller *controller, const st
     return next;
 }
 
-struct kube_pod *kube_pod_of(const struct sim_pod *node)
+struct kube_pod *kube_pod_of_node(const struct sim_pod *node)
 {
     struct kube_pod *pod = node->world->kubernetes == NULL ? NULL : node->world->kubernetes->pods;
     while (pod != NULL && pod->node != node) {
@@ -103,8 +103,8 @@ static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordina
 }
 
 /* Finds or creates a new pod's node. A StatefulSet reuses the node id, even while a force-deleted pod still has it. */
-static int find_node(struct sim_controller *controller, const struct kube_member *member,
-                     struct sim_pod **node_out)
+static int find_or_create_node(struct sim_controller *controller,
+                               const struct kube_ordinal_slot *member, struct sim_pod **node_out)
 {
     struct sim_pod *former = controller->spec.kind == SIM_STATEFULSET ? member->node : NULL;
     if (former == NULL || former->is_gone) {
@@ -123,12 +123,12 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
 {
     const struct sim_cluster_spec *cluster = &controller->kube->world->spec.cluster;
     while (controller->member_count <= ordinal) { /* a Deployment has only ordinal 0 */
-        add_member(controller, controller->role, cluster->release, &cluster->config);
+        add_ordinal_slot(controller, controller->role, cluster->release, &cluster->config);
     }
-    const struct kube_member *member = controller->members[ordinal];
+    const struct kube_ordinal_slot *member = controller->members[ordinal];
     const struct sim_pod_template *template = &revision->template;
     struct sim_pod *node = NULL;
-    if (find_node(controller, member, &node) != 0) {
+    if (find_or_create_node(controller, member, &node) != 0) {
         controller->is_out_of_nodes = true;
         return NULL;
     }
@@ -148,7 +148,7 @@ void kube_delete_pod(struct kube_pod *pod, const char *why)
     }
 }
 
-void kube_unlist_pod(struct kube_pod *pod)
+void kube_remove_pod_from_api(struct kube_pod *pod)
 {
     if (pod->is_unlisted) {
         return;
@@ -163,7 +163,7 @@ void kube_unlist_pod(struct kube_pod *pod)
 
 void sim_kube_pod_delete(struct sim_pod *node, rp_time_ns grace_ns)
 {
-    struct kube_pod *pod = kube_pod_of(node);
+    struct kube_pod *pod = kube_pod_of_node(node);
     RP_ASSERT(pod != NULL);
     bool was_deleted = pod->is_deleted;
     kube_delete_pod(pod, grace_ns == 0 ? "deleted by force" : "deleted");
@@ -192,7 +192,7 @@ static struct kube_revision *add_revision(struct sim_controller *controller,
     return revision;
 }
 
-static void want(struct sim_controller *controller, struct kube_revision *revision)
+static void set_desired_revision(struct sim_controller *controller, struct kube_revision *revision)
 {
     if (revision != controller->update) {
         controller->previous = controller->update;
@@ -203,8 +203,8 @@ static void want(struct sim_controller *controller, struct kube_revision *revisi
     controller->spec.template = revision->template;
 }
 
-static void take_spec(struct sim_controller *controller, const struct sim_controller_spec *spec,
-                      bool is_new_revision)
+static void store_controller_spec(struct sim_controller *controller,
+                                  const struct sim_controller_spec *spec, bool is_new_revision)
 {
     struct kube_revision *revision =
         is_new_revision ? add_revision(controller, &spec->template) : controller->update;
@@ -217,50 +217,50 @@ static void take_spec(struct sim_controller *controller, const struct sim_contro
     controller->spec = *spec;
     controller->spec.machines = controller->machines = machines;
     controller->kube->has_max_unavailable_gate |= spec->has_max_unavailable;
-    want(controller, revision);
+    set_desired_revision(controller, revision);
 }
 
 void sim_controller_apply(struct sim_controller *controller, const struct sim_controller_spec *spec,
                           bool is_new_revision)
 {
     RP_ASSERT(spec->kind == controller->spec.kind);
-    take_spec(controller, spec, is_new_revision);
+    store_controller_spec(controller, spec, is_new_revision);
     kube_sync(controller->kube);
 }
 
-int sim_controller_undo(struct sim_controller *controller)
+int sim_controller_undo_rollout(struct sim_controller *controller)
 {
     if (controller->previous == NULL) {
         return RP_ERR_NOT_FOUND;
     }
-    want(controller, controller->previous);
+    set_desired_revision(controller, controller->previous);
     kube_sync(controller->kube);
     return 0;
 }
 
 /* ---- Creating and freeing -------------------------------------------------------------------- */
 
-static bool has_room(const struct sim_controller_spec *spec, size_t node_count)
+static bool has_enough_machines(const struct sim_controller_spec *spec, size_t node_count)
 {
     size_t usable_count = 0;
     for (size_t row = 0; row < spec->machine_count; row += 1) {
-        usable_count += kube_takes_pods(spec->machines[row]);
+        usable_count += kube_is_schedulable(spec->machines[row]);
     }
     size_t needed_count = spec->template.has_anti_affinity || node_count == 0 ? node_count : 1;
     return spec->machine_count == 0 || usable_count >= needed_count;
 }
 
-static void adopt(struct sim_controller *controller, size_t place, struct sim_pod *node)
+static void adopt_node_as_pod(struct sim_controller *controller, size_t place, struct sim_pod *node)
 {
     size_t ordinal = controller->spec.kind == SIM_STATEFULSET ? place : 0;
     if (ordinal == controller->member_count) {
-        add_member(controller, node->role, node->release, &node->config);
+        add_ordinal_slot(controller, node->role, node->release, &node->config);
     }
     struct kube_pod *pod = add_pod(controller, ordinal, controller->update, node);
     for (struct sim_pod *next = node->successor; next != NULL; next = next->successor) {
         sim_pod_keep(next, &controller->kube->keeper);
     }
-    kube_bind(pod, kube_pick_machine(pod));
+    kube_bind_pod(pod, kube_pick_machine(pod));
     kube_kubelet_adopt(pod);
     kube_deployment_adopt(controller);
 }
@@ -270,7 +270,7 @@ int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char
                        size_t node_count, struct sim_controller **controller_out)
 {
     RP_ASSERT(node_count <= spec->replicas);
-    if (!has_room(spec, node_count)) {
+    if (!has_enough_machines(spec, node_count)) {
         return RP_ERR_FULL;
     }
     struct sim_controller *controller = sim_world_hold(kube->world, sizeof *controller);
@@ -282,11 +282,11 @@ int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char
     controller->kube = kube;
     controller->role = role;
     (void)snprintf(controller->name, sizeof controller->name, "%s", name);
-    take_spec(controller, spec, true);
+    store_controller_spec(controller, spec, true);
     controller->current = controller->update;
     controller->last_replicas = spec->replicas;
     for (size_t place = 0; place < node_count; place += 1) {
-        adopt(controller, place, nodes[place]);
+        adopt_node_as_pod(controller, place, nodes[place]);
     }
     kube_sync(kube);
     *controller_out = controller;

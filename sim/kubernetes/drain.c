@@ -7,7 +7,7 @@
 /* kubectl retries a refused eviction at this interval. The number comes from its source code. */
 #define RETRY_NS (5 * RP_NS_PER_S)
 
-static uint32_t count_healthy(const struct sim_controller *controller)
+static uint32_t count_healthy_pods(const struct sim_controller *controller)
 {
     uint32_t count = 0;
     for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(controller, pod)) != NULL;) {
@@ -17,9 +17,9 @@ static uint32_t count_healthy(const struct sim_controller *controller)
 }
 
 /* Returns the budget's desiredHealthy. Percentages of both kinds are rounded up. */
-static uint32_t count_required(const struct sim_controller_spec *spec)
+static uint32_t budget_desired_healthy(const struct sim_controller_spec *spec)
 {
-    uint32_t amount = kube_amount_up(spec->budget.amount, spec->replicas);
+    uint32_t amount = kube_pod_count_round_up(spec->budget.amount, spec->replicas);
     if (spec->budget.count == 0) {
         return 0;
     }
@@ -31,12 +31,13 @@ static uint32_t count_required(const struct sim_controller_spec *spec)
 
 uint32_t kube_disruptions_allowed(const struct sim_controller *controller)
 {
-    uint32_t healthy = count_healthy(controller), required = count_required(&controller->spec);
+    uint32_t healthy = count_healthy_pods(controller),
+             required = budget_desired_healthy(&controller->spec);
     return healthy > required && controller->spec.budget.count <= 1 ? healthy - required : 0;
 }
 
 /* Evicting a pod that several disruption budgets select fails with an API error that kubectl does not retry. */
-static bool has_ambiguous_budget(const struct kube_pod *pod)
+static bool has_multiple_budgets(const struct kube_pod *pod)
 {
     return pod->controller->spec.budget.count > 1 && pod->has_run && !pod->is_deleted;
 }
@@ -53,14 +54,16 @@ static bool may_evict(const struct kube_pod *pod)
     if (budget->count > 1) {
         return false;
     }
-    uint32_t healthy = count_healthy(controller), required = count_required(&controller->spec);
+    uint32_t healthy = count_healthy_pods(controller),
+             required = budget_desired_healthy(&controller->spec);
     if (pod->is_ready) {
         return healthy > required;
     }
     return budget->always_evicts_unhealthy || (healthy >= required && healthy > 0);
 }
 
-static struct kube_pod *next_on(const struct sim_machine *machine, const struct kube_pod *pod)
+static struct kube_pod *next_pod_on_machine(const struct sim_machine *machine,
+                                            const struct kube_pod *pod)
 {
     struct kube_pod *next = pod == NULL ? machine->kube->pods : pod->next;
     while (next != NULL && (next->machine != machine || next->is_unlisted)) {
@@ -71,9 +74,9 @@ static struct kube_pod *next_on(const struct sim_machine *machine, const struct 
 
 static bool has_pod_to_wait_for(const struct sim_machine *machine)
 {
-    const struct kube_pod *pod = next_on(machine, NULL);
-    while (pod != NULL && has_ambiguous_budget(pod)) {
-        pod = next_on(machine, pod);
+    const struct kube_pod *pod = next_pod_on_machine(machine, NULL);
+    while (pod != NULL && has_multiple_budgets(pod)) {
+        pod = next_pod_on_machine(machine, pod);
     }
     return pod != NULL;
 }
@@ -86,7 +89,7 @@ void kube_drain_sync(struct sim_machine *machine)
     if (!machine->is_draining || !kube_is_due(kube, machine->evict_at_ns)) {
         return;
     }
-    for (struct kube_pod *pod = NULL; (pod = next_on(machine, pod)) != NULL;) {
+    for (struct kube_pod *pod = NULL; (pod = next_pod_on_machine(machine, pod)) != NULL;) {
         if (may_evict(pod)) {
             kube_delete_pod(pod, "its machine is drained");
         }
@@ -115,16 +118,17 @@ bool sim_machine_is_draining(const struct sim_machine *machine)
     return machine->is_draining;
 }
 
-bool sim_machine_say_left(const struct sim_machine *machine, char text_out[SIM_KUBE_NOTE_BYTES])
+bool sim_machine_explain_drain_wait(const struct sim_machine *machine,
+                                    char text_out[SIM_KUBE_NOTE_BYTES])
 {
-    const struct kube_pod *pod = next_on(machine, NULL);
+    const struct kube_pod *pod = next_pod_on_machine(machine, NULL);
     if (pod == NULL) {
         return false;
     }
     const char *why = "was not evicted yet";
     if (pod->is_deleted) {
         why = "is still terminating";
-    } else if (has_ambiguous_budget(pod)) {
+    } else if (has_multiple_budgets(pod)) {
         why = "cannot be evicted: more than one disruption budget selects it";
     } else if (!may_evict(pod)) {
         why = "cannot be evicted within its disruption budget";

@@ -14,7 +14,8 @@ struct kube_endpoint_change {
     char host[SIM_ADDRESS_BYTES_MAX]; /* "" if the pod is no longer an endpoint */
 };
 
-static void change_later(struct sim_controller *controller, struct sim_pod *node, const char *host)
+static void queue_dns_change(struct sim_controller *controller, struct sim_pod *node,
+                             const char *host)
 {
     struct sim_kubernetes *kube = controller->kube;
     struct kube_endpoint_change *change = sim_world_hold(kube->world, sizeof *change);
@@ -50,11 +51,11 @@ void kube_endpoint_sync(struct kube_pod *pod)
     sim_pod_set_in_service(pod->node, pod->is_ready && !pod->is_deleted);
     if (pod->published != NULL && (!is_wanted || pod->published != pod->node ||
                                    strcmp(pod->published_host, pod->node->host) != 0)) {
-        change_later(pod->controller, pod->published, "");
+        queue_dns_change(pod->controller, pod->published, "");
         pod->published = NULL;
     }
     if (is_wanted && pod->published == NULL) {
-        change_later(pod->controller, pod->node, pod->node->host);
+        queue_dns_change(pod->controller, pod->node, pod->node->host);
         kube_endpoint_adopt(pod);
     }
 }

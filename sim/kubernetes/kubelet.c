@@ -19,7 +19,7 @@ static struct sim_kubernetes *kube_of(const struct kube_pod *pod)
     return pod->controller->kube;
 }
 
-static bool is_connected(const struct kube_pod *pod)
+static bool reaches_control_plane(const struct kube_pod *pod)
 {
     return pod->machine != NULL && pod->machine->fault == SIM_MACHINE_SOUND;
 }
@@ -42,7 +42,7 @@ void kube_kubelet_init(struct kube_pod *pod)
     pod->start_at_ns = pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
 }
 
-static void note_container_started(struct kube_pod *pod)
+static void record_container_start(struct kube_pod *pod)
 {
     pod->life = pod->node->life;
     pod->restart_count += pod->has_run;
@@ -60,14 +60,14 @@ void kube_kubelet_adopt(struct kube_pod *pod)
         return;
     }
     bool is_ready = sim_pod_is_ready(pod->node);
-    note_container_started(pod);
+    record_container_start(pod);
     kube_probes_begin(pod, is_ready);
     pod->is_ready = pod->passes_readiness = pod->passes_readiness || is_ready;
     kube_endpoint_adopt(pod);
 }
 
 /* The first restart comes at once. The waits before later ones double. */
-static void back_off(struct kube_pod *pod)
+static void schedule_container_restart(struct kube_pod *pod)
 {
     rp_time_ns now_ns = kube_now(kube_of(pod));
     rp_time_ns wait_ns = now_ns - pod->began_ns > BACK_OFF_RESET_NS ? 0 : pod->back_off_ns;
@@ -83,19 +83,19 @@ static void back_off(struct kube_pod *pod)
     }
 }
 
-static void note_container_ended(struct kube_pod *pod)
+static void record_container_exit(struct kube_pod *pod)
 {
     pod->is_running = pod->passes_readiness = false;
     pod->term_at_ns = pod->kill_at_ns = RP_TIME_NEVER;
     kube_record_event(pod, "Exited",
                       pod->node->boot_note[0] != '\0' ? "the node refused to start" : "");
     if (!pod->is_ending && sim_machine_has_power(pod->machine) && pod->node->replace_count == 0) {
-        back_off(pod);
+        schedule_container_restart(pod);
     }
 }
 
 /* The scenario may replace the node (n:replace). The pod then continues with the new node. */
-static void follow_node(struct kube_pod *pod)
+static void switch_to_replacement_node(struct kube_pod *pod)
 {
     while (pod->node->is_gone && pod->node->successor != NULL) {
         struct sim_pod *former = pod->node;
@@ -109,18 +109,18 @@ static void follow_node(struct kube_pod *pod)
 }
 
 /* A failed start shows as a process that has begun and ended since the last sync. */
-static void watch_container(struct kube_pod *pod)
+static void detect_container_changes(struct kube_pod *pod)
 {
     if (pod->is_running && (pod->life != pod->node->life || !sim_pod_is_up(pod->node))) {
-        note_container_ended(pod);
+        record_container_exit(pod);
     }
-    follow_node(pod);
+    switch_to_replacement_node(pod);
     if (pod->life != pod->node->life) {
-        note_container_started(pod);
+        record_container_start(pod);
         kube_probes_begin(pod, false);
         kube_record_event(pod, "Started", "");
         if (!sim_pod_is_up(pod->node)) {
-            note_container_ended(pod);
+            record_container_exit(pod);
         }
     }
 }
@@ -156,7 +156,7 @@ void kube_stop_container(struct kube_pod *pod, rp_time_ns grace_ns, const char *
     pod->kill_at_ns = kill_at_ns < pod->kill_at_ns ? kill_at_ns : pod->kill_at_ns;
 }
 
-static void send_signals(struct kube_pod *pod)
+static void send_due_stop_signals(struct kube_pod *pod)
 {
     struct sim_kubernetes *kube = kube_of(pod);
     rp_time_ns crash_after_ns = pod->revision->template.crash_after_ns;
@@ -171,7 +171,7 @@ static void send_signals(struct kube_pod *pod)
 
 /* ---- Eviction --------------------------------------------------------------------------------- */
 
-static void evict(struct kube_pod *pod, const char *why, rp_time_ns grace_ns)
+static void evict_pod(struct kube_pod *pod, const char *why, rp_time_ns grace_ns)
 {
     kube_record_event(pod, "Evicted", why);
     kube_delete_pod(pod, "evicted");
@@ -182,18 +182,18 @@ static void evict(struct kube_pod *pod, const char *why, rp_time_ns grace_ns)
 void sim_kube_pod_evict(struct sim_pod *node, const char *reason, rp_time_ns grace_ns,
                         rp_time_ns pressure_ns)
 {
-    struct kube_pod *pod = kube_pod_of(node);
+    struct kube_pod *pod = kube_pod_of_node(node);
     RP_ASSERT(pod != NULL && pod->machine != NULL);
     rp_time_ns until_ns = kube_now(kube_of(pod)) + pressure_ns;
     if (until_ns > pod->machine->pressure_until_ns) {
         pod->machine->pressure_until_ns = until_ns;
     }
-    evict(pod, reason, grace_ns);
+    evict_pod(pod, reason, grace_ns);
     kube_sync(kube_of(pod));
 }
 
 /* The sizeLimit of an emptyDir refuses no write. The kubelet measures usage periodically and evicts the pod. */
-static void measure_volume(struct kube_pod *pod)
+static void enforce_empty_dir_limit(struct kube_pod *pod)
 {
     uint64_t limit_bytes = pod->revision->template.size_limit_bytes;
     if (limit_bytes == 0 || pod->is_ending || !kube_is_due(kube_of(pod), pod->measure_at_ns)) {
@@ -202,14 +202,14 @@ static void measure_volume(struct kube_pod *pod)
     pod->measure_at_ns = kube_now(kube_of(pod)) + MEASURE_NS;
     kube_of(pod)->has_changed = true;
     if (sim_store_used_bytes(pod->node->store) > limit_bytes) {
-        evict(pod, "its emptyDir exceeds the sizeLimit", 0);
+        evict_pod(pod, "its emptyDir exceeds the sizeLimit", 0);
     }
 }
 
 /* ---- The pod ---------------------------------------------------------------------------------- */
 
 /* The back-off does not outlive a power failure, because the kubelet keeps it in memory. */
-static void keep_down(struct kube_pod *pod)
+static void keep_container_stopped(struct kube_pod *pod)
 {
     pod->back_off_ns = 0;
     pod->is_backing_off = false;
@@ -220,27 +220,27 @@ static void keep_down(struct kube_pod *pod)
     }
 }
 
-static void run_container(struct kube_pod *pod)
+static void sync_container(struct kube_pod *pod)
 {
     if (!sim_machine_has_power(pod->machine) || !pod->is_admitted ||
         (pod->is_ending && !pod->is_running)) {
-        keep_down(pod);
+        keep_container_stopped(pod);
         return;
     }
     if (!pod->is_running) {
         start_container(pod);
         return;
     }
-    measure_volume(pod);
+    enforce_empty_dir_limit(pod);
     if (pod->is_ending) {
         kube_stop_container(pod, pod->grace_ns, "");
     }
     kube_probes_sync(pod);
-    send_signals(pod);
+    send_due_stop_signals(pod);
 }
 
 /* Releases the node for the final checks. From now on it behaves as if it had never had a pod. */
-static void release(struct kube_pod *pod)
+static void release_node_from_kubelet(struct kube_pod *pod)
 {
     if (pod->is_released || pod->node->replace_count != 0 || !kube_mount_volume(pod)) {
         return;
@@ -256,9 +256,9 @@ static void release(struct kube_pod *pod)
 }
 
 /* Only the pod's kubelet can confirm that the process is gone. A forced deletion does not wait for confirmation. */
-static bool is_finished(const struct kube_pod *pod)
+static bool is_pod_termination_done(const struct kube_pod *pod)
 {
-    bool is_confirmed = pod->machine == NULL || is_connected(pod) || pod->is_unlisted;
+    bool is_confirmed = pod->machine == NULL || reaches_control_plane(pod) || pod->is_unlisted;
     bool could_run = sim_machine_has_power(pod->machine) && pod->is_admitted && !pod->is_ending;
     return pod->is_deleted && is_confirmed && !could_run && !pod->is_running &&
            pod->node->replace_count == 0;
@@ -279,27 +279,27 @@ bool kube_kubelet_sync(struct kube_pod *pod)
     if (pod->is_released) {
         return true;
     }
-    if (is_connected(pod)) {
+    if (reaches_control_plane(pod)) {
         read_control_plane(pod);
     }
-    watch_container(pod);
+    detect_container_changes(pod);
     if (kube_of(pod)->is_over && !pod->is_deleted) {
-        release(pod);
+        release_node_from_kubelet(pod);
         return true;
     }
-    run_container(pod);
-    watch_container(pod);
-    if (is_connected(pod)) {
+    sync_container(pod);
+    detect_container_changes(pod);
+    if (reaches_control_plane(pod)) {
         kube_set_ready(pod, pod->passes_readiness);
     }
     if (pod->is_deleted && pod->grace_ns == 0) { /* "Forced Pod termination" */
-        kube_unlist_pod(pod);
+        kube_remove_pod_from_api(pod);
     }
-    if (!is_finished(pod)) {
+    if (!is_pod_termination_done(pod)) {
         return true;
     }
-    kube_unlist_pod(pod);
-    kube_unbind(pod);
+    kube_remove_pod_from_api(pod);
+    kube_unbind_pod(pod);
     sim_pod_keep(pod->node, NULL);
     kube_unmount_volume(pod);
     kube_of(pod)->has_changed = true;

@@ -38,7 +38,7 @@ static void on_sync_due(void *context, uint64_t argument)
     kube_sync(kube);
 }
 
-static void arm(struct sim_kubernetes *kube)
+static void schedule_next_sync(struct sim_kubernetes *kube)
 {
     (void)sim_event_queue_cancel(kube->world->queue, kube->sync_event);
     kube->sync_event = 0;
@@ -66,7 +66,7 @@ static void on_node_changed(void *context)
     kube->has_changed = true;
     if (!kube->is_syncing) {
         kube->sync_at_ns = kube_now(kube);
-        arm(kube);
+        schedule_next_sync(kube);
     }
 }
 
@@ -118,12 +118,12 @@ void kube_sync(struct sim_kubernetes *kube)
         }
     } while (kube->has_changed);
     kube->is_syncing = false;
-    arm(kube);
+    schedule_next_sync(kube);
 }
 
 /* ---- Creating and ending --------------------------------------------------------------------- */
 
-struct sim_kubernetes *sim_kubernetes_of(struct sim_world *world)
+struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world)
 {
     if (world->kubernetes == NULL) {
         struct sim_kubernetes *kube = sim_world_hold(world, sizeof *kube);

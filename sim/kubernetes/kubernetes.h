@@ -23,7 +23,7 @@ struct sim_machine;
 #define SIM_KUBE_NOTE_BYTES 512
 
 /* Returns the world's Kubernetes, and creates it at the first call. */
-struct sim_kubernetes *sim_kubernetes_of(struct sim_world *world);
+struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world);
 /* Ends Kubernetes' control when the scenario is over. Nodes recover, wanted pods start at once, and their processes
  * are released so that the final checks can restart them. Nothing is probed or updated afterwards. */
 void sim_kubernetes_end(struct sim_world *world);
@@ -32,7 +32,7 @@ void sim_kubernetes_free(struct sim_world *world);
 /* ---- The fields of a Kubernetes manifest ----------------------------------------------------- */
 
 /* A number of pods, or a percentage of the replicas. */
-struct sim_kube_amount {
+struct sim_kube_int_or_percent {
     uint32_t value;
     bool is_percent;
 };
@@ -68,7 +68,7 @@ struct sim_pod_template {
 struct sim_disruption_budget {
     size_t count;          /* budgets that select the pods; the other members apply if it is 1 */
     bool is_min_available; /* else `amount` is maxUnavailable */
-    struct sim_kube_amount amount;
+    struct sim_kube_int_or_percent amount;
     bool always_evicts_unhealthy;
 };
 
@@ -79,7 +79,7 @@ struct sim_controller_spec {
     uint32_t replicas;
     struct sim_pod_template template;
     bool is_rolling; /* else OnDelete (StatefulSet) or Recreate (Deployment) */
-    struct sim_kube_amount max_unavailable, max_surge;
+    struct sim_kube_int_or_percent max_unavailable, max_surge;
     uint32_t partition;
     bool has_rolling_update;  /* StatefulSet: false if its strategy has a type and nothing else */
     bool has_max_unavailable; /* StatefulSet: this implies the gate MaxUnavailableStatefulSet */
@@ -122,7 +122,7 @@ const struct sim_controller_spec *sim_controller_spec(const struct sim_controlle
 void sim_controller_apply(struct sim_controller *controller, const struct sim_controller_spec *spec,
                           bool is_new_revision);
 /* Rolls back to the previous revision. Errors: RP_ERR_NOT_FOUND (there is none). */
-RP_MUST_USE int sim_controller_undo(struct sim_controller *controller);
+RP_MUST_USE int sim_controller_undo_rollout(struct sim_controller *controller);
 
 struct sim_controller_status {
     /* The number of pods that are not being deleted, and how many of them are in each state. */
@@ -131,13 +131,13 @@ struct sim_controller_status {
 };
 struct sim_controller_status sim_controller_status(const struct sim_controller *controller);
 /* Returns true if `kubectl rollout status` would return and no pod is still terminating. */
-bool sim_controller_is_complete(const struct sim_controller *controller);
+bool sim_controller_is_rolled_out(const struct sim_controller *controller);
 /* Returns true if a Deployment's rollout has made no progress for progressDeadlineSeconds. */
-bool sim_controller_is_late(const struct sim_controller *controller);
+bool sim_controller_missed_deadline(const struct sim_controller *controller);
 /* Writes what an incomplete rollout waits for, as a sentence without a final period. Sets `node_out` to the node of
  * the pod that the sentence names, or to NULL. */
-void sim_controller_say_why(const struct sim_controller *controller,
-                            char text_out[SIM_KUBE_NOTE_BYTES], struct sim_pod **node_out);
+void sim_controller_explain_wait(const struct sim_controller *controller,
+                                 char text_out[SIM_KUBE_NOTE_BYTES], struct sim_pod **node_out);
 /* Lists the nodes of the controller's pods, including terminating ones, and returns their number. A StatefulSet
  * lists them by ordinal, with NULL for a missing pod. A Deployment lists them from old to new. */
 size_t sim_controller_nodes(const struct sim_controller *controller, struct sim_pod **nodes_out,
@@ -162,11 +162,11 @@ struct sim_kube_pod_status {
     uint32_t restart_count;
 };
 /* Returns the node that runs in the named pod, or NULL if there is no such pod. */
-struct sim_pod *sim_kube_node_named(const struct sim_world *world, struct rp_view pod_name);
+struct sim_pod *sim_kube_node_by_pod_name(const struct sim_world *world, struct rp_view pod_name);
 /* Returns the node that the pod of `node` will run once all pending replacements are done. */
-const struct sim_pod *sim_kube_last_of(const struct sim_pod *node);
+const struct sim_pod *sim_kube_final_successor(const struct sim_pod *node);
 /* Returns true if the node or its successor runs in a pod, or a controller reserves it for one. */
-bool sim_kube_is_taken(const struct sim_pod *node);
+bool sim_kube_node_has_controller(const struct sim_pod *node);
 /* Returns false if the node does not run in a controller's pod. */
 bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *status_out);
 
@@ -198,7 +198,8 @@ void sim_machine_cordon(struct sim_machine *machine, bool is_cordoned);
 void sim_machine_drain(struct sim_machine *machine, rp_time_ns timeout_ns);
 bool sim_machine_is_draining(const struct sim_machine *machine);
 /* Writes why one of the Node's pods is still there. Returns false if it has no pods. */
-bool sim_machine_say_left(const struct sim_machine *machine, char text_out[SIM_KUBE_NOTE_BYTES]);
+bool sim_machine_explain_drain_wait(const struct sim_machine *machine,
+                                    char text_out[SIM_KUBE_NOTE_BYTES]);
 
 enum sim_machine_fault {
     SIM_MACHINE_SOUND,

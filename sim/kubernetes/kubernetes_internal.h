@@ -51,7 +51,7 @@ struct kube_revision {
 };
 
 /* The state that outlives pods: one ordinal of a StatefulSet, or a whole Deployment. */
-struct kube_member {
+struct kube_ordinal_slot {
     struct kube_pod *pod;          /* StatefulSet: the ordinal's pod, or NULL */
     struct sim_pod *node;          /* holds the claim's volume; NULL until there is one */
     struct sim_machine *machine;   /* the Node of a pinned claim; NULL until it is bound */
@@ -76,7 +76,7 @@ struct sim_controller {
     struct kube_revision *previous; /* the previous revision, or NULL */
     struct kube_revision *current;  /* StatefulSet: the last revision that all pods had */
     uint32_t current_count;         /* StatefulSet: status.currentReplicas */
-    struct kube_member **members;
+    struct kube_ordinal_slot **members;
     size_t member_count, member_max;
     bool is_out_of_nodes; /* the run has reached its limit of nodes */
 
@@ -98,7 +98,7 @@ struct kube_probe {
 struct kube_pod {
     struct kube_pod *next;
     struct sim_controller *controller;
-    struct kube_member *member;
+    struct kube_ordinal_slot *member;
     struct kube_revision *revision;
     struct sim_pod *node;
     struct sim_machine *machine; /* NULL if the pod is not scheduled */
@@ -141,9 +141,9 @@ void kube_record_event(struct kube_pod *pod, const char *reason, const char *mes
 
 /* Iterates over the controller's listed pods, oldest first. Pass NULL to get the first. Returns NULL after the last. */
 struct kube_pod *kube_next_pod(const struct sim_controller *controller, const struct kube_pod *pod);
-struct kube_pod *kube_pod_of(const struct sim_pod *node); /* NULL if the node has no pod */
-uint32_t kube_amount_up(struct sim_kube_amount amount, uint32_t replicas);
-uint32_t kube_amount_down(struct sim_kube_amount amount, uint32_t replicas);
+struct kube_pod *kube_pod_of_node(const struct sim_pod *node); /* NULL if the node has no pod */
+uint32_t kube_pod_count_round_up(struct sim_kube_int_or_percent amount, uint32_t replicas);
+uint32_t kube_pod_count_round_down(struct sim_kube_int_or_percent amount, uint32_t replicas);
 /* Returns NULL if the run has no room for another node. */
 struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordinal,
                                  struct kube_revision *revision);
@@ -151,7 +151,7 @@ void kube_delete_pod(struct kube_pod *pod, const char *why);
 /* Returns true if the pod has been ready for minReadySeconds and is not deleted. NULL is not available. */
 bool kube_is_available(const struct kube_pod *pod);
 /* Removes the pod from the API after a forced deletion or a confirmed end. Its name becomes free. */
-void kube_unlist_pod(struct kube_pod *pod);
+void kube_remove_pod_from_api(struct kube_pod *pod);
 void kube_controller_free(struct sim_controller *controller);
 
 /* ---- statefulset.c, deployment.c -------------------------------------------------------------- */
@@ -168,11 +168,11 @@ void kube_deployment_sync(struct sim_controller *deployment);
 void kube_machine_sync(struct sim_machine *machine);
 /* Stores in each Node how many of this controller's pods it has. */
 void kube_count_colocated(const struct sim_controller *controller, bool counts_deleted);
-bool kube_takes_pods(const struct sim_machine *machine);
+bool kube_is_schedulable(const struct sim_machine *machine);
 /* Returns the Node for a new pod, or NULL if none has room. */
 struct sim_machine *kube_pick_machine(const struct kube_pod *pod);
-void kube_bind(struct kube_pod *pod, struct sim_machine *machine);
-void kube_unbind(struct kube_pod *pod); /* call this when the pod ends */
+void kube_bind_pod(struct kube_pod *pod, struct sim_machine *machine);
+void kube_unbind_pod(struct kube_pod *pod); /* call this when the pod ends */
 /* Schedules the pod, and applies its Node's faults to it. */
 void kube_placement_sync(struct kube_pod *pod);
 void kube_drain_sync(struct sim_machine *machine);

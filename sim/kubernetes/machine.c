@@ -102,7 +102,7 @@ static void handle_unreachable(struct kube_pod *pod)
     const struct sim_machine *machine = pod->machine;
     if (machine->fault == SIM_MACHINE_DESTROYED) {
         kube_delete_pod(pod, "its machine is gone");
-        kube_unlist_pod(pod);
+        kube_remove_pod_from_api(pod);
         return;
     }
     if (pod->is_ready) {
@@ -117,18 +117,18 @@ static void handle_unreachable(struct kube_pod *pod)
 
 /* ---- The scheduler ---------------------------------------------------------------------------- */
 
-bool kube_takes_pods(const struct sim_machine *machine)
+bool kube_is_schedulable(const struct sim_machine *machine)
 {
     return !machine->is_cordoned && !machine->is_not_ready &&
            kube_is_due(machine->kube, machine->pressure_until_ns);
 }
 
 /* Returns an empty Node, or adds one as an autoscaler would. */
-static struct sim_machine *pick_automatic(struct sim_kubernetes *kube)
+static struct sim_machine *pick_autoscaled_machine(struct sim_kubernetes *kube)
 {
     struct sim_machine *machine = kube->machines;
     while (machine != NULL &&
-           !(machine->is_automatic && machine->pod_count == 0 && kube_takes_pods(machine))) {
+           !(machine->is_automatic && machine->pod_count == 0 && kube_is_schedulable(machine))) {
         machine = machine->next;
     }
     while (machine == NULL) {
@@ -153,7 +153,7 @@ void kube_count_colocated(const struct sim_controller *controller, bool counts_d
     }
 }
 
-static bool is_emptier(const struct sim_machine *left, const struct sim_machine *right)
+static bool has_fewer_pods(const struct sim_machine *left, const struct sim_machine *right)
 {
     return left->colocated_count != right->colocated_count
                ? left->colocated_count < right->colocated_count
@@ -164,10 +164,10 @@ struct sim_machine *kube_pick_machine(const struct kube_pod *pod)
 {
     const struct sim_controller *controller = pod->controller;
     if (pod->member->machine != NULL) {
-        return kube_takes_pods(pod->member->machine) ? pod->member->machine : NULL;
+        return kube_is_schedulable(pod->member->machine) ? pod->member->machine : NULL;
     }
     if (controller->spec.machine_count == 0) {
-        return pick_automatic(controller->kube);
+        return pick_autoscaled_machine(controller->kube);
     }
     struct sim_machine *best = NULL;
     kube_count_colocated(controller, true);
@@ -175,15 +175,15 @@ struct sim_machine *kube_pick_machine(const struct kube_pod *pod)
         struct sim_machine *machine = controller->machines[row];
         bool is_excluded =
             pod->revision->template.has_anti_affinity && machine->colocated_count > 0;
-        if (!is_excluded && kube_takes_pods(machine) &&
-            (best == NULL || is_emptier(machine, best))) {
+        if (!is_excluded && kube_is_schedulable(machine) &&
+            (best == NULL || has_fewer_pods(machine, best))) {
             best = machine;
         }
     }
     return best;
 }
 
-void kube_bind(struct kube_pod *pod, struct sim_machine *machine)
+void kube_bind_pod(struct kube_pod *pod, struct sim_machine *machine)
 {
     RP_ASSERT(pod->machine == NULL && machine != NULL);
     pod->machine = machine;
@@ -193,7 +193,7 @@ void kube_bind(struct kube_pod *pod, struct sim_machine *machine)
     }
 }
 
-void kube_unbind(struct kube_pod *pod)
+void kube_unbind_pod(struct kube_pod *pod)
 {
     if (pod->cut_off != NULL) {
         sim_net_end_isolation(pod->controller->kube->world->net, pod->cut_off->site);
@@ -203,11 +203,11 @@ void kube_unbind(struct kube_pod *pod)
     }
 }
 
-static void schedule(struct kube_pod *pod)
+static void schedule_pod(struct kube_pod *pod)
 {
     struct sim_machine *machine = kube_pick_machine(pod);
     if (machine != NULL) {
-        kube_bind(pod, machine);
+        kube_bind_pod(pod, machine);
         kube_record_event(pod, "Scheduled", machine->name);
     } else if (!pod->is_unschedulable) {
         pod->is_unschedulable = true;
@@ -218,7 +218,7 @@ static void schedule(struct kube_pod *pod)
 void kube_placement_sync(struct kube_pod *pod)
 {
     if (pod->machine == NULL && !pod->is_deleted) {
-        schedule(pod);
+        schedule_pod(pod);
     }
     if (pod->machine == NULL) {
         return;

@@ -15,16 +15,17 @@ struct sim_probe_spec sim_probe_defaults(void)
     };
 }
 
-static const struct sim_probe_spec *spec_of(const struct kube_pod *pod, enum sim_probe_kind kind)
+static const struct sim_probe_spec *pod_probe_spec(const struct kube_pod *pod,
+                                                   enum sim_probe_kind kind)
 {
     return &pod->revision->template.probes[kind];
 }
 
 /* Without an initial delay the first probe comes after a period, so that a container has failureThreshold times
  * periodSeconds to start, as the documentation promises. */
-static void begin(struct kube_pod *pod, enum sim_probe_kind kind)
+static void schedule_first_probe(struct kube_pod *pod, enum sim_probe_kind kind)
 {
-    const struct sim_probe_spec *spec = spec_of(pod, kind);
+    const struct sim_probe_spec *spec = pod_probe_spec(pod, kind);
     rp_time_ns delay_ns = spec->initial_delay_ns != 0 ? spec->initial_delay_ns : spec->period_ns;
     if (spec->is_set) {
         pod->probes[kind].due_ns = kube_now(pod->controller->kube) + delay_ns;
@@ -32,12 +33,12 @@ static void begin(struct kube_pod *pod, enum sim_probe_kind kind)
 }
 
 /* The readiness and liveness probes wait until the start-up probe has succeeded. */
-static void note_started(struct kube_pod *pod)
+static void finish_startup_probing(struct kube_pod *pod)
 {
     pod->probes[SIM_PROBE_STARTUP].due_ns = RP_TIME_NEVER;
-    pod->passes_readiness = !spec_of(pod, SIM_PROBE_READINESS)->is_set;
-    begin(pod, SIM_PROBE_READINESS);
-    begin(pod, SIM_PROBE_LIVENESS);
+    pod->passes_readiness = !pod_probe_spec(pod, SIM_PROBE_READINESS)->is_set;
+    schedule_first_probe(pod, SIM_PROBE_READINESS);
+    schedule_first_probe(pod, SIM_PROBE_LIVENESS);
 }
 
 void kube_probes_begin(struct kube_pod *pod, bool has_started)
@@ -45,27 +46,27 @@ void kube_probes_begin(struct kube_pod *pod, bool has_started)
     for (int kind = 0; kind < SIM_PROBE_COUNT; kind += 1) {
         pod->probes[kind] = (struct kube_probe){.due_ns = RP_TIME_NEVER};
     }
-    if (has_started || !spec_of(pod, SIM_PROBE_STARTUP)->is_set) {
-        note_started(pod);
+    if (has_started || !pod_probe_spec(pod, SIM_PROBE_STARTUP)->is_set) {
+        finish_startup_probing(pod);
     } else {
-        begin(pod, SIM_PROBE_STARTUP);
+        schedule_first_probe(pod, SIM_PROBE_STARTUP);
     }
 }
 
-static void succeed(struct kube_pod *pod, enum sim_probe_kind kind)
+static void record_probe_success(struct kube_pod *pod, enum sim_probe_kind kind)
 {
     struct kube_probe *probe = &pod->probes[kind];
     probe->failure_count = 0;
     probe->success_count += 1;
     if (kind == SIM_PROBE_STARTUP) {
-        note_started(pod);
+        finish_startup_probing(pod);
     } else if (kind == SIM_PROBE_READINESS &&
-               probe->success_count >= spec_of(pod, kind)->success_threshold) {
+               probe->success_count >= pod_probe_spec(pod, kind)->success_threshold) {
         pod->passes_readiness = true;
     }
 }
 
-static void fail(struct kube_pod *pod, enum sim_probe_kind kind)
+static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
 {
     static const char *const FAILED[SIM_PROBE_COUNT] = {
         [SIM_PROBE_STARTUP] = "startup probe failed",
@@ -76,7 +77,7 @@ static void fail(struct kube_pod *pod, enum sim_probe_kind kind)
     probe->success_count = 0;
     probe->failure_count += 1;
     kube_record_event(pod, "Unhealthy", FAILED[kind]);
-    if (probe->failure_count < spec_of(pod, kind)->failure_threshold) {
+    if (probe->failure_count < pod_probe_spec(pod, kind)->failure_threshold) {
         return;
     }
     if (kind == SIM_PROBE_READINESS) {
@@ -86,7 +87,7 @@ static void fail(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
-static bool passes(struct sim_pod *node, enum sim_probe_test test)
+static bool node_passes_probe(struct sim_pod *node, enum sim_probe_test test)
 {
     if (test == SIM_PROBE_CAUGHT_UP && sim_pod_release(node) != RP_RELEASE_CURRENT) {
         sim_world_warn(sim_pod_world(node),
@@ -105,7 +106,7 @@ static bool passes(struct sim_pod *node, enum sim_probe_test test)
 static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
 {
     struct sim_kubernetes *kube = pod->controller->kube;
-    const struct sim_probe_spec *spec = spec_of(pod, kind);
+    const struct sim_probe_spec *spec = pod_probe_spec(pod, kind);
     struct kube_probe *probe = &pod->probes[kind];
     if (!kube_is_due(kube, probe->due_ns)) {
         return;
@@ -118,10 +119,10 @@ static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     if (probe->due_ns < kube_now(kube)) {
         probe->due_ns = kube_now(kube);
     }
-    if (answers && passes(pod->node, spec->test)) {
-        succeed(pod, kind);
+    if (answers && node_passes_probe(pod->node, spec->test)) {
+        record_probe_success(pod, kind);
     } else {
-        fail(pod, kind);
+        record_probe_failure(pod, kind);
     }
     kube->has_changed = true;
 }

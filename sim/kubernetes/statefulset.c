@@ -15,28 +15,28 @@ static struct kube_revision *revision_for(const struct sim_controller *set, size
     return set->spec.is_rolling && ordinal < boundary ? set->current : set->update;
 }
 
-static bool is_ordered(const struct sim_controller *set)
+static bool uses_ordered_ready(const struct sim_controller *set)
 {
     return !set->spec.is_parallel && !set->kube->is_over;
 }
 
 /* "Deployment and Scaling Guarantees": creates pods from ordinal 0 up. Returns false if all further steps must wait
  * for a pod. */
-static bool create_missing(struct sim_controller *set)
+static bool create_missing_pods(struct sim_controller *set)
 {
     for (size_t ordinal = 0; ordinal < set->spec.replicas; ordinal += 1) {
         if (pod_at(set, ordinal) == NULL &&
             kube_create_pod(set, ordinal, revision_for(set, ordinal)) == NULL) {
             return false;
         }
-        if (is_ordered(set) && !kube_is_available(pod_at(set, ordinal))) {
+        if (uses_ordered_ready(set) && !kube_is_available(pod_at(set, ordinal))) {
             return false;
         }
     }
     return true;
 }
 
-static bool is_any_below_unavailable(const struct sim_controller *set, size_t ordinal)
+static bool has_unavailable_lower_pod(const struct sim_controller *set, size_t ordinal)
 {
     size_t below = 0;
     while (below < ordinal &&
@@ -48,17 +48,18 @@ static bool is_any_below_unavailable(const struct sim_controller *set, size_t or
 
 /* Deletes pods from the highest ordinal down, each after its successor is gone. As in Kubernetes, an unhealthy pod
  * goes only when none below it is unhealthy too. Returns false if all further steps must wait for a pod. */
-static bool delete_surplus(struct sim_controller *set)
+static bool delete_surplus_pods(struct sim_controller *set)
 {
     for (size_t ordinal = set->member_count; ordinal-- > set->spec.replicas;) {
         struct kube_pod *pod = pod_at(set, ordinal);
         if (pod == NULL) {
             continue;
         }
-        if (!is_ordered(set) || kube_is_available(pod) || !is_any_below_unavailable(set, ordinal)) {
+        if (!uses_ordered_ready(set) || kube_is_available(pod) ||
+            !has_unavailable_lower_pod(set, ordinal)) {
             kube_delete_pod(pod, "scaled down");
         }
-        if (is_ordered(set)) {
+        if (uses_ordered_ready(set)) {
             return false;
         }
     }
@@ -89,7 +90,7 @@ static void update_next_pod(struct sim_controller *set)
  * page, the controller rounds a percentage down, to no less than 1. */
 static void update_pods_within_limit(struct sim_controller *set)
 {
-    int64_t allowed = kube_amount_down(set->spec.max_unavailable, set->spec.replicas);
+    int64_t allowed = kube_pod_count_round_down(set->spec.max_unavailable, set->spec.replicas);
     allowed += allowed == 0;
     for (size_t ordinal = 0; ordinal < set->spec.replicas; ordinal += 1) {
         allowed -= !kube_is_available(pod_at(set, ordinal));
@@ -131,7 +132,8 @@ static void update_status(struct sim_controller *set)
 void kube_statefulset_sync(struct sim_controller *set)
 {
     update_status(set);
-    if (create_missing(set) && delete_surplus(set) && set->spec.is_rolling && !set->kube->is_over) {
+    if (create_missing_pods(set) && delete_surplus_pods(set) && set->spec.is_rolling &&
+        !set->kube->is_over) {
         if (set->kube->has_max_unavailable_gate) {
             update_pods_within_limit(set);
         } else {

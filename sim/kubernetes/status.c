@@ -5,7 +5,7 @@
 
 /* ---- Pods ------------------------------------------------------------------------------------- */
 
-static const char *state_of(const struct kube_pod *pod)
+static const char *pod_status_text(const struct kube_pod *pod)
 {
     if (pod->is_deleted) {
         return "Terminating";
@@ -22,7 +22,7 @@ static const char *state_of(const struct kube_pod *pod)
     return pod->is_backing_off ? "CrashLoopBackOff" : "ContainerCreating";
 }
 
-struct sim_pod *sim_kube_node_named(const struct sim_world *world, struct rp_view pod_name)
+struct sim_pod *sim_kube_node_by_pod_name(const struct sim_world *world, struct rp_view pod_name)
 {
     const struct kube_pod *pod = world->kubernetes == NULL ? NULL : world->kubernetes->pods;
     while (pod != NULL && (pod->is_unlisted || !rp_view_equal(rp_view_text(pod->name), pod_name))) {
@@ -31,7 +31,7 @@ struct sim_pod *sim_kube_node_named(const struct sim_world *world, struct rp_vie
     return pod == NULL ? NULL : pod->node;
 }
 
-const struct sim_pod *sim_kube_last_of(const struct sim_pod *node)
+const struct sim_pod *sim_kube_final_successor(const struct sim_pod *node)
 {
     while (node->successor != NULL) {
         node = node->successor;
@@ -39,7 +39,7 @@ const struct sim_pod *sim_kube_last_of(const struct sim_pod *node)
     return node;
 }
 
-bool sim_kube_is_taken(const struct sim_pod *node)
+bool sim_kube_node_has_controller(const struct sim_pod *node)
 {
     const struct sim_kubernetes *kube = node->world->kubernetes;
     const struct sim_controller *each = kube != NULL ? kube->controllers : NULL;
@@ -50,18 +50,18 @@ bool sim_kube_is_taken(const struct sim_pod *node)
             }
         }
     }
-    return node->keeper != NULL || sim_kube_last_of(node)->keeper != NULL;
+    return node->keeper != NULL || sim_kube_final_successor(node)->keeper != NULL;
 }
 
 bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *status_out)
 {
-    const struct kube_pod *pod = kube_pod_of(node);
+    const struct kube_pod *pod = kube_pod_of_node(node);
     if (pod == NULL) {
         return false;
     }
     *status_out = (struct sim_kube_pod_status){
         .name = pod->name,
-        .state = state_of(pod),
+        .state = pod_status_text(pod),
         .machine = pod->machine,
         .is_ready = pod->is_ready,
         .restart_count = pod->restart_count,
@@ -73,18 +73,18 @@ bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *statu
 
 /* A Deployment does not wait for a terminating pod on an unreachable Node. A StatefulSet does, to reuse the pod's
  * name. */
-static bool is_awaited(const struct kube_pod *pod)
+static bool blocks_rollout(const struct kube_pod *pod)
 {
     bool is_stranded = pod->is_deleted && pod->machine != NULL && pod->machine->is_not_ready;
     return !kube_is_available(pod) &&
            !(is_stranded && pod->controller->spec.kind == SIM_DEPLOYMENT);
 }
 
-bool sim_controller_is_complete(const struct sim_controller *controller)
+bool sim_controller_is_rolled_out(const struct sim_controller *controller)
 {
     uint32_t count = 0, updated_count = 0;
     for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(controller, pod)) != NULL;) {
-        if (is_awaited(pod)) {
+        if (blocks_rollout(pod)) {
             return false;
         }
         count += !pod->is_deleted;
@@ -95,7 +95,7 @@ bool sim_controller_is_complete(const struct sim_controller *controller)
                                                      : updated_count == count);
 }
 
-bool sim_controller_is_late(const struct sim_controller *controller)
+bool sim_controller_missed_deadline(const struct sim_controller *controller)
 {
     return controller->spec.kind == SIM_DEPLOYMENT && controller->is_progressing &&
            kube_is_due(controller->kube,
@@ -116,7 +116,7 @@ struct sim_controller_status sim_controller_status(const struct sim_controller *
     return status;
 }
 
-static const char *obstacle_of(const struct kube_pod *pod)
+static const char *pod_wait_reason(const struct kube_pod *pod)
 {
     if (pod->machine == NULL) {
         return ", since no machine has room for it";
@@ -133,12 +133,12 @@ static const char *obstacle_of(const struct kube_pod *pod)
     return pod->start_at_ns == RP_TIME_NEVER ? ", since another pod has its volume" : "";
 }
 
-void sim_controller_say_why(const struct sim_controller *controller,
-                            char text_out[SIM_KUBE_NOTE_BYTES], struct sim_pod **node_out)
+void sim_controller_explain_wait(const struct sim_controller *controller,
+                                 char text_out[SIM_KUBE_NOTE_BYTES], struct sim_pod **node_out)
 {
     struct sim_controller_status status = sim_controller_status(controller);
     const struct kube_pod *pod = kube_next_pod(controller, NULL);
-    while (pod != NULL && !is_awaited(pod)) {
+    while (pod != NULL && !blocks_rollout(pod)) {
         pod = kube_next_pod(controller, pod);
     }
     *node_out = pod != NULL ? pod->node : NULL;
@@ -151,7 +151,7 @@ void sim_controller_say_why(const struct sim_controller *controller,
     } else if (pod != NULL) {
         (void)snprintf(text_out + used, SIM_KUBE_NOTE_BYTES - used,
                        "; pod %s (%.100s, %u restarts) is %s%s", pod->name, pod->node->label,
-                       pod->restart_count, state_of(pod), obstacle_of(pod));
+                       pod->restart_count, pod_status_text(pod), pod_wait_reason(pod));
     }
 }
 

@@ -10,7 +10,7 @@ bool kube_mount_volume(struct kube_pod *pod)
         return true;
     }
     if (spec->kind == SIM_DEPLOYMENT && holder != pod->node) {
-        if (holder != NULL && (kube_pod_of(holder) != NULL || !sim_pod_is_idle(holder))) {
+        if (holder != NULL && (kube_pod_of_node(holder) != NULL || !sim_pod_is_idle(holder))) {
             return false;
         }
         if (holder != NULL && !holder->is_gone) {
@@ -26,7 +26,7 @@ bool kube_mount_volume(struct kube_pod *pod)
     return true;
 }
 
-static bool is_scaled_away(const struct kube_pod *pod)
+static bool loses_claim_on_scale_down(const struct kube_pod *pod)
 {
     const struct sim_controller_spec *spec = &pod->controller->spec;
     return spec->is_claim_deleted_when_scaled && pod->member->ordinal >= spec->replicas;
@@ -46,7 +46,7 @@ void kube_unmount_volume(struct kube_pod *pod)
         bool is_awaited =
             spec->kind == SIM_STATEFULSET && spec->has_claim && heir->life == 0 && !heir->is_gone;
         sim_pod_retire(node, is_awaited ? heir : NULL);
-    } else if (!spec->has_claim || is_scaled_away(pod)) {
+    } else if (!spec->has_claim || loses_claim_on_scale_down(pod)) {
         sim_pod_lose_volume(node);
         pod->member->machine = NULL;
     }
@@ -55,7 +55,7 @@ void kube_unmount_volume(struct kube_pod *pod)
 void kube_claims_sync(struct sim_controller *controller)
 {
     for (size_t ordinal = 0; ordinal < controller->member_count; ordinal += 1) {
-        struct kube_member *member = controller->members[ordinal];
+        struct kube_ordinal_slot *member = controller->members[ordinal];
         if (member->machine == NULL || member->machine->fault != SIM_MACHINE_DESTROYED ||
             (member->pod != NULL && member->pod->machine != NULL)) {
             continue;

@@ -54,7 +54,7 @@ void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns)
     copies->over_ns = now_ns;
 }
 
-size_t lag_window_of(const struct sim_lag_copies *copies, rp_time_ns from_ns)
+size_t lag_window_index_at(const struct sim_lag_copies *copies, rp_time_ns from_ns)
 {
     size_t window = copies->windows.count - 1;
     while (window > 0 && copies->windows.items[window].from_ns > from_ns) {
@@ -68,7 +68,7 @@ double lag_seconds(rp_time_ns span_ns)
     return span_ns == RP_TIME_NEVER ? INFINITY : (double)span_ns / 1e9;
 }
 
-double lag_moment(const struct sim_lag_copies *copies, rp_time_ns time_ns)
+double lag_scenario_time_s(const struct sim_lag_copies *copies, rp_time_ns time_ns)
 {
     return time_ns >= copies->zero_ns ? lag_seconds(time_ns - copies->zero_ns)
                                       : -lag_seconds(copies->zero_ns - time_ns);
@@ -76,7 +76,7 @@ double lag_moment(const struct sim_lag_copies *copies, rp_time_ns time_ns)
 
 /* ---- Nodes ------------------------------------------------------------------------------------ */
 
-static struct lag_node *node_of(struct sim_lag_copies *copies, uint64_t number)
+static struct lag_node *get_or_create_node(struct sim_lag_copies *copies, uint64_t number)
 {
     struct lag_node *node = sim_dense_get(&copies->nodes, number);
     if (node == NULL) {
@@ -89,7 +89,7 @@ static struct lag_node *node_of(struct sim_lag_copies *copies, uint64_t number)
 bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct rp_view label,
                          struct rp_view id, rp_time_ns now_ns)
 {
-    struct lag_node *node = node_of(copies, number);
+    struct lag_node *node = get_or_create_node(copies, number);
     RP_ASSERT(!node->is_up);
     bool is_first = node->label.length_bytes == 0;
     bool is_lacking = is_first || node->has_lost;
@@ -106,7 +106,7 @@ bool sim_lag_life_begins(struct sim_lag_copies *copies, uint64_t number, struct 
 
 void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_ns now_ns)
 {
-    struct lag_node *node = node_of(copies, number);
+    struct lag_node *node = get_or_create_node(copies, number);
     if (node->is_up) { /* After a failed start the node is already down. */
         node->uptime_ns = lag_uptime(node, now_ns);
         node->is_up = false;
@@ -117,11 +117,13 @@ void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_n
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
 /* Returns the new record, which is valid until the next call. */
-static struct lag_ended *add_ended(struct sim_lag_copies *copies, const struct lag_node *node,
-                                   const struct lag_open *open, enum sim_lag_end end)
+static struct lag_ended_copy *add_ended_copy(struct sim_lag_copies *copies,
+                                             const struct lag_node *node,
+                                             const struct lag_pending_copy *open,
+                                             enum sim_lag_end end)
 {
-    struct lag_ended *ended = SIM_APPEND(copies->ended);
-    *ended = (struct lag_ended){
+    struct lag_ended_copy *ended = SIM_APPEND(copies->ended);
+    *ended = (struct lag_ended_copy){
         .version = open->version,
         .from_ns = open->from_ns,
         .lag_ns = RP_TIME_NEVER,
@@ -133,10 +135,11 @@ static struct lag_ended *add_ended(struct sim_lag_copies *copies, const struct l
 }
 
 /* Refills (copies of files that a node lost) are reported separately, so they never count among the slowest copies. */
-static void note_slow(struct sim_lag_copies *copies, const struct lag_open *open,
-                      const struct lag_ended *ended, const rp_time_ns *stages_ns)
+static void record_slow_candidate(struct sim_lag_copies *copies,
+                                  const struct lag_pending_copy *open,
+                                  const struct lag_ended_copy *ended, const rp_time_ns *stages_ns)
 {
-    struct lag_slow slow = {
+    struct lag_slow_copy slow = {
         .version = open->version,
         .node = ended->node,
         .lag_ns = ended->lag_ns,
@@ -144,33 +147,35 @@ static void note_slow(struct sim_lag_copies *copies, const struct lag_open *open
     };
     memcpy(slow.stages_ns, stages_ns, sizeof slow.stages_ns);
     if (open->kind != SIM_LAG_REFILL) {
-        lag_note_slow(copies, &slow);
+        lag_keep_if_slowest(copies, &slow);
     }
 }
 
 void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
                      rp_time_ns now_ns)
 {
-    struct lag_node *node = node_of(copies, number);
-    struct lag_open *open = sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
+    struct lag_node *node = get_or_create_node(copies, number);
+    struct lag_pending_copy *open =
+        sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open == NULL) {
         return;
     }
-    struct lag_ended *ended = add_ended(
+    struct lag_ended_copy *ended = add_ended_copy(
         copies, node, open, now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED);
     ended->lag_ns = now_ns - open->from_ns;
-    lag_stages(node, open, now_ns, ended->stages_ns);
-    note_slow(copies, open, ended, ended->stages_ns);
+    lag_split_into_stages(node, open, now_ns, ended->stages_ns);
+    record_slow_candidate(copies, open, ended, ended->stages_ns);
     rp_release(copies->alloc, open);
 }
 
 void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t number,
                     enum sim_lag_end end)
 {
-    struct lag_node *node = node_of(copies, number);
-    struct lag_open *open = sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
+    struct lag_node *node = get_or_create_node(copies, number);
+    struct lag_pending_copy *open =
+        sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
-        (void)add_ended(copies, node, open, end);
+        (void)add_ended_copy(copies, node, open, end);
         rp_release(copies->alloc, open);
     }
 }
@@ -178,13 +183,13 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
 /* Files that were committed after the node's last stop do not count as copies. */
 void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
 {
-    struct lag_node *node = node_of(copies, number);
+    struct lag_node *node = get_or_create_node(copies, number);
     size_t cursor = 0;
     RP_ASSERT(!node->is_up);
     node->is_retired = true;
-    for (struct lag_open *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
+    for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         if (open->from_ns < node->changed_ns) {
-            (void)add_ended(copies, node, open, SIM_LAG_RETIRED);
+            (void)add_ended_copy(copies, node, open, SIM_LAG_RETIRED);
         }
     }
     sim_dense_release_all(copies->alloc, &node->open);
@@ -205,15 +210,16 @@ const struct sim_lag_version *sim_lag_commits(struct sim_lag_copies *copies, str
     return version;
 }
 
-static void open_copy(struct sim_lag_copies *copies, const struct sim_lag_version *version,
-                      struct lag_node *node, enum sim_lag_kind kind, rp_time_ns now_ns)
+static void start_tracking_copy(struct sim_lag_copies *copies,
+                                const struct sim_lag_version *version, struct lag_node *node,
+                                enum sim_lag_kind kind, rp_time_ns now_ns)
 {
     if (!copies->is_begun || copies->is_closed || node->is_retired ||
         sim_dense_get(&node->open, version->path->number) != NULL) {
         return;
     }
-    struct lag_open *open = sim_must(rp_allocate(copies->alloc, sizeof *open));
-    *open = (struct lag_open){
+    struct lag_pending_copy *open = sim_must(rp_allocate(copies->alloc, sizeof *open));
+    *open = (struct lag_pending_copy){
         .version = version,
         .from_ns = now_ns,
         .kind = kind,
@@ -227,28 +233,28 @@ static void open_copy(struct sim_lag_copies *copies, const struct sim_lag_versio
 void sim_lag_owes(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                   uint64_t number, rp_time_ns now_ns)
 {
-    struct lag_node *node = node_of(copies, number);
+    struct lag_node *node = get_or_create_node(copies, number);
     if (node->label.length_bytes != 0) {
-        open_copy(copies, version, node, SIM_LAG_ORDINARY, now_ns);
+        start_tracking_copy(copies, version, node, SIM_LAG_ORDINARY, now_ns);
     }
 }
 
 void sim_lag_lacks(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                    uint64_t number, rp_time_ns now_ns)
 {
-    struct lag_node *node = node_of(copies, number);
+    struct lag_node *node = get_or_create_node(copies, number);
     if (!node->is_up) {
         node->has_lost = true;
         return;
     }
-    open_copy(copies, version, node, now_ns == node->first_start_ns ? SIM_LAG_FILL : SIM_LAG_REFILL,
-              now_ns);
+    start_tracking_copy(copies, version, node,
+                        now_ns == node->first_start_ns ? SIM_LAG_FILL : SIM_LAG_REFILL, now_ns);
 }
 
 /* ---- The end ---------------------------------------------------------------------------------- */
 
-int lag_order(const struct sim_lag_version *left, const struct lag_node *left_node,
-              const struct sim_lag_version *right, const struct lag_node *right_node)
+int lag_compare_copies(const struct sim_lag_version *left, const struct lag_node *left_node,
+                       const struct sim_lag_version *right, const struct lag_node *right_node)
 {
     if (left->commit_ns != right->commit_ns) {
         return left->commit_ns < right->commit_ns ? -1 : 1;
@@ -264,7 +270,7 @@ static int compare_labels(const void *left_pointer, const void *right_pointer)
     return rp_view_compare((*left)->label, (*right)->label);
 }
 
-static void rank_nodes(struct sim_lag_copies *copies)
+static void rank_nodes_by_label(struct sim_lag_copies *copies)
 {
     struct lag_node **nodes =
         (struct lag_node **)sim_calloc(copies->nodes.max + 1, sizeof(struct lag_node *));
@@ -280,13 +286,15 @@ static void rank_nodes(struct sim_lag_copies *copies)
     free((void *)nodes);
 }
 
-static void close_node(struct sim_lag_copies *copies, struct lag_node *node, rp_time_ns now_ns)
+static void end_open_copies_as_missing(struct sim_lag_copies *copies, struct lag_node *node,
+                                       rp_time_ns now_ns)
 {
     size_t cursor = 0;
-    for (struct lag_open *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
+    for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
-        lag_stages(node, open, now_ns, stages_ns);
-        note_slow(copies, open, add_ended(copies, node, open, SIM_LAG_MISSING), stages_ns);
+        lag_split_into_stages(node, open, now_ns, stages_ns);
+        record_slow_candidate(copies, open, add_ended_copy(copies, node, open, SIM_LAG_MISSING),
+                              stages_ns);
     }
     sim_dense_release_all(copies->alloc, &node->open);
 }
@@ -295,8 +303,8 @@ void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns)
 {
     size_t cursor = 0;
     for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
-        close_node(copies, node, now_ns);
+        end_open_copies_as_missing(copies, node, now_ns);
     }
     copies->is_closed = true;
-    rank_nodes(copies);
+    rank_nodes_by_label(copies);
 }

@@ -14,7 +14,7 @@ struct sim_lag_version {
 
 /* The moments at which a copy reached each stage, or RP_TIME_NEVER until then. They are measured in the node's
  * uptime, which stands still while the node is down. */
-struct lag_milestones {
+struct lag_stage_times {
     rp_time_ns from_ns;    /* the node began to need the copy */
     rp_time_ns applied_ns; /* the node applied the registration */
     rp_time_ns begun_ns;   /* the first attempt began */
@@ -23,7 +23,7 @@ struct lag_milestones {
 };
 
 /* A node's attempts to fetch one file. */
-struct lag_attempts {
+struct lag_fetch_attempts {
     uint64_t count;
     const char *server;       /* the server of the last successful attempt, or NULL */
     struct rp_view last_code; /* the constant error code of the last failed attempt */
@@ -32,17 +32,17 @@ struct lag_attempts {
 struct lag_node;
 
 /* A file version that a node is still waiting for. */
-struct lag_open {
+struct lag_pending_copy {
     const struct sim_lag_version *version;
     rp_time_ns from_ns;
     enum sim_lag_kind kind;
     bool is_taken; /* a pull worker has picked up the file */
-    struct lag_milestones milestones;
-    struct lag_attempts attempts;
+    struct lag_stage_times milestones;
+    struct lag_fetch_attempts attempts;
 };
 
 /* A copy that has ended, in one of the ways of enum sim_lag_end. */
-struct lag_ended {
+struct lag_ended_copy {
     const struct sim_lag_version *version;
     rp_time_ns from_ns;
     rp_time_ns lag_ns;                         /* RP_TIME_NEVER unless the file arrived */
@@ -59,7 +59,7 @@ struct lag_node {
     bool has_lost;         /* the node lost files while it was down */
     rp_time_ns changed_ns; /* when the node last started or stopped */
     rp_time_ns uptime_ns;  /* the node's total uptime until `changed_ns` */
-    struct sim_dense open; /* owns a struct lag_open for each path number */
+    struct sim_dense open; /* owns a struct lag_pending_copy for each path number */
     uint32_t rank;         /* position among the sorted labels; set on closing */
 };
 
@@ -68,12 +68,12 @@ struct lag_window {
     rp_time_ns from_ns;
 };
 
-struct lag_slow {
+struct lag_slow_copy {
     const struct sim_lag_version *version;
     const struct lag_node *node;
     rp_time_ns lag_ns;
     rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
-    struct lag_attempts attempts;
+    struct lag_fetch_attempts attempts;
 };
 #define LAG_SLOW_MAX 20
 
@@ -87,32 +87,32 @@ struct sim_lag_copies {
     SIM_ARRAY(struct lag_window) windows; /* the first is the whole scenario */
     struct sim_dense nodes;               /* struct lag_node by node number */
     uint64_t version_count;
-    SIM_ARRAY(struct lag_ended) ended;
-    struct rp_table servers;            /* interned labels */
-    struct lag_slow slow[LAG_SLOW_MAX]; /* slowest first */
+    SIM_ARRAY(struct lag_ended_copy) ended;
+    struct rp_table servers;                 /* interned labels */
+    struct lag_slow_copy slow[LAG_SLOW_MAX]; /* slowest first */
     size_t slow_count;
 };
 
 /* Both functions convert to seconds: the first a duration, the second a time, counted from the scenario's beginning. */
 double lag_seconds(rp_time_ns span_ns);
-double lag_moment(const struct sim_lag_copies *copies, rp_time_ns time_ns);
+double lag_scenario_time_s(const struct sim_lag_copies *copies, rp_time_ns time_ns);
 /* Compares copies by commit time, node, path and version number. */
-int lag_order(const struct sim_lag_version *left, const struct lag_node *left_node,
-              const struct sim_lag_version *right, const struct lag_node *right_node);
+int lag_compare_copies(const struct sim_lag_version *left, const struct lag_node *left_node,
+                       const struct sim_lag_version *right, const struct lag_node *right_node);
 /* Returns the index of the named window that contains the time, or 0 before the first one. */
-size_t lag_window_of(const struct sim_lag_copies *copies, rp_time_ns from_ns);
+size_t lag_window_index_at(const struct sim_lag_copies *copies, rp_time_ns from_ns);
 
 /* ---- stages.c */
 rp_time_ns lag_uptime(const struct lag_node *node, rp_time_ns now_ns);
 /* Divides the time since the node began to need the copy into stages. */
-void lag_stages(const struct lag_node *node, const struct lag_open *open, rp_time_ns now_ns,
-                rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT]);
+void lag_split_into_stages(const struct lag_node *node, const struct lag_pending_copy *open,
+                           rp_time_ns now_ns, rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT]);
 /* Keeps the copy if it is among the slowest. */
-void lag_note_slow(struct sim_lag_copies *copies, const struct lag_slow *slow);
-void lag_report_slow(const struct sim_lag_copies *copies, struct sim_lag_report *report);
+void lag_keep_if_slowest(struct sim_lag_copies *copies, const struct lag_slow_copy *slow);
+void lag_report_slowest_copies(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 
 /* ---- sums.c */
-void lag_report_sums(const struct sim_lag_copies *copies, struct sim_lag_report *report);
+void lag_report_statistics(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 /* Fills `parts` with one row for each node label, with coarse histogram buckets, excluding refills of lost files. */
 void lag_report_by_node(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 

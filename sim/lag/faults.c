@@ -20,18 +20,18 @@ static const struct {
 };
 
 /* A row of faults.csv. */
-struct interval {
+struct fault_csv_row {
     enum sim_fault_kind kind;
     uint64_t id;
     struct rp_view node, key, detail;
     rp_time_ns from_ns, to_ns;
-    struct interval *next, *next_open;
+    struct fault_csv_row *next, *next_open;
 };
 
 struct sim_faults {
-    struct rp_arena arena;         /* owns the intervals and their strings */
-    struct interval *first, *last; /* in the order of their beginnings */
-    struct interval *open;         /* the intervals that have not ended, newest first */
+    struct rp_arena arena;              /* owns the intervals and their strings */
+    struct fault_csv_row *first, *last; /* in the order of their beginnings */
+    struct fault_csv_row *open;         /* the intervals that have not ended, newest first */
     bool is_over;
 };
 
@@ -50,7 +50,8 @@ void sim_faults_free(struct sim_faults *faults)
     }
 }
 
-static bool is_target(const struct sim_fault_record *record, const struct interval *interval)
+static bool record_matches_interval(const struct sim_fault_record *record,
+                                    const struct fault_csv_row *interval)
 {
     if (record->kind == SIM_FAULT_NETWORK) {
         return kinds[interval->kind].is_healed;
@@ -61,17 +62,18 @@ static bool is_target(const struct sim_fault_record *record, const struct interv
 
 /* Returns the link to the newest open interval that the record refers to, or the list's final NULL. The search starts
  * at `link`. An empty key matches every setting. */
-static struct interval **find_open(struct interval **link, const struct sim_fault_record *record,
-                                   struct rp_view key)
+static struct fault_csv_row **find_open_interval(struct fault_csv_row **link,
+                                                 const struct sim_fault_record *record,
+                                                 struct rp_view key)
 {
-    while (*link != NULL && !(is_target(record, *link) &&
+    while (*link != NULL && !(record_matches_interval(record, *link) &&
                               (key.length_bytes == 0 || rp_view_equal((*link)->key, key)))) {
         link = &(*link)->next_open;
     }
     return link;
 }
 
-static void end_interval(struct interval **link, rp_time_ns now_ns)
+static void end_interval(struct fault_csv_row **link, rp_time_ns now_ns)
 {
     (*link)->to_ns = now_ns;
     *link = (*link)->next_open;
@@ -81,7 +83,7 @@ static void end_interval(struct interval **link, rp_time_ns now_ns)
 static void begin_interval(struct sim_faults *faults, const struct sim_fault_record *record,
                            struct rp_view key, struct rp_view detail, rp_time_ns now_ns)
 {
-    struct interval **link = find_open(&faults->open, record, key);
+    struct fault_csv_row **link = find_open_interval(&faults->open, record, key);
     if (*link != NULL && !kinds[record->kind].can_overlap) {
         if (record->setting_count == 0 || rp_view_equal((*link)->detail, detail)) {
             return;
@@ -91,8 +93,8 @@ static void begin_interval(struct sim_faults *faults, const struct sim_fault_rec
     if (key.length_bytes != 0 && detail.length_bytes == 0) {
         return;
     }
-    struct interval *interval = sim_arena_allocate(&faults->arena, sizeof *interval);
-    *interval = (struct interval){
+    struct fault_csv_row *interval = sim_arena_allocate(&faults->arena, sizeof *interval);
+    *interval = (struct fault_csv_row){
         .kind = record->kind,
         .id = record->id,
         .node = sim_arena_copy(&faults->arena, record->node),
@@ -130,8 +132,8 @@ void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record 
                        rp_time_ns now_ns)
 {
     if (record->is_end || record->kind == SIM_FAULT_KILL) {
-        struct interval **link = &faults->open;
-        while (*(link = find_open(link, record, rp_view_text(""))) != NULL) {
+        struct fault_csv_row **link = &faults->open;
+        while (*(link = find_open_interval(link, record, rp_view_text(""))) != NULL) {
             end_interval(link, now_ns);
             if (kinds[record->kind].can_overlap) {
                 break; /* Traces without ids do not say which fault ended. Assume the newest. */
@@ -150,14 +152,14 @@ void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns)
     faults->is_over = true;
 }
 
-int sim_faults_write(const struct sim_faults *faults, FILE *file)
+int sim_faults_write_csv(const struct sim_faults *faults, FILE *file)
 {
     (void)fputs("fault,node,detail,from_s,to_s\n", file);
-    for (const struct interval *row = faults->first; row != NULL; row = row->next) {
+    for (const struct fault_csv_row *row = faults->first; row != NULL; row = row->next) {
         (void)fprintf(file, "%s,", sim_fault_mark(row->kind, false));
-        sim_csv_name(row->node, file);
+        sim_csv_write_escaped_bytes(row->node, file);
         (void)fputc(',', file);
-        sim_csv_name(row->detail, file);
+        sim_csv_write_escaped_bytes(row->detail, file);
         (void)fprintf(file, ",%.9f,%.9f\n", (double)row->from_ns / 1e9, (double)row->to_ns / 1e9);
     }
     return ferror(file) ? RP_ERR_IO : 0;

@@ -18,6 +18,6 @@ void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record 
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns);
 
 /* Writes faults.csv (docs/results.md). Errors: RP_ERR_IO. */
-RP_MUST_USE int sim_faults_write(const struct sim_faults *faults, FILE *file);
+RP_MUST_USE int sim_faults_write_csv(const struct sim_faults *faults, FILE *file);
 
 #endif

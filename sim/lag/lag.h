@@ -12,7 +12,7 @@
 #include "sim/base/lag_format.h"
 
 /* Counts and lag quantiles of a set of copies. */
-struct sim_lag_sums {
+struct sim_lag_statistics {
     uint64_t ends[SIM_LAG_END_COUNT];
     /* The quantiles cover copies that arrived and missing ones, whose lag is infinite. They are NAN without such
      * copies. */
@@ -32,11 +32,11 @@ struct sim_lag_bucket {
 };
 
 /* The copies of one node, of one kind, that were committed in one window. */
-struct sim_lag_part {
+struct sim_lag_node_window_stats {
     size_t window; /* index into `windows` */
     char *node;
     enum sim_lag_kind kind;
-    struct sim_lag_sums sums;
+    struct sim_lag_statistics sums;
     struct sim_lag_bucket *buckets; /* ascending, none empty; missing copies are not counted */
     size_t bucket_count;
 };
@@ -81,11 +81,11 @@ struct sim_lag_slow_copy {
 
 /* A report that is all zero is empty. */
 struct sim_lag_report {
-    struct rp_arena arena;   /* owns all rows and strings */
-    struct sim_lag_sums all; /* `lag_seconds`: all copies except refills of lost files */
+    struct rp_arena arena;         /* owns all rows and strings */
+    struct sim_lag_statistics all; /* `lag_seconds`: all copies except refills of lost files */
     struct sim_lag_window *windows;
     size_t window_count;
-    struct sim_lag_part *parts;
+    struct sim_lag_node_window_stats *parts;
     size_t part_count;
     struct sim_lag_staleness *staleness; /* one row per node */
     size_t staleness_count;
@@ -98,12 +98,12 @@ struct sim_lag_report {
 };
 
 /* These functions return memory that lives until the report is cleared. The rows are zeroed. */
-void *sim_lag_report_rows(struct sim_lag_report *report, size_t count, size_t row_bytes);
-char *sim_lag_report_text(struct sim_lag_report *report, struct rp_view text);
+void *sim_lag_report_alloc_rows(struct sim_lag_report *report, size_t count, size_t row_bytes);
+char *sim_lag_report_copy_text(struct sim_lag_report *report, struct rp_view text);
 void sim_lag_report_clear(struct sim_lag_report *report);
 
 /* Returns the total number of file copies, whatever their outcome. */
-uint64_t sim_lag_count(const struct sim_lag_sums *sums);
+uint64_t sim_lag_count(const struct sim_lag_statistics *sums);
 /* Returns the nearest-rank quantile of ascending lags, or NAN if there are none. */
 double sim_lag_quantile(const double *lags_s, size_t count, unsigned percent);
 

@@ -3,7 +3,7 @@
 
 #include <math.h>
 
-uint64_t sim_lag_count(const struct sim_lag_sums *sums)
+uint64_t sim_lag_count(const struct sim_lag_statistics *sums)
 {
     uint64_t count = 0;
     for (size_t end = 0; end < SIM_LAG_END_COUNT; end += 1) {
@@ -21,7 +21,7 @@ double sim_lag_quantile(const double *lags_s, size_t count, unsigned percent)
     return lags_s[rank - 1];
 }
 
-void *sim_lag_report_rows(struct sim_lag_report *report, size_t count, size_t row_bytes)
+void *sim_lag_report_alloc_rows(struct sim_lag_report *report, size_t count, size_t row_bytes)
 {
     if (report->arena.alloc == NULL) {
         rp_arena_init(&report->arena, sim_libc_alloc());
@@ -29,9 +29,9 @@ void *sim_lag_report_rows(struct sim_lag_report *report, size_t count, size_t ro
     return sim_arena_allocate(&report->arena, (count + 1) * row_bytes);
 }
 
-char *sim_lag_report_text(struct sim_lag_report *report, struct rp_view text)
+char *sim_lag_report_copy_text(struct sim_lag_report *report, struct rp_view text)
 {
-    char *copy = sim_lag_report_rows(report, text.length_bytes, 1);
+    char *copy = sim_lag_report_alloc_rows(report, text.length_bytes, 1);
     return text.length_bytes == 0 ? copy : memcpy(copy, text.bytes, text.length_bytes);
 }
 

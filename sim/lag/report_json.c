@@ -6,7 +6,7 @@ static const char *window_name(const struct sim_lag_report *report, size_t windo
     return window < report->window_count ? report->windows[window].name : "";
 }
 
-static void set_ends(json_t *object, const struct sim_lag_sums *sums)
+static void set_outcome_counts(json_t *object, const struct sim_lag_statistics *sums)
 {
     for (size_t end = 0; end < SIM_LAG_END_COUNT; end += 1) {
         json_object_set_new(object, sim_lag_end_keys[end], sim_json_count(sums->ends[end]));
@@ -14,7 +14,7 @@ static void set_ends(json_t *object, const struct sim_lag_sums *sums)
 }
 
 /* Quantiles are null when no copy has a lag, because 0 would claim instant replication. */
-static void set_quantiles(json_t *object, const struct sim_lag_sums *sums)
+static void set_quantiles(json_t *object, const struct sim_lag_statistics *sums)
 {
     const uint64_t *ends = sums->ends;
     bool is_known = ends[SIM_LAG_ARRIVED] + ends[SIM_LAG_AFTER_STORY] + ends[SIM_LAG_MISSING] != 0;
@@ -25,14 +25,14 @@ static void set_quantiles(json_t *object, const struct sim_lag_sums *sums)
 }
 
 /* The key `unbounded` is the older name of `missing`. */
-static void set_totals(json_t *object, const struct sim_lag_sums *sums)
+static void set_totals(json_t *object, const struct sim_lag_statistics *sums)
 {
     json_object_set_new(object, "count", sim_json_count(sim_lag_count(sums)));
     json_object_set_new(object, "unbounded", sim_json_count(sums->ends[SIM_LAG_MISSING]));
     set_quantiles(object, sums);
 }
 
-static void set_buckets(json_t *object, const struct sim_lag_part *part)
+static void set_histogram_buckets(json_t *object, const struct sim_lag_node_window_stats *part)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < part->bucket_count; i += 1) {
@@ -42,7 +42,7 @@ static void set_buckets(json_t *object, const struct sim_lag_part *part)
     json_object_set_new(object, "buckets", list);
 }
 
-static json_t *make_windows(const struct sim_lag_report *report)
+static json_t *windows_json(const struct sim_lag_report *report)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < report->window_count; i += 1) {
@@ -54,23 +54,23 @@ static json_t *make_windows(const struct sim_lag_report *report)
     return list;
 }
 
-static json_t *make_parts(const struct sim_lag_report *report)
+static json_t *node_window_stats_json(const struct sim_lag_report *report)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < report->part_count; i += 1) {
-        const struct sim_lag_part *part = &report->parts[i];
+        const struct sim_lag_node_window_stats *part = &report->parts[i];
         json_t *row =
             json_pack("{so so ss}", "window", sim_json_text(window_name(report, part->window)),
                       "node", sim_json_text(part->node), "kind", sim_lag_kind_keys[part->kind]);
-        set_ends(row, &part->sums);
+        set_outcome_counts(row, &part->sums);
         set_quantiles(row, &part->sums);
-        set_buckets(row, part);
+        set_histogram_buckets(row, part);
         json_array_append_new(list, row);
     }
     return list;
 }
 
-static json_t *make_staleness(const struct sim_lag_report *report)
+static json_t *staleness_json(const struct sim_lag_report *report)
 {
     json_t *nodes = json_object();
     for (size_t i = 0; i < report->staleness_count; i += 1) {
@@ -85,7 +85,7 @@ static json_t *make_staleness(const struct sim_lag_report *report)
     return nodes;
 }
 
-static json_t *make_transfers(const struct sim_lag_report *report)
+static json_t *transfers_json(const struct sim_lag_report *report)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < report->transfer_count; i += 1) {
@@ -101,7 +101,7 @@ static json_t *make_transfers(const struct sim_lag_report *report)
     return list;
 }
 
-static json_t *make_stages(const struct sim_lag_report *report)
+static json_t *stage_totals_json(const struct sim_lag_report *report)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < report->stage_count; i += 1) {
@@ -139,11 +139,11 @@ json_t *sim_lag_report_json(const struct sim_lag_report *report)
 {
     json_t *all = json_object();
     set_totals(all, &report->all);
-    set_ends(all, &report->all);
-    return json_pack("{so so so so so so so}", "lag_seconds", all, "windows", make_windows(report),
-                     "lag_parts", make_parts(report), "staleness", make_staleness(report),
-                     "transfers", make_transfers(report), "stages", make_stages(report),
-                     "slow_copies", make_slow_copies(report));
+    set_outcome_counts(all, &report->all);
+    return json_pack("{so so so so so so so}", "lag_seconds", all, "windows", windows_json(report),
+                     "lag_parts", node_window_stats_json(report), "staleness",
+                     staleness_json(report), "transfers", transfers_json(report), "stages",
+                     stage_totals_json(report), "slow_copies", make_slow_copies(report));
 }
 
 json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies)
@@ -154,7 +154,7 @@ json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies)
     for (size_t i = 0; i < report.part_count; i += 1) {
         json_t *row = json_pack("{so}", "node", sim_json_text(report.parts[i].node));
         set_totals(row, &report.parts[i].sums);
-        set_buckets(row, &report.parts[i]);
+        set_histogram_buckets(row, &report.parts[i]);
         json_array_append_new(list, row);
     }
     sim_lag_report_clear(&report);

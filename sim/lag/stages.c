@@ -10,25 +10,25 @@ rp_time_ns lag_uptime(const struct lag_node *node, rp_time_ns now_ns)
 
 /* ---- Observations ---------------------------------------------------------------------------- */
 
-static void set_once(rp_time_ns *milestone_ns, rp_time_ns at_ns)
+static void set_time_if_unset(rp_time_ns *milestone_ns, rp_time_ns at_ns)
 {
     *milestone_ns = *milestone_ns == RP_TIME_NEVER ? at_ns : *milestone_ns;
 }
 
 /* Restoring a snapshot applies all registrations up to its index at once. */
-static void on_restored(const struct lag_node *node, const struct rp_observation *seen,
-                        rp_time_ns at_ns)
+static void on_snapshot_restored(const struct lag_node *node, const struct rp_observation *seen,
+                                 rp_time_ns at_ns)
 {
     size_t cursor = 0;
-    for (struct lag_open *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
+    for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         if (seen->error == 0 && open->version->index <= seen->value) {
-            set_once(&open->milestones.applied_ns, at_ns);
+            set_time_if_unset(&open->milestones.applied_ns, at_ns);
         }
     }
 }
 
-static const char *intern_server(struct sim_lag_copies *copies, const struct lag_node *node,
-                                 struct rp_view id)
+static const char *intern_server_label(struct sim_lag_copies *copies, const struct lag_node *node,
+                                       struct rp_view id)
 {
     char label[512];
     size_t length = node->scope_bytes + id.length_bytes;
@@ -43,23 +43,25 @@ static const char *intern_server(struct sim_lag_copies *copies, const struct lag
 }
 
 static void on_fetch_end(struct sim_lag_copies *copies, const struct lag_node *node,
-                         struct lag_open *open, const struct rp_observation *seen, rp_time_ns at_ns)
+                         struct lag_pending_copy *open, const struct rp_observation *seen,
+                         rp_time_ns at_ns)
 {
     if (seen->value == RP_FETCH_OK) {
-        set_once(&open->milestones.dialled_ns, at_ns);
+        set_time_if_unset(&open->milestones.dialled_ns, at_ns);
         open->milestones.fetched_ns = at_ns;
-        open->attempts.server = intern_server(copies, node, seen->peer_id);
+        open->attempts.server = intern_server_label(copies, node, seen->peer_id);
     } else {
         open->milestones.dialled_ns = open->milestones.fetched_ns = RP_TIME_NEVER;
         open->attempts.last_code = seen->code;
     }
 }
 
-static void on_pull(struct sim_lag_copies *copies, const struct lag_node *node,
-                    struct lag_open *open, const struct rp_observation *seen, rp_time_ns at_ns)
+static void on_pull_progress(struct sim_lag_copies *copies, const struct lag_node *node,
+                             struct lag_pending_copy *open, const struct rp_observation *seen,
+                             rp_time_ns at_ns)
 {
-    struct lag_milestones *milestones = &open->milestones;
-    set_once(&milestones->begun_ns, at_ns);
+    struct lag_stage_times *milestones = &open->milestones;
+    set_time_if_unset(&milestones->begun_ns, at_ns);
     if (seen->kind == RP_SEE_ATTEMPT_BEGIN) {
         open->attempts.count += 1;
     } else if (seen->kind == RP_SEE_DIAL) {
@@ -71,22 +73,22 @@ static void on_pull(struct sim_lag_copies *copies, const struct lag_node *node,
 }
 
 /* Pulls of the path belong to an older version until the node has applied this one and a worker has picked it up. */
-static void on_path(struct sim_lag_copies *copies, const struct lag_node *node,
-                    const struct rp_observation *seen, rp_time_ns now_ns)
+static void on_file_observation(struct sim_lag_copies *copies, const struct lag_node *node,
+                                const struct rp_observation *seen, rp_time_ns now_ns)
 {
-    struct lag_open *open =
+    struct lag_pending_copy *open =
         sim_dense_get(&node->open, sim_paths_get(copies->paths, seen->path)->number);
     if (open == NULL) {
         return;
     }
     if (seen->kind == RP_SEE_FILE_REGISTERED) {
         if (seen->value >= open->version->index) {
-            set_once(&open->milestones.applied_ns, lag_uptime(node, now_ns));
+            set_time_if_unset(&open->milestones.applied_ns, lag_uptime(node, now_ns));
         }
     } else if (seen->kind == RP_SEE_PULL_BEGIN) {
         open->is_taken |= open->milestones.applied_ns != RP_TIME_NEVER;
     } else if (open->is_taken) {
-        on_pull(copies, node, open, seen, lag_uptime(node, now_ns));
+        on_pull_progress(copies, node, open, seen, lag_uptime(node, now_ns));
     }
 }
 
@@ -99,12 +101,12 @@ void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
         return;
     }
     switch (observation->kind) {
-    case RP_SEE_RESTORED: on_restored(node, observation, lag_uptime(node, now_ns)); break;
+    case RP_SEE_RESTORED: on_snapshot_restored(node, observation, lag_uptime(node, now_ns)); break;
     case RP_SEE_FILE_REGISTERED:
     case RP_SEE_PULL_BEGIN:
     case RP_SEE_ATTEMPT_BEGIN:
     case RP_SEE_DIAL:
-    case RP_SEE_FETCH_END: on_path(copies, node, observation, now_ns); break;
+    case RP_SEE_FETCH_END: on_file_observation(copies, node, observation, now_ns); break;
     default: break;
     }
 }
@@ -112,10 +114,10 @@ void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
 /* ---- Stages ----------------------------------------------------------------------------------- */
 
 /* Splits a copy's lag into stages. Each ends at its time in `milestones`; the first without one lasts until now. */
-void lag_stages(const struct lag_node *node, const struct lag_open *open, rp_time_ns now_ns,
-                rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT])
+void lag_split_into_stages(const struct lag_node *node, const struct lag_pending_copy *open,
+                           rp_time_ns now_ns, rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT])
 {
-    const struct lag_milestones *milestones = &open->milestones;
+    const struct lag_stage_times *milestones = &open->milestones;
     const rp_time_ns end_ns = lag_uptime(node, now_ns);
     const struct {
         enum sim_lag_stage stage;
@@ -137,15 +139,15 @@ void lag_stages(const struct lag_node *node, const struct lag_open *open, rp_tim
 
 /* ---- The slowest ------------------------------------------------------------------------------ */
 
-static bool is_slower(const struct lag_slow *left, const struct lag_slow *right)
+static bool is_slower(const struct lag_slow_copy *left, const struct lag_slow_copy *right)
 {
     if (left->lag_ns != right->lag_ns) {
         return left->lag_ns > right->lag_ns;
     }
-    return lag_order(left->version, left->node, right->version, right->node) < 0;
+    return lag_compare_copies(left->version, left->node, right->version, right->node) < 0;
 }
 
-void lag_note_slow(struct sim_lag_copies *copies, const struct lag_slow *slow)
+void lag_keep_if_slowest(struct sim_lag_copies *copies, const struct lag_slow_copy *slow)
 {
     size_t index = 0, end = copies->slow_count;
     while (index < end) {
@@ -165,26 +167,26 @@ void lag_note_slow(struct sim_lag_copies *copies, const struct lag_slow *slow)
     copies->slow[index] = *slow;
 }
 
-void lag_report_slow(const struct sim_lag_copies *copies, struct sim_lag_report *report)
+void lag_report_slowest_copies(const struct sim_lag_copies *copies, struct sim_lag_report *report)
 {
     report->slow_copies =
-        sim_lag_report_rows(report, copies->slow_count, sizeof report->slow_copies[0]);
+        sim_lag_report_alloc_rows(report, copies->slow_count, sizeof report->slow_copies[0]);
     for (size_t row = 0; row < copies->slow_count; row += 1) {
-        const struct lag_slow *slow = &copies->slow[row];
-        const struct lag_attempts *attempts = &slow->attempts;
+        const struct lag_slow_copy *slow = &copies->slow[row];
+        const struct lag_fetch_attempts *attempts = &slow->attempts;
         struct sim_lag_slow_copy *copy = &report->slow_copies[report->slow_copy_count++];
         *copy = (struct sim_lag_slow_copy){
-            .node = sim_lag_report_text(report, slow->node->label),
-            .path = sim_lag_report_text(report, slow->version->path->text),
-            .committed_s = lag_moment(copies, slow->version->commit_ns),
+            .node = sim_lag_report_copy_text(report, slow->node->label),
+            .path = sim_lag_report_copy_text(report, slow->version->path->text),
+            .committed_s = lag_scenario_time_s(copies, slow->version->commit_ns),
             .lag_s = lag_seconds(slow->lag_ns),
             .attempts = attempts->count,
         };
         if (attempts->server != NULL) {
-            copy->server = sim_lag_report_text(report, rp_view_text(attempts->server));
+            copy->server = sim_lag_report_copy_text(report, rp_view_text(attempts->server));
         }
         if (attempts->last_code.length_bytes != 0) {
-            copy->last_code = sim_lag_report_text(report, attempts->last_code);
+            copy->last_code = sim_lag_report_copy_text(report, attempts->last_code);
         }
         for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
             copy->stages_s[stage] = lag_seconds(slow->stages_ns[stage]);

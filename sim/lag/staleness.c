@@ -6,32 +6,32 @@
 #include "sim/base/memory.h"
 
 /* The files that a node has been missing since the same moment. */
-struct batch {
+struct missing_file_batch {
     rp_time_ns since_ns;
     uint64_t file_count; /* how many are still missing */
 };
 
 /* The state of a node from `at_ns` until its next state change. */
-struct moment {
+struct node_state_change {
     rp_time_ns at_ns;
     rp_time_ns since_ns; /* start of the oldest batch, or RP_TIME_NEVER */
     rp_time_ns ready_ns; /* when the node became ready; valid in SIM_NODE_READY */
     enum sim_node_says state;
 };
 
-struct node {
+struct node_staleness {
     uint32_t *batch_of; /* owned; for each file 1 + its batch number, or 0 if the node has it */
     size_t file_max;
-    struct batch *batches; /* owned; oldest first; those before `first` are empty */
+    struct missing_file_batch *batches; /* owned; oldest first; those before `first` are empty */
     size_t first, batch_count, batch_max;
-    uint32_t number;        /* the batch number of batches[0] */
-    struct moment *moments; /* owned */
+    uint32_t number;                   /* the batch number of batches[0] */
+    struct node_state_change *moments; /* owned */
     size_t moment_count, moment_max;
 };
 
 struct sim_staleness {
     const struct rp_alloc *alloc; /* borrowed */
-    struct node *nodes;           /* owned */
+    struct node_staleness *nodes; /* owned */
     size_t node_count, node_max;
     bool is_over;
     rp_time_ns end_ns;
@@ -60,7 +60,7 @@ void sim_staleness_free(struct sim_staleness *stale)
 
 /* ---- Recording --------------------------------------------------------------------------------- */
 
-static struct node *node_of(struct sim_staleness *stale, uint64_t number)
+static struct node_staleness *get_or_create_node(struct sim_staleness *stale, uint64_t number)
 {
     stale->nodes = sim_dense_reserve(stale->alloc, stale->nodes, &stale->node_max, number + 1,
                                      sizeof *stale->nodes);
@@ -68,25 +68,25 @@ static struct node *node_of(struct sim_staleness *stale, uint64_t number)
     return &stale->nodes[number];
 }
 
-static enum sim_node_says state_of(const struct node *node)
+static enum sim_node_says current_node_state(const struct node_staleness *node)
 {
     return node->moment_count == 0 ? SIM_NODE_ABSENT : node->moments[node->moment_count - 1].state;
 }
 
-static rp_time_ns oldest_of(const struct node *node)
+static rp_time_ns oldest_missing_since_ns(const struct node_staleness *node)
 {
     return node->first == node->batch_count ? RP_TIME_NEVER : node->batches[node->first].since_ns;
 }
 
 /* Appends a state change to the node's history. It replaces an earlier change with the same timestamp. */
-static void record_moment(const struct sim_staleness *stale, struct node *node,
-                          enum sim_node_says state, rp_time_ns now_ns)
+static void record_state_change(const struct sim_staleness *stale, struct node_staleness *node,
+                                enum sim_node_says state, rp_time_ns now_ns)
 {
-    struct moment moment = {now_ns, oldest_of(node), now_ns, state};
+    struct node_state_change moment = {now_ns, oldest_missing_since_ns(node), now_ns, state};
     if (node->moment_count != 0 && node->moments[node->moment_count - 1].at_ns == now_ns) {
         node->moment_count -= 1;
     }
-    const struct moment *last =
+    const struct node_state_change *last =
         node->moment_count == 0 ? NULL : &node->moments[node->moment_count - 1];
     if (last != NULL && last->since_ns == moment.since_ns && last->state == state) {
         return;
@@ -98,7 +98,7 @@ static void record_moment(const struct sim_staleness *stale, struct node *node,
 }
 
 /* Drops the empty batches at the front, and compacts the array once they fill half of it. */
-static void drop_empty(struct node *node)
+static void drop_empty_batches(struct node_staleness *node)
 {
     while (node->first < node->batch_count && node->batches[node->first].file_count == 0) {
         node->first += 1;
@@ -112,8 +112,8 @@ static void drop_empty(struct node *node)
     }
 }
 
-static void add_lacking(const struct sim_staleness *stale, struct node *node, uint32_t file,
-                        rp_time_ns now_ns)
+static void add_missing_file(const struct sim_staleness *stale, struct node_staleness *node,
+                             uint32_t file, rp_time_ns now_ns)
 {
     if (node->batch_count == node->first ||
         node->batches[node->batch_count - 1].since_ns != now_ns) {
@@ -132,18 +132,18 @@ void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t 
     if (stale->is_over) {
         return;
     }
-    struct node *node = node_of(stale, number);
+    struct node_staleness *node = get_or_create_node(stale, number);
     if ((file < node->file_max && node->batch_of[file] != 0) == is_lacking) {
         return;
     }
     if (is_lacking) {
-        add_lacking(stale, node, file, now_ns);
+        add_missing_file(stale, node, file, now_ns);
     } else {
         node->batches[node->batch_of[file] - 1 - node->number].file_count -= 1;
         node->batch_of[file] = 0;
-        drop_empty(node);
+        drop_empty_batches(node);
     }
-    record_moment(stale, node, state_of(node), now_ns);
+    record_state_change(stale, node, current_node_state(node), now_ns);
 }
 
 void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says state,
@@ -152,22 +152,22 @@ void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_n
     if (stale->is_over) {
         return;
     }
-    struct node *node = node_of(stale, number);
-    for (size_t row = node->first; row < node->batch_count && state_of(node) == SIM_NODE_ABSENT;
-         row += 1) {
+    struct node_staleness *node = get_or_create_node(stale, number);
+    for (size_t row = node->first;
+         row < node->batch_count && current_node_state(node) == SIM_NODE_ABSENT; row += 1) {
         node->batches[row].since_ns = now_ns; /* Staleness counts from the first start. */
     }
-    record_moment(stale, node, state, now_ns);
+    record_state_change(stale, node, state, now_ns);
 }
 
-void sim_staleness_retire(struct sim_staleness *stale, uint64_t number)
+void sim_staleness_retire_node(struct sim_staleness *stale, uint64_t number)
 {
-    struct node *node = node_of(stale, number);
-    while (node->moment_count > 1 && state_of(node) == SIM_NODE_DOWN &&
+    struct node_staleness *node = get_or_create_node(stale, number);
+    while (node->moment_count > 1 && current_node_state(node) == SIM_NODE_DOWN &&
            node->moments[node->moment_count - 2].state == SIM_NODE_DOWN) {
         node->moment_count -= 1;
     }
-    if (state_of(node) == SIM_NODE_DOWN) {
+    if (current_node_state(node) == SIM_NODE_DOWN) {
         node->moments[node->moment_count - 1].state = SIM_NODE_ABSENT;
     }
 }
@@ -181,19 +181,19 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns)
 /* ---- Reading ----------------------------------------------------------------------------------- */
 
 /* An interval in which only the age of the missing files changed. */
-struct interval {
+struct staleness_interval {
     rp_time_ns from_ns, to_ns, since_ns;
     rp_time_ns
         ready_since_ns; /* since when the node was ready while missing its oldest missing file */
     enum sim_node_says state;
 };
 
-static struct interval interval_at(const struct sim_staleness *stale, const struct node *node,
-                                   size_t row)
+static struct staleness_interval interval_at(const struct sim_staleness *stale,
+                                             const struct node_staleness *node, size_t row)
 {
-    const struct moment *moment = &node->moments[row];
+    const struct node_state_change *moment = &node->moments[row];
     bool is_last = row + 1 == node->moment_count;
-    return (struct interval){
+    return (struct staleness_interval){
         .from_ns = moment->at_ns,
         .to_ns = is_last ? stale->end_ns : moment[1].at_ns,
         .since_ns = moment->since_ns,
@@ -203,7 +203,7 @@ static struct interval interval_at(const struct sim_staleness *stale, const stru
 }
 
 /* Returns when the node begins to be behind in the interval, or the interval's end if it never does. */
-static rp_time_ns behind_from(const struct interval *interval)
+static rp_time_ns behind_since_ns(const struct staleness_interval *interval)
 {
     rp_time_ns stale_ns = rp_time_add(interval->ready_since_ns, SIM_STALENESS_FRESH_NS);
     if (interval->state != SIM_NODE_READY || stale_ns >= interval->to_ns) {
@@ -217,7 +217,7 @@ static double staleness_s(rp_time_ns since_ns, rp_time_ns at_ns)
     return since_ns >= at_ns ? 0 : (double)(at_ns - since_ns) / 1e9;
 }
 
-static bool has_started(const struct node *node)
+static bool has_started(const struct node_staleness *node)
 {
     size_t row = 0;
     while (row < node->moment_count && node->moments[row].state == SIM_NODE_ABSENT) {
@@ -226,12 +226,13 @@ static bool has_started(const struct node *node)
     return row < node->moment_count;
 }
 
-static void sum_up(const struct sim_staleness *stale, const struct node *node,
-                   struct sim_lag_staleness *sums)
+static void summarize_node_staleness(const struct sim_staleness *stale,
+                                     const struct node_staleness *node,
+                                     struct sim_lag_staleness *sums)
 {
     rp_time_ns behind_ns = 0, not_ready_ns = 0, down_ns = 0;
     for (size_t row = 0; row < node->moment_count; row += 1) {
-        struct interval interval = interval_at(stale, node, row);
+        struct staleness_interval interval = interval_at(stale, node, row);
         rp_time_ns length_ns = interval.to_ns - interval.from_ns;
         double oldest_s = staleness_s(interval.since_ns, interval.to_ns);
         if (interval.state != SIM_NODE_ABSENT && oldest_s > sums->max_s) {
@@ -243,7 +244,7 @@ static void sum_up(const struct sim_staleness *stale, const struct node *node,
             !(ready_s <= sums->ready_max_s)) { /* The negation also accepts the initial NAN. */
             sums->ready_max_s = ready_s;
         }
-        behind_ns += interval.to_ns - behind_from(&interval);
+        behind_ns += interval.to_ns - behind_since_ns(&interval);
         not_ready_ns += interval.state == SIM_NODE_NOT_READY ? length_ns : 0;
         down_ns += interval.state == SIM_NODE_DOWN ? length_ns : 0;
     }
@@ -255,32 +256,34 @@ static void sum_up(const struct sim_staleness *stale, const struct node *node,
 void sim_staleness_report(const struct sim_staleness *stale, const struct rp_view *names,
                           struct sim_lag_report *report)
 {
-    report->staleness = sim_lag_report_rows(report, stale->node_count, sizeof *report->staleness);
+    report->staleness =
+        sim_lag_report_alloc_rows(report, stale->node_count, sizeof *report->staleness);
     for (size_t number = 0; number < stale->node_count; number += 1) {
         if (has_started(&stale->nodes[number])) {
             struct sim_lag_staleness *row = &report->staleness[report->staleness_count++];
-            row->node = sim_lag_report_text(report, names[number]);
+            row->node = sim_lag_report_copy_text(report, names[number]);
             row->max_at_s = row->ready_max_s = NAN;
-            sum_up(stale, &stale->nodes[number], row);
+            summarize_node_staleness(stale, &stale->nodes[number], row);
         }
     }
 }
 
 /* ---- CSV files ------------------------------------------------------------------------------- */
 
-static void write_corner(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view name, FILE *file)
+static void write_curve_point(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view name,
+                              FILE *file)
 {
-    sim_csv_name(name, file);
+    sim_csv_write_escaped_bytes(name, file);
     (void)fprintf(file, ",%.9f,%.9f\n", (double)at_ns / 1e9, staleness_s(since_ns, at_ns));
 }
 
 /* Writes both ends of each straight segment of a node's staleness curve. A shared point is written once. */
-static void write_curve(const struct sim_staleness *stale, const struct node *node,
+static void write_curve(const struct sim_staleness *stale, const struct node_staleness *node,
                         struct rp_view name, FILE *file)
 {
     bool is_joined = false;
     for (size_t row = 0; row < node->moment_count;) {
-        struct interval line = interval_at(stale, node, row);
+        struct staleness_interval line = interval_at(stale, node, row);
         row += 1;
         if (line.state == SIM_NODE_ABSENT) {
             is_joined = false;
@@ -292,9 +295,9 @@ static void write_curve(const struct sim_staleness *stale, const struct node *no
             row += 1;
         }
         if (!is_joined) {
-            write_corner(line.from_ns, line.since_ns, name, file);
+            write_curve_point(line.from_ns, line.since_ns, name, file);
         }
-        write_corner(line.to_ns, line.since_ns, name, file);
+        write_curve_point(line.to_ns, line.since_ns, name, file);
         is_joined =
             row < node->moment_count && staleness_s(line.since_ns, line.to_ns) ==
                                             staleness_s(node->moments[row].since_ns, line.to_ns);
@@ -312,55 +315,56 @@ int sim_staleness_write_curves(const struct sim_staleness *stale, const struct r
 }
 
 /* A row of lanes.csv, which grows until another state follows. */
-struct lane {
+struct state_timeline_row {
     const char *state; /* NULL if no row is open */
     rp_time_ns from_ns, to_ns;
 };
 
-static void end_lane(struct lane *lane, struct rp_view name, FILE *file)
+static void flush_timeline_row(struct state_timeline_row *lane, struct rp_view name, FILE *file)
 {
     if (lane->state != NULL && lane->from_ns < lane->to_ns) {
-        sim_csv_name(name, file);
+        sim_csv_write_escaped_bytes(name, file);
         (void)fprintf(file, ",%.9f,%.9f,%s\n", (double)lane->from_ns / 1e9,
                       (double)lane->to_ns / 1e9, lane->state);
     }
     lane->state = NULL;
 }
 
-static void extend_lane(struct lane *lane, const char *state, rp_time_ns from_ns, rp_time_ns to_ns,
-                        struct rp_view name, FILE *file)
+static void extend_timeline_row(struct state_timeline_row *lane, const char *state,
+                                rp_time_ns from_ns, rp_time_ns to_ns, struct rp_view name,
+                                FILE *file)
 {
     if (from_ns == to_ns) {
         return;
     }
     if (lane->state != state) {
-        end_lane(lane, name, file);
-        *lane = (struct lane){state, from_ns, to_ns};
+        flush_timeline_row(lane, name, file);
+        *lane = (struct state_timeline_row){state, from_ns, to_ns};
     }
     lane->to_ns = to_ns;
 }
 
-static void write_lanes(const struct sim_staleness *stale, const struct node *node,
-                        struct rp_view name, FILE *file)
+static void write_node_timeline(const struct sim_staleness *stale,
+                                const struct node_staleness *node, struct rp_view name, FILE *file)
 {
     static const char *const states[] = {NULL, "down", "not-ready", "ready"};
     static const char behind[] = "behind";
-    struct lane lane = {.state = NULL};
+    struct state_timeline_row lane = {.state = NULL};
     for (size_t row = 0; row < node->moment_count; row += 1) {
-        struct interval interval = interval_at(stale, node, row);
-        rp_time_ns behind_ns = behind_from(&interval);
-        extend_lane(&lane, states[interval.state], interval.from_ns, behind_ns, name, file);
-        extend_lane(&lane, behind, behind_ns, interval.to_ns, name, file);
+        struct staleness_interval interval = interval_at(stale, node, row);
+        rp_time_ns behind_ns = behind_since_ns(&interval);
+        extend_timeline_row(&lane, states[interval.state], interval.from_ns, behind_ns, name, file);
+        extend_timeline_row(&lane, behind, behind_ns, interval.to_ns, name, file);
     }
-    end_lane(&lane, name, file);
+    flush_timeline_row(&lane, name, file);
 }
 
-int sim_staleness_write_lanes(const struct sim_staleness *stale, const struct rp_view *names,
-                              FILE *file)
+int sim_staleness_write_timelines(const struct sim_staleness *stale, const struct rp_view *names,
+                                  FILE *file)
 {
     (void)fputs("node,from_s,to_s,state\n", file);
     for (size_t number = 0; number < stale->node_count; number += 1) {
-        write_lanes(stale, &stale->nodes[number], names[number], file);
+        write_node_timeline(stale, &stale->nodes[number], names[number], file);
     }
     return ferror(file) ? RP_ERR_IO : 0;
 }

@@ -37,7 +37,7 @@ void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t 
 void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says state,
                         rp_time_ns now_ns);
 /* Records that a node that is down will not start again. It counts as absent since it went down. */
-void sim_staleness_retire(struct sim_staleness *stale, uint64_t number);
+void sim_staleness_retire_node(struct sim_staleness *stale, uint64_t number);
 /* Ends the tracking with the scenario. Later calls are ignored. */
 void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns);
 
@@ -47,7 +47,7 @@ void sim_staleness_report(const struct sim_staleness *stale, const struct rp_vie
 /* These functions write staleness.csv and lanes.csv (docs/results.md). Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_staleness_write_curves(const struct sim_staleness *stale,
                                            const struct rp_view *names, FILE *file);
-RP_MUST_USE int sim_staleness_write_lanes(const struct sim_staleness *stale,
-                                          const struct rp_view *names, FILE *file);
+RP_MUST_USE int sim_staleness_write_timelines(const struct sim_staleness *stale,
+                                              const struct rp_view *names, FILE *file);
 
 #endif

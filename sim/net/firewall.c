@@ -18,27 +18,28 @@ struct net_firewall {
     uint8_t sides[]; /* indexed by site */
 };
 
-static bool is_between(const struct net_firewall *firewall, sim_site left, sim_site right)
+static bool is_between_sites(const struct net_firewall *firewall, sim_site left, sim_site right)
 {
     return left < firewall->site_count && right < firewall->site_count &&
            (firewall->sides[left] & SIDE_LEFT) != 0 && (firewall->sides[right] & SIDE_RIGHT) != 0;
 }
 
 /* Returns the newest firewall on the link, or NULL. */
-static const struct net_firewall *firewall_on(const struct sim_net *net,
-                                              const struct net_link *link)
+static const struct net_firewall *find_firewall_on_link(const struct sim_net *net,
+                                                        const struct net_link *link)
 {
     const sim_site from = link->from;
     const sim_site to = link->to;
     const struct net_firewall *firewall = from == to ? NULL : net->firewalls;
-    while (firewall != NULL && !is_between(firewall, from, to) && !is_between(firewall, to, from)) {
+    while (firewall != NULL && !is_between_sites(firewall, from, to) &&
+           !is_between_sites(firewall, to, from)) {
         firewall = firewall->next;
     }
     return firewall;
 }
 
 /* Returns when the firewall forgets a connection that has been idle since `silent_ns`. */
-static rp_time_ns forgets_at(const struct net_firewall *firewall, rp_time_ns silent_ns)
+static rp_time_ns idle_timeout_expiry_ns(const struct net_firewall *firewall, rp_time_ns silent_ns)
 {
     return net_later(silent_ns, firewall->since_ns) + firewall->spec.idle_ns;
 }
@@ -57,14 +58,14 @@ void net_firewall_judge(struct net_conn *conn)
     if (net->firewalls == NULL || conn->is_dialing || conn->forgotten_ns != 0) {
         return;
     }
-    const struct net_firewall *firewall = firewall_on(net, conn->links[0]);
+    const struct net_firewall *firewall = find_firewall_on_link(net, conn->links[0]);
     const struct net_stream *forth = &conn->sides[0].out;
     const struct net_stream *back = &conn->sides[1].out;
     if (firewall == NULL || is_in_transit(forth) || is_in_transit(back)) {
         return;
     }
     const rp_time_ns at_ns =
-        forgets_at(firewall, net_later(forth->last_arrive_ns, back->last_arrive_ns));
+        idle_timeout_expiry_ns(firewall, net_later(forth->last_arrive_ns, back->last_arrive_ns));
     if (at_ns <= net_now(net)) {
         conn->forgotten_ns = at_ns;
         conn->is_rejected = firewall->spec.is_reset;
@@ -85,10 +86,11 @@ bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t sou
     if (now_ns < session->lost_until_ns) {
         return true;
     }
-    const struct net_firewall *firewall = firewall_on(net, link);
+    const struct net_firewall *firewall = find_firewall_on_link(net, link);
     const rp_time_ns sent_ns = session->sent_ns;
-    const rp_time_ns at_ns =
-        firewall == NULL || sent_ns == 0 ? RP_TIME_NEVER : forgets_at(firewall, sent_ns);
+    const rp_time_ns at_ns = firewall == NULL || sent_ns == 0
+                                 ? RP_TIME_NEVER
+                                 : idle_timeout_expiry_ns(firewall, sent_ns);
     /* wire.md 9: a connection that was closed before it was forgotten is dialled anew. */
     if (at_ns > now_ns || at_ns >= sent_ns + RP_RAFT_SILENT_NS) {
         session->sent_ns = now_ns;
@@ -104,7 +106,7 @@ bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t sou
 /* ---- Beginning and end ------------------------------------------------------------------------- */
 
 /* Publishes a fault record for each node on the left side of the firewall. */
-static void publish_firewall(const struct net_firewall *firewall, bool is_end)
+static void publish_firewall_fault(const struct net_firewall *firewall, bool is_end)
 {
     const char *action = is_end ? "" : firewall->spec.is_reset ? "reset" : "drop";
     struct sim_fault_record fault = {SIM_FAULT_FIREWALL, is_end, firewall->fault_id,
@@ -129,16 +131,16 @@ static void firewall_free(struct net_firewall *firewall)
 }
 
 /* Lets packets pass again on links without a firewall. A connection that was reset stays broken. */
-static void let_pass(struct sim_net *net)
+static void unblock_unfirewalled_links(struct sim_net *net)
 {
     for (struct net_conn *conn = net->first; conn != NULL; conn = conn->next) {
         if (conn->forgotten_ns != 0 && !conn->is_rejected &&
-            firewall_on(net, conn->links[0]) == NULL) {
+            find_firewall_on_link(net, conn->links[0]) == NULL) {
             conn->forgotten_ns = 0;
         }
     }
     for (struct net_channel *channel = net->channels; channel != NULL; channel = channel->next) {
-        if (firewall_on(net, channel->link) == NULL) {
+        if (find_firewall_on_link(net, channel->link) == NULL) {
             channel->session.lost_until_ns = 0;
         }
     }
@@ -152,18 +154,18 @@ void net_firewalls_free(struct sim_net *net)
     while (net->firewalls != NULL) {
         firewall_free(net->firewalls);
     }
-    let_pass(net);
+    unblock_unfirewalled_links(net);
 }
 
-static void firewall_over(void *context, uint64_t argument)
+static void on_firewall_fault_end(void *context, uint64_t argument)
 {
     (void)argument;
     struct net_firewall *firewall = context;
     struct sim_net *net = firewall->net;
     firewall->event = 0;
-    publish_firewall(firewall, true);
+    publish_firewall_fault(firewall, true);
     firewall_free(firewall);
-    let_pass(net);
+    unblock_unfirewalled_links(net);
     net_kick(net);
 }
 
@@ -189,7 +191,7 @@ void sim_net_firewall(struct sim_net *net, const sim_site *lefts, size_t left_co
     net->firewalls = firewall;
     if (spec->duration_ns != 0) {
         firewall->event = sim_event_queue_add(net->spec.queue, net_now(net) + spec->duration_ns,
-                                              SIM_EVENT_FAULT, firewall_over, firewall, 0);
+                                              SIM_EVENT_FAULT, on_firewall_fault_end, firewall, 0);
     }
-    publish_firewall(firewall, false);
+    publish_firewall_fault(firewall, false);
 }

@@ -9,7 +9,7 @@ rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s)
 }
 
 /* Credits every active flow with its share of the elapsed link time. The remainder is kept for the next call. */
-static void catch_up(struct sim_line *line)
+static void advance_flows_to_now(struct sim_line *line)
 {
     rp_time_ns now_ns = sim_event_queue_now(line->queue);
     if (line->flow_count == 0) {
@@ -23,7 +23,7 @@ static void catch_up(struct sim_line *line)
     line->now_ns += part_ns * line->flow_count;
 }
 
-static void flow_unlink(struct sim_flow *flow)
+static void deactivate_flow(struct sim_flow *flow)
 {
     struct sim_line *line = flow->line;
     RP_QUEUE_REMOVE(line->first, line->last, flow);
@@ -31,7 +31,7 @@ static void flow_unlink(struct sim_flow *flow)
 }
 
 /* Starts transmitting the flow's first queued transfer. */
-static void flow_link(struct sim_flow *flow)
+static void activate_flow(struct sim_flow *flow)
 {
     struct sim_line *line = flow->line;
     flow->end_ns =
@@ -44,9 +44,9 @@ static void flow_link(struct sim_flow *flow)
     line->flow_count += 1;
 }
 
-static void first_passed(void *context, uint64_t argument);
+static void on_transfer_complete(void *context, uint64_t argument);
 
-static void schedule(struct sim_line *line)
+static void schedule_next_completion(struct sim_line *line)
 {
     rp_time_ns due_ns = RP_TIME_NEVER;
     if (line->first != NULL) {
@@ -59,8 +59,8 @@ static void schedule(struct sim_line *line)
     line->event = 0;
     line->event_ns = due_ns;
     if (due_ns != RP_TIME_NEVER) {
-        line->event = sim_event_queue_add(line->queue, due_ns, SIM_EVENT_NET, first_passed, line,
-                                          line->number);
+        line->event = sim_event_queue_add(line->queue, due_ns, SIM_EVENT_NET, on_transfer_complete,
+                                          line, line->number);
     }
 }
 
@@ -77,26 +77,26 @@ static void dequeue_load(struct sim_load *load)
         flow->last = flow->last == load ? before : flow->last;
         return;
     }
-    catch_up(flow->line);
-    flow_unlink(flow);
+    advance_flows_to_now(flow->line);
+    deactivate_flow(flow);
     flow->first = load->next;
     if (flow->first != NULL) {
-        flow_link(flow);
+        activate_flow(flow);
     }
 }
 
-static void first_passed(void *context, uint64_t argument)
+static void on_transfer_complete(void *context, uint64_t argument)
 {
     (void)argument;
     struct sim_line *line = context;
     line->event = 0;
-    catch_up(line);
+    advance_flows_to_now(line);
     while (line->first != NULL && line->first->end_ns == line->served_ns) {
         struct sim_load *load = line->first->first;
         dequeue_load(load);
         load->passed(load->context);
     }
-    schedule(line);
+    schedule_next_completion(line);
 }
 
 void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load *load,
@@ -113,9 +113,9 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
         return;
     }
     flow->first = flow->last = load;
-    catch_up(line);
-    flow_link(flow);
-    schedule(line);
+    advance_flows_to_now(line);
+    activate_flow(flow);
+    schedule_next_completion(line);
 }
 
 void sim_line_remove(struct sim_load *load)
@@ -123,18 +123,18 @@ void sim_line_remove(struct sim_load *load)
     if (load->flow != NULL) {
         struct sim_line *line = load->flow->line;
         dequeue_load(load);
-        schedule(line);
+        schedule_next_completion(line);
     }
 }
 
 void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s)
 {
-    catch_up(line);
+    advance_flows_to_now(line);
     for (struct sim_flow *flow = line->first; flow != NULL; flow = flow->next) {
         uint64_t left_ns = flow->end_ns - line->served_ns;
         uint64_t left_bytes = (left_ns * line->bytes_per_s + RP_NS_PER_S - 1) / RP_NS_PER_S;
         flow->end_ns = line->served_ns + sim_line_transfer_ns(left_bytes, bytes_per_s);
     }
     line->bytes_per_s = bytes_per_s;
-    schedule(line);
+    schedule_next_completion(line);
 }

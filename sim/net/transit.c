@@ -11,7 +11,8 @@
 #define PIECES_PER_S 16
 #define PACKET_BYTES 1460
 
-static struct sim_line *line_new(const struct sim_net *net, uint64_t bytes_per_s, uint64_t number)
+static struct sim_line *shared_link_new(const struct sim_net *net, uint64_t bytes_per_s,
+                                        uint64_t number)
 {
     struct sim_line *line = sim_allocate(net->spec.alloc, sizeof *line);
     line->queue = net->spec.queue;
@@ -33,8 +34,8 @@ void net_site_make_lines(const struct sim_net *net, struct net_site *site, uint6
     uint64_t bytes_per_s = net->spec.bandwidth_bytes_per_s;
     if (bytes_per_s != 0 && bytes_per_s <= RATE_SHARED_MAX) {
         number = UINT64_C(1) << 63 | number << 1; /* distinct from every link's number */
-        site->out = line_new(net, bytes_per_s, number);
-        site->in = line_new(net, bytes_per_s, number | 1);
+        site->out = shared_link_new(net, bytes_per_s, number);
+        site->in = shared_link_new(net, bytes_per_s, number | 1);
     }
 }
 
@@ -44,13 +45,14 @@ void net_link_set_rate(const struct sim_net *net, struct net_link *link)
     if (link->trouble->line != NULL && link->trouble->line->bytes_per_s != bytes_per_s) {
         sim_line_set_rate(link->trouble->line, bytes_per_s);
     } else if (link->trouble->line == NULL && bytes_per_s != 0) {
-        link->trouble->line = line_new(net, bytes_per_s, (uint64_t)link->from << 32 | link->to);
+        link->trouble->line =
+            shared_link_new(net, bytes_per_s, (uint64_t)link->from << 32 | link->to);
     }
 }
 
 /* Lists the bandwidth limits on a link (sender, receiver, link), NULL where unlimited. Returns false if it has none. */
-static bool find_lines(const struct sim_net *net, const struct net_link *link,
-                       struct sim_line *lines_out[NET_LINE_COUNT])
+static bool find_shared_links(const struct sim_net *net, const struct net_link *link,
+                              struct sim_line *lines_out[NET_LINE_COUNT])
 {
     struct sim_line *own = link->trouble->line;
     /* After a limit is lifted, new traffic must still stay behind the traffic that is queued. */
@@ -65,7 +67,7 @@ size_t net_piece_max(const struct sim_net *net, const struct net_link *link)
 {
     struct sim_line *lines[NET_LINE_COUNT];
     uint64_t most_bytes = SIM_NET_PIECE_BYTES;
-    if (!find_lines(net, link, lines)) {
+    if (!find_shared_links(net, link, lines)) {
         return SIM_NET_PIECE_BYTES;
     }
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
@@ -77,7 +79,7 @@ size_t net_piece_max(const struct sim_net *net, const struct net_link *link)
     return most_bytes > PACKET_BYTES ? (size_t)most_bytes : PACKET_BYTES;
 }
 
-static void line_passed(void *context)
+static void on_shared_link_crossed(void *context)
 {
     struct net_transit *transit = context;
     transit->line_count -= 1;
@@ -90,7 +92,7 @@ struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
                                     struct sim_flow **flows, size_t size_bytes)
 {
     struct sim_line *lines[NET_LINE_COUNT];
-    if (!find_lines(net, link, lines)) {
+    if (!find_shared_links(net, link, lines)) {
         return NULL;
     }
     if (*flows == NULL) {
@@ -103,7 +105,7 @@ struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
             continue;
         }
         struct sim_load *load = &transit->loads[row];
-        load->passed = line_passed;
+        load->passed = on_shared_link_crossed;
         load->context = transit;
         transit->line_count += 1;
         sim_line_add(lines[row], &(*flows)[row], load, size_bytes);

@@ -25,7 +25,7 @@ void sim_cut_off_list_clear(struct sim_cut_off_list *list)
 /* ---- Text ------------------------------------------------------------------------------------ */
 
 /* Appends a duration such as "90 s", "6 min", "2.5 h" or "12 days". */
-static void add_duration(struct sim_builder *text, double seconds)
+static void append_duration(struct sim_builder *text, double seconds)
 {
     static const struct {
         double seconds;
@@ -43,52 +43,53 @@ static bool is_clock_accurate(double off_s)
     return fabs(off_s) < 1;
 }
 
-static void add_clock(struct sim_builder *text, double off_s)
+static void append_clock_offset(struct sim_builder *text, double off_s)
 {
-    add_duration(text, fabs(off_s));
+    append_duration(text, fabs(off_s));
     sim_builder_text(text, off_s < 0 ? " behind" : " ahead");
 }
 
 /* ---- Groups ---------------------------------------------------------------------------------- */
 
-/* Returns the node that a row is about. other_of returns the node that it could not talk to. */
-static const struct sim_cut_off_side *subject_of(const struct sim_cut_off *row)
+/* Returns the node that a row is about. unreachable_peer_of returns the node that it could not talk to. */
+static const struct sim_cut_off_side *affected_node_of(const struct sim_cut_off *row)
 {
     return row->colon.is_odd ? &row->colon : &row->nul;
 }
 
-static const struct sim_cut_off_side *other_of(const struct sim_cut_off *row)
+static const struct sim_cut_off_side *unreachable_peer_of(const struct sim_cut_off *row)
 {
     return row->colon.is_odd ? &row->nul : &row->colon;
 }
 
-static bool is_alone(const struct sim_cut_off *row)
+static bool is_isolated_node(const struct sim_cut_off *row)
 {
     return row->nul.node == NULL;
 }
 
-static bool is_one_group(const struct sim_cut_off *left, const struct sim_cut_off *right)
+static bool has_same_node_and_cause(const struct sim_cut_off *left, const struct sim_cut_off *right)
 {
-    const struct sim_cut_off_side *subject = subject_of(left), *other = subject_of(right);
+    const struct sim_cut_off_side *subject = affected_node_of(left),
+                                  *other = affected_node_of(right);
     if (left->cause != right->cause) {
         return false;
     }
-    return is_alone(left) ? strcmp(left->note, right->note) == 0
-                          : strcmp(subject->node, other->node) == 0 &&
-                                strcmp(subject->release, other->release) == 0;
+    return is_isolated_node(left) ? strcmp(left->note, right->note) == 0
+                                  : strcmp(subject->node, other->node) == 0 &&
+                                        strcmp(subject->release, other->release) == 0;
 }
 
 static bool is_first_of_group(const struct sim_cut_off *rows, size_t index)
 {
     size_t row = 0;
-    while (row < index && !is_one_group(&rows[row], &rows[index])) {
+    while (row < index && !has_same_node_and_cause(&rows[row], &rows[index])) {
         row += 1;
     }
     return row == index;
 }
 
 /* The rows with the same node and cause, which one sentence of the report explains. */
-struct group {
+struct cause_group {
     const struct sim_cut_off *rows;
     size_t count, first;
     const struct sim_cut_off *worst; /* the row with the largest clock error */
@@ -97,14 +98,15 @@ struct group {
 
 static double clock_error(const struct sim_cut_off *row)
 {
-    return fabs(subject_of(row)->clock_off_s);
+    return fabs(affected_node_of(row)->clock_off_s);
 }
 
-static struct group group_of(const struct sim_cut_off *rows, size_t count, size_t first)
+static struct cause_group collect_cause_group(const struct sim_cut_off *rows, size_t count,
+                                              size_t first)
 {
-    struct group group = {rows, count, first, &rows[first], 0};
+    struct cause_group group = {rows, count, first, &rows[first], 0};
     for (size_t row = first; row < count; row += 1) {
-        if (is_one_group(&rows[first], &rows[row])) {
+        if (has_same_node_and_cause(&rows[first], &rows[row])) {
             group.refused_count += rows[row].refused_count;
             group.worst =
                 clock_error(&rows[row]) > clock_error(group.worst) ? &rows[row] : group.worst;
@@ -113,13 +115,13 @@ static struct group group_of(const struct sim_cut_off *rows, size_t count, size_
     return group;
 }
 
-struct names {
+struct node_name_list {
     const char *names[NAMES_SHOWN];
     size_t count;
     bool has_more;
 };
 
-static void add_name(struct names *names, const char *name)
+static void add_unique_name(struct node_name_list *names, const char *name)
 {
     size_t row = 0;
     while (row < names->count && strcmp(names->names[row], name) != 0) {
@@ -133,13 +135,14 @@ static void add_name(struct names *names, const char *name)
 }
 
 /* Appends the peers that the affected node could not talk to. For isolated nodes, appends their own names. */
-static void add_others(struct sim_builder *text, const struct group *group)
+static void append_peer_names(struct sim_builder *text, const struct cause_group *group)
 {
-    struct names names = {.count = 0};
+    struct node_name_list names = {.count = 0};
     for (size_t row = group->first; row < group->count && !names.has_more; row += 1) {
         const struct sim_cut_off *each = &group->rows[row];
-        if (is_one_group(&group->rows[group->first], each)) {
-            add_name(&names, is_alone(each) ? each->colon.node : other_of(each)->node);
+        if (has_same_node_and_cause(&group->rows[group->first], each)) {
+            add_unique_name(&names, is_isolated_node(each) ? each->colon.node
+                                                           : unreachable_peer_of(each)->node);
         }
     }
     for (size_t row = 0; row < names.count; row += 1) {
@@ -155,50 +158,52 @@ static void add_others(struct sim_builder *text, const struct group *group)
 
 /* ---- Sentences ------------------------------------------------------------------------------- */
 
-static void explain_clock(struct sim_builder *text, const struct group *group)
+static void explain_clock_skew(struct sim_builder *text, const struct cause_group *group)
 {
-    const struct sim_cut_off_side *subject = subject_of(group->worst);
-    const struct sim_cut_off_side *other = other_of(group->worst);
+    const struct sim_cut_off_side *subject = affected_node_of(group->worst);
+    const struct sim_cut_off_side *other = unreachable_peer_of(group->worst);
     sim_builder_format(text, "the clock of %s was ", subject->node);
-    add_clock(text, subject->clock_off_s);
+    append_clock_offset(text, subject->clock_off_s);
     if (!is_clock_accurate(other->clock_off_s)) {
         sim_builder_format(text, " and that of %s ", other->node);
-        add_clock(text, other->clock_off_s);
+        append_clock_offset(text, other->clock_off_s);
     }
     sim_builder_format(text, ", and %s accepts a difference of ", subject->release);
-    add_duration(text, RP_MAC_TOLERANCE_S);
+    append_duration(text, RP_MAC_TOLERANCE_S);
 }
 
-static void explain_mismatch(struct sim_builder *text, const struct group *group, const char *key)
+static void explain_config_mismatch(struct sim_builder *text, const struct cause_group *group,
+                                    const char *key)
 {
-    sim_builder_format(text, "%s had another %s than ", subject_of(group->worst)->node, key);
-    add_others(text, group);
+    sim_builder_format(text, "%s had another %s than ", affected_node_of(group->worst)->node, key);
+    append_peer_names(text, group);
 }
 
 /* wire.md 8.1: the releases separate signed fields with different bytes. */
-static void explain_release(struct sim_builder *text, const struct group *group)
+static void explain_release_mismatch(struct sim_builder *text, const struct cause_group *group)
 {
     sim_builder_format(text, "%s ran %s, which signs requests in another way than %s on ",
-                       subject_of(group->worst)->node, subject_of(group->worst)->release,
-                       other_of(group->worst)->release);
-    add_others(text, group);
+                       affected_node_of(group->worst)->node,
+                       affected_node_of(group->worst)->release,
+                       unreachable_peer_of(group->worst)->release);
+    append_peer_names(text, group);
 }
 
-static void explain_cause(struct sim_builder *text, const struct group *group)
+static void explain_cause(struct sim_builder *text, const struct cause_group *group)
 {
     switch (group->rows[group->first].cause) {
-    case SIM_CUT_OFF_RELEASE: explain_release(text, group); break;
-    case SIM_CUT_OFF_SECRET: explain_mismatch(text, group, "shared_secret"); break;
-    case SIM_CUT_OFF_NAME: explain_mismatch(text, group, "cluster_name"); break;
-    case SIM_CUT_OFF_CLOCK: explain_clock(text, group); break;
+    case SIM_CUT_OFF_RELEASE: explain_release_mismatch(text, group); break;
+    case SIM_CUT_OFF_SECRET: explain_config_mismatch(text, group, "shared_secret"); break;
+    case SIM_CUT_OFF_NAME: explain_config_mismatch(text, group, "cluster_name"); break;
+    case SIM_CUT_OFF_CLOCK: explain_clock_skew(text, group); break;
     case SIM_CUT_OFF_UNKNOWN:
         sim_builder_format(text, "%s was missing from the list of nodes of ",
-                           subject_of(group->worst)->node);
-        add_others(text, group);
+                           affected_node_of(group->worst)->node);
+        append_peer_names(text, group);
         break;
     case SIM_CUT_OFF_STANDALONE:
     case SIM_CUT_OFF_NOT_STARTED:
-        add_others(text, group);
+        append_peer_names(text, group);
         sim_builder_format(text, ": %s", group->rows[group->first].note);
         break;
     }
@@ -217,9 +222,9 @@ bool sim_cut_off_next_text(const struct sim_cut_off *rows, size_t count, size_t 
     if (first >= count) {
         return false;
     }
-    struct group group = group_of(rows, count, first);
+    struct cause_group group = collect_cause_group(rows, count, first);
     explain_cause(&text, &group);
-    if (!is_alone(&rows[first])) {
+    if (!is_isolated_node(&rows[first])) {
         sim_builder_format(&text, ": %" PRIu64 " request%s refused", group.refused_count,
                            group.refused_count == 1 ? " was" : "s were");
     }

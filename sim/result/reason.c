@@ -24,7 +24,7 @@ __attribute__((format(printf, 2, 3))) static void append(char *text, const char 
 
 /* Appends the text up to the first byte of `stops`, without its final period. A long text is cut between two
  * characters. */
-static void append_quote(char *text, const char *quote, const char *stops)
+static void append_excerpt(char *text, const char *quote, const char *stops)
 {
     size_t length = strcspn(quote, stops);
     bool is_cut = length > QUOTE_BYTES_MAX;
@@ -43,7 +43,7 @@ static bool fails_run(const struct sim_violation *violation)
 
 /* The user's own criteria matter most to the reader, however early others were violated. Next come the properties whose
  * violation users of the database notice, the worst first. */
-static int rank_of(const struct sim_violation *violation)
+static int violation_priority(const struct sim_violation *violation)
 {
     static const enum sim_property NOTICED[] = {SIM_PROP_CONSENSUS_SAFE,  SIM_PROP_INTACT_BYTES,
                                                 SIM_PROP_NO_WRONG_DELETE, SIM_PROP_REGISTERS_ALL,
@@ -61,12 +61,13 @@ static int rank_of(const struct sim_violation *violation)
 }
 
 /* Returns the earliest violation of the highest rank, or NULL. */
-static const struct sim_violation *find_cause(const struct sim_result *result)
+static const struct sim_violation *find_primary_violation(const struct sim_result *result)
 {
     const struct sim_violation *cause = NULL;
     for (size_t i = 0; i < result->violation_count; i++) {
         const struct sim_violation *violation = &result->violations[i];
-        if (fails_run(violation) && (cause == NULL || rank_of(violation) > rank_of(cause))) {
+        if (fails_run(violation) &&
+            (cause == NULL || violation_priority(violation) > violation_priority(cause))) {
             cause = violation;
         }
     }
@@ -74,7 +75,7 @@ static const struct sim_violation *find_cause(const struct sim_result *result)
 }
 
 /* Returns the explanation of why no leader can be elected, or NULL. */
-static const char *find_no_leader(const struct sim_result *result)
+static const char *find_no_leader_reason(const struct sim_result *result)
 {
     for (size_t i = 0; i < result->violation_count; i++) {
         const char *found = strstr(result->violations[i].detail, "; " NO_LEADER);
@@ -91,9 +92,9 @@ static const char *find_no_leader(const struct sim_result *result)
 }
 
 /* Appends lost files and a missing leader, which matter whatever the verdict is. Returns false if there are none. */
-static bool append_damage(const struct sim_result *result, char *text)
+static bool append_file_and_leader_loss(const struct sim_result *result, char *text)
 {
-    const char *no_leader = find_no_leader(result);
+    const char *no_leader = find_no_leader_reason(result);
     if (result->lost_count > 0) {
         append(text, "%" PRIu64 " file%s lost%s", result->lost_count,
                result->lost_count == 1 ? " was" : "s were", no_leader != NULL ? " and " : "");
@@ -101,13 +102,13 @@ static bool append_damage(const struct sim_result *result, char *text)
     if (no_leader != NULL) {
         const char *colon = strstr(no_leader, ": ");
         append(text, "the cluster has no leader (");
-        append_quote(text, colon != NULL ? colon + 2 : no_leader, ";\n");
+        append_excerpt(text, colon != NULL ? colon + 2 : no_leader, ";\n");
         append(text, ")");
     }
     return result->lost_count > 0 || no_leader != NULL;
 }
 
-static void append_cause(const struct sim_violation *cause, char *text)
+static void append_primary_violation(const struct sim_violation *cause, char *text)
 {
     double time_s = (double)cause->time_ns / 1e9;
     bool is_wait = strcmp(cause->property, "liveness") == 0;
@@ -128,15 +129,15 @@ static void append_cause(const struct sim_violation *cause, char *text)
         append(text, "the property %s was violated%s%.100s at %.3f s: ", cause->property,
                cause->node[0] == '\0' ? "" : " on ", cause->node, time_s);
     }
-    append_quote(text, sim_judgement_said(cause->place, cause->detail), is_wait ? ";\n" : "\n");
+    append_excerpt(text, sim_judgement_said(cause->place, cause->detail), is_wait ? ";\n" : "\n");
     const char *pod = is_rollout ? strstr(cause->detail, "; pod ") : NULL;
     if (pod != NULL) { /* the pod that holds the rollout up */
         append(text, "; ");
-        append_quote(text, pod + 2, ";\n");
+        append_excerpt(text, pod + 2, ";\n");
     }
 }
 
-static void append_other_properties(const struct sim_result *result,
+static void append_other_violations(const struct sim_result *result,
                                     const struct sim_violation *cause, char *text)
 {
     const char *named[OTHERS_NAMED_MAX + 1] = {cause->property};
@@ -163,16 +164,16 @@ static void append_other_properties(const struct sim_result *result,
 static void explain_failure(const struct sim_result *result, const struct sim_violation *cause,
                             char *text)
 {
-    bool has_damage = append_damage(result, text);
+    bool has_damage = append_file_and_leader_loss(result, text);
     if (sim_is_loss(cause->place)) {
         append(text, ". The %sfile is gone because ", result->lost_count == 1 ? "" : "first ");
-        append_quote(text, result->lost[0].reason, "\n");
+        append_excerpt(text, result->lost[0].reason, "\n");
     } else {
         append(text, "%s", has_damage ? ", and " : "");
-        append_cause(cause, text);
+        append_primary_violation(cause, text);
     }
     append(text, ".");
-    append_other_properties(result, cause, text);
+    append_other_violations(result, cause, text);
 }
 
 static void explain_pass(const struct sim_result *result, char *text)
@@ -183,7 +184,7 @@ static void explain_pass(const struct sim_result *result, char *text)
         awaited = result->violations[i].is_awaited ? result->violations[i].property : awaited;
         has_tolerated = has_tolerated || result->violations[i].is_tolerated;
     }
-    if (append_damage(result, text)) {
+    if (append_file_and_leader_loss(result, text)) {
         append(text, ", which does not fail the run by itself%s.",
                result->lost_count > 0 ? " (--no-loss makes a loss fail it)" : "");
     }
@@ -199,11 +200,11 @@ static void explain_pass(const struct sim_result *result, char *text)
 
 void sim_result_reason(const struct sim_result *result, char text_out[SIM_REASON_BYTES])
 {
-    const struct sim_violation *cause = find_cause(result);
+    const struct sim_violation *cause = find_primary_violation(result);
     text_out[0] = '\0';
     if (result->verdict == SIM_VERDICT_ERROR) {
         append(text_out, "the run ended without a verdict: ");
-        append_quote(text_out, result->error != NULL ? result->error : "", "\n");
+        append_excerpt(text_out, result->error != NULL ? result->error : "", "\n");
         append(text_out, ".");
     } else if (result->verdict == SIM_VERDICT_FAIL && cause != NULL) {
         explain_failure(result, cause, text_out);

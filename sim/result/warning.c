@@ -7,7 +7,7 @@
 #include "sim/base/printable.h"
 
 /* Line breaks become spaces, so that a long string in a scenario reads as one sentence. */
-static char *make_line(const char *text)
+static char *copy_as_single_line(const char *text)
 {
     char line[SIM_WARNING_BYTES_MAX + sizeof "..."];
     size_t length = strlen(text);
@@ -25,7 +25,7 @@ static char *make_line(const char *text)
     return sim_printable_copy(line);
 }
 
-static size_t find_text(const struct sim_warnings *warnings, const char *text)
+static size_t find_warning_index(const struct sim_warnings *warnings, const char *text)
 {
     size_t index = 0;
     while (index < warnings->count && strcmp(warnings->texts[index], text) != 0) {
@@ -46,15 +46,16 @@ static void move_to_front(struct sim_warnings *warnings, size_t index)
 
 void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_first)
 {
-    char *line = make_line(text);
-    size_t index = find_text(warnings, line);
+    char *line = copy_as_single_line(text);
+    size_t index = find_warning_index(warnings, line);
     if (index < warnings->count) {
         free(line);
     } else if (warnings->count < SIM_WARNING_COUNT_MAX) {
         warnings->texts[warnings->count++] = line;
     } else {
         if (warnings->count == SIM_WARNING_COUNT_MAX) {
-            warnings->texts[warnings->count++] = make_line("Further warnings were dropped.");
+            warnings->texts[warnings->count++] =
+                copy_as_single_line("Further warnings were dropped.");
         }
         index = SIM_WARNING_COUNT_MAX - 1;
         if (!is_first || index < warnings->first_count) {

@@ -16,21 +16,21 @@ struct lost_file {
     const struct sim_version *undone;  /* set instead if its registration was undone */
 };
 
-struct losses {
+struct lost_file_list {
     struct lost_file *items; /* owned */
     size_t count, capacity;
 };
 
 /* The rows of a merged file live on in its replacement, which is judged separately. The rows of a rewritten file
  * were in the new version until the file was deleted. */
-static bool is_replaced(const struct sim_truth_file *file)
+static bool was_merged_or_rewritten(const struct sim_truth_file *file)
 {
     bool was_rewritten = file->copies.cause == SIM_LOSS_OVERWRITTEN;
     return !file->is_registered &&
            (file->departure == SIM_MERGED || (file->departure == SIM_DELETED && was_rewritten));
 }
 
-static bool is_shown(const struct sim_world *world, const struct sim_version *version)
+static bool is_version_on_any_disk(const struct sim_world *world, const struct sim_version *version)
 {
     size_t index = 0;
     while (index < world->pod_count && !sim_store_verify(world->pods[index]->store, version->path,
@@ -41,21 +41,22 @@ static bool is_shown(const struct sim_world *world, const struct sim_version *ve
 }
 
 /* Returns true if disks still have all sources of a merged file, which contain its rows too. */
-static bool has_sources(const struct sim_world *world, const struct sim_version *version)
+static bool are_merge_sources_on_disk(const struct sim_world *world,
+                                      const struct sim_version *version)
 {
     bool has_all = version != NULL && sim_version_is_merge(version);
     for (size_t row = 0; has_all && row < version->source_count; row += 1) {
         const struct sim_version *source = version->sources[row];
-        has_all = is_shown(world, source) || has_sources(world, source);
+        has_all = is_version_on_any_disk(world, source) || are_merge_sources_on_disk(world, source);
     }
     return has_all;
 }
 
-static void judge_file(struct losses *losses, struct sim_world *world,
-                       const struct sim_truth_file *file)
+static void add_file_if_lost(struct lost_file_list *losses, struct sim_world *world,
+                             const struct sim_truth_file *file)
 {
-    if (file->copies.cause != SIM_LOSS_NONE && !is_replaced(file) &&
-        !has_sources(world, file->version)) {
+    if (file->copies.cause != SIM_LOSS_NONE && !was_merged_or_rewritten(file) &&
+        !are_merge_sources_on_disk(world, file->version)) {
         *SIM_APPEND(*losses) = (struct lost_file){
             world, &file->copies, file->path, (uint64_t)file->size_bytes, file, NULL};
     }
@@ -63,12 +64,12 @@ static void judge_file(struct losses *losses, struct sim_world *world,
 
 /* Lists as lost a version that was flushed and accepted but never registered, and that no disk has now. If its path
  * was written again, the rows may have been replaced on purpose. */
-static void judge_version(struct losses *losses, struct sim_world *world,
-                          const struct sim_version *version)
+static void add_unregistered_if_lost(struct lost_file_list *losses, struct sim_world *world,
+                                     const struct sim_version *version)
 {
     const struct sim_rows *rows = version->part_count == 0 ? NULL : version->parts[0];
     if (version->source_count == 0 && !version->has_others && rows != NULL && rows->is_accepted &&
-        !rows->is_committed && !rows->is_deleted && !is_shown(world, version)) {
+        !rows->is_committed && !rows->is_deleted && !is_version_on_any_disk(world, version)) {
         *SIM_APPEND(*losses) = (struct lost_file){
             world, &version->copies, version->path, version->length_bytes, NULL, NULL};
     }
@@ -76,7 +77,7 @@ static void judge_version(struct losses *losses, struct sim_world *world,
 
 /* A node whose data folder is refused never registers the files that it had accepted. They are not lost, since an
  * operator can still recover them. */
-static void warn_if_stranded(struct sim_world *world, const struct sim_version *version)
+static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim_version *version)
 {
     const struct sim_rows *rows = version->part_count == 1 ? version->parts[0] : NULL;
     if (rows == NULL || !rows->is_accepted || rows->is_committed || rows->is_deleted) {
@@ -99,7 +100,7 @@ static void warn_if_stranded(struct sim_world *world, const struct sim_version *
 }
 
 /* A merge whose registration was rolled back loses nothing if its sources are current again. */
-static bool has_undone_rows(const struct sim_version *version)
+static bool has_rolled_back_rows(const struct sim_version *version)
 {
     size_t part = 0;
     while (part < version->part_count && !version->parts[part]->is_undone) {
@@ -109,10 +110,10 @@ static bool has_undone_rows(const struct sim_version *version)
 }
 
 /* Lists a rolled-back registration as a loss, unless the version is already listed for losing its last copy. */
-static void judge_undone(struct losses *losses, struct sim_world *world,
-                         const struct sim_version *version)
+static void add_rolled_back_if_lost(struct lost_file_list *losses, struct sim_world *world,
+                                    const struct sim_version *version)
 {
-    if (version->undoing.cause == SIM_LOSS_NONE || !has_undone_rows(version)) {
+    if (version->undoing.cause == SIM_LOSS_NONE || !has_rolled_back_rows(version)) {
         return;
     }
     const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
@@ -122,23 +123,23 @@ static void judge_undone(struct losses *losses, struct sim_world *world,
     }
 }
 
-static void gather(struct losses *losses, struct sim_world *world)
+static void collect_lost_files(struct lost_file_list *losses, struct sim_world *world)
 {
     const struct sim_truth_file *file;
     size_t place = sim_truth_place(world->truth, rp_view_text(""));
     while ((file = sim_truth_registered(world->truth, &place)) != NULL) {
-        judge_file(losses, world, file);
+        add_file_if_lost(losses, world, file);
     }
     size_t cursor = 0;
     while ((file = sim_truth_deleted(world->truth, &cursor)) != NULL) {
-        judge_file(losses, world, file);
+        add_file_if_lost(losses, world, file);
     }
     cursor = 0;
     const struct sim_version *version;
     while ((version = sim_truth_next_version(world->truth, &cursor)) != NULL) {
-        judge_version(losses, world, version);
-        judge_undone(losses, world, version);
-        warn_if_stranded(world, version);
+        add_unregistered_if_lost(losses, world, version);
+        add_rolled_back_if_lost(losses, world, version);
+        warn_if_stranded_on_volume(world, version);
     }
 }
 
@@ -167,7 +168,7 @@ static struct sim_lost describe_loss(const struct sim_run *run, const struct los
         sim_loss_say(lost->file, reason);
     } else if (lost->undone != NULL) {
         commit_ns = lost->undone->undone_commit_ns;
-        sim_loss_explain_undone(copies, is_shown(lost->world, lost->undone), reason);
+        sim_loss_explain_undone(copies, is_version_on_any_disk(lost->world, lost->undone), reason);
     } else {
         sim_loss_explain_unregistered(copies, reason);
     }
@@ -186,9 +187,9 @@ static struct sim_lost describe_loss(const struct sim_run *run, const struct los
 void sim_run_note_lost(struct sim_run *run)
 {
     struct sim_result *result = &run->result;
-    struct losses losses = {0};
+    struct lost_file_list losses = {0};
     for (size_t row = 0; row < run->world_count; row += 1) {
-        gather(&losses, run->worlds[row]);
+        collect_lost_files(&losses, run->worlds[row]);
     }
     if (losses.count == 0) {
         return;

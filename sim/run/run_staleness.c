@@ -10,7 +10,7 @@ void sim_run_end_staleness(struct sim_run *run)
     for (size_t number = 0; number < run->pod_count; number += 1) {
         const struct sim_pod *pod = run->pods[number];
         if (pod->state == SIM_POD_DOWN && pod->boot_event == 0) { /* the scenario leaves it down */
-            sim_staleness_retire(run->staleness, number);
+            sim_staleness_retire_node(run->staleness, number);
         }
     }
     sim_staleness_end(run->staleness, sim_world_now(run->worlds[0]));
@@ -18,7 +18,7 @@ void sim_run_end_staleness(struct sim_run *run)
 }
 
 /* Returns the labels of all pods by number. The caller frees the array. */
-static struct rp_view *names_of(const struct sim_run *run)
+static struct rp_view *list_pod_labels(const struct sim_run *run)
 {
     struct rp_view *names = sim_calloc(run->pod_count + 1, sizeof *names);
     for (size_t number = 0; number < run->pod_count; number += 1) {
@@ -29,7 +29,7 @@ static struct rp_view *names_of(const struct sim_run *run)
 
 void sim_run_note_staleness(struct sim_run *run)
 {
-    struct rp_view *names = names_of(run);
+    struct rp_view *names = list_pod_labels(run);
     sim_staleness_report(run->staleness, names, &run->result.lag);
     sim_transfers_report(run->transfers, &run->result.lag);
     free(names);
@@ -37,7 +37,7 @@ void sim_run_note_staleness(struct sim_run *run)
 
 int sim_world_write_staleness_csv(struct sim_world *world, FILE *file)
 {
-    struct rp_view *names = names_of(world->run);
+    struct rp_view *names = list_pod_labels(world->run);
     int error = sim_staleness_write_curves(world->run->staleness, names, file);
     free(names);
     return error;
@@ -45,13 +45,13 @@ int sim_world_write_staleness_csv(struct sim_world *world, FILE *file)
 
 int sim_world_write_lanes_csv(struct sim_world *world, FILE *file)
 {
-    struct rp_view *names = names_of(world->run);
-    int error = sim_staleness_write_lanes(world->run->staleness, names, file);
+    struct rp_view *names = list_pod_labels(world->run);
+    int error = sim_staleness_write_timelines(world->run->staleness, names, file);
     free(names);
     return error;
 }
 
 int sim_world_write_faults_csv(struct sim_world *world, FILE *file)
 {
-    return sim_faults_write(world->run->faults, file);
+    return sim_faults_write_csv(world->run->faults, file);
 }

@@ -45,7 +45,7 @@ const struct script_call *script_call_at(size_t index)
     return NULL;
 }
 
-static enum script_object object_of(const struct script_call *call)
+static enum script_object receiver_type_of_call(const struct script_call *call)
 {
     const struct rp_view prefix = rp_view_make(call->name, strcspn(call->name, ":"));
     enum script_object object = 0;
@@ -58,7 +58,7 @@ static enum script_object object_of(const struct script_call *call)
 
 const char *script_call_variable(const struct script_call *call)
 {
-    return script_objects[object_of(call)].variable;
+    return script_objects[receiver_type_of_call(call)].variable;
 }
 
 enum script_call_kind script_call_named(const char *method, size_t length)
@@ -77,7 +77,7 @@ enum script_call_kind script_call_named(const char *method, size_t length)
 /* ---- Methods ----------------------------------------------------------------------------------- */
 
 /* Every method is a closure of this function. It applies the guard, and then runs the call in the same stack frame. */
-static int dispatch(lua_State *lua)
+static int dispatch_method_call(lua_State *lua)
 {
     const struct script_binding *binding = lua_touserdata(lua, lua_upvalueindex(1));
     /* Methods of attacker objects report a wrong receiver with Lua's standard error message. */
@@ -102,8 +102,8 @@ static const char *suggest_method(lua_State *lua, const char *name, int methods)
     enum script_object first = SCRIPT_OBJECT_COUNT;
     const struct script_call *call = NULL;
     for (size_t index = 0; (call = script_call_at(index)) != NULL; index += 1) {
-        if (strcmp(script_call_method(call), name) == 0 && object_of(call) < first) {
-            first = object_of(call);
+        if (strcmp(script_call_method(call), name) == 0 && receiver_type_of_call(call) < first) {
+            first = receiver_type_of_call(call);
         }
     }
     if (first != SCRIPT_OBJECT_COUNT) {
@@ -118,7 +118,7 @@ static const char *suggest_method(lua_State *lua, const char *name, int methods)
 }
 
 /* The __index of all objects. Its upvalue is the table of methods. */
-static int index_object(lua_State *lua)
+static int object_index_metamethod(lua_State *lua)
 {
     const struct script_handle *handle = lua_touserdata(lua, 1);
     lua_pushvalue(lua, 2);
@@ -132,7 +132,7 @@ static int index_object(lua_State *lua)
                       suggest_method(lua, name, lua_upvalueindex(1)));
 }
 
-static int push_name(lua_State *lua)
+static int push_object_name(lua_State *lua)
 {
     const char *name = script_self_name(lua);
     script_push_view(lua, name != NULL ? rp_view_text(name) : sim_pod_name(script_self(lua)));
@@ -146,14 +146,14 @@ void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *bindi
         lua_createtable(lua, 0, object <= SCRIPT_OBJECT_NODE ? 64 : 16);
         (void)luaL_newmetatable(lua, script_objects[object].type);
         lua_pushvalue(lua, -2);
-        lua_pushcclosure(lua, index_object, 1);
+        lua_pushcclosure(lua, object_index_metamethod, 1);
         lua_setfield(lua, -2, "__index");
         script_set_flag(lua, "__metatable", false);
         lua_pushboolean(lua, true);
         lua_rawseti(lua, -2, SCRIPT_OBJECT_MARK);
         if (object == SCRIPT_OBJECT_NODE || object == SCRIPT_OBJECT_CONTROLLER ||
             object == SCRIPT_OBJECT_MACHINE) {
-            lua_pushcfunction(lua, push_name);
+            lua_pushcfunction(lua, push_object_name);
             lua_setfield(lua, -2, "__tostring");
         }
         lua_pop(lua, 1);
@@ -161,11 +161,12 @@ void script_bind_api(lua_State *lua, void (*rebind)(struct script_binding *bindi
     for (size_t table = 0; table < sizeof tables / sizeof tables[0]; table += 1) {
         for (const struct script_call *call = tables[table]; call->name != NULL; call += 1) {
             struct script_binding *binding = lua_newuserdatauv(lua, sizeof *binding, 0);
-            *binding = (struct script_binding){call, object_of(call), call->function, call->guard};
+            *binding = (struct script_binding){call, receiver_type_of_call(call), call->function,
+                                               call->guard};
             if (rebind != NULL) {
                 rebind(binding);
             }
-            lua_pushcclosure(lua, dispatch, 1);
+            lua_pushcclosure(lua, dispatch_method_call, 1);
             script_record_wrap(lua, call);
             lua_setfield(lua, methods + (int)binding->object, script_call_method(call));
         }
@@ -181,7 +182,7 @@ int script_open_api(lua_State *lua)
 
 /* ---- The reference ----------------------------------------------------------------------------- */
 
-static const char *annotation_of(enum script_type type)
+static const char *lua_type_annotation(enum script_type type)
 {
 #define ANNOTATION(name, annotation) annotation,
     static const char *const annotations[] = {SCRIPT_TYPE_TABLE(ANNOTATION)};
@@ -202,7 +203,7 @@ static json_t *options_json(const struct script_option *option, unsigned variant
         const bool is_implied = option->words != NULL || option->options != NULL;
         const char *type = option->annotation != NULL ? option->annotation
                            : is_implied               ? NULL
-                                                      : annotation_of(option->type);
+                                                      : lua_type_annotation(option->type);
         json_array_append_new(
             options, json_pack("{ss ss* ss* so so sb sb sb}", "key", option->key, "type", type,
                                "summary", option->summary, "words", words, "options",
@@ -223,7 +224,7 @@ json_t *script_api_json(void)
              row += 1) {
             json_array_append_new(parameters,
                                   json_pack("{ss ss}", "name", call->parameters[row].name, "type",
-                                            annotation_of(call->parameters[row].type)));
+                                            lua_type_annotation(call->parameters[row].type)));
         }
         json_array_append_new(
             calls,

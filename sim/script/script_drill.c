@@ -61,7 +61,7 @@ static struct script_drill_step *add_step(lua_State *lua, enum script_drill_kind
 }
 
 /* Appends a duration without Lua's quotes, which logs would escape. */
-static void put_duration(struct sim_builder *text, const char *before, int64_t duration_ns)
+static void append_duration(struct sim_builder *text, const char *before, int64_t duration_ns)
 {
     struct sim_builder quoted = {0};
     sim_literal_duration(&quoted, duration_ns);
@@ -70,7 +70,8 @@ static void put_duration(struct sim_builder *text, const char *before, int64_t d
 }
 
 /* Moves the text into the step, followed by the source location of the call: " (drill.lua:7)". */
-static int name_step(lua_State *lua, struct script_drill_step *step, struct sim_builder *text)
+static int set_step_description(lua_State *lua, struct script_drill_step *step,
+                                struct sim_builder *text)
 {
     char place[128];
     script_write_place(lua, place, sizeof place);
@@ -82,13 +83,13 @@ static int name_step(lua_State *lua, struct script_drill_step *step, struct sim_
 }
 
 /* Adds a step that ends all faults of a kind. */
-static int add_repair(lua_State *lua, enum script_drill_kind kind)
+static int add_repair_step(lua_State *lua, enum script_drill_kind kind)
 {
     struct script_drill_step *step = add_step(lua, kind);
     struct sim_builder text = {0};
     step->is_right = true;
     sim_builder_text(&text, script_call_method(script_running_call(lua)));
-    return name_step(lua, step, &text);
+    return set_step_description(lua, step, &text);
 }
 
 static void refuse_power_loss_fault(lua_State *lua, enum fault_disk_kind kind)
@@ -121,9 +122,9 @@ static void add_disk_step(lua_State *lua, enum fault_disk_kind kind,
         (void)record_put_value(lua, -1, 0, NULL, &text);
         lua_pop(lua, 1);
     } else if (change.is_set && row->value != FAULT_VALUE_FLAG) {
-        put_duration(&text, " = ", (int64_t)change.value);
+        append_duration(&text, " = ", (int64_t)change.value);
     }
-    (void)name_step(lua, step, &text);
+    (void)set_step_description(lua, step, &text);
 }
 
 static int node_disk(lua_State *lua)
@@ -136,7 +137,7 @@ static int node_disk(lua_State *lua)
             add_disk_step(lua, kind, options.changes[kind]);
         }
     }
-    return options.is_any ? 0 : add_repair(lua, SCRIPT_DRILL_DISK);
+    return options.is_any ? 0 : add_repair_step(lua, SCRIPT_DRILL_DISK);
 }
 
 static int node_clock(lua_State *lua)
@@ -145,7 +146,7 @@ static int node_clock(lua_State *lua)
     lua_settop(lua, 2);
     script_read_options(lua, &change);
     if (!change.has_skew && !change.has_jump && !change.has_drift) {
-        return add_repair(lua, SCRIPT_DRILL_CLOCK);
+        return add_repair_step(lua, SCRIPT_DRILL_CLOCK);
     }
     struct script_drill_step *step = add_step(lua, SCRIPT_DRILL_CLOCK);
     struct sim_builder text = {0};
@@ -156,18 +157,18 @@ static int node_clock(lua_State *lua)
     step->clock.drift_ppm = change.drift_ppm;
     sim_builder_text(&text, "clock");
     if (change.has_skew) {
-        put_duration(&text, " skew = ", change.skew_ns);
+        append_duration(&text, " skew = ", change.skew_ns);
     }
     if (change.has_jump) {
-        put_duration(&text, " jump = ", change.jump_ns);
+        append_duration(&text, " jump = ", change.jump_ns);
     }
     if (change.has_drift) {
         sim_builder_format(&text, " drift_ppm = %lld", (long long)change.drift_ppm);
     }
-    return name_step(lua, step, &text);
+    return set_step_description(lua, step, &text);
 }
 
-static void take_paths(lua_State *lua, struct script_drill_step *step)
+static void read_hostile_fault_paths(lua_State *lua, struct script_drill_step *step)
 {
     if (!lua_istable(lua, -1)) {
         luaL_error(lua, "n:hostile: paths: a drill takes a list of paths, and no pattern");
@@ -189,7 +190,7 @@ static int node_hostile(lua_State *lua)
 {
     struct script_hostile_options options = {.spec.chance = FAULT_CHANCE_ALWAYS};
     if (lua_isnoneornil(lua, 2)) {
-        return add_repair(lua, SCRIPT_DRILL_HOSTILE);
+        return add_repair_step(lua, SCRIPT_DRILL_HOSTILE);
     }
     script_read_options(lua, &options);
     struct script_drill_step *step = add_step(lua, SCRIPT_DRILL_HOSTILE);
@@ -197,9 +198,9 @@ static int node_hostile(lua_State *lua)
     step->hostile = options.spec;
     step->hostile_ns = options.duration_ns;
     sim_builder_format(&text, "hostile %s", fault_hostile_name(step->hostile.kind));
-    (void)name_step(lua, step, &text);
+    (void)set_step_description(lua, step, &text);
     if (script_get(lua, 2, "paths")) {
-        take_paths(lua, step);
+        read_hostile_fault_paths(lua, step);
     }
     return 0;
 }
@@ -224,7 +225,7 @@ static int call_node(lua_State *lua)
     return 1;
 }
 
-static int refuse_call(lua_State *lua)
+static int refuse_call_in_drill(lua_State *lua)
 {
     const struct script_call *call = script_running_call(lua);
     return luaL_error(lua,
@@ -233,7 +234,7 @@ static int refuse_call(lua_State *lua)
                       script_call_variable(call), script_call_method(call));
 }
 
-static void rebind(struct script_binding *binding)
+static void rebind_call_for_drill(struct script_binding *binding)
 {
     static const luaL_Reg own[] = {{"c:node", call_node},
                                    {"n:clock", node_clock},
@@ -245,16 +246,16 @@ static void rebind(struct script_binding *binding)
         }
     }
     if (!binding->call->works_in_drills) {
-        binding->function = refuse_call;
+        binding->function = refuse_call_in_drill;
         binding->guard = SCRIPT_UNGUARDED;
     }
 }
 
 /* The arguments are the scenario's table, its parameters and the drill. */
-static int open_drill(lua_State *lua)
+static int set_up_drill_lua_api(lua_State *lua)
 {
     lua_setfield(lua, LUA_REGISTRYINDEX, DRILL_KEY);
-    script_bind_api(lua, rebind);
+    script_bind_api(lua, rebind_call_for_drill);
     luaL_getmetatable(lua, SCRIPT_NODE_TYPE);
     script_set_text(lua, "__tostring", NULL); /* __tostring needs a pod, and drills have none. */
     push_object(lua, SCRIPT_OBJECT_CLUSTER);
@@ -276,7 +277,7 @@ static int open_drill(lua_State *lua)
 /* ---- Running the scenario ------------------------------------------------------------------------ */
 
 /* Refuses a function of c:go or c:at that the end of the drill would cut off unnoticed. */
-static bool check_unfinished(struct script *script, const struct script_drill *drill)
+static bool check_no_unfinished_tasks(struct script *script, const struct script_drill *drill)
 {
     const struct script_task *task = script_story_next_task(script);
     if (task != NULL) {
@@ -305,7 +306,7 @@ static bool begins_fault(const struct script_drill_step *step)
 }
 
 /* Refuses a fault that begins when the drill ends, since it would have no effect. Faults of c:every are exempt. */
-static bool check_last_faults(struct script *script, const struct script_drill *drill)
+static bool check_no_fault_starts_at_end(struct script *script, const struct script_drill *drill)
 {
     for (size_t index = drill->step_count; index > 0; index -= 1) {
         const struct script_drill_step *step = &drill->steps[index - 1];
@@ -332,7 +333,7 @@ static bool check_last_faults(struct script *script, const struct script_drill *
 static bool run_scenario(struct script *script, struct drill_clock *clock,
                          struct script_drill *drill)
 {
-    lua_pushcfunction(script->lua, open_drill);
+    lua_pushcfunction(script->lua, set_up_drill_lua_api);
     lua_insert(script->lua, -3);
     lua_pushlightuserdata(script->lua, drill);
     if (!script_pcall(script, 3, 0)) {
@@ -348,8 +349,8 @@ static bool run_scenario(struct script *script, struct drill_clock *clock,
         RP_ASSERT(has_run); /* The sleeping `run` function always has a wake-up event queued. */
     }
     drill->end_ns = clock_now(clock);
-    return !clock->has_failed && check_unfinished(script, drill) &&
-           check_last_faults(script, drill);
+    return !clock->has_failed && check_no_unfinished_tasks(script, drill) &&
+           check_no_fault_starts_at_end(script, drill);
 }
 
 int script_drill_read(const char *path, uint64_t seed, FILE *log, struct script_drill *drill_out,

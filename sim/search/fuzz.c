@@ -39,7 +39,8 @@ const struct fuzz_target fuzz_targets[] = {
 /* ---- Output of libFuzzer --------------------------------------------------------------------- */
 
 /* Reads the number that follows `label`, if the line has both. */
-static void read_number(const char *line, const char *label, unsigned long long *number_out)
+static void parse_number_after_label(const char *line, const char *label,
+                                     unsigned long long *number_out)
 {
     const char *at = strstr(line, label);
     char *end = NULL;
@@ -49,21 +50,21 @@ static void read_number(const char *line, const char *label, unsigned long long 
     }
 }
 
-static void read_line(struct fuzz_run *run, const char *line)
+static void parse_libfuzzer_line(struct fuzz_run *run, const char *line)
 {
     static const char *const causes[] = {
         "assertion failed:", "runtime error:", "ERROR: AddressSanitizer:", "ERROR: LeakSanitizer:",
         "ERROR: libFuzzer:"};
     static const char written[] = "Test unit written to ";
     if (line[0] == '#' && line[1] >= '0' && line[1] <= '9' && strstr(line, "cov: ") != NULL) {
-        read_number(line, "#", &run->executions);
-        read_number(line, "cov: ", &run->edges);
-        read_number(line, "ft: ", &run->features);
-        read_number(line, "corp: ", &run->inputs);
-        read_number(line, "exec/s: ", &run->per_second);
+        parse_number_after_label(line, "#", &run->executions);
+        parse_number_after_label(line, "cov: ", &run->edges);
+        parse_number_after_label(line, "ft: ", &run->features);
+        parse_number_after_label(line, "corp: ", &run->inputs);
+        parse_number_after_label(line, "exec/s: ", &run->per_second);
     }
-    read_number(line, "stat::number_of_executed_units:", &run->executions);
-    read_number(line, "stat::average_exec_per_sec:", &run->per_second);
+    parse_number_after_label(line, "stat::number_of_executed_units:", &run->executions);
+    parse_number_after_label(line, "stat::average_exec_per_sec:", &run->per_second);
     /* The first error is the cause, and later ones are its consequences. */
     for (size_t i = 0; i < sizeof causes / sizeof causes[0] && run->cause[0] == '\0'; i++) {
         if (strstr(line, causes[i]) != NULL) {
@@ -79,7 +80,7 @@ static void read_line(struct fuzz_run *run, const char *line)
 
 /* ---- Child processes ------------------------------------------------------------------------- */
 
-struct child {
+struct child_process {
     struct process_spec spec;
     void (*on_line)(struct fuzz_run *run, const char *line); /* may be NULL */
     pid_t process;
@@ -88,7 +89,7 @@ struct child {
     int code; /* the exit code, or -1 after a signal */
 };
 
-static void forward_interrupt(struct child *child)
+static void forward_interrupt(struct child_process *child)
 {
     while (sigtimedwait(&child->stop_signals, NULL, &(struct timespec){0}) > 0) {
         if (!child->is_interrupted && child->process > 0) {
@@ -98,7 +99,8 @@ static void forward_interrupt(struct child *child)
     }
 }
 
-static void end_line(struct fuzz_run *run, const struct child *child, char *line, size_t length)
+static void handle_output_line(struct fuzz_run *run, const struct child_process *child, char *line,
+                               size_t length)
 {
     line[length] = '\0';
     (void)snprintf(run->tail[run->line_count++ % FUZZ_TAIL_LINES], sizeof run->tail[0], "%.255s",
@@ -109,7 +111,7 @@ static void end_line(struct fuzz_run *run, const struct child *child, char *line
 }
 
 /* Reads until the child closes its output. A long line is split. */
-static void read_output(struct fuzz_run *run, struct child *child, int output)
+static void read_output(struct fuzz_run *run, struct child_process *child, int output)
 {
     char piece[LINE_BYTES_MAX], line[LINE_BYTES_MAX];
     size_t length = 0;
@@ -124,18 +126,18 @@ static void read_output(struct fuzz_run *run, struct child *child, int output)
             line[length] = piece[i];
             length += piece[i] != '\n';
             if (piece[i] == '\n' || length == sizeof line - 1) {
-                end_line(run, child, line, length);
+                handle_output_line(run, child, line, length);
                 length = 0;
             }
         }
     }
     if (length > 0) {
-        end_line(run, child, line, length);
+        handle_output_line(run, child, line, length);
     }
 }
 
 /* Runs the child to its end. Returns false if it could not be started. */
-static bool supervise(struct fuzz_run *run, struct child *child)
+static bool run_child_to_exit(struct fuzz_run *run, struct child_process *child)
 {
     int ends[2], status = 0;
     run->line_count = 0;
@@ -186,7 +188,7 @@ static bool has_file(const char *folder, const char *name)
     return (size_t)length < sizeof path && access(path, R_OK) == 0;
 }
 
-static bool has_tools(struct fuzz_run *run, const char *source)
+static bool has_sources_and_build_tools(struct fuzz_run *run, const char *source)
 {
     char file[128];
     (void)snprintf(file, sizeof file, "tests/fuzz/fuzz_%s.c", run->target);
@@ -203,11 +205,11 @@ static bool has_tools(struct fuzz_run *run, const char *source)
                     is_on_path("clang") ? "cmake" : "clang");
 }
 
-static enum fuzz_result build_step(struct fuzz_run *run, const char *source,
-                                   const char *const *arguments, const char *what)
+static enum fuzz_result run_build_command(struct fuzz_run *run, const char *source,
+                                          const char *const *arguments, const char *what)
 {
-    struct child child = {.spec = {.arguments = arguments, .folder = source}};
-    if (!supervise(run, &child)) {
+    struct child_process child = {.spec = {.arguments = arguments, .folder = source}};
+    if (!run_child_to_exit(run, &child)) {
         return FUZZ_NOT_RUN;
     }
     if (child.code != 0 && !child.is_interrupted) {
@@ -218,19 +220,19 @@ static enum fuzz_result build_step(struct fuzz_run *run, const char *source,
 }
 
 /* Builds the target in a checkout. This is quick if the build is up to date. */
-static enum fuzz_result build(struct fuzz_run *run, const char *source)
+static enum fuzz_result build_fuzz_target(struct fuzz_run *run, const char *source)
 {
     char name[64];
     (void)snprintf(name, sizeof name, "fuzz_%s", run->target);
     const char *const configure[] = {"cmake", "--preset", "fuzz", NULL};
     const char *const compile[] = {"cmake", "--build", "--preset", "fuzz", "--target", name, NULL};
-    enum fuzz_result result = has_tools(run, source)
-                                  ? build_step(run, source, configure, "cmake --preset fuzz")
+    enum fuzz_result result = has_sources_and_build_tools(run, source)
+                                  ? run_build_command(run, source, configure, "cmake --preset fuzz")
                                   : FUZZ_NOT_BUILT;
-    return result == FUZZ_DONE ? build_step(run, source, compile, "the build") : result;
+    return result == FUZZ_DONE ? run_build_command(run, source, compile, "the build") : result;
 }
 
-static bool make_corpus(struct fuzz_run *run)
+static bool create_corpus_folder(struct fuzz_run *run)
 {
     char part[FUZZ_PATH_BYTES];
     for (size_t length = 1; length <= strlen(run->corpus); length++) {
@@ -245,20 +247,20 @@ static bool make_corpus(struct fuzz_run *run)
 }
 
 /* Concatenates three strings into `path_out`. Returns false if the path is too long. */
-static bool join(struct fuzz_run *run, char path_out[FUZZ_PATH_BYTES], const char *folder,
-                 const char *middle, const char *name)
+static bool concat_path_parts(struct fuzz_run *run, char path_out[FUZZ_PATH_BYTES],
+                              const char *folder, const char *middle, const char *name)
 {
     return snprintf(path_out, FUZZ_PATH_BYTES, "%s%s%s", folder, middle, name) < FUZZ_PATH_BYTES ||
            sim_fail(&run->error, "the name of a folder is too long");
 }
 
 /* `folder` is a checkout or the installed data, which have the same layout. */
-static bool find_seeds(struct fuzz_run *run, const char *folder)
+static bool find_seeds_and_dictionary(struct fuzz_run *run, const char *folder)
 {
     char dictionary[64];
     (void)snprintf(dictionary, sizeof dictionary, "%s.dict", run->target);
-    if (!join(run, run->seeds, folder, "/tests/fuzz/corpus/", run->target) ||
-        !join(run, run->dictionary, folder, "/tests/fuzz/", dictionary)) {
+    if (!concat_path_parts(run, run->seeds, folder, "/tests/fuzz/corpus/", run->target) ||
+        !concat_path_parts(run, run->dictionary, folder, "/tests/fuzz/", dictionary)) {
         return false;
     }
     if (!search_is_folder(run->seeds)) {
@@ -271,42 +273,45 @@ static bool find_seeds(struct fuzz_run *run, const char *folder)
 }
 
 /* An installation may be read-only, so the corpus is in the user's cache. */
-static bool choose_corpus(struct fuzz_run *run)
+static bool choose_cache_corpus_folder(struct fuzz_run *run)
 {
     const char *cache = getenv("XDG_CACHE_HOME"), *home = getenv("HOME");
     if (cache != NULL && cache[0] == '/') {
-        return join(run, run->corpus, cache, "/replisim/corpus/", run->target);
+        return concat_path_parts(run, run->corpus, cache, "/replisim/corpus/", run->target);
     }
     return home != NULL && home[0] != '\0'
-               ? join(run, run->corpus, home, "/.cache/replisim/corpus/", run->target)
+               ? concat_path_parts(run, run->corpus, home, "/.cache/replisim/corpus/", run->target)
                : sim_fail(&run->error, "HOME is not set; name a folder with --corpus DIR");
 }
 
 static enum fuzz_result prepare_from_sources(struct fuzz_run *run, const char *source)
 {
     char here[FUZZ_PATH_BYTES] = "", folder[FUZZ_PATH_BYTES];
-    bool is_ready = (source[0] == '/' || getcwd(here, sizeof here) != NULL ||
-                     sim_fail(&run->error, "the name of a folder is too long")) &&
-                    join(run, folder, here, source[0] == '/' ? "" : "/", source) &&
-                    find_seeds(run, folder) &&
-                    join(run, run->binary, folder, "/build/fuzz/tests/fuzz/fuzz_", run->target) &&
-                    (run->corpus[0] != '\0' ||
-                     join(run, run->corpus, folder, "/build/fuzz/corpus/", run->target));
-    enum fuzz_result result = is_ready ? build(run, source) : FUZZ_NOT_BUILT;
-    return result == FUZZ_DONE && !make_corpus(run) ? FUZZ_NOT_BUILT : result;
+    bool is_ready =
+        (source[0] == '/' || getcwd(here, sizeof here) != NULL ||
+         sim_fail(&run->error, "the name of a folder is too long")) &&
+        concat_path_parts(run, folder, here, source[0] == '/' ? "" : "/", source) &&
+        find_seeds_and_dictionary(run, folder) &&
+        concat_path_parts(run, run->binary, folder, "/build/fuzz/tests/fuzz/fuzz_", run->target) &&
+        (run->corpus[0] != '\0' ||
+         concat_path_parts(run, run->corpus, folder, "/build/fuzz/corpus/", run->target));
+    enum fuzz_result result = is_ready ? build_fuzz_target(run, source) : FUZZ_NOT_BUILT;
+    return result == FUZZ_DONE && !create_corpus_folder(run) ? FUZZ_NOT_BUILT : result;
 }
 
 enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
                               const char *source, const char *corpus)
 {
     if (corpus != NULL &&
-        !(corpus[0] != '\0' ? join(run, run->corpus, corpus, "", "")
+        !(corpus[0] != '\0' ? concat_path_parts(run, run->corpus, corpus, "", "")
                             : sim_fail(&run->error, "--corpus takes the name of a folder"))) {
         return FUZZ_NOT_BUILT;
     }
     if (source == NULL && access(installed, F_OK) == 0) {
-        bool is_ready = join(run, run->binary, installed, "", "") && find_seeds(run, data) &&
-                        (corpus != NULL || choose_corpus(run)) && make_corpus(run);
+        bool is_ready = concat_path_parts(run, run->binary, installed, "", "") &&
+                        find_seeds_and_dictionary(run, data) &&
+                        (corpus != NULL || choose_cache_corpus_folder(run)) &&
+                        create_corpus_folder(run);
         return is_ready ? FUZZ_DONE : FUZZ_NOT_BUILT;
     }
     if (source != NULL || has_file(data, "CMakePresets.json")) {
@@ -344,8 +349,9 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
     }
     arguments[count++] = run->corpus;
     arguments[count] = run->seeds[0] != '\0' ? run->seeds : NULL;
-    struct child child = {.spec = {.arguments = arguments}, .on_line = read_line};
-    if (!supervise(run, &child)) {
+    struct child_process child = {.spec = {.arguments = arguments},
+                                  .on_line = parse_libfuzzer_line};
+    if (!run_child_to_exit(run, &child)) {
         return FUZZ_NOT_RUN;
     }
     if (run->cause[0] == '\0' && child.code != 0 && !child.is_interrupted) {

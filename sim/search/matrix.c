@@ -11,7 +11,7 @@
 #include "sim/search/sweep/run.h"
 
 /* A worker sends this record through a pipe, so it has no pointers. */
-struct report {
+struct row_result {
     bool is_complete;
     enum script_end end;
     uint64_t violation_counts[SIM_PROPERTY_COUNT];
@@ -25,7 +25,7 @@ struct matrix_row {
     enum rp_release release;
     const char *set;            /* owned; selects the release */
     enum sim_property property; /* the expected violation, or SIM_PROPERTY_COUNT for a pass */
-    struct report report;
+    struct row_result report;
     bool is_timed_out;
 };
 
@@ -57,7 +57,8 @@ void matrix_add(struct matrix *matrix, const char *path, const struct script_abo
 
 /* ---- Running ------------------------------------------------------------------------------------ */
 
-static struct script_options options_of(const struct matrix *matrix, const struct matrix_row *row)
+static struct script_options row_script_options(const struct matrix *matrix,
+                                                const struct matrix_row *row)
 {
     return (struct script_options){
         .path = row->path, .sets = &row->set, .set_count = 1, .seed = matrix->seed};
@@ -65,7 +66,7 @@ static struct script_options options_of(const struct matrix *matrix, const struc
 
 /* With `has_release`, a violation by that release counts even if the scenario tolerates it. An expected defect that
  * did not occur does not count. */
-static bool is_counted(const struct matrix *matrix, const struct sim_violation *violation)
+static bool is_violation_counted(const struct matrix *matrix, const struct sim_violation *violation)
 {
     if (!matrix->has_release) {
         return !violation->is_tolerated;
@@ -81,17 +82,17 @@ static bool is_counted(const struct matrix *matrix, const struct sim_violation *
 /* Runs one row's scenario in a worker process, and returns the worker's exit code. */
 static int run_row(void *context, void *row, int result_file)
 {
-    const struct script_options options = options_of(context, row);
+    const struct script_options options = row_script_options(context, row);
     struct script_outcome outcome;
     sim_must_succeed(script_run_file(&options, &outcome));
     const struct sim_result *result = outcome.result;
-    struct report report = {.is_complete = true,
-                            .end = outcome.end,
-                            .lost_file_count = result != NULL ? result->lost_count : 0};
+    struct row_result report = {.is_complete = true,
+                                .end = outcome.end,
+                                .lost_file_count = result != NULL ? result->lost_count : 0};
     (void)snprintf(report.error, sizeof report.error, "%s", outcome.error);
     for (size_t i = 0; result != NULL && i < result->violation_count; i++) {
         enum sim_property property;
-        if (is_counted(context, &result->violations[i]) &&
+        if (is_violation_counted(context, &result->violations[i]) &&
             sim_property_parse(rp_view_text(result->violations[i].property), &property)) {
             report.violation_counts[property] += 1;
         }
@@ -101,7 +102,7 @@ static int run_row(void *context, void *row, int result_file)
     return 0;
 }
 
-static bool end_row(void *context, const struct process_ended *ended)
+static bool collect_worker_result(void *context, const struct process_ended *ended)
 {
     const struct matrix *matrix = context;
     struct matrix_row *row = ended->job;
@@ -128,7 +129,7 @@ bool matrix_run(struct matrix *matrix, struct sim_builder *error_out)
         .kill_after_s = matrix->timeout_s,
         .now = matrix->now,
         .work = run_row,
-        .ended = end_row,
+        .ended = collect_worker_result,
         .context = matrix,
     };
     struct process_pool *pool = process_pool_new(&spec);
@@ -148,9 +149,9 @@ bool matrix_run(struct matrix *matrix, struct sim_builder *error_out)
 
 /* ---- Results ------------------------------------------------------------------------------------ */
 
-static enum sweep_end end_of(const struct matrix_row *row)
+static enum sweep_end row_outcome(const struct matrix_row *row)
 {
-    const struct report *report = &row->report;
+    const struct row_result *report = &row->report;
     if (row->is_timed_out || !report->is_complete) {
         return row->is_timed_out ? SWEEP_END_TIMEOUT : SWEEP_END_CRASH;
     }
@@ -165,11 +166,11 @@ static enum sweep_end end_of(const struct matrix_row *row)
     return SWEEP_END_PASS;
 }
 
-static bool is_as_expected(const struct matrix *matrix, const struct matrix_row *row)
+static bool row_ended_as_expected(const struct matrix *matrix, const struct matrix_row *row)
 {
-    const struct report *report = &row->report;
+    const struct row_result *report = &row->report;
     if (matrix->has_release) {
-        return sweep_end_code(end_of(row)) != SCRIPT_END_BROKEN;
+        return sweep_end_code(row_outcome(row)) != SCRIPT_END_BROKEN;
     }
     return report->is_complete &&
            (row->property == SIM_PROPERTY_COUNT
@@ -181,15 +182,15 @@ bool matrix_is_as_expected(const struct matrix *matrix)
 {
     bool is_all = true;
     for (size_t i = 0; i < matrix->rows.count; i++) {
-        is_all = is_all && is_as_expected(matrix, &matrix->rows.items[i]);
+        is_all = is_all && row_ended_as_expected(matrix, &matrix->rows.items[i]);
     }
     return is_all;
 }
 
 static json_t *row_json(const struct matrix *matrix, const struct matrix_row *row, bool for_view)
 {
-    const struct report *report = &row->report;
-    const bool is_expected = is_as_expected(matrix, row);
+    const struct row_result *report = &row->report;
+    const bool is_expected = row_ended_as_expected(matrix, row);
     json_t *seen = json_object();
     for (int property = 0; property < SIM_PROPERTY_COUNT; property += 1) {
         if (report->violation_counts[property] > 0) {
@@ -203,7 +204,7 @@ static json_t *row_json(const struct matrix *matrix, const struct matrix_row *ro
         row->property == SIM_PROPERTY_COUNT ? NULL : sim_property_name(row->property);
     json_object_update_new(object,
                            matrix->has_release
-                               ? json_pack("{ss}", "end", sweep_end_name(end_of(row)))
+                               ? json_pack("{ss}", "end", sweep_end_name(row_outcome(row)))
                                : json_pack("{ss ss? sb}", "release", rp_release_name(row->release),
                                            "property", property, "as_declared", is_expected));
     json_object_update_new(
@@ -211,7 +212,7 @@ static json_t *row_json(const struct matrix *matrix, const struct matrix_row *ro
         json_pack("{so sI so}", "seen", seen, "lost", (json_int_t)report->lost_file_count, "error",
                   report->error[0] == '\0' ? json_null() : json_string_nocheck(report->error)));
     if (for_view) {
-        const struct script_options options = options_of(matrix, row);
+        const struct script_options options = row_script_options(matrix, row);
         json_object_update_new(object,
                                json_pack("{sb sb so?}", "is_first",
                                          row == matrix->rows.items || row->path != row[-1].path,
@@ -227,7 +228,7 @@ static void add_totals(const struct matrix *matrix, json_t *document)
     size_t end_counts[SWEEP_END_COUNT] = {0}, property_counts[SIM_PROPERTY_COUNT] = {0};
     json_t *ends = json_object(), *properties = json_array();
     for (size_t i = 0; i < matrix->rows.count; i++) {
-        enum sweep_end end = end_of(&matrix->rows.items[i]);
+        enum sweep_end end = row_outcome(&matrix->rows.items[i]);
         end_counts[end] += 1;
         for (int property = 0; property < SIM_PROPERTY_COUNT && end == SWEEP_END_FAIL; property++) {
             property_counts[property] +=

@@ -15,10 +15,10 @@
 #include "sim/script/script.h"
 #include "sim/search/sweep/load/traces.h"
 
-struct job {
-    const struct many_run *run; /* borrowed */
-    struct many_rerun *again;   /* borrowed */
-    json_t *arguments;          /* owned; NULL if the results have no command */
+struct rerun_job {
+    const struct many_run *run;         /* borrowed */
+    struct many_worst_run_rerun *again; /* borrowed */
+    json_t *arguments;                  /* owned; NULL if the results have no command */
 };
 
 /* ---- What may be run --------------------------------------------------------------------------- */
@@ -30,7 +30,7 @@ static bool is_command(const json_t *arguments, const char *command)
 }
 
 /* A database may come from anywhere. Only options that define the run are accepted, never one that writes files. */
-static bool is_safe_run(const json_t *arguments)
+static bool is_safe_run_command(const json_t *arguments)
 {
     static const char *const known[] = {"--seed",    "--set",       "--config",
                                         "--without", "--decisions", "--at-most"};
@@ -48,16 +48,16 @@ static bool is_safe_run(const json_t *arguments)
 }
 
 /* A real cluster's run is reproduced by `replisim report`, which reads its traces again. */
-static bool is_report(const json_t *arguments)
+static bool is_report_command(const json_t *arguments)
 {
     return is_command(arguments, "report") &&
            json_array_size(json_object_get(arguments, "options")) == 0;
 }
 
 /* Returns false after writing the reason into the job's note. */
-static bool can_run(struct job *job)
+static bool can_rerun_job(struct rerun_job *job)
 {
-    if (!is_safe_run(job->arguments) && !is_report(job->arguments)) {
+    if (!is_safe_run_command(job->arguments) && !is_report_command(job->arguments)) {
         snprintf(job->again->note, sizeof job->again->note,
                  "No curves: the results do not say how to repeat the run.");
         return false;
@@ -73,7 +73,7 @@ static bool can_run(struct job *job)
 
 /* ---- Running ----------------------------------------------------------------------------------- */
 
-static int replay(const char *traces, const char *plots, const char *folder)
+static int plot_staleness_from_traces(const char *traces, const char *plots, const char *folder)
 {
     char note[REPORT_NOTE_BYTES];
     const bool is_drawn = mkdir(folder, 0777) == 0 && sweep_traces_write(traces, folder) &&
@@ -82,14 +82,14 @@ static int replay(const char *traces, const char *plots, const char *folder)
 }
 
 /* Runs `replisim run ... --quiet --out FOLDER` in a worker process. */
-static int work(void *context, void *pointer, int result_file)
+static int rerun_in_worker(void *context, void *pointer, int result_file)
 {
     const struct search_reruns *reruns = context;
-    struct job *job = pointer;
+    struct rerun_job *job = pointer;
     const char *path = report_text(job->arguments, "path", "");
     (void)result_file;
-    if (is_report(job->arguments)) {
-        return replay(path, reruns->plots, job->again->folder);
+    if (is_report_command(job->arguments)) {
+        return plot_staleness_from_traces(path, reruns->plots, job->again->folder);
     }
     sim_arguments_add(job->arguments, "--quiet", NULL);
     sim_arguments_add(job->arguments, "--out", job->again->folder);
@@ -108,10 +108,10 @@ static int work(void *context, void *pointer, int result_file)
 }
 
 /* Compares the rerun's fingerprint with the original's: another build or a changed scenario may run differently. */
-static bool check(void *context, const struct process_ended *ended)
+static bool check_rerun_fingerprint(void *context, const struct process_ended *ended)
 {
-    const struct job *job = ended->job;
-    struct many_rerun *again = job->again;
+    const struct rerun_job *job = ended->job;
+    struct many_worst_run_rerun *again = job->again;
     struct report_run run = {0};
     char note[REPORT_NOTE_BYTES];
     (void)context;
@@ -128,10 +128,13 @@ static bool check(void *context, const struct process_ended *ended)
     return true;
 }
 
-static void run_jobs(struct search_reruns *reruns, struct job *jobs, size_t count)
+static void run_jobs(struct search_reruns *reruns, struct rerun_job *jobs, size_t count)
 {
-    const struct process_pool_spec spec = {
-        .jobs = reruns->jobs, .now = reruns->now, .work = work, .ended = check, .context = reruns};
+    const struct process_pool_spec spec = {.jobs = reruns->jobs,
+                                           .now = reruns->now,
+                                           .work = rerun_in_worker,
+                                           .ended = check_rerun_fingerprint,
+                                           .context = reruns};
     struct process_pool *pool = process_pool_new(&spec);
     for (size_t i = 0; i < count; i++) {
         char note[PROCESS_NOTE_BYTES];
@@ -160,13 +163,13 @@ bool search_reruns_run(struct search_reruns *reruns, const struct many_report *r
         return sim_fail(error_out, "%s: %s", reruns->folder, strerror(errno));
     }
     size_t group_count = report->set->group_count, count = 0;
-    struct job *jobs = sim_calloc(group_count, sizeof *jobs);
+    struct rerun_job *jobs = sim_calloc(group_count, sizeof *jobs);
     reruns->runs = sim_calloc(group_count, sizeof *reruns->runs);
     for (size_t i = 0; i < group_count; i++) {
         const struct many_run *worst = report->summaries[i].worst;
-        struct job job = {worst, &reruns->runs[i],
-                          worst != NULL ? sim_arguments_parse(worst->repeat) : NULL};
-        if (worst != NULL && can_run(&job)) {
+        struct rerun_job job = {worst, &reruns->runs[i],
+                                worst != NULL ? sim_arguments_parse(worst->repeat) : NULL};
+        if (worst != NULL && can_rerun_job(&job)) {
             snprintf(job.again->folder, sizeof job.again->folder, "%s/%zu", reruns->folder, i + 1);
             jobs[count++] = job;
         } else {

@@ -12,8 +12,8 @@ struct search_reruns {
     double (*now)(void);               /* seconds of a monotonic clock */
     int (*run)(int argc, char **argv); /* Executes `replisim run`, and returns its exit code. */
 
-    char folder[200];        /* a temporary folder with a subfolder for each run */
-    struct many_rerun *runs; /* owned; one for each group */
+    char folder[200];                  /* a temporary folder with a subfolder for each run */
+    struct many_worst_run_rerun *runs; /* owned; one for each group */
 };
 
 /* A run that cannot be reproduced here gets a note that says why. Returns false if the folder cannot be created. */

@@ -7,7 +7,7 @@
 #include "sim/base/failure.h"
 #include "sim/cluster/world.h"
 
-static bool is_known_file(const struct sweep_inputs *inputs, const char *path)
+static bool is_file_already_added(const struct sweep_inputs *inputs, const char *path)
 {
     struct stat about, other;
     const bool exists = stat(path, &about) == 0;
@@ -25,7 +25,7 @@ bool sweep_inputs_add(struct sweep_inputs *inputs, struct script_options options
 {
     struct script_about about;
     struct sim_world_spec spec;
-    if (is_known_file(inputs, options.path)) {
+    if (is_file_already_added(inputs, options.path)) {
         return true;
     }
     struct sweep_source *source = SIM_APPEND(inputs->sources);
@@ -60,7 +60,7 @@ bool sweep_inputs_check_names(const struct sweep_inputs *inputs, struct sim_buil
     return true;
 }
 
-static char *dump_and_release(json_t *list)
+static char *dump_json_and_release(json_t *list)
 {
     char *text = json_dumps(list, JSON_COMPACT);
     json_decref(list);
@@ -76,7 +76,7 @@ char *sweep_scenarios_json(const struct sweep_plan *plan)
                                               scenario->name, "digest", scenario->digest, "weight",
                                               (int)scenario->weight));
     }
-    return dump_and_release(list);
+    return dump_json_and_release(list);
 }
 
 char *sweep_params_json(const struct script_options *options, uint64_t memory_mib)
@@ -95,5 +95,5 @@ char *sweep_params_json(const struct script_options *options, uint64_t memory_mi
     if (memory_mib > 0) {
         json_array_append_new(list, json_sprintf("--memory %" PRIu64, memory_mib));
     }
-    return dump_and_release(list);
+    return dump_json_and_release(list);
 }

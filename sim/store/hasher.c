@@ -25,7 +25,8 @@ static void begin(struct rp_hash *hash)
     }
 }
 
-static bool continues_body(const struct sim_hash *own, struct rp_chunk part, sim_body_key *key_out)
+static bool chunk_continues_file_body(const struct sim_hash *own, struct rp_chunk part,
+                                      sim_body_key *key_out)
 {
     uint64_t offset_bytes;
     return sim_body_identify(part, key_out, &offset_bytes) &&
@@ -34,13 +35,13 @@ static bool continues_body(const struct sim_hash *own, struct rp_chunk part, sim
 }
 
 /* Returns true, and adds the chunk's length, if the whole chunk continues the file body hashed so far. */
-static bool account(struct sim_hash *own, struct rp_chunk chunk)
+static bool track_body_prefix(struct sim_hash *own, struct rp_chunk chunk)
 {
     struct sim_hash after = *own;
     while (chunk.length_bytes > 0) {
         struct rp_chunk part = sim_joined_take(&chunk);
         sim_body_key key;
-        if (!continues_body(&after, part, &key)) {
+        if (!chunk_continues_file_body(&after, part, &key)) {
             return false;
         }
         after.key = key;
@@ -54,7 +55,7 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
 {
     struct sim_hash *own = (struct sim_hash *)hash;
     const struct sim_hasher *hasher = own->hasher;
-    own->is_one_body = own->is_one_body && account(own, chunk);
+    own->is_one_body = own->is_one_body && track_body_prefix(own, chunk);
     if (!own->is_one_body && !own->is_real_fed) {
         own->is_real_fed = true;
         rp_hash_begin(own->real);
@@ -68,7 +69,7 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
     }
 }
 
-static void compare(const struct sim_hash *own, const char given[RP_SHA256_HEX])
+static void cross_check_real_digest(const struct sim_hash *own, const char given[RP_SHA256_HEX])
 {
     struct sim_hash_check *check = sim_bodies_check(own->hasher->bodies);
     char computed[RP_SHA256_HEX];
@@ -94,7 +95,7 @@ static void finish(struct rp_hash *hash, char hex_out[RP_SHA256_HEX])
     }
     sim_body_sha256(own->hasher->bodies, own->key, own->length_bytes, hex_out);
     if (own->is_real_fed && !sim_bodies_are_abandoned(own->hasher->bodies)) {
-        compare(own, hex_out);
+        cross_check_real_digest(own, hex_out);
     }
 }
 

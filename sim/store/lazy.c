@@ -11,7 +11,7 @@
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 
-static void make_range(struct sim_lazy *lazy, size_t from, size_t until)
+static void generate_byte_range(struct sim_lazy *lazy, size_t from, size_t until)
 {
     ASAN_UNPOISON_MEMORY_REGION(lazy->room + from, until - from);
     lazy->fill(lazy, from, lazy->room + from, until - from);
@@ -30,11 +30,11 @@ const uint8_t *sim_lazy_make(void *block, size_t offset_bytes, size_t length_byt
         lazy->made_until = offset_bytes;
     }
     if (offset_bytes < lazy->made_from) {
-        make_range(lazy, offset_bytes, lazy->made_from);
+        generate_byte_range(lazy, offset_bytes, lazy->made_from);
         lazy->made_from = offset_bytes;
     }
     if (until > lazy->made_until) {
-        make_range(lazy, lazy->made_until, until);
+        generate_byte_range(lazy, lazy->made_until, until);
         lazy->made_until = until;
     }
     return lazy->room + offset_bytes;
@@ -50,7 +50,7 @@ void sim_lazy_free(struct sim_lazy *lazy)
 }
 
 /* Returns NULL if the chunk is empty or its bytes already exist. */
-static const struct sim_lazy *lazy_of(struct rp_chunk chunk)
+static const struct sim_lazy *lazy_block_of_chunk(struct rp_chunk chunk)
 {
     if (chunk.length_bytes == 0 || chunk.block->bytes != NULL) {
         return NULL;
@@ -61,7 +61,7 @@ static const struct sim_lazy *lazy_of(struct rp_chunk chunk)
 
 void sim_chunk_copy(struct rp_chunk chunk, uint8_t *bytes)
 {
-    const struct sim_lazy *lazy = lazy_of(chunk);
+    const struct sim_lazy *lazy = lazy_block_of_chunk(chunk);
     if (lazy != NULL) {
         lazy->fill(lazy, chunk.offset_bytes, bytes, chunk.length_bytes);
     } else if (chunk.length_bytes > 0) {
@@ -71,7 +71,7 @@ void sim_chunk_copy(struct rp_chunk chunk, uint8_t *bytes)
 
 uint64_t sim_chunk_xxh3(struct rp_chunk chunk)
 {
-    const struct sim_lazy *lazy = lazy_of(chunk);
+    const struct sim_lazy *lazy = lazy_block_of_chunk(chunk);
     if (lazy == NULL) {
         return XXH3_64bits(rp_chunk_view(chunk).bytes, chunk.length_bytes);
     }

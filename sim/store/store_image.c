@@ -30,7 +30,7 @@ void sim_store_image_free(struct sim_store_image *image)
     }
 }
 
-static void hide_newer(struct sim_store *store, const struct sim_store_image *image)
+static void hide_files_not_in_snapshot(struct sim_store *store, const struct sim_store_image *image)
 {
     size_t place = store_table_end(&store->table);
     struct store_record *record;
@@ -41,7 +41,8 @@ static void hide_newer(struct sim_store *store, const struct sim_store_image *im
     }
 }
 
-static void put_back(struct sim_store *store, struct rp_view name, const struct store_object *kept)
+static void restore_snapshot_object(struct sim_store *store, struct rp_view name,
+                                    const struct store_object *kept)
 {
     struct store_object *object = sim_must(store_object_copy(store_alloc(store), kept));
     store->used_bytes += object->content.length_bytes;
@@ -58,12 +59,12 @@ void sim_store_restore(struct sim_store *store, struct sim_store_image *image)
     while (store->stages != NULL) {
         store_stage_free(store, store->stages);
     }
-    hide_newer(store, image);
+    hide_files_not_in_snapshot(store, image);
     store->names = NULL; /* these are on-disk names already, whichever release made them */
     size_t place = store_index_from(image->table.index, rp_view_text(NULL));
     const struct store_record *record;
     while ((record = store_table_next(&image->table, &place)) != NULL) {
-        put_back(store, record->name, store_table_get(&image->table, record));
+        restore_snapshot_object(store, record->name, store_table_get(&image->table, record));
     }
     store->names = names;
 }

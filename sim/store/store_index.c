@@ -15,7 +15,7 @@ void store_index_init(struct store_index *index, const struct rp_alloc *alloc)
 }
 
 /* Frees the records that no table holds; their numbers are given out again. */
-static void sweep(struct store_index *index)
+static void free_unreferenced_records(struct store_index *index)
 {
     size_t kept_count = 0;
     size_t ordered_count = 0;
@@ -37,7 +37,7 @@ static void sweep(struct store_index *index)
 
 void store_index_clear(struct store_index *index)
 {
-    sweep(index);
+    free_unreferenced_records(index);
     RP_ASSERT(index->count == 0);
     rp_table_clear(&index->by_name);
     rp_release(index->alloc, (void *)index->order);
@@ -46,12 +46,12 @@ void store_index_clear(struct store_index *index)
 
 /* Makes room for a name. A full index is swept, and doubled if that frees less than half. Returns false if memory
  * runs out. */
-static bool make_room(struct store_index *index)
+static bool reserve_record_slot(struct store_index *index)
 {
     if (index->count < index->room) {
         return true;
     }
-    sweep(index);
+    free_unreferenced_records(index);
     if (index->count < index->room / 2) {
         return true;
     }
@@ -74,7 +74,7 @@ static bool make_room(struct store_index *index)
 struct store_record *store_index_add(struct store_index *index, struct rp_view name)
 {
     struct store_record *record = rp_table_get(&index->by_name, name);
-    if (record != NULL || !make_room(index)) {
+    if (record != NULL || !reserve_record_slot(index)) {
         return record;
     }
     record = rp_allocate(index->alloc, sizeof *record + name.length_bytes);
@@ -97,7 +97,7 @@ struct store_record *store_index_add(struct store_index *index, struct rp_view n
 /* ---- Order ------------------------------------------------------------------------------------- */
 
 /* Returns the first position below `end` whose name is not less than `name`, or `end`. */
-static size_t search(const struct store_index *index, size_t end, struct rp_view name)
+static size_t lower_bound_by_name(const struct store_index *index, size_t end, struct rp_view name)
 {
     size_t low = 0;
     while (low < end) {
@@ -112,7 +112,7 @@ static size_t search(const struct store_index *index, size_t end, struct rp_view
 }
 
 /* Compares records by name for qsort. Names are unique, so there are no ties. */
-static int compare(const void *left, const void *right)
+static int compare_record_names(const void *left, const void *right)
 {
     const struct store_record *const *first = left;
     const struct store_record *const *second = right;
@@ -129,9 +129,9 @@ void store_index_sort(struct store_index *index)
     }
     struct store_record **news = sim_must(rp_allocate(index->alloc, new_count * size_bytes));
     memcpy((void *)news, (void *)(index->order + index->ordered_count), new_count * size_bytes);
-    qsort((void *)news, new_count, size_bytes, compare);
+    qsort((void *)news, new_count, size_bytes, compare_record_names);
     for (size_t end = index->ordered_count; new_count > 0; new_count -= 1) {
-        size_t place = search(index, end, news[new_count - 1]->name);
+        size_t place = lower_bound_by_name(index, end, news[new_count - 1]->name);
         memmove((void *)(index->order + place + new_count), (void *)(index->order + place),
                 (end - place) * size_bytes);
         index->order[place + new_count - 1] = news[new_count - 1];
@@ -144,7 +144,7 @@ void store_index_sort(struct store_index *index)
 size_t store_index_from(struct store_index *index, struct rp_view name)
 {
     store_index_sort(index);
-    return search(index, index->count, name);
+    return lower_bound_by_name(index, index->count, name);
 }
 
 size_t store_index_after(struct store_index *index, struct rp_view name)

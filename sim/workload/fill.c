@@ -19,7 +19,7 @@
 #define RETRY_NS          (100 * RP_NS_PER_MS)
 
 /* The content of a file. */
-struct body {
+struct file_body {
     sim_body_key key;
     uint64_t size_bytes;
     char sha256[RP_SHA256_HEX];
@@ -29,7 +29,7 @@ struct body {
 struct sim_fill {
     struct sim_world *world;
     struct sim_pod *origin;
-    struct body *bodies; /* freed when all files are registered */
+    struct file_body *bodies; /* freed when all files are registered */
     size_t body_count;
     uint64_t file_count, registered_count;
     uint64_t batch_count, answered_count; /* proposals in this batch, and their answers */
@@ -46,7 +46,7 @@ rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster)
 /* ---- Disks ------------------------------------------------------------------------------------- */
 
 /* Creates file contents as a flush does, but only as many as can be hashed quickly. */
-static void make_bodies(struct sim_fill *fill)
+static void generate_file_bodies(struct sim_fill *fill)
 {
     struct sim_world *world = fill->world;
     struct sim_rng rng;
@@ -59,7 +59,7 @@ static void make_bodies(struct sim_fill *fill)
     while (fill->body_count < fill->file_count &&
            (fill->body_count < 2 || hashed_bytes < HASHED_BYTES_MAX)) {
         uint64_t row = fill->body_count;
-        struct body *body = &fill->bodies[fill->body_count++];
+        struct file_body *body = &fill->bodies[fill->body_count++];
         body->key =
             sim_body_key_make(world->spec.seed, rp_view_text("flush"), (number << 32) + row, false);
         body->size_bytes = sim_rng_range(&rng, size_bytes);
@@ -69,10 +69,10 @@ static void make_bodies(struct sim_fill *fill)
 }
 
 /* Describes a file as if it had been flushed when the scenario begins. The record borrows `path_out`. */
-static struct rp_file_record record_of(const struct sim_fill *fill, uint64_t row,
-                                       char path_out[PATH_BYTES])
+static struct rp_file_record build_file_record(const struct sim_fill *fill, uint64_t row,
+                                               char path_out[PATH_BYTES])
 {
-    const struct body *body = &fill->bodies[row % fill->body_count];
+    const struct file_body *body = &fill->bodies[row % fill->body_count];
     size_t length_bytes = sim_workload_name(fill->origin, "db", "cpu", SIM_WALL_AT_ZERO_S,
                                             fill->first_number + row, path_out, PATH_BYTES);
     return (struct rp_file_record){
@@ -89,7 +89,8 @@ static struct rp_file_record record_of(const struct sim_fill *fill, uint64_t row
 }
 
 /* Stores the file on the pod's disk and notifies its node. Errors: RP_ERR_NO_SPACE. */
-static int put_file(struct sim_pod *pod, const struct rp_file_entry *entry, const struct body *body)
+static int store_file_on_pod(struct sim_pod *pod, const struct rp_file_entry *entry,
+                             const struct file_body *body)
 {
     int error = sim_store_put(pod->store, entry->path, body->key, body->size_bytes,
                               SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S);
@@ -101,11 +102,11 @@ static int put_file(struct sim_pod *pod, const struct rp_file_entry *entry, cons
 }
 
 /* Adds the file to the checker's ground truth, and returns an entry that all nodes share. */
-static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t row)
+static const struct rp_file_entry *create_shared_file_entry(struct sim_fill *fill, uint64_t row)
 {
     char path[PATH_BYTES];
-    const struct body *body = &fill->bodies[row % fill->body_count];
-    const struct rp_file_record record = record_of(fill, row, path);
+    const struct file_body *body = &fill->bodies[row % fill->body_count];
+    const struct rp_file_record record = build_file_record(fill, row, path);
     const struct sim_flushed flushed = {.path = record.path,
                                         .sha256 = record.sha256,
                                         .key = body->key,
@@ -118,19 +119,20 @@ static const struct rp_file_entry *make_entry(struct sim_fill *fill, uint64_t ro
 }
 
 /* Stores a batch of files node by node, so that the batch's files and the node stay in the CPU cache. */
-static int put_batch(struct sim_fill *fill, uint64_t first, uint64_t count)
+static int store_batch_on_all_nodes(struct sim_fill *fill, uint64_t first, uint64_t count)
 {
     struct sim_world *world = fill->world;
     const struct rp_file_entry *entries[BATCH_FILES];
     int error = 0;
     for (uint64_t row = 0; row < count; row += 1) {
-        entries[row] = make_entry(fill, first + row);
+        entries[row] = create_shared_file_entry(fill, first + row);
     }
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *pod = world->pods[index];
         bool is_member = pod->node != NULL && !sim_world_is_outside(world, pod);
         for (uint64_t row = 0; row < count && is_member && error == 0; row += 1) {
-            error = put_file(pod, entries[row], &fill->bodies[(first + row) % fill->body_count]);
+            error = store_file_on_pod(pod, entries[row],
+                                      &fill->bodies[(first + row) % fill->body_count]);
         }
     }
     for (uint64_t row = 0; row < count; row += 1) {
@@ -139,11 +141,12 @@ static int put_batch(struct sim_fill *fill, uint64_t first, uint64_t count)
     return error;
 }
 
-static int put_files(struct sim_fill *fill, char note_out[160])
+static int store_all_files_on_nodes(struct sim_fill *fill, char note_out[160])
 {
     for (uint64_t first = 0; first < fill->file_count; first += BATCH_FILES) {
         uint64_t left_count = fill->file_count - first;
-        int error = put_batch(fill, first, left_count < BATCH_FILES ? left_count : BATCH_FILES);
+        int error = store_batch_on_all_nodes(fill, first,
+                                             left_count < BATCH_FILES ? left_count : BATCH_FILES);
         if (error != 0) {
             (void)snprintf(note_out, 160, "cluster.files: %s",
                            error == RP_ERR_NO_SPACE ? "the disks are too small for them"
@@ -186,7 +189,7 @@ static void register_file(struct sim_fill *fill, uint64_t row)
     char path[PATH_BYTES];
     struct rp_buffer command;
     struct sim_pod *leader = sim_world_leader(fill->world);
-    const struct rp_file_record record = record_of(fill, row, path);
+    const struct rp_file_record record = build_file_record(fill, row, path);
     const struct sim_propose_wait wait = {on_registered, fill};
     rp_buffer_init(&command, &fill->world->alloc, COMMAND_BYTES_MAX);
     RP_ASSERT(rp_command_encode_register(&command, RP_CMD_REGISTER_FILE, &record) == 0);
@@ -229,8 +232,8 @@ int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char not
         return RP_ERR_INVALID;
     }
     run->flush_number += fill->file_count;
-    make_bodies(fill);
-    int error = put_files(fill, note_out);
+    generate_file_bodies(fill);
+    int error = store_all_files_on_nodes(fill, note_out);
     if (error == 0) {
         set_disks_instant(world, true);
         register_batch(fill, 0);

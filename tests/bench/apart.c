@@ -7,7 +7,8 @@
 
 #include "protocol/base/panic.h"
 
-static struct bench_cost run_here(const char *name, const char *const *sets, size_t set_count)
+static struct bench_cost measure_in_this_process(const char *name, const char *const *sets,
+                                                 size_t set_count)
 {
     struct script_outcome outcome;
     struct bench_times times;
@@ -23,7 +24,8 @@ static struct bench_cost run_here(const char *name, const char *const *sets, siz
     return cost;
 }
 
-struct bench_cost bench_run_apart(const char *name, const char *const *sets, size_t set_count)
+struct bench_cost bench_run_in_subprocess(const char *name, const char *const *sets,
+                                          size_t set_count)
 {
     struct bench_cost cost;
     int ends[2], status = 0;
@@ -32,7 +34,7 @@ struct bench_cost bench_run_apart(const char *name, const char *const *sets, siz
     pid_t child = fork();
     RP_ASSERT(child >= 0);
     if (child == 0) {
-        cost = run_here(name, sets, set_count);
+        cost = measure_in_this_process(name, sets, set_count);
         _exit(write(ends[1], &cost, sizeof cost) == sizeof cost ? EXIT_SUCCESS : EXIT_FAILURE);
     }
     close(ends[1]);

@@ -13,6 +13,7 @@ struct bench_cost {
 };
 
 /* Takes the same arguments as bench_run. */
-struct bench_cost bench_run_apart(const char *name, const char *const *sets, size_t set_count);
+struct bench_cost bench_run_in_subprocess(const char *name, const char *const *sets,
+                                          size_t set_count);
 
 #endif

@@ -11,7 +11,7 @@
 #define RATIO_MAX   1.3
 
 /* A shared host's speed varies within seconds, so short runs are repeated for SECONDS_MIN. */
-static double seconds_a_copy(unsigned file_count)
+static double cpu_seconds_per_file_copy(unsigned file_count)
 {
     char files[32], bytes[32];
     const char *sets[] = {files, bytes};
@@ -20,7 +20,7 @@ static double seconds_a_copy(unsigned file_count)
     (void)snprintf(files, sizeof files, "files=%u", file_count);
     (void)snprintf(bytes, sizeof bytes, "bytes=%u", FILE_BYTES);
     do {
-        struct bench_cost cost = bench_run_apart("rotation.lua", sets, 2);
+        struct bench_cost cost = bench_run_in_subprocess("rotation.lua", sets, 2);
         seconds += cost.seconds;
         replicated_bytes += cost.bytes_replicated;
     } while (BENCH_IS_JUDGED && seconds < SECONDS_MIN);
@@ -34,7 +34,7 @@ int main(void)
     double seconds[SIZE_COUNT][ROUND_COUNT], least_s = 1e9, most_s = 0;
     for (size_t round = 0; round < ROUND_COUNT; round += 1) {
         for (size_t size = 0; size < SIZE_COUNT; size += 1) {
-            seconds[size][round] = seconds_a_copy(file_counts[size]);
+            seconds[size][round] = cpu_seconds_per_file_copy(file_counts[size]);
         }
     }
     printf("a copy of %u bytes:", FILE_BYTES);

@@ -7,7 +7,7 @@
 #include "tests/lib/test.h"
 
 /* Host names, and the addresses that they resolve to in this test. */
-static const struct name {
+static const struct test_host {
     const char *host, *first, *second;
     enum conform_peer_result found;
 } NAMES[] = {
@@ -24,23 +24,23 @@ static const struct name {
 };
 #define NAME_COUNT ((int)(sizeof NAMES / sizeof NAMES[0]))
 
-static int take_address(const char *address, const char *port, struct addrinfo **list_out)
+static int parse_numeric_address(const char *address, const char *port, struct addrinfo **list_out)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
                                    .ai_flags = AI_NUMERICHOST | AI_NUMERICSERV};
     return getaddrinfo(address, port, &hints, list_out);
 }
 
-static int resolve(const char *host, const char *port, const struct addrinfo *hints,
-                   struct addrinfo **list_out)
+static int fake_getaddrinfo(const char *host, const char *port, const struct addrinfo *hints,
+                            struct addrinfo **list_out)
 {
     (void)hints;
     for (int i = 0; i < NAME_COUNT; i++) {
         if (strcmp(NAMES[i].host, host) == 0) {
-            int status = take_address(NAMES[i].first, port, list_out);
+            int status = parse_numeric_address(NAMES[i].first, port, list_out);
             return status != 0 || NAMES[i].second == NULL
                        ? status
-                       : take_address(NAMES[i].second, port, &(*list_out)->ai_next);
+                       : parse_numeric_address(NAMES[i].second, port, &(*list_out)->ai_next);
         }
     }
     return EAI_NONAME;
@@ -49,12 +49,13 @@ static int resolve(const char *host, const char *port, const struct addrinfo *hi
 /* A name is refused if any of its addresses is not a loopback address. */
 TEST(only_loopback_is_found, .end = NAME_COUNT)
 {
-    const struct name *name = &NAMES[_i];
+    const struct test_host *name = &NAMES[_i];
     struct conform_peer peer;
     char address[64], note[CONFORM_NOTE_BYTES] = "";
     (void)snprintf(address, sizeof address, "%s:9100", name->host);
-    ck_assert_msg(conform_peer_find(address, false, resolve, &peer, note) == name->found, "%s",
-                  name->host);
+    ck_assert_msg(conform_peer_resolve(address, false, fake_getaddrinfo, &peer, note) ==
+                      name->found,
+                  "%s", name->host);
     ck_assert_int_eq(peer.addresses != NULL, name->found == CONFORM_PEER_FOUND);
     ck_assert_int_eq(strstr(note, "--i-own-this-peer") != NULL,
                      name->found == CONFORM_PEER_FOREIGN);
@@ -68,7 +69,7 @@ TEST(what_is_no_address_is_told)
     for (size_t i = 0; i < sizeof WRONG / sizeof WRONG[0]; i++) {
         struct conform_peer peer;
         char note[CONFORM_NOTE_BYTES] = "";
-        ck_assert_msg(conform_peer_find(WRONG[i], true, resolve, &peer, note) ==
+        ck_assert_msg(conform_peer_resolve(WRONG[i], true, fake_getaddrinfo, &peer, note) ==
                           CONFORM_PEER_UNKNOWN,
                       "%s", WRONG[i]);
         ck_assert_ptr_null(peer.addresses);

@@ -8,7 +8,7 @@
 #define WHOLE_BYTES_MAX ((size_t)1 << 24)
 
 /* Writes the value as a string with every special character escaped. */
-static void write_value(struct rp_buffer *out, struct rp_view value)
+static void write_escaped_assignment(struct rp_buffer *out, struct rp_view value)
 {
     RP_ASSERT(rp_buffer_append_text(out, "k = \"") == 0);
     for (size_t i = 0; i < value.length_bytes; i++) {
@@ -23,39 +23,39 @@ static void write_value(struct rp_buffer *out, struct rp_view value)
     RP_ASSERT(rp_buffer_append_text(out, "\"") == 0);
 }
 
-static void check_value(struct fuzz_memory *memory, struct rp_view value)
+static void check_value_round_trip(struct fuzz_memory *memory, struct rp_view value)
 {
-    struct rp_toml toml;
+    struct rp_toml_parser toml;
     struct rp_toml_entry entry;
     struct rp_buffer text;
     char note[160];
     bool has_entry = false;
     rp_buffer_init(&text, &memory->alloc, WHOLE_BYTES_MAX);
-    write_value(&text, value);
+    write_escaped_assignment(&text, value);
     RP_ASSERT(rp_toml_init(&toml, &memory->alloc, rp_buffer_view(&text)) == 0);
-    RP_ASSERT(rp_toml_next(&toml, &entry, &has_entry, note) == 0 && has_entry);
+    RP_ASSERT(rp_toml_next_entry(&toml, &entry, &has_entry, note) == 0 && has_entry);
     RP_ASSERT(rp_view_equal(entry.value, value) && entry.line == 1);
-    RP_ASSERT(rp_toml_next(&toml, &entry, &has_entry, note) == 0 && !has_entry);
+    RP_ASSERT(rp_toml_next_entry(&toml, &entry, &has_entry, note) == 0 && !has_entry);
     rp_toml_clear(&toml);
     rp_buffer_clear(&text);
 }
 
 static void check_toml(struct fuzz_memory *memory, struct rp_view text)
 {
-    struct rp_toml toml;
+    struct rp_toml_parser toml;
     struct rp_toml_entry entry;
     char note[160];
     bool has_entry = true;
     uint32_t line = 1;
     RP_ASSERT(rp_toml_init(&toml, &memory->alloc, text) == 0);
     while (has_entry) {
-        int error = rp_toml_next(&toml, &entry, &has_entry, note);
+        int error = rp_toml_next_entry(&toml, &entry, &has_entry, note);
         RP_ASSERT(error == 0 ||
                   (error == RP_ERR_SYNTAX && !has_entry && strlen(note) < sizeof note));
         if (has_entry) {
             RP_ASSERT(entry.key.length_bytes <= text.length_bytes + 1 && entry.line >= line);
             line = entry.line;
-            check_value(memory, entry.value);
+            check_value_round_trip(memory, entry.value);
         }
     }
     rp_toml_clear(&toml);

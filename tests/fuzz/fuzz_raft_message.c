@@ -5,8 +5,9 @@
 
 #define MESSAGE_BYTES_MAX (1u << 20)
 
-static void write_message(const struct rp_raft_message *message, struct rp_raft_signer *signer,
-                          const struct rp_alloc *alloc, struct rp_buffer *bytes)
+static void encode_and_sign_message(const struct rp_raft_message *message,
+                                    struct rp_raft_signer *signer, const struct rp_alloc *alloc,
+                                    struct rp_buffer *bytes)
 {
     rp_buffer_init(bytes, alloc, MESSAGE_BYTES_MAX);
     RP_ASSERT(rp_raft_message_encode(message, bytes) == 0);
@@ -16,15 +17,15 @@ static void write_message(const struct rp_raft_message *message, struct rp_raft_
     RP_ASSERT(rp_raft_is_authentic(signer, rp_buffer_view(bytes)));
 }
 
-static void check_message(const struct rp_raft_message *message, struct rp_raft_signer *signer,
-                          const struct rp_alloc *alloc)
+static void check_message_round_trip(const struct rp_raft_message *message,
+                                     struct rp_raft_signer *signer, const struct rp_alloc *alloc)
 {
     struct rp_raft_message again;
     struct rp_buffer bytes;
     struct rp_buffer bytes_again;
-    write_message(message, signer, alloc, &bytes);
+    encode_and_sign_message(message, signer, alloc, &bytes);
     RP_ASSERT(rp_raft_message_decode(rp_buffer_view(&bytes), &again) == 0);
-    write_message(&again, signer, alloc, &bytes_again);
+    encode_and_sign_message(&again, signer, alloc, &bytes_again);
     RP_ASSERT(rp_view_equal(rp_buffer_view(&bytes), rp_buffer_view(&bytes_again)));
     rp_raft_message_clear(&again);
     rp_buffer_clear(&bytes);
@@ -41,7 +42,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     RP_ASSERT(rp_raft_signer_new(&memory.alloc, rp_view_text("s3cret"), &signer) == 0);
     RP_ASSERT(!rp_raft_is_authentic(signer, bytes));
     if (size < MESSAGE_BYTES_MAX / 2 && rp_raft_message_decode(bytes, &message) == 0) {
-        check_message(&message, signer, &memory.alloc);
+        check_message_round_trip(&message, signer, &memory.alloc);
         rp_raft_message_clear(&message);
     }
     rp_raft_signer_free(signer);

@@ -53,18 +53,18 @@ static inline struct rp_message take_whole(struct fuzz_input *input, enum rp_aut
     return message;
 }
 
-static inline void whole_view(struct rp_buffer *out, struct rp_view view)
+static inline void append_length_prefixed_view(struct rp_buffer *out, struct rp_view view)
 {
     char length[32];
     (void)snprintf(length, sizeof length, "%zu:", view.length_bytes);
     RP_ASSERT(rp_buffer_append_text(out, length) == 0 && rp_buffer_append(out, view) == 0);
 }
 
-static inline void whole_number(struct rp_buffer *out, int64_t number)
+static inline void append_length_prefixed_int(struct rp_buffer *out, int64_t number)
 {
     char text[32];
     (void)snprintf(text, sizeof text, "%" PRId64, number);
-    whole_view(out, rp_view_text(text));
+    append_length_prefixed_view(out, rp_view_text(text));
 }
 
 /* Fields that take_whole omits are empty: "0:". */
@@ -77,51 +77,52 @@ static inline void join_whole(struct rp_buffer *out, const struct rp_auth_tuple 
         [RP_MSG_LEAVE_NOTIFY] = "5:leave",       [RP_MSG_FORWARD_APPLY_ACK] = "11:forward-ack",
     };
     RP_ASSERT(rp_buffer_append_text(out, LABELS[message->type]) == 0);
-    whole_view(out, tuple->nonce);
+    append_length_prefixed_view(out, tuple->nonce);
     switch (message->type) {
     case RP_MSG_JOIN_REQUEST:
-        whole_view(out, tuple->node_id);
+        append_length_prefixed_view(out, tuple->node_id);
         RP_ASSERT(rp_buffer_append_text(out, "0:") == 0);
-        whole_view(out, message->as.join_request.role);
-        whole_view(out, tuple->cluster);
+        append_length_prefixed_view(out, message->as.join_request.role);
+        append_length_prefixed_view(out, tuple->cluster);
         RP_ASSERT(rp_buffer_append_text(out, "0:0:") == 0);
-        whole_view(out, message->as.join_request.coord_addr);
+        append_length_prefixed_view(out, message->as.join_request.coord_addr);
         RP_ASSERT(rp_buffer_append_text(out, "0:") == 0);
-        whole_number(out, message->as.join_request.core_count);
+        append_length_prefixed_int(out, message->as.join_request.core_count);
         break;
     case RP_MSG_HEARTBEAT:
-        whole_view(out, tuple->node_id);
-        whole_view(out, tuple->cluster);
-        whole_view(out, message->as.heartbeat.state);
-        whole_view(out, rp_view_text(message->as.heartbeat.is_leader ? "true" : "false"));
-        whole_number(out, message->as.heartbeat.timestamp.unix_s * 1000000000);
+        append_length_prefixed_view(out, tuple->node_id);
+        append_length_prefixed_view(out, tuple->cluster);
+        append_length_prefixed_view(out, message->as.heartbeat.state);
+        append_length_prefixed_view(
+            out, rp_view_text(message->as.heartbeat.is_leader ? "true" : "false"));
+        append_length_prefixed_int(out, message->as.heartbeat.timestamp.unix_s * 1000000000);
         break;
     case RP_MSG_LEAVE_NOTIFY:
-        whole_view(out, tuple->node_id);
-        whole_view(out, tuple->cluster);
-        whole_view(out, message->as.leave_notify.reason);
+        append_length_prefixed_view(out, tuple->node_id);
+        append_length_prefixed_view(out, tuple->cluster);
+        append_length_prefixed_view(out, message->as.leave_notify.reason);
         break;
     case RP_MSG_JOIN_RESPONSE:
         RP_ASSERT(rp_buffer_append_text(out, "5:false0:0:0:") == 0);
-        whole_view(out, message->as.join_response.error);
-        whole_number(out, (int64_t)message->as.join_response.node_count);
+        append_length_prefixed_view(out, message->as.join_response.error);
+        append_length_prefixed_int(out, (int64_t)message->as.join_response.node_count);
         if (message->as.join_response.node_count == 1) {
-            whole_view(out, message->as.join_response.nodes[0].id);
+            append_length_prefixed_view(out, message->as.join_response.nodes[0].id);
             RP_ASSERT(rp_buffer_append_text(out, "0:0:0:0:0:0:") == 0);
-            whole_number(out, message->as.join_response.nodes[0].core_count);
+            append_length_prefixed_int(out, message->as.join_response.nodes[0].core_count);
         }
         break;
     case RP_MSG_LEADER_INFO:
-        whole_view(out, message->as.leader_info.leader_id);
+        append_length_prefixed_view(out, message->as.leader_info.leader_id);
         RP_ASSERT(rp_buffer_append_text(out, "0:0:") == 0);
         break;
     default:
         RP_ASSERT(rp_buffer_append_text(out, "0:") == 0);
-        whole_view(out, message->as.forward_apply_ack.code);
+        append_length_prefixed_view(out, message->as.forward_apply_ack.code);
         RP_ASSERT(rp_buffer_append_text(out, "0:") == 0);
         break;
     }
-    whole_number(out, tuple->timestamp);
+    append_length_prefixed_int(out, tuple->timestamp);
 }
 
 #endif

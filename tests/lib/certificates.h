@@ -27,7 +27,7 @@ static inline void certificate_write(const struct certificate *certificate, cons
               fclose(file) == 0);
 }
 
-static inline void certificate_extend(X509 *x509, int kind, const char *value)
+static inline void certificate_add_extension(X509 *x509, int kind, const char *value)
 {
     X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL, kind, value);
     ck_assert(extension != NULL && X509_add_ext(x509, extension, -1) == 1);
@@ -53,10 +53,10 @@ static inline struct certificate certificate_make(const char *folder, const char
                                          0) == 1 &&
               X509_set_issuer_name(made.x509, X509_get_subject_name(signer->x509)) == 1 &&
               X509_set_pubkey(made.x509, made.key) == 1);
-    certificate_extend(made.x509, NID_basic_constraints,
-                       alternatives == NULL ? "critical,CA:TRUE" : "critical,CA:FALSE");
+    certificate_add_extension(made.x509, NID_basic_constraints,
+                              alternatives == NULL ? "critical,CA:TRUE" : "critical,CA:FALSE");
     if (alternatives != NULL) {
-        certificate_extend(made.x509, NID_subject_alt_name, alternatives);
+        certificate_add_extension(made.x509, NID_subject_alt_name, alternatives);
     }
     ck_assert_int_gt(X509_sign(made.x509, signer->key, EVP_sha256()), 0);
     certificate_write(&made, folder, name);

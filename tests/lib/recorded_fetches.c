@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 
-struct replay {
+struct vector_family {
     const char *family;
     /* Reads the fields of a case that are specific to this family. */
     void (*read)(const json_t *one_case, struct recorded_fetch *recorded, struct rp_arena *arena);
@@ -12,8 +12,8 @@ struct replay {
 
 /* ---- client_acks ----------------------------------------------------------------------------------- */
 
-static void read_answer(const json_t *one_case, struct recorded_fetch *recorded,
-                        struct rp_arena *arena)
+static void read_server_answer_case(const json_t *one_case, struct recorded_fetch *recorded,
+                                    struct rp_arena *arena)
 {
     struct rp_fetch_request *request = &recorded->request;
     const json_t *entry = vectors_get(one_case, "entry");
@@ -41,12 +41,13 @@ static bool verdict_matches(const struct fetched *fetched, const json_t *expect,
                          rp_view_text(vectors_text(expect, "written_sha256")));
 }
 
-static const struct replay ANSWERS = {"client_acks", read_answer, vectors_expect, verdict_matches};
+static const struct vector_family ANSWERS = {"client_acks", read_server_answer_case, vectors_expect,
+                                             verdict_matches};
 
 /* ---- client_requests ------------------------------------------------------------------------------- */
 
-static void read_request(const json_t *one_case, struct recorded_fetch *recorded,
-                         struct rp_arena *arena)
+static void read_client_request_case(const json_t *one_case, struct recorded_fetch *recorded,
+                                     struct rp_arena *arena)
 {
     static const char HASH[] = "0000000000000000000000000000000000000000000000000000000000000000";
     struct rp_fetch_request *request = &recorded->request;
@@ -57,7 +58,7 @@ static void read_request(const json_t *one_case, struct recorded_fetch *recorded
     request->is_prefix_hashed = request->byte_offset > 0;
 }
 
-static const json_t *expect_request(const json_t *one_case, const char *generation)
+static const json_t *expected_request_hex(const json_t *one_case, const char *generation)
 {
     return vectors_get(vectors_get(one_case, "expect_request_hex"), generation);
 }
@@ -69,8 +70,8 @@ static bool request_matches(const struct fetched *fetched, const json_t *expect,
                          vectors_hex(json_string_value(expect), arena));
 }
 
-static const struct replay REQUESTS = {"client_requests", read_request, expect_request,
-                                       request_matches};
+static const struct vector_family REQUESTS = {"client_requests", read_client_request_case,
+                                              expected_request_hex, request_matches};
 
 /* ---- Both ------------------------------------------------------------------------------------------ */
 
@@ -89,7 +90,7 @@ static void read_setup(const json_t *setup, const struct vectors_release *era,
     };
 }
 
-static bool fetch_matches(const struct replay *replay, const struct fetcher *fetcher,
+static bool fetch_matches(const struct vector_family *replay, const struct fetcher *fetcher,
                           const struct recorded_fetch *recorded, const json_t *one_case,
                           const json_t *expect)
 {
@@ -114,8 +115,9 @@ static bool fetch_matches(const struct replay *replay, const struct fetcher *fet
     return is_equal;
 }
 
-static size_t run(const struct replay *replay, const struct fetcher *fetcher, const size_t *pieces,
-                  size_t piece_count)
+static size_t replay_vector_family(const struct vector_family *replay,
+                                   const struct fetcher *fetcher, const size_t *pieces,
+                                   size_t piece_count)
 {
     struct test_alloc alloc;
     struct rp_arena arena;
@@ -150,11 +152,11 @@ static size_t run(const struct replay *replay, const struct fetcher *fetcher, co
 size_t recorded_answers_replay(const struct fetcher *fetcher, const size_t *pieces,
                                size_t piece_count)
 {
-    return run(&ANSWERS, fetcher, pieces, piece_count);
+    return replay_vector_family(&ANSWERS, fetcher, pieces, piece_count);
 }
 
 size_t recorded_requests_replay(const struct fetcher *fetcher, const size_t *pieces,
                                 size_t piece_count)
 {
-    return run(&REQUESTS, fetcher, pieces, piece_count);
+    return replay_vector_family(&REQUESTS, fetcher, pieces, piece_count);
 }

@@ -23,7 +23,7 @@ static inline void scratch_make(struct scratch *scratch)
     ck_assert_ptr_nonnull(mkdtemp(scratch->folder));
 }
 
-static inline void scratch_empty(int folder_fd)
+static inline void scratch_delete_contents(int folder_fd)
 {
     DIR *folder = fdopendir(folder_fd);
     ck_assert_ptr_nonnull(folder);
@@ -32,7 +32,8 @@ static inline void scratch_empty(int folder_fd)
             unlinkat(folder_fd, entry->d_name, 0) == 0) {
             continue;
         }
-        scratch_empty(openat(folder_fd, entry->d_name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW));
+        scratch_delete_contents(
+            openat(folder_fd, entry->d_name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW));
         ck_assert_int_eq(unlinkat(folder_fd, entry->d_name, AT_REMOVEDIR), 0);
     }
     ck_assert_int_eq(closedir(folder), 0);
@@ -40,7 +41,7 @@ static inline void scratch_empty(int folder_fd)
 
 static inline void scratch_remove(struct scratch *scratch)
 {
-    scratch_empty(open(scratch->folder, O_RDONLY | O_DIRECTORY));
+    scratch_delete_contents(open(scratch->folder, O_RDONLY | O_DIRECTORY));
     ck_assert_int_eq(rmdir(scratch->folder), 0);
 }
 

@@ -28,7 +28,7 @@ __attribute__((weak)) int test_prepare(int argument_count, char **arguments)
     return TEST_RUN;
 }
 
-static TCase *make_case(const struct test_options *test)
+static TCase *create_libcheck_case(const struct test_options *test)
 {
     const struct test_options defaults = test_defaults();
     const bool has_own_fixture = test->has_no_fixture || test->setup != NULL;
@@ -55,7 +55,7 @@ int main(int argument_count, char **arguments)
     for (const struct test_entry *entry = entries; entry != NULL; entry = entry->next) {
         const struct test_options test = entry->options();
         if (!test.is_left_out) {
-            suite_add_tcase(suite, make_case(&test));
+            suite_add_tcase(suite, create_libcheck_case(&test));
         }
     }
     SRunner *runner = srunner_create(suite);

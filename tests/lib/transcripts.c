@@ -128,7 +128,7 @@ static bool result_matches(struct transcripts *transcripts, const struct transcr
 
 /* ---- Intentional differences ----------------------------------------------------------------- */
 
-bool transcript_names(const json_t *one_case, const char *text)
+bool transcript_request_contains(const json_t *one_case, const char *text)
 {
     struct test_alloc alloc;
     struct rp_arena arena;
@@ -144,44 +144,44 @@ bool transcript_names(const json_t *one_case, const char *text)
     return is_found;
 }
 
-static bool names_any(const json_t *one_case, enum rp_release release, const char *const *texts,
-                      size_t count)
+static bool request_contains_any(const json_t *one_case, enum rp_release release,
+                                 const char *const *texts, size_t count)
 {
     for (size_t i = 0; release == RP_RELEASE_CURRENT && i < count; i++) {
-        if (transcript_names(one_case, texts[i])) {
+        if (transcript_request_contains(one_case, texts[i])) {
             return true;
         }
     }
     return false;
 }
 
-static bool is_inadmissible(const json_t *one_case, enum rp_release release)
+static bool requests_rejected_entry(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"\"top.parquet\"", "/nohash.parquet", "/neg.parquet",
                                         "/one.parquet/child"};
-    return names_any(one_case, release, texts, sizeof texts / sizeof texts[0]);
+    return request_contains_any(one_case, release, texts, sizeof texts / sizeof texts[0]);
 }
 
-static bool is_other_size(const json_t *one_case, enum rp_release release)
+static bool requests_wrong_size_file(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"/shortdisk.parquet", "/longdisk.parquet",
                                         "/isdir.parquet"};
-    return names_any(one_case, release, texts, sizeof texts / sizeof texts[0]);
+    return request_contains_any(one_case, release, texts, sizeof texts / sizeof texts[0]);
 }
 
-static bool is_empty_file(const json_t *one_case, enum rp_release release)
+static bool requests_empty_file(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"/empty.parquet"};
-    return names_any(one_case, release, texts, 1);
+    return request_contains_any(one_case, release, texts, 1);
 }
 
-static bool is_mapped_name(const json_t *one_case, enum rp_release release)
+static bool requests_rewritten_path(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"a..b/c.parquet"};
-    return names_any(one_case, release, texts, 1);
+    return request_contains_any(one_case, release, texts, 1);
 }
 
-static bool is_wrapping_time(const json_t *one_case, enum rp_release release)
+static bool has_overflowing_timestamp(const json_t *one_case, enum rp_release release)
 {
     return release == RP_RELEASE_CURRENT &&
            strstr(vectors_text(one_case, "note"), "extreme timestamp") != NULL;
@@ -191,22 +191,24 @@ static bool is_wrapping_time(const json_t *one_case, enum rp_release release)
 static bool has_nul_field(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"\\u0000"};
-    return names_any(one_case, release, texts, 1);
+    return request_contains_any(one_case, release, texts, 1);
 }
 
 static const struct vectors_rule RULES[] = {
-    {"wide-drift", "the wrapping timestamp is not fresh", is_wrapping_time},
+    {"wide-drift", "the wrapping timestamp is not fresh", has_overflowing_timestamp},
     {"nul-field", "a NUL in a signed field fails the MAC already", has_nul_field},
-    {"admission", "strict admission keeps the entry out of the manifest", is_inadmissible},
-    {"other-size", "an object of another size is not the version: not_found", is_other_size},
-    {"empty-file", "offset 0 of an empty file is served", is_empty_file},
-    {"exact-names", "names are looked up as they are", is_mapped_name},
+    {"admission", "strict admission keeps the entry out of the manifest", requests_rejected_entry},
+    {"other-size", "an object of another size is not the version: not_found",
+     requests_wrong_size_file},
+    {"empty-file", "offset 0 of an empty file is served", requests_empty_file},
+    {"exact-names", "names are looked up as they are", requests_rewritten_path},
 };
 
 /* ---- Replay -------------------------------------------------------------------------------------- */
 
-static bool call_matches(struct transcripts *transcripts, const struct transcript_server *server,
-                         const struct transcript_call *call, const json_t *expect)
+static bool replayed_call_matches(struct transcripts *transcripts,
+                                  const struct transcript_server *server,
+                                  const struct transcript_call *call, const json_t *expect)
 {
     struct transcript_answer answer = {.refusal = NULL};
     rp_buffer_init(&answer.received, &transcripts->alloc.alloc, SIZE_MAX / 2);
@@ -222,7 +224,8 @@ static bool call_matches(struct transcripts *transcripts, const struct transcrip
     return is_equal;
 }
 
-static struct rp_view secret_of(struct transcripts *transcripts, const json_t *one_case)
+static struct rp_view server_secret_for_case(struct transcripts *transcripts,
+                                             const json_t *one_case)
 {
     bool is_other = json_object_get(one_case, "server_secret") != NULL;
     return is_other ? vectors_member(one_case, "server_secret", &transcripts->arena)
@@ -238,7 +241,7 @@ static size_t replay_case(struct transcripts *transcripts, const struct transcri
     size_t wrong = 0;
     for (size_t p = 0; p < piece_count; p++) {
         call->piece = pieces[p];
-        bool is_equal = call_matches(transcripts, server, call, expect);
+        bool is_equal = replayed_call_matches(transcripts, server, call, expect);
         bool is_excused = server->differs != NULL && server->differs(call);
         if (!vectors_tally_add(tally, call->one_case, call->release, is_equal) && !is_excused) {
             wrong += 1;
@@ -264,7 +267,7 @@ size_t transcripts_replay(struct transcripts *transcripts, const struct transcri
                 .one_case = one_case,
                 .release = era->release,
                 .traits = rp_release_traits(era->release),
-                .secret = secret_of(transcripts, one_case),
+                .secret = server_secret_for_case(transcripts, one_case),
                 .request = vectors_parts(vectors_get(one_case, "request"), &transcripts->arena),
             };
             if (expect != NULL && (server->can_answer == NULL || server->can_answer(&call))) {

@@ -51,7 +51,7 @@ void transcripts_close(struct transcripts *transcripts);
 /* Returns whether the case disables a part of the server: "no_raft", "no_fsm" or "no_backend". */
 bool transcript_has_flag(const json_t *one_case, const char *flag);
 /* Returns whether the request contains this text. */
-bool transcript_names(const json_t *one_case, const char *text);
+bool transcript_request_contains(const json_t *one_case, const char *text);
 /* Replays every case and release with each piece size, and returns the number of comparisons.
  * Prints any difference from the recording and fails the test, unless `current` differs
  * intentionally. */

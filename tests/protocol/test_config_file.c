@@ -24,7 +24,7 @@ static void teardown(void)
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-static int apply(const char *text)
+static int apply_config_text(const char *text)
 {
     return rp_config_file_apply(&config, rp_view_text(text), note);
 }
@@ -34,32 +34,32 @@ static int apply(const char *text)
 /* Reads an arc.toml with all cluster settings, and many that replication does not need. */
 TEST(file_of_a_database_is_read)
 {
-    ck_assert_int_eq(apply("[server]\n"
-                           "port = 8000\n"
-                           "shutdown_timeout = 40\n"
-                           "[storage]\n"
-                           "backend = \"local\"\n"
-                           "local_path = \"/var/lib/arc\"\n"
-                           "[ingest]\n"
-                           "sort_keys = []\n"
-                           "[cluster]\n"
-                           "enabled = true\n"
-                           "node_id = \"writer-1\"\n"
-                           "Role = \"writer\"\n"
-                           "seeds = [\"a:9100\", \"b:9100\"]\n"
-                           "shared_secret = 'hidden'\n"
-                           "failover_enabled = true\n"
-                           "route_timeout = 5000\n"
-                           "replication_enabled = true\n"
-                           "replication_fetch_timeout_ms = 5_000\n"
-                           "replication_catchup_queue_high_water = 0.5\n"
-                           "health_check_interval = \"2s\"\n"
-                           "[cluster.rbac]\n"
-                           "max_cascade_descendants = 7\n"
-                           "[reconciliation]\n"
-                           "enabled = true\n"
-                           "grace_window_seconds = 3600\n"
-                           "schedule = \"5 * * * *\"\n"),
+    ck_assert_int_eq(apply_config_text("[server]\n"
+                                       "port = 8000\n"
+                                       "shutdown_timeout = 40\n"
+                                       "[storage]\n"
+                                       "backend = \"local\"\n"
+                                       "local_path = \"/var/lib/arc\"\n"
+                                       "[ingest]\n"
+                                       "sort_keys = []\n"
+                                       "[cluster]\n"
+                                       "enabled = true\n"
+                                       "node_id = \"writer-1\"\n"
+                                       "Role = \"writer\"\n"
+                                       "seeds = [\"a:9100\", \"b:9100\"]\n"
+                                       "shared_secret = 'hidden'\n"
+                                       "failover_enabled = true\n"
+                                       "route_timeout = 5000\n"
+                                       "replication_enabled = true\n"
+                                       "replication_fetch_timeout_ms = 5_000\n"
+                                       "replication_catchup_queue_high_water = 0.5\n"
+                                       "health_check_interval = \"2s\"\n"
+                                       "[cluster.rbac]\n"
+                                       "max_cascade_descendants = 7\n"
+                                       "[reconciliation]\n"
+                                       "enabled = true\n"
+                                       "grace_window_seconds = 3600\n"
+                                       "schedule = \"5 * * * *\"\n"),
                      0);
     ck_assert(config.is_enabled && config.is_replication_enabled &&
               config.is_reconciliation_enabled);
@@ -78,14 +78,15 @@ TEST(file_of_a_database_is_read)
 
 TEST(foreign_sections_may_hold_any_toml)
 {
-    ck_assert_int_eq(apply("cluster = { role = 'reader', replication_pull_workers = 3 }\n"
-                           "reconciliation.\"schedule\" = 'CRON_TZ=Asia/Tokyo 5 1 * * ?'\n"
-                           "[[retention]]\n"
-                           "since = 2026-01-05T10:00:00Z\n"
-                           "tags = [{ name = 'a', values = [[1], []] }]\n"
-                           "[[retention]]\n"
-                           "role = 'not ours'\n"),
-                     0);
+    ck_assert_int_eq(
+        apply_config_text("cluster = { role = 'reader', replication_pull_workers = 3 }\n"
+                          "reconciliation.\"schedule\" = 'CRON_TZ=Asia/Tokyo 5 1 * * ?'\n"
+                          "[[retention]]\n"
+                          "since = 2026-01-05T10:00:00Z\n"
+                          "tags = [{ name = 'a', values = [[1], []] }]\n"
+                          "[[retention]]\n"
+                          "role = 'not ours'\n"),
+        0);
     ck_assert_str_eq(config.role, "reader");
     ck_assert_uint_eq(config.replication_pull_workers, 3);
     ck_assert_str_eq(config.reconciliation_schedule, "CRON_TZ=Asia/Tokyo 5 1 * * ?");
@@ -117,7 +118,7 @@ TEST(slips_are_told_by_line, .end = 12)
         {"[cluster]\nshared_secret = 'hidden", "2: a string has no closing quote"},
         {"[cluster]\nseeds = [['a']]", "2: seeds: cannot be a list of lists or tables"},
     };
-    ck_assert_int_ne(apply(rows[_i].text), 0);
+    ck_assert_int_ne(apply_config_text(rows[_i].text), 0);
     ck_assert_str_eq(note, rows[_i].note);
 }
 
@@ -127,7 +128,7 @@ TEST(failed_allocation_is_an_error)
     int error = RP_ERR_NOMEM;
     for (uint64_t call = 1; error != 0; call += 1) {
         memory.fail_at = memory.call_count + call;
-        error = apply("[cluster]\nrole = \"writer\"\nnode_id = \"a\"");
+        error = apply_config_text("[cluster]\nrole = \"writer\"\nnode_id = \"a\"");
         ck_assert(error == 0 || error == RP_ERR_NOMEM);
         ck_assert_uint_lt(call, 10);
     }
@@ -138,36 +139,36 @@ TEST(failed_allocation_is_an_error)
 
 static const char *variable, *variable_value;
 
-static char *look_up(const char *name)
+static char *fake_getenv(const char *name)
 {
     static char value[32];
     (void)snprintf(value, sizeof value, "%s", variable_value);
     return strcmp(name, variable) == 0 ? value : NULL;
 }
 
-static int apply_variable(const char *name, const char *value)
+static int apply_environment_variable(const char *name, const char *value)
 {
     variable = name;
     variable_value = value;
-    return rp_config_environment_apply(&config, look_up, note);
+    return rp_config_environment_apply(&config, fake_getenv, note);
 }
 
 TEST(variables_have_the_names_of_the_database)
 {
-    ck_assert_int_eq(apply("[cluster]\nshared_secret = 'of the file'"), 0);
-    ck_assert_int_eq(apply_variable("ARC_CLUSTER_SHARED_SECRET", ""), 0);
+    ck_assert_int_eq(apply_config_text("[cluster]\nshared_secret = 'of the file'"), 0);
+    ck_assert_int_eq(apply_environment_variable("ARC_CLUSTER_SHARED_SECRET", ""), 0);
     ck_assert_str_eq(config.shared_secret, "of the file");
-    ck_assert_int_eq(apply_variable("ARC_CLUSTER_SHARED_SECRET", "above it"), 0);
+    ck_assert_int_eq(apply_environment_variable("ARC_CLUSTER_SHARED_SECRET", "above it"), 0);
     ck_assert_str_eq(config.shared_secret, "above it");
-    ck_assert_int_eq(apply_variable("ARC_CLUSTER_SEEDS", "a:1, b:2"), 0);
+    ck_assert_int_eq(apply_environment_variable("ARC_CLUSTER_SEEDS", "a:1, b:2"), 0);
     ck_assert_str_eq(config.seeds, "a:1, b:2");
-    ck_assert_int_eq(apply_variable("ARC_RECONCILIATION_GRACE_WINDOW_SECONDS", "5"), 0);
+    ck_assert_int_eq(apply_environment_variable("ARC_RECONCILIATION_GRACE_WINDOW_SECONDS", "5"), 0);
     ck_assert_uint_eq(config.reconciliation_grace_ns, 5 * RP_NS_PER_S);
-    ck_assert_int_eq(apply_variable("ARC_SERVER_SHUTDOWN_TIMEOUT", "7"), 0);
+    ck_assert_int_eq(apply_environment_variable("ARC_SERVER_SHUTDOWN_TIMEOUT", "7"), 0);
     ck_assert_uint_eq(config.shutdown_timeout_ns, 7 * RP_NS_PER_S);
-    ck_assert_int_eq(apply_variable("ARC_STORAGE_LOCAL_PATH", "/data"), 0);
+    ck_assert_int_eq(apply_environment_variable("ARC_STORAGE_LOCAL_PATH", "/data"), 0);
     ck_assert_str_eq(config.storage_local_path, "/data");
-    ck_assert_int_ne(apply_variable("ARC_CLUSTER_ENABLED", "maybe"), 0);
+    ck_assert_int_ne(apply_environment_variable("ARC_CLUSTER_ENABLED", "maybe"), 0);
     ck_assert_str_eq(note, "ARC_CLUSTER_ENABLED: enabled: 'maybe' is not true or false");
 }
 
@@ -176,7 +177,7 @@ TEST(variables_have_the_names_of_the_database)
 #define SHOWN_BYTES 512
 
 /* Writes "key=value", and "|warning" if there is one. */
-static void show_setting(void *context, const struct rp_arc_setting *setting)
+static void format_and_check_setting(void *context, const struct rp_arc_setting *setting)
 {
     (void)snprintf(context, SHOWN_BYTES, "%s=%.*s%s%s", setting->key == NULL ? "" : setting->key,
                    (int)setting->value.length_bytes,
@@ -239,9 +240,9 @@ static const struct {
 TEST(file_is_read_as_arc_reads_it, .end = ROWS(arc_rows))
 {
     char shown[SHOWN_BYTES] = "";
-    ck_assert_int_eq(
-        rp_arc_read_file(rp_view_text(arc_rows[_i].text), &memory.alloc, show_setting, shown, note),
-        0);
+    ck_assert_int_eq(rp_arc_read_config_file(rp_view_text(arc_rows[_i].text), &memory.alloc,
+                                             format_and_check_setting, shown, note),
+                     0);
     ck_assert_str_eq(shown, arc_rows[_i].shown);
 }
 
@@ -249,13 +250,14 @@ TEST(variables_are_read_as_arc_reads_them)
 {
     struct rp_arc_setting setting;
     char shown[SHOWN_BYTES];
-    ck_assert(!rp_arc_read_variable("ARC_CLUSTER_ENABLED", rp_view_text(""), &setting));
-    ck_assert(!rp_arc_read_variable("ARC_LOG_LEVEL", rp_view_text("info"), &setting));
-    ck_assert(rp_arc_read_variable("ARC_CLUSTER_SHARED_STORAGE_MODE", rp_view_text("1"), &setting));
-    show_setting(shown, &setting);
+    ck_assert(!rp_arc_read_env_variable("ARC_CLUSTER_ENABLED", rp_view_text(""), &setting));
+    ck_assert(!rp_arc_read_env_variable("ARC_LOG_LEVEL", rp_view_text("info"), &setting));
+    ck_assert(
+        rp_arc_read_env_variable("ARC_CLUSTER_SHARED_STORAGE_MODE", rp_view_text("1"), &setting));
+    format_and_check_setting(shown, &setting);
     ck_assert_str_eq(shown, "shared_storage_mode=true");
-    ck_assert(rp_arc_read_variable("ARC_CLUSTER_ENABLED", rp_view_text("on"), &setting));
-    show_setting(shown, &setting);
+    ck_assert(rp_arc_read_env_variable("ARC_CLUSTER_ENABLED", rp_view_text("on"), &setting));
+    format_and_check_setting(shown, &setting);
     ck_assert_str_eq(shown, "enabled=false|enabled: Arc reads \"on\" as false");
 }
 

@@ -13,13 +13,13 @@
 static char note[REPORT_NOTE_BYTES];
 
 /* The runs of one scenario. Lags are log-normal, like those of real runs. */
-struct side {
+struct comparison_side {
     struct many_run runs[RUNS_MAX];
-    struct many_group group;
-    struct many_set set;
+    struct many_run_group group;
+    struct many_result_set set;
 };
 
-static double draw(uint64_t *state)
+static double draw_uniform(uint64_t *state)
 {
     *state = *state * 6364136223846793005u + 1442695040888963407u;
     return ((double)(*state >> 11) + 0.5) / 9007199254740992.0;
@@ -28,8 +28,8 @@ static double draw(uint64_t *state)
 /* Draws from a normal distribution. */
 static double draw_normal(uint64_t *state)
 {
-    double radius = sqrt(-2 * log(draw(state)));
-    return radius * cos(2 * 3.14159265358979 * draw(state));
+    double radius = sqrt(-2 * log(draw_uniform(state)));
+    return radius * cos(2 * 3.14159265358979 * draw_uniform(state));
 }
 
 static void set_lags(struct many_run *run, double lag_s)
@@ -39,7 +39,8 @@ static void set_lags(struct many_run *run, double lag_s)
     }
 }
 
-static void make(struct side *side, size_t count, uint64_t first_seed, uint64_t draws)
+static void generate_runs(struct comparison_side *side, size_t count, uint64_t first_seed,
+                          uint64_t draws)
 {
     static char path[] = "a.lua", name[] = "a", params[] = "";
     memset(side, 0, sizeof *side);
@@ -47,14 +48,15 @@ static void make(struct side *side, size_t count, uint64_t first_seed, uint64_t 
         side->runs[i].seed = first_seed + i;
         set_lags(&side->runs[i], exp(draw_normal(&draws)));
     }
-    side->group =
-        (struct many_group){.path = path, .scenario = name, .params = params, .run_count = count};
-    side->set = (struct many_set){
+    side->group = (struct many_run_group){
+        .path = path, .scenario = name, .params = params, .run_count = count};
+    side->set = (struct many_result_set){
         .runs = side->runs, .run_count = count, .groups = &side->group, .group_count = 1};
 }
 
 /* Multiplies the lags of each run by its own random factor. */
-static void change(struct side *side, double median, double spread, uint64_t *state)
+static void scale_lags_randomly(struct comparison_side *side, double median, double spread,
+                                uint64_t *state)
 {
     for (size_t i = 0; i < side->set.run_count; i++) {
         double factor = median * exp(spread * draw_normal(state));
@@ -64,15 +66,16 @@ static void change(struct side *side, double median, double spread, uint64_t *st
     }
 }
 
-static struct many_change compare(const struct side *old, const struct side *new, const char *gate,
-                                  bool is_unpaired)
+static struct many_metric_change compare_with_gate(const struct comparison_side *old,
+                                                   const struct comparison_side *new,
+                                                   const char *gate, bool is_unpaired)
 {
-    struct many_gate gates[1];
+    struct many_regression_gate gates[1];
     struct many_comparison comparison;
-    ck_assert_msg(many_gate_read(gate, gates, note), "%s", note);
+    ck_assert_msg(many_gate_parse(gate, gates, note), "%s", note);
     int status = many_compare(&old->set, &new->set, gates, 1, is_unpaired, &comparison, note);
     ck_assert_msg(status == REPORT_OK, "%s", note);
-    struct many_change first = comparison.changes[0];
+    struct many_metric_change first = comparison.changes[0];
     many_comparison_clear(&comparison);
     return first;
 }
@@ -95,14 +98,15 @@ static const struct {
  * is far larger. */
 TEST(only_a_real_change_is_one, .end = ROWS(repetitions))
 {
-    struct side old, new;
+    struct comparison_side old, new;
     uint64_t state = 1;
     int found = 0;
     for (uint64_t round = 0; round < 100; round++) {
-        make(&old, 40, 1, round);
-        make(&new, 40, 1, round);
-        change(&new, repetitions[_i].median, repetitions[_i].spread, &state);
-        found += compare(&old, &new, "lag.p99=5%", false).verdict == repetitions[_i].verdict;
+        generate_runs(&old, 40, 1, round);
+        generate_runs(&new, 40, 1, round);
+        scale_lags_randomly(&new, repetitions[_i].median, repetitions[_i].spread, &state);
+        found +=
+            compare_with_gate(&old, &new, "lag.p99=5%", false).verdict == repetitions[_i].verdict;
     }
     ck_assert_msg(found >= repetitions[_i].at_least && found <= repetitions[_i].at_most,
                   "%s: %d of 100", repetitions[_i].name, found);
@@ -112,19 +116,19 @@ TEST(only_a_real_change_is_one, .end = ROWS(repetitions))
  * change. */
 TEST(other_seeds_of_one_program_are_not_slower)
 {
-    struct side old, new;
+    struct comparison_side old, new;
     int slower = 0, faster = 0;
     for (uint64_t round = 0; round < 200; round++) {
-        make(&old, 20, 1, 2 * round);
-        make(&new, 20, 21, 2 * round + 1);
-        enum many_verdict verdict = compare(&old, &new, "lag.p99=5%", true).verdict;
+        generate_runs(&old, 20, 1, 2 * round);
+        generate_runs(&new, 20, 21, 2 * round + 1);
+        enum many_verdict verdict = compare_with_gate(&old, &new, "lag.p99=5%", true).verdict;
         slower += verdict == MANY_SLOWER;
         faster += verdict == MANY_FASTER;
     }
     ck_assert_msg(slower <= 10 && faster <= 10, "%d slower, %d faster", slower, faster);
-    make(&new, 20, 21, 1);
-    change(&new, 100, 0.1, &(uint64_t){1});
-    ck_assert_int_eq(compare(&old, &new, "lag.p99=5%", true).verdict, MANY_SLOWER);
+    generate_runs(&new, 20, 21, 1);
+    scale_lags_randomly(&new, 100, 0.1, &(uint64_t){1});
+    ck_assert_int_eq(compare_with_gate(&old, &new, "lag.p99=5%", true).verdict, MANY_SLOWER);
 }
 
 static const struct {
@@ -145,15 +149,15 @@ static const struct {
 
 TEST(a_limit_decides, .end = ROWS(cases))
 {
-    struct side old, new;
-    make(&old, cases[_i].count, 1, 7);
-    make(&new, cases[_i].count, 1, 7);
+    struct comparison_side old, new;
+    generate_runs(&old, cases[_i].count, 1, 7);
+    generate_runs(&new, cases[_i].count, 1, 7);
     for (size_t i = 0; i < cases[_i].count; i++) {
         for (int k = 0; k < MANY_QUANTILES; k++) {
             new.runs[i].values[k] = new.runs[i].values[k] * cases[_i].factor + cases[_i].added;
         }
     }
-    struct many_change found = compare(&old, &new, cases[_i].gate, false);
+    struct many_metric_change found = compare_with_gate(&old, &new, cases[_i].gate, false);
     ck_assert_msg(found.verdict == cases[_i].verdict, "%s: %s", cases[_i].name,
                   many_verdict_name(found.verdict, found.gate.measure));
     ck_assert(found.fails_gate == (found.verdict == MANY_SLOWER));
@@ -163,16 +167,16 @@ TEST(a_limit_decides, .end = ROWS(cases))
 /* "Cannot tell" suggests a number of seeds, and that many seeds are enough for a verdict. */
 TEST(as_many_seeds_as_it_says_will_do)
 {
-    struct side old, new;
+    struct comparison_side old, new;
     uint64_t state = 3;
     int told = 0, asked = 0;
     for (uint64_t round = 0; round < 50; round++) {
         size_t count = 12;
         for (int attempt = 0; attempt < 2; attempt++) {
-            make(&old, count, 1, round);
-            make(&new, count, 1, round);
-            change(&new, 1.15, 0.2, &state);
-            struct many_change found = compare(&old, &new, "lag.p99=5%", false);
+            generate_runs(&old, count, 1, round);
+            generate_runs(&new, count, 1, round);
+            scale_lags_randomly(&new, 1.15, 0.2, &state);
+            struct many_metric_change found = compare_with_gate(&old, &new, "lag.p99=5%", false);
             asked += attempt == 1;
             told += attempt == 1 && found.verdict != MANY_CANNOT_TELL;
             if (found.verdict != MANY_CANNOT_TELL || found.seeds_needed == 0 ||
@@ -188,13 +192,13 @@ TEST(as_many_seeds_as_it_says_will_do)
 /* One additional missing copy fails every gate, even if other metrics improved. */
 TEST(a_missing_copy_closes_every_gate)
 {
-    struct side old, new;
-    struct many_gate gate;
+    struct comparison_side old, new;
+    struct many_regression_gate gate;
     struct many_comparison comparison;
-    make(&old, 8, 1, 7);
-    make(&new, 8, 1, 7);
+    generate_runs(&old, 8, 1, 7);
+    generate_runs(&new, 8, 1, 7);
     new.runs[5].values[SIM_MEASURE_MISSING] = 1;
-    ck_assert(many_gate_read("lag.p50=50%", &gate, note));
+    ck_assert(many_gate_parse("lag.p50=50%", &gate, note));
     ck_assert_int_eq(many_compare(&old.set, &new.set, &gate, 1, false, &comparison, note),
                      REPORT_OK);
     ck_assert_uint_eq(comparison.failed_gates, 1);
@@ -205,16 +209,16 @@ TEST(a_missing_copy_closes_every_gate)
     ck_assert_uint_eq(comparison.failed_gates, 0);
     ck_assert_uint_eq(comparison.verdicts[MANY_SLOWER], 1);
     many_comparison_clear(&comparison);
-    ck_assert(compare(&old, &new, "missing=0", false).fails_gate);
-    ck_assert(!compare(&old, &new, "missing=1", false).fails_gate);
+    ck_assert(compare_with_gate(&old, &new, "missing=0", false).fails_gate);
+    ck_assert(!compare_with_gate(&old, &new, "missing=1", false).fails_gate);
 }
 
 TEST(strangers_are_not_compared)
 {
-    struct side old, new;
+    struct comparison_side old, new;
     struct many_comparison comparison;
-    make(&old, 8, 1, 7);
-    make(&new, 8, 9, 7);
+    generate_runs(&old, 8, 1, 7);
+    generate_runs(&new, 8, 9, 7);
     ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note),
                      REPORT_ERR_READ);
     ck_assert_ptr_nonnull(strstr(note, "--unpaired"));
@@ -225,11 +229,11 @@ TEST(strangers_are_not_compared)
                      REPORT_ERR_READ);
     ck_assert_ptr_nonnull(strstr(note, "no scenario in common: b here, and a behind --against"));
     many_comparison_clear(&comparison);
-    make(&new, 8, 1, 7);
+    generate_runs(&new, 8, 1, 7);
     for (size_t i = 0; i < 8; i++) {
         new.runs[i].values[SIM_MEASURE_BEHIND] = NAN;
     }
-    const struct many_gate behind = {.measure = SIM_MEASURE_BEHIND, .factor = 1.05};
+    const struct many_regression_gate behind = {.measure = SIM_MEASURE_BEHIND, .factor = 1.05};
     ck_assert_int_eq(many_compare(&old.set, &new.set, &behind, 1, false, &comparison, note),
                      REPORT_OK); /* missing copies can be compared */
     ck_assert_int_eq(comparison.changes[0].verdict, MANY_CANNOT_TELL);
@@ -271,8 +275,8 @@ static const struct {
      NULL},
 };
 
-static void set(struct side *side, struct many_setting settings[2], const char *name,
-                const char *value, enum many_setting_kind kind)
+static void set_side_setting(struct comparison_side *side, struct many_setting settings[2],
+                             const char *name, const char *value, enum many_setting_kind kind)
 {
     settings[1] = (struct many_setting){name, value, kind};
     side->group.settings = settings;
@@ -282,16 +286,17 @@ static void set(struct side *side, struct many_setting settings[2], const char *
 /* Differing settings are named in the comparison, and never prevent it. */
 TEST(other_settings_are_compared_and_named, .end = ROWS(differences))
 {
-    struct side old, new;
+    struct comparison_side old, new;
     struct many_comparison comparison;
     char release[] = "release", current[] = "current", text[256];
     struct many_setting before[2] = {{release, current, MANY_ORIGIN}};
     struct many_setting now[2] = {{release, current, MANY_ORIGIN}};
-    make(&old, 8, 1, 7);
-    make(&new, 8, 1, 7);
-    set(&old, before, differences[_i].before.name, differences[_i].before.value,
-        differences[_i].before.kind);
-    set(&new, now, differences[_i].now.name, differences[_i].now.value, differences[_i].now.kind);
+    generate_runs(&old, 8, 1, 7);
+    generate_runs(&new, 8, 1, 7);
+    set_side_setting(&old, before, differences[_i].before.name, differences[_i].before.value,
+                     differences[_i].before.kind);
+    set_side_setting(&new, now, differences[_i].now.name, differences[_i].now.value,
+                     differences[_i].now.kind);
     ck_assert_int_eq(many_compare(&old.set, &new.set, NULL, 0, false, &comparison, note),
                      REPORT_OK);
     ck_assert_msg(comparison.difference_count == (differences[_i].text != NULL), "%s: %zu",
@@ -315,30 +320,30 @@ static const struct {
 /* A microsecond added to several seconds is not reported as a change, although 200 ms would be. */
 TEST(next_to_no_difference_is_none)
 {
-    struct side old, new;
-    make(&old, 8, 1, 7);
-    make(&new, 8, 1, 7);
+    struct comparison_side old, new;
+    generate_runs(&old, 8, 1, 7);
+    generate_runs(&new, 8, 1, 7);
     for (size_t i = 0; i < 8; i++) {
         set_lags(&old.runs[i], 8);
         set_lags(&new.runs[i], 8.000001);
     }
-    ck_assert_double_eq(compare(&old, &new, "lag.p50=200ms", false).change.high, 0);
-    ck_assert_double_gt(compare(&old, &new, "lag.p50=0ms", false).change.high, 0);
-    ck_assert(compare(&old, &new, "lag.p50=0ms", false).fails_gate);
+    ck_assert_double_eq(compare_with_gate(&old, &new, "lag.p50=200ms", false).change.high, 0);
+    ck_assert_double_gt(compare_with_gate(&old, &new, "lag.p50=0ms", false).change.high, 0);
+    ck_assert(compare_with_gate(&old, &new, "lag.p50=0ms", false).fails_gate);
 }
 
 /* Tiny baselines get no ratio: 0.05 ms to 0.5 ms is not "+900 %", and 0 to 2 s is not "2,000,000
  * times". */
 TEST(next_to_nothing_has_no_percentage, .end = ROWS(tiny))
 {
-    struct side old, new;
-    make(&old, 8, 1, 7);
-    make(&new, 8, 1, 7);
+    struct comparison_side old, new;
+    generate_runs(&old, 8, 1, 7);
+    generate_runs(&new, 8, 1, 7);
     for (size_t i = 0; i < 8; i++) {
         set_lags(&old.runs[i], tiny[_i].before_s);
         set_lags(&new.runs[i], tiny[_i].now_s);
     }
-    struct many_change found = compare(&old, &new, "lag.p50=5%", false);
+    struct many_metric_change found = compare_with_gate(&old, &new, "lag.p50=5%", false);
     ck_assert_msg(found.verdict == tiny[_i].verdict, "%s", tiny[_i].name);
     ck_assert_double_eq(found.gate.factor, 0);
     ck_assert_double_eq_tol(found.change.value, tiny[_i].change, 1e-12);
@@ -357,17 +362,17 @@ TEST(no_run_may_be_above_a_limit, .end = 5)
                 {"missing=0", true},
                 {"missing=1", false},
                 {"stale.max=1h", true}};
-    struct side side;
-    struct many_gate limit;
+    struct comparison_side side;
+    struct many_regression_gate limit;
     struct many_limits limits;
-    make(&side, 4, 1, 7);
+    generate_runs(&side, 4, 1, 7);
     for (size_t i = 0; i < 4; i++) {
         set_lags(&side.runs[i], 0.5);
     }
     side.runs[2].values[SIM_MEASURE_LAG_MAX] = 2.5;
     side.runs[2].values[SIM_MEASURE_MISSING] = 1;
     side.runs[2].values[SIM_MEASURE_STALE_MAX] = INFINITY;
-    ck_assert(many_limit_read(rows[_i].text, &limit, note));
+    ck_assert(many_limit_parse(rows[_i].text, &limit, note));
     ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), REPORT_OK);
     ck_assert_msg(limits.exceeded == rows[_i].is_exceeded, "%s", rows[_i].text);
     ck_assert_uint_eq(limits.list[0].worst->seed, 3);
@@ -376,7 +381,7 @@ TEST(no_run_may_be_above_a_limit, .end = 5)
     side.runs[0].copies = 1;
     ck_assert_int_eq(many_limits_check(&side.set, &limit, 1, &limits, note), REPORT_ERR_READ);
     many_limits_clear(&limits);
-    ck_assert(!many_limit_read("lag.max=5%", &limit, note));
+    ck_assert(!many_limit_parse("lag.max=5%", &limit, note));
     ck_assert_str_eq(note, "--at-most lag.max=5%: the limit is not a duration such as 200ms");
 }
 
@@ -396,8 +401,8 @@ static const struct {
 
 TEST(a_wrong_gate_is_told, .end = ROWS(gates))
 {
-    struct many_gate gate;
-    bool is_good = many_gate_read(gates[_i].text, &gate, note);
+    struct many_regression_gate gate;
+    bool is_good = many_gate_parse(gates[_i].text, &gate, note);
     ck_assert_msg(is_good == (gates[_i].word == NULL), "%s", gates[_i].text);
     ck_assert_msg(is_good || strstr(note, gates[_i].word) != NULL, "%s", note);
 }
@@ -410,13 +415,13 @@ TEST(probabilities_are_those_of_all_flips)
 {
     double up[] = {1, 2, 3, 4, 5, 6}, mixed[] = {-1, 2, 3, 4, 5, 6, 7, 8};
     double ties[] = {1, 1, 1, 1, 1, 1, 0, 0};
-    ck_assert_double_eq_tol(many_wilcoxon(up, 6), 2.0 / 64, 1e-12);
-    ck_assert_double_eq_tol(many_wilcoxon(mixed, 8), 4.0 / 256, 1e-12);
-    ck_assert_double_eq_tol(many_wilcoxon(ties, 8), 2.0 / 64, 1e-12);
-    ck_assert_double_eq(many_wilcoxon(ties + 6, 2), 1);
+    ck_assert_double_eq_tol(many_wilcoxon_p_value(up, 6), 2.0 / 64, 1e-12);
+    ck_assert_double_eq_tol(many_wilcoxon_p_value(mixed, 8), 4.0 / 256, 1e-12);
+    ck_assert_double_eq_tol(many_wilcoxon_p_value(ties, 8), 2.0 / 64, 1e-12);
+    ck_assert_double_eq(many_wilcoxon_p_value(ties + 6, 2), 1);
     double far[] = {7, 8, 9, 10, 11, 12};
-    ck_assert_double_lt(many_mann_whitney(up, 6, far, 6), 0.01);
-    ck_assert_double_gt(many_mann_whitney(up, 6, up, 6), 0.9);
+    ck_assert_double_lt(many_mann_whitney_p_value(up, 6, far, 6), 0.01);
+    ck_assert_double_gt(many_mann_whitney_p_value(up, 6, up, 6), 0.9);
     double probabilities[] = {0.04, 0.01, 0.03};
     many_holm_correct(probabilities, 3);
     ck_assert_double_eq_tol(probabilities[0], 0.06, 1e-12);
@@ -436,7 +441,7 @@ TEST(an_interval_holds_what_it_promises, .end = 3)
         for (size_t i = 0; i < counts[_i]; i++) {
             values[i] = exp(3 * draw_normal(&state));
         }
-        many_sort(values, counts[_i]);
+        many_sort_ascending(values, counts[_i]);
         struct many_interval median = many_median(values, counts[_i]);
         held += median.low <= 1 && 1 <= median.high;
     }

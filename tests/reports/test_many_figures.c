@@ -12,31 +12,34 @@
 
 static const struct many_query whole_run = {.fresh_s = 1};
 
-static int read_all(const char *const *paths, size_t count, const struct many_query *query,
-                    struct many_set *set)
+static int read_result_databases(const char *const *paths, size_t count,
+                                 const struct many_query *query, struct many_result_set *set)
 {
     int status = REPORT_OK;
-    *set = (struct many_set){0};
+    *set = (struct many_result_set){0};
     for (size_t i = 0; i < count && status == REPORT_OK; i++) {
         char ignored[SWEEP_NOTE_BYTES];
         struct sweep_db *db = NULL;
-        status = sweep_db_skim(paths[i], &db, note) == SWEEP_OK
-                     ? many_read(set, &(struct many_source){sweep_db_handle(db), paths[i], false},
-                                 query, note)
-                     : REPORT_ERR_READ;
+        status =
+            sweep_db_skim(paths[i], &db, note) == SWEEP_OK
+                ? many_read_database(
+                      set, &(struct many_results_database){sweep_db_handle(db), paths[i], false},
+                      query, note)
+                : REPORT_ERR_READ;
         (void)sweep_db_close(db, ignored);
     }
-    return status == REPORT_OK ? many_arrange(set, query, note) : status;
+    return status == REPORT_OK ? many_sort_and_validate(set, query, note) : status;
 }
 
-static int read_one(const char *path, const struct many_query *query, struct many_set *set)
+static int read_result_database(const char *path, const struct many_query *query,
+                                struct many_result_set *set)
 {
-    return read_all(&path, 1, query, set);
+    return read_result_databases(&path, 1, query, set);
 }
 
 /* ---- Estimates --------------------------------------------------------------------------------- */
 
-static double draw_even(uint64_t *state)
+static double draw_uniform(uint64_t *state)
 {
     *state = *state * 6364136223846793005u + 1442695040888963407u;
     return ((double)(*state >> 11) + 0.5) / 9007199254740992.0;
@@ -44,26 +47,28 @@ static double draw_even(uint64_t *state)
 
 static double draw_normal(uint64_t *state)
 {
-    double radius = sqrt(-2 * log(draw_even(state)));
-    return radius * cos(2 * 3.14159265358979 * draw_even(state));
+    double radius = sqrt(-2 * log(draw_uniform(state)));
+    return radius * cos(2 * 3.14159265358979 * draw_uniform(state));
 }
 
 #define RUNS   30
 #define COPIES 200
 
 /* Copies of one run are correlated: half of the variance of their lags comes from the run. */
-static void draw_group(struct many_set *set, struct many_group *group, struct many_run *runs,
-                       struct many_bin *bins, uint64_t *state)
+static void draw_correlated_runs(struct many_result_set *set, struct many_run_group *group,
+                                 struct many_run *runs, struct many_histogram_bin *bins,
+                                 uint64_t *state)
 {
-    *group = (struct many_group){.run_count = RUNS, .number_end = RUNS, .bins = bins};
-    *set = (struct many_set){.runs = runs, .run_count = RUNS, .groups = group, .group_count = 1};
+    *group = (struct many_run_group){.run_count = RUNS, .number_end = RUNS, .bins = bins};
+    *set = (struct many_result_set){
+        .runs = runs, .run_count = RUNS, .groups = group, .group_count = 1};
     for (uint32_t i = 0; i < RUNS; i++) {
         double shared = draw_normal(state);
         runs[i] = (struct many_run){.number = i, .is_distributed = true, .copies = COPIES};
         for (size_t k = 0; k < COPIES; k++) {
             double lag_s = 0.1 * exp(shared + draw_normal(state));
             bins[group->bin_count++] =
-                (struct many_bin){i, (uint16_t)sim_lag_merged_bucket(lag_s), 1};
+                (struct many_histogram_bin){i, (uint16_t)sim_lag_merged_bucket(lag_s), 1};
             runs[i].values[SIM_MEASURE_LAG_MAX] = fmax(runs[i].values[SIM_MEASURE_LAG_MAX], lag_s);
         }
     }
@@ -74,15 +79,15 @@ static void draw_group(struct many_set *set, struct many_group *group, struct ma
 TEST(an_interval_over_copies_allows_for_runs, .end = 3)
 {
     static struct many_run runs[RUNS];
-    static struct many_bin bins[RUNS * COPIES];
+    static struct many_histogram_bin bins[RUNS * COPIES];
     static const double truths[] = {0.1, 0.6126, 2.6845}; /* quantiles of exp(sqrt(2) z) / 10 */
     uint64_t state = 11;
     int held = 0;
     for (int round = 0; round < 300; round++) {
-        struct many_set set;
-        struct many_group group;
+        struct many_result_set set;
+        struct many_run_group group;
         struct many_summary summary;
-        draw_group(&set, &group, runs, bins, &state);
+        draw_correlated_runs(&set, &group, runs, bins, &state);
         many_summarize(&set, &group, &summary);
         const struct many_interval *lag = &summary.lag[_i];
         ck_assert(lag->low <= lag->value && !(lag->high < lag->value));
@@ -95,7 +100,7 @@ TEST(an_interval_over_copies_allows_for_runs, .end = 3)
 
 /* ---- Reading ----------------------------------------------------------------------------------- */
 
-static void change_db(const char *path, const char *sql)
+static void execute_sql(const char *path, const char *sql)
 {
     char answer[200];
     query(path, sql, answer);
@@ -104,11 +109,11 @@ static void change_db(const char *path, const char *sql)
 /* Each generated run has 40 copies, 39 of which arrived, and a window with ten. */
 TEST(a_database_is_read_as_it_is_written)
 {
-    struct many_set set;
+    struct many_result_set set;
     struct many_report report;
     const struct many_query window = {.window = "update", .fresh_s = 1};
     fill("a.db", 1, 8);
-    ck_assert_msg(read_one("a.db", &whole_run, &set) == REPORT_OK, "%s", note);
+    ck_assert_msg(read_result_database("a.db", &whole_run, &set) == REPORT_OK, "%s", note);
     many_report_init(&report, &set, &whole_run);
     ck_assert_uint_eq(set.group_count, 1);
     ck_assert_str_eq(set.groups[0].path, "scenarios/fill.lua");
@@ -125,7 +130,7 @@ TEST(a_database_is_read_as_it_is_written)
     ck_assert_uint_eq(set.groups[0].transfers[0].refused, 16);
     many_report_clear(&report);
     many_clear(&set);
-    ck_assert_msg(read_one("a.db", &window, &set) == REPORT_OK, "%s", note);
+    ck_assert_msg(read_result_database("a.db", &window, &set) == REPORT_OK, "%s", note);
     ck_assert_double_eq(set.runs[0].values[SIM_MEASURE_MISSING], 0);
     ck_assert_double_eq_tol(set.runs[0].values[SIM_MEASURE_LAG_P99], 0.02, 0.0005);
     ck_assert_uint_eq(set.runs[0].copies, 10);
@@ -135,13 +140,13 @@ TEST(a_database_is_read_as_it_is_written)
 /* Older results excluded missing copies from their percentiles. The report includes them. */
 TEST(older_results_count_what_is_missing)
 {
-    struct many_set set;
+    struct many_result_set set;
     fill("a.db", 1, 1);
-    change_db("a.db", "DELETE FROM lag_part");
-    change_db("a.db",
-              "UPDATE run SET lag_count = 100, lag_unbounded = 5, lag_p90 = 0.2, lag_p99 = 0.3,"
-              " lag_max = 0.4");
-    ck_assert_int_eq(read_one("a.db", &whole_run, &set), REPORT_OK);
+    execute_sql("a.db", "DELETE FROM lag_part");
+    execute_sql("a.db",
+                "UPDATE run SET lag_count = 100, lag_unbounded = 5, lag_p90 = 0.2, lag_p99 = 0.3,"
+                " lag_max = 0.4");
+    ck_assert_int_eq(read_result_database("a.db", &whole_run, &set), REPORT_OK);
     ck_assert_double_eq(set.runs[0].values[SIM_MEASURE_LAG_P90], 0.2);
     ck_assert(isinf(set.runs[0].values[SIM_MEASURE_LAG_P99]));
     ck_assert(isinf(set.runs[0].values[SIM_MEASURE_LAG_MAX]));
@@ -153,15 +158,15 @@ TEST(older_results_count_what_is_missing)
 TEST(a_run_counts_once)
 {
     static const char *const paths[] = {"a.db", "b.db"};
-    struct many_set set;
+    struct many_result_set set;
     fill("a.db", 1, 8);
     fill("b.db", 5, 12);
-    ck_assert_msg(read_all(paths, 2, &whole_run, &set) == REPORT_OK, "%s", note);
+    ck_assert_msg(read_result_databases(paths, 2, &whole_run, &set) == REPORT_OK, "%s", note);
     ck_assert_uint_eq(set.run_count, 12);
     ck_assert_uint_eq(set.groups[0].nodes[0].ends[SIM_LAG_ARRIVED], 468);
     many_clear(&set);
-    change_db("b.db", "UPDATE run SET fingerprint = 'another' WHERE seed = 6");
-    ck_assert_int_eq(read_all(paths, 2, &whole_run, &set), REPORT_ERR_READ);
+    execute_sql("b.db", "UPDATE run SET fingerprint = 'another' WHERE seed = 6");
+    ck_assert_int_eq(read_result_databases(paths, 2, &whole_run, &set), REPORT_ERR_READ);
     ck_assert_msg(
         strstr(note, "a.db and b.db have two results of scenarios/fill.lua with seed 6") == note,
         "%s", note);
@@ -177,17 +182,18 @@ TEST(changed_bytes_never_crash)
     char *bytes = slurp("a.db", &size_bytes);
     FILE *nowhere = fopen("/dev/null", "w");
     for (int round = 0; round < 150; round++) {
-        struct many_set set;
+        struct many_result_set set;
         struct many_report report;
         size_t at = draw(&state) % size_bytes;
         char byte = bytes[at];
         bytes[at] = (char)draw(&state);
         spill("b.db", bytes, size_bytes);
         bytes[at] = byte;
-        if (read_one("b.db", &whole_run, &set) == REPORT_OK) {
+        if (read_result_database("b.db", &whole_run, &set) == REPORT_OK) {
             many_report_init(&report, &set, &whole_run);
             for (enum many_form form = MANY_TERMINAL; form <= MANY_JSON; form++) {
-                many_report_print(&report, form, &(struct many_colours){"", "", "", ""}, nowhere);
+                many_report_print(&report, form, &(struct many_terminal_colours){"", "", "", ""},
+                                  nowhere);
             }
             many_report_clear(&report);
         }

@@ -7,7 +7,7 @@
 #include <string.h>
 
 /* Returns a diagram of three columns, with the members of `json` set. */
-static json_t *diagram_of(const char *json)
+static json_t *new_diagram_from_json(const char *json)
 {
     json_t *diagram =
         json_pack("{s[sss] s[] s[] s[] si ss}", "columns", "writer-1", "reader-1", "reader-2",
@@ -24,7 +24,7 @@ static void add_point(json_t *diagram, int column, double time_s, const char *la
 }
 
 /* Releases the diagram. The caller frees the result. */
-static char *draw(json_t *diagram)
+static char *render_diagram_svg(json_t *diagram)
 {
     struct sim_builder text = {0};
     ck_assert_msg(sim_lua_render("reports.run.spacetime", "draw", diagram, &text) == 0, "%s",
@@ -34,7 +34,7 @@ static char *draw(json_t *diagram)
 }
 
 /* Returns the `y` of the element with that text. */
-static double y_of(const char *svg, const char *words)
+static double find_label_y(const char *svg, const char *words)
 {
     char wanted[128];
     (void)snprintf(wanted, sizeof wanted, ">%s</text>", words);
@@ -46,7 +46,7 @@ static double y_of(const char *svg, const char *words)
     return strtod(at + 4, NULL);
 }
 
-static size_t count_of(const char *text, const char *part)
+static size_t count_substrings(const char *text, const char *part)
 {
     size_t count = 0;
     for (; (text = strstr(text, part)) != NULL; text += 1) {
@@ -61,36 +61,36 @@ static size_t count_of(const char *text, const char *part)
  * length. */
 TEST(later_is_lower_and_quiet_time_is_named)
 {
-    json_t *diagram =
-        diagram_of("{\"violated_s\":601.003,\"violated_column\":2,\"violation\":\"converges\"}");
+    json_t *diagram = new_diagram_from_json(
+        "{\"violated_s\":601.003,\"violated_column\":2,\"violation\":\"converges\"}");
     add_point(diagram, 2, 601.002, "last");
     add_point(diagram, 1, 1, "first");
     add_point(diagram, 2, 1.001, "second");
     add_point(diagram, 3, 1.002, "third");
     add_point(diagram, 1, 601.001, "back");
-    char *svg = draw(diagram);
-    ck_assert_double_lt(y_of(svg, "first"), y_of(svg, "second"));
-    ck_assert_double_lt(y_of(svg, "second"), y_of(svg, "third"));
-    ck_assert_double_lt(y_of(svg, "third"), y_of(svg, "600.0 s pass"));
-    ck_assert_double_lt(y_of(svg, "600.0 s pass"), y_of(svg, "back"));
-    ck_assert_double_lt(y_of(svg, "back"), y_of(svg, "last"));
-    ck_assert_double_lt(y_of(svg, "last"), y_of(svg, "converges"));
-    ck_assert_uint_eq(count_of(svg, " pass</text>"), 1);
+    char *svg = render_diagram_svg(diagram);
+    ck_assert_double_lt(find_label_y(svg, "first"), find_label_y(svg, "second"));
+    ck_assert_double_lt(find_label_y(svg, "second"), find_label_y(svg, "third"));
+    ck_assert_double_lt(find_label_y(svg, "third"), find_label_y(svg, "600.0 s pass"));
+    ck_assert_double_lt(find_label_y(svg, "600.0 s pass"), find_label_y(svg, "back"));
+    ck_assert_double_lt(find_label_y(svg, "back"), find_label_y(svg, "last"));
+    ck_assert_double_lt(find_label_y(svg, "last"), find_label_y(svg, "converges"));
+    ck_assert_uint_eq(count_substrings(svg, " pass</text>"), 1);
     free(svg);
 }
 
 /* Labels with the same column and time are stacked. */
 TEST(words_do_not_lie_on_each_other)
 {
-    json_t *diagram = diagram_of("{}");
+    json_t *diagram = new_diagram_from_json("{}");
     char words[20][16];
     for (size_t at = 0; at < 20; at += 1) {
         (void)snprintf(words[at], sizeof words[at], "event %zu", at);
         add_point(diagram, 1, 2, words[at]);
     }
-    char *svg = draw(diagram);
+    char *svg = render_diagram_svg(diagram);
     for (size_t at = 1; at < 20; at += 1) {
-        ck_assert_double_ge(y_of(svg, words[at]) - y_of(svg, words[at - 1]), 14);
+        ck_assert_double_ge(find_label_y(svg, words[at]) - find_label_y(svg, words[at - 1]), 14);
     }
     free(svg);
 }
@@ -103,9 +103,9 @@ TEST(a_long_violation_takes_several_lines)
         (void)snprintf(violation + strlen(violation), sizeof violation - strlen(violation),
                        "%sword-%02d", word == 0 ? "" : " ", word);
     }
-    json_t *diagram = diagram_of("{\"violated_column\":1}");
+    json_t *diagram = new_diagram_from_json("{\"violated_column\":1}");
     json_object_set_new(diagram, "violation", json_string(violation));
-    char *svg = draw(json_incref(diagram));
+    char *svg = render_diagram_svg(json_incref(diagram));
     const char *at = svg;
     size_t lines = 0;
     while ((at = strstr(at, "class=\"violated\"")) != NULL) {
@@ -119,8 +119,8 @@ TEST(a_long_violation_takes_several_lines)
     memset(violation, 'x', sizeof violation - 1); /* one unbreakable word */
     free(svg);
     json_object_set_new(diagram, "violation", json_string(violation));
-    svg = draw(diagram);
-    ck_assert_uint_eq(count_of(svg, "class=\"violated\""), 4);
+    svg = render_diagram_svg(diagram);
+    ck_assert_uint_eq(count_substrings(svg, "class=\"violated\""), 4);
     free(svg);
 }
 
@@ -128,13 +128,13 @@ TEST(a_long_violation_takes_several_lines)
 
 TEST(a_lost_message_ends_in_a_cross)
 {
-    json_t *diagram = diagram_of(
+    json_t *diagram = new_diagram_from_json(
         "{\"arrows\":[{\"from\":1,\"to\":2,\"sent_s\":1,\"arrived_s\":1.5,\"label\":\"here\"}],"
         "\"bands\":[{\"kind\":\"cut\",\"column\":3,\"begin_s\":0.5,\"end_s\":1.2,\"label\":\"cut "
         "off\"},"
         "{\"kind\":\"down\",\"column\":2,\"begin_s\":0.7,\"label\":\"killed\"}]}");
-    char *svg = draw(json_incref(diagram));
-    ck_assert_uint_eq(count_of(svg, "class=\"cross\""), 0);
+    char *svg = render_diagram_svg(json_incref(diagram));
+    ck_assert_uint_eq(count_substrings(svg, "class=\"cross\""), 0);
     ck_assert_ptr_null(strstr(svg, "lost message"));
     ck_assert_ptr_nonnull(strstr(svg, "network fault"));
     ck_assert_ptr_nonnull(strstr(svg, "process is down"));
@@ -143,8 +143,8 @@ TEST(a_lost_message_ends_in_a_cross)
     json_array_append_new(
         json_object_get(diagram, "arrows"),
         json_pack("{si si sf ss}", "from", 2, "to", 3, "sent_s", 1.1, "label", "gone"));
-    svg = draw(diagram);
-    ck_assert_uint_eq(count_of(svg, "class=\"cross\""), 2); /* one is the legend's */
+    svg = render_diagram_svg(diagram);
+    ck_assert_uint_eq(count_substrings(svg, "class=\"cross\""), 2); /* one is the legend's */
     ck_assert_ptr_nonnull(strstr(svg, "lost message"));
     free(svg);
 }
@@ -154,21 +154,21 @@ TEST(a_lost_message_ends_in_a_cross)
 TEST(no_text_acts)
 {
     static const char evil[] = "</text><script>alert('1')</script>\"&\x01";
-    json_t *diagram = diagram_of("{}");
+    json_t *diagram = new_diagram_from_json("{}");
     json_object_update_new(diagram, json_pack("{s[s] s[{ss si si si ss}] ss}", "columns", evil,
                                               "bands", "kind", "disk", "column", 1, "begin_s", 0,
                                               "end_s", 2, "label", evil, "violation", evil));
     add_point(diagram, 1, 1, evil);
-    char *svg = draw(diagram);
+    char *svg = render_diagram_svg(diagram);
     ck_assert_ptr_null(strstr(svg, "<script"));
     ck_assert_ptr_null(strchr(svg, '\x01'));
-    ck_assert_uint_eq(count_of(svg, "&lt;script&gt;alert(&#39;1&#39;)"), 5);
+    ck_assert_uint_eq(count_substrings(svg, "&lt;script&gt;alert(&#39;1&#39;)"), 5);
     free(svg);
 }
 
 TEST(nothing_is_drawn_of_nobody)
 {
-    char *svg = draw(diagram_of("{\"columns\":[]}"));
+    char *svg = render_diagram_svg(new_diagram_from_json("{\"columns\":[]}"));
     ck_assert_str_eq(svg, "");
     free(svg);
 }
@@ -176,11 +176,11 @@ TEST(nothing_is_drawn_of_nobody)
 /* A label that is wider than the picture would be cut off at the margin. */
 TEST(long_label_of_a_fault_is_wrapped)
 {
-    char *svg = draw(diagram_of(
+    char *svg = render_diagram_svg(new_diagram_from_json(
         "{\"bands\":[{\"kind\":\"disk\",\"column\":2,\"begin_s\":1,\"label\":\"its disk is bad: "
         "full = "
         "true, list_error = 0.1, read_error = 0.1, stat_error = 0.1, write_error = 0.1\"}]}"));
-    ck_assert_double_lt(y_of(svg, "its disk is bad: full = true, list_error = 0.1,"),
-                        y_of(svg, "read_error = 0.1, stat_error = 0.1, write_error = 0.1"));
+    ck_assert_double_lt(find_label_y(svg, "its disk is bad: full = true, list_error = 0.1,"),
+                        find_label_y(svg, "read_error = 0.1, stat_error = 0.1, write_error = 0.1"));
     free(svg);
 }

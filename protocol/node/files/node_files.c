@@ -72,7 +72,7 @@ static bool is_registered(const struct rp_node *node, struct rp_view path)
     return rp_manifest_file(node->manifest, path) != NULL;
 }
 
-static bool is_unheard_of(const struct rp_node *node, struct rp_view path)
+static bool was_never_in_manifest(const struct rp_node *node, struct rp_view path)
 {
     return node->traits->deletion_memory != RP_DELETIONS_FORGOTTEN && !is_registered(node, path) &&
            rp_manifest_deletion(node->manifest, path) == 0;
@@ -91,7 +91,7 @@ struct rp_view node_file_stands_in_for(const struct rp_node *node, struct rp_vie
     return rp_readiness_is_evicting(node->readiness, merged) ? rp_view_make(NULL, 0) : merged;
 }
 
-static bool stands_in(const struct rp_node *node, struct rp_view path)
+static bool substitutes_for_merged_file(const struct rp_node *node, struct rp_view path)
 {
     return node_file_stands_in_for(node, path).length_bytes > 0;
 }
@@ -99,8 +99,9 @@ static bool stands_in(const struct rp_node *node, struct rp_view path)
 const struct rp_file_entry *node_file_wanted(const struct rp_node *node, struct rp_view path)
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
-    return entry == NULL && stands_in(node, path) ? rp_manifest_replaced(node->manifest, path)
-                                                  : entry;
+    return entry == NULL && substitutes_for_merged_file(node, path)
+               ? rp_manifest_replaced(node->manifest, path)
+               : entry;
 }
 
 const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
@@ -109,7 +110,7 @@ const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
     do {
         source = rp_manifest_next_replaced(node->manifest,
                                            source == NULL ? rp_view_make(NULL, 0) : source->path);
-    } while (source != NULL && !stands_in(node, source->path));
+    } while (source != NULL && !substitutes_for_merged_file(node, source->path));
     return source;
 }
 
@@ -118,7 +119,7 @@ bool node_is_manifest_current(const struct rp_node *node)
     return rp_readiness_has_barrier(node->readiness) || rp_readiness_has_caught_up(node->readiness);
 }
 
-static bool is_uncertain(const struct rp_node *node, struct rp_view path)
+static bool may_manifest_be_stale(const struct rp_node *node, struct rp_view path)
 {
     (void)path;
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN && !node_is_manifest_current(node);
@@ -166,9 +167,9 @@ static int init_part(struct rp_node *node, void *state)
 {
     (void)state;
     node->file_facts[NODE_FILE_IS_REGISTERED] = is_registered;
-    node->file_facts[NODE_FILE_IS_UNHEARD_OF] = is_unheard_of;
-    node->file_facts[NODE_FILE_STANDS_IN] = stands_in;
-    node->file_facts[NODE_FILE_IS_UNCERTAIN] = is_uncertain;
+    node->file_facts[NODE_FILE_IS_UNHEARD_OF] = was_never_in_manifest;
+    node->file_facts[NODE_FILE_STANDS_IN] = substitutes_for_merged_file;
+    node->file_facts[NODE_FILE_IS_UNCERTAIN] = may_manifest_be_stale;
     rp_buffer_init(&node->part_name, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     int error = rp_readiness_new(node->traits, node->ports.alloc, &node->readiness);
     return error != 0 ? error : rp_presence_new(node->traits, node->ports.alloc, &node->presence);

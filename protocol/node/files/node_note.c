@@ -2,7 +2,7 @@
 
 #include "protocol/node/node_context.h"
 
-static void finish(void *owner, int error)
+static void call_done_callback(void *owner, int error)
 {
     struct node_note *note = owner;
     RP_ASSERT(!note->call.is_in_flight);
@@ -12,14 +12,14 @@ static void finish(void *owner, int error)
 
 /* ---- Reading ------------------------------------------------------------------------------------ */
 
-static void end_reading(struct node_note *note, int error)
+static void close_file_and_complete(struct node_note *note, int error)
 {
     struct rp_node *node = note->call.node;
     node_read_close(node, &note->handle);
-    finish(note, error == 0 && node_is_ended(node) ? RP_ERR_STOPPED : error);
+    call_done_callback(note, error == 0 && node_is_ended(node) ? RP_ERR_STOPPED : error);
 }
 
-static void read_more(struct node_note *note);
+static void read_next_chunk(struct node_note *note);
 
 static void on_read(void *owner, int error)
 {
@@ -30,13 +30,13 @@ static void on_read(void *owner, int error)
         error = rp_buffer_append(&note->text, piece);
     }
     if (has_more && error == 0) {
-        read_more(note);
+        read_next_chunk(note);
     } else {
-        end_reading(note, error);
+        close_file_and_complete(note, error);
     }
 }
 
-static void read_more(struct node_note *note)
+static void read_next_chunk(struct node_note *note)
 {
     NODE_STORE(read, &note->call, on_read, note->handle, note->text.length_bytes,
                RP_BODY_CHUNK_BYTES);
@@ -47,9 +47,9 @@ static void on_read_opened(void *owner, int error)
     struct node_note *note = owner;
     note->handle = error == 0 ? note->call.request.handle : 0;
     if (error != 0 || node_is_ended(note->call.node)) {
-        end_reading(note, error);
+        close_file_and_complete(note, error);
     } else {
-        read_more(note);
+        read_next_chunk(note);
     }
 }
 
@@ -64,16 +64,16 @@ void node_note_read(struct node_note *note, struct rp_view path, node_done_fn *d
 
 static void on_discarded(void *owner, int error)
 {
-    finish(owner, error == 0 ? RP_ERR_IO : error);
+    call_done_callback(owner, error == 0 ? RP_ERR_IO : error);
 }
 
-static void write_more(struct node_note *note);
+static void write_next_chunk_or_publish(struct node_note *note);
 
 static void on_written(void *owner, int error)
 {
     struct node_note *note = owner;
     if (node_is_ended(note->call.node)) {
-        finish(note, RP_ERR_STOPPED);
+        call_done_callback(note, RP_ERR_STOPPED);
         return;
     }
     if (error != 0) {
@@ -85,14 +85,14 @@ static void on_written(void *owner, int error)
     }
     size_t taken = note->call.request.taken_bytes;
     note->rest = rp_chunk_slice(note->rest, taken, note->rest.length_bytes - taken);
-    write_more(note);
+    write_next_chunk_or_publish(note);
 }
 
-static void write_more(struct node_note *note)
+static void write_next_chunk_or_publish(struct node_note *note)
 {
     size_t length = note->rest.length_bytes;
     if (length == 0) {
-        NODE_STORE(stage_publish, &note->call, finish, note->handle);
+        NODE_STORE(stage_publish, &note->call, call_done_callback, note->handle);
         return;
     }
     length = length < RP_BODY_CHUNK_BYTES || note->is_one_piece ? length : RP_BODY_CHUNK_BYTES;
@@ -104,11 +104,11 @@ static void on_staged(void *owner, int error)
 {
     struct node_note *note = owner;
     if (error != 0 || node_is_ended(note->call.node)) {
-        finish(note, error != 0 ? error : RP_ERR_STOPPED);
+        call_done_callback(note, error != 0 ? error : RP_ERR_STOPPED);
         return;
     }
     note->handle = note->call.request.handle;
-    write_more(note);
+    write_next_chunk_or_publish(note);
 }
 
 int node_note_write(struct node_note *note, struct rp_view path, struct rp_view text,

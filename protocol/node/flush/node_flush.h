@@ -36,7 +36,7 @@ void node_registrar_stop_batched(struct rp_node *node); /* registers pending fil
 void node_registrar_stop_now(struct rp_node *node);     /* ends a drain that takes too long */
 void node_registrar_retry(struct rp_node *node);        /* ends the pauses between retries */
 /* Returns true if every file that this process or an earlier one has flushed is in the manifest. */
-bool node_flush_is_registered(const struct rp_node *node);
+bool node_flush_are_all_registered(const struct rp_node *node);
 bool node_registrar_is_stopped(const struct rp_node *node);
 struct rp_registrar_counters node_registrar_counters(const struct rp_node *node);
 

@@ -26,30 +26,31 @@ bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
 RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record,
                                      bool is_update);
 /* Queues a file that an earlier process left on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
-RP_MUST_USE int node_registrar_recover(struct rp_node *node, const struct rp_file_record *record,
-                                       uint64_t known_index);
+RP_MUST_USE int node_registrar_queue_recovered(struct rp_node *node,
+                                               const struct rp_file_record *record,
+                                               uint64_t known_index);
 
 /* ---- node_flush_note.c ---- */
 
 void node_flush_notes_stop(struct rp_node *node);
 bool node_flush_notes_are_idle(const struct rp_node *node);
 /* Returns true if this node registers files that an earlier process left. */
-bool node_flush_is_registered_later(const struct rp_node *node);
+bool node_flush_recovers_on_restart(const struct rp_node *node);
 /* Returns true if the next process could not recover this flush without a note, which is then written first. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request);
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);
 /* A flush has put a new version under `path`. */
 void node_flush_note_stored(struct rp_node *node, struct rp_view path);
 /* Reports that this version no longer needs a note. */
-void node_flush_note_over(struct rp_node *node, const struct rp_file_record *record);
+void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_record *record);
 
 /* ---- node_recovery.c ---- */
 
-void node_recovery_run(struct rp_node *node);      /* starts as soon as its inputs are known */
-void node_recovery_restored(struct rp_node *node); /* called during a snapshot restore */
+void node_recovery_run(struct rp_node *node);        /* starts as soon as its inputs are known */
+void node_recovery_on_restore(struct rp_node *node); /* called during a snapshot restore */
 void node_recovery_stop(struct rp_node *node);
 /* Returns true once the manifest has everything that was committed before this process started. */
-bool node_recovery_knows_log(const struct rp_node *node);
+bool node_recovery_has_replayed_log(const struct rp_node *node);
 bool node_recovery_is_idle(const struct rp_node *node);
 
 #endif

@@ -20,8 +20,8 @@
 #define READ_COUNT_MAX 2400
 
 /* A flush note on the disk, which records a flushed file until that file is registered. */
-struct noted_flush {
-    struct noted_flush *previous, *next;
+struct tracked_flush_note {
+    struct tracked_flush_note *previous, *next;
     bool is_over; /* the note is no longer needed */
     bool is_own;  /* this process wrote the note; the flushed file may not exist yet */
     char name[RP_FLUSH_NOTE_NAME_BYTES];
@@ -29,8 +29,8 @@ struct noted_flush {
 
 struct node_flush_notes {
     struct rp_node *node;
-    struct noted_flush *noted;  /* owned list */
-    struct noted_flush *tidied; /* the note that is being removed */
+    struct tracked_flush_note *noted;  /* owned list */
+    struct tracked_flush_note *tidied; /* the note that is being removed */
     struct node_call tidy_call;
     struct rp_timer tidy_timer;
 
@@ -60,16 +60,16 @@ bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_req
            (request->request_id != 0 || !rp_readiness_has_barrier(node->readiness) ||
             !node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, request->path) ||
             node->file_facts[NODE_FILE_IS_FLUSHED](node, request->path) ||
-            !rp_partition_of(request->path, &partition) ||
+            !rp_partition_parse_path(request->path, &partition) ||
             !rp_view_equal(partition.database, request->database) ||
             !rp_view_equal(partition.measurement, request->measurement) ||
             partition.time.unix_s != request->partition_time.unix_s);
 }
 
-static struct noted_flush *find_noted(struct node_flush_notes *notes,
-                                      const char name[RP_FLUSH_NOTE_NAME_BYTES])
+static struct tracked_flush_note *find_note_by_name(struct node_flush_notes *notes,
+                                                    const char name[RP_FLUSH_NOTE_NAME_BYTES])
 {
-    struct noted_flush *noted = notes->noted;
+    struct tracked_flush_note *noted = notes->noted;
     while (noted != NULL && memcmp(noted->name, name, sizeof noted->name) != 0) {
         noted = noted->next;
     }
@@ -77,10 +77,10 @@ static struct noted_flush *find_noted(struct node_flush_notes *notes,
 }
 
 /* Finds or adds the note's list entry. Returns NULL if memory is short; the next process then removes the note. */
-static struct noted_flush *open_noted(struct node_flush_notes *notes,
-                                      const char name[RP_FLUSH_NOTE_NAME_BYTES])
+static struct tracked_flush_note *find_or_track_note(struct node_flush_notes *notes,
+                                                     const char name[RP_FLUSH_NOTE_NAME_BYTES])
 {
-    struct noted_flush *noted = find_noted(notes, name);
+    struct tracked_flush_note *noted = find_note_by_name(notes, name);
     if (noted == NULL) {
         noted = rp_allocate_zeroed(notes->node->ports.alloc, sizeof *noted);
         if (noted == NULL) {
@@ -94,28 +94,28 @@ static struct noted_flush *open_noted(struct node_flush_notes *notes,
 
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES])
 {
-    struct noted_flush *noted = open_noted(node->flushes->notes, name);
+    struct tracked_flush_note *noted = find_or_track_note(node->flushes->notes, name);
     if (noted != NULL) {
         noted->is_over = false;
         noted->is_own = true;
     }
 }
 
-static void forget_noted(struct node_flush_notes *notes, struct noted_flush *noted)
+static void untrack_note(struct node_flush_notes *notes, struct tracked_flush_note *noted)
 {
     RP_LIST_REMOVE(notes->noted, noted);
     rp_release(notes->node->ports.alloc, noted);
 }
 
-static void tidy(struct node_flush_notes *notes);
+static void remove_next_obsolete_note(struct node_flush_notes *notes);
 
 /* Continues after a note was removed. If the note is needed again, it has been rewritten meanwhile, and stays
  * listed. */
-static void on_tidied(void *owner, int error)
+static void on_note_removed(void *owner, int error)
 {
     struct node_flush_notes *notes = owner;
     struct rp_node *node = notes->node;
-    struct noted_flush *noted = notes->tidied;
+    struct tracked_flush_note *noted = notes->tidied;
     notes->tidied = NULL;
     if (node->phase != NODE_RUNNING) {
         return;
@@ -125,42 +125,42 @@ static void on_tidied(void *owner, int error)
         return;
     }
     if (noted->is_over) {
-        forget_noted(notes, noted);
+        untrack_note(notes, noted);
     }
-    tidy(notes);
+    remove_next_obsolete_note(notes);
 }
 
 /* Removes the notes that are no longer needed, one after another. */
-static void tidy(struct node_flush_notes *notes)
+static void remove_next_obsolete_note(struct node_flush_notes *notes)
 {
-    struct noted_flush *noted = notes->noted;
+    struct tracked_flush_note *noted = notes->noted;
     while (noted != NULL && !noted->is_over) {
         noted = noted->next;
     }
     if (noted != NULL && notes->tidied == NULL && !rp_timer_is_armed(&notes->tidy_timer) &&
         notes->node->phase == NODE_RUNNING) {
         notes->tidied = noted;
-        NODE_STORE(remove, &notes->tidy_call, on_tidied,
+        NODE_STORE(remove, &notes->tidy_call, on_note_removed,
                    rp_view_make(noted->name, sizeof noted->name));
     }
 }
 
-static void on_tidy_timer(void *context)
+static void on_removal_retry_timer(void *context)
 {
-    tidy(context);
+    remove_next_obsolete_note(context);
 }
 
-void node_flush_note_over(struct rp_node *node, const struct rp_file_record *record)
+void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_record *record)
 {
     struct node_flush_notes *notes = node->flushes->notes;
     if (notes->noted != NULL) {
         char name[RP_FLUSH_NOTE_NAME_BYTES];
         struct rp_flush_note note = {.path = record->path, .sha256 = record->sha256};
         rp_flush_note_name(&note, name);
-        struct noted_flush *noted = find_noted(notes, name);
+        struct tracked_flush_note *noted = find_note_by_name(notes, name);
         if (noted != NULL) {
             noted->is_over = true;
-            tidy(notes);
+            remove_next_obsolete_note(notes);
         }
     }
 }
@@ -172,7 +172,7 @@ void node_flush_note_over(struct rp_node *node, const struct rp_file_record *rec
 
 static void read_next_note(struct node_flush_notes *notes);
 
-static void end_notes(struct node_flush_notes *notes)
+static void finish_reading_notes(struct node_flush_notes *notes)
 {
     rp_buffer_reset(&notes->cursor);
     rp_arena_reset(&notes->arena);
@@ -182,7 +182,7 @@ static void end_notes(struct node_flush_notes *notes)
 }
 
 /* Reads all notes again. Files that the registrar already has are not affected. */
-static void note_failed(struct node_flush_notes *notes)
+static void retry_reading_notes(struct node_flush_notes *notes)
 {
     rp_buffer_reset(&notes->cursor);
     notes->failed_count += 1;
@@ -191,22 +191,22 @@ static void note_failed(struct node_flush_notes *notes)
     } else {
         node_log(notes->node, RP_LOG_WARN,
                  "cannot recover unregistered files: reading their notes failed repeatedly");
-        end_notes(notes);
+        finish_reading_notes(notes);
     }
 }
 
 /* Drops the note at the cursor. A note of this process stays until the registrar is done with its file. */
-static void drop_note(struct node_flush_notes *notes)
+static void discard_current_note(struct node_flush_notes *notes)
 {
-    struct noted_flush *noted =
-        find_noted(notes, (const char *)rp_buffer_view(&notes->cursor).bytes);
+    struct tracked_flush_note *noted =
+        find_note_by_name(notes, (const char *)rp_buffer_view(&notes->cursor).bytes);
     if (noted != NULL && !noted->is_own) {
         noted->is_over = true;
-        tidy(notes);
+        remove_next_obsolete_note(notes);
     }
 }
 
-static void recover(struct node_flush_notes *notes)
+static void queue_file_for_registration(struct node_flush_notes *notes)
 {
     const struct rp_flush_note *left = &notes->left;
     struct rp_file_record record = {
@@ -222,7 +222,7 @@ static void recover(struct node_flush_notes *notes)
         .lineage = left->lineage,
         .request_id = left->request_id,
     };
-    if (node_registrar_recover(notes->node, &record, left->known_index) != 0) {
+    if (node_registrar_queue_recovered(notes->node, &record, left->known_index) != 0) {
         node_log(notes->node, RP_LOG_WARN,
                  "postponed the registration of a file to the next start: the queue is full or the "
                  "node is stopping");
@@ -240,7 +240,7 @@ void node_flush_note_stored(struct rp_node *node, struct rp_view path)
 }
 
 /* Recovers the noted version if it is on disk. It is not if it was overwritten, or never renamed into place. */
-static void on_checked(void *owner, bool is_present)
+static void on_file_verified(void *owner, bool is_present)
 {
     struct node_flush_notes *notes = owner;
     rp_file_entry_release(notes->checked);
@@ -249,18 +249,18 @@ static void on_checked(void *owner, bool is_present)
         return;
     }
     if (!is_present && notes->check.has_failed && !notes->is_written_over) {
-        note_failed(notes);
+        retry_reading_notes(notes);
         return;
     }
     if (is_present) {
-        recover(notes);
+        queue_file_for_registration(notes);
     } else {
-        drop_note(notes);
+        discard_current_note(notes);
     }
     read_next_note(notes);
 }
 
-static int begin_check(struct node_flush_notes *notes)
+static int verify_file_named_in_note(struct node_flush_notes *notes)
 {
     struct rp_node *node = notes->node;
     struct rp_flush_note *left = &notes->left;
@@ -281,20 +281,20 @@ static int begin_check(struct node_flush_notes *notes)
     return error;
 }
 
-static void on_flush_note(void *owner, int error)
+static void on_flush_note_read(void *owner, int error)
 {
     struct node_flush_notes *notes = owner;
     if (notes->node->phase != NODE_RUNNING) {
         return;
     }
     bool is_read = error == 0;
-    error = is_read ? begin_check(notes) : error;
+    error = is_read ? verify_file_named_in_note(notes) : error;
     if (error == RP_ERR_NOMEM || (!is_read && error != RP_ERR_TOO_LARGE)) {
-        note_failed(notes);
+        retry_reading_notes(notes);
     } else if (error != 0) {
         node_log(notes->node, RP_LOG_WARN,
                  "removed the note of an unregistered file: it is malformed");
-        drop_note(notes);
+        discard_current_note(notes);
         read_next_note(notes);
     }
 }
@@ -307,18 +307,18 @@ static void on_note_listed(void *owner, int error)
         return;
     }
     if (error == 0 && page->item_count == 0) {
-        end_notes(notes);
+        finish_reading_notes(notes);
         return;
     }
     struct rp_view name = error == 0 ? page->items[0].path : rp_view_make(NULL, 0);
     rp_buffer_reset(&notes->cursor);
     if (error != 0 || rp_buffer_append(&notes->cursor, name) != 0) {
-        note_failed(notes);
+        retry_reading_notes(notes);
     } else if (name.length_bytes != RP_FLUSH_NOTE_NAME_BYTES) {
         read_next_note(notes); /* this file is not a note */
     } else {
-        (void)open_noted(notes, (const char *)name.bytes);
-        node_note_read(&notes->note, rp_buffer_view(&notes->cursor), on_flush_note);
+        (void)find_or_track_note(notes, (const char *)name.bytes);
+        node_note_read(&notes->note, rp_buffer_view(&notes->cursor), on_flush_note_read);
     }
 }
 
@@ -328,7 +328,7 @@ static void read_next_note(struct node_flush_notes *notes)
                rp_buffer_view(&notes->cursor), 1);
 }
 
-static bool is_unlisted(const struct rp_node *node, struct rp_view path)
+static bool has_unread_flush_notes(const struct rp_node *node, struct rp_view path)
 {
     (void)path;
     return node->flushes->notes->is_unread;
@@ -342,14 +342,14 @@ static void on_retry(void *context)
 /* ---- Creation and shutdown ------------------------------------------------------------------------ */
 
 /* Reader nodes have nothing to recover: they neither flush nor register files. */
-bool node_flush_is_registered_later(const struct rp_node *node)
+bool node_flush_recovers_on_restart(const struct rp_node *node)
 {
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN && !node_is_reader(node);
 }
 
 void node_flush_notes_start(struct rp_node *node)
 {
-    if (node_flush_is_registered_later(node)) {
+    if (node_flush_recovers_on_restart(node)) {
         node->flushes->notes->is_unread = true;
         read_next_note(node->flushes->notes);
     }
@@ -379,14 +379,14 @@ static int init_part(struct rp_node *node, void *state)
     node->flushes->notes = notes;
     notes->node = node;
     node_call_init(&notes->tidy_call, node, notes);
-    node_timer_init(&notes->tidy_timer, on_tidy_timer, notes);
+    node_timer_init(&notes->tidy_timer, on_removal_retry_timer, notes);
     node_call_init(&notes->call, node, notes);
     node_timer_init(&notes->retry_timer, on_retry, notes);
     node_note_init(&notes->note, node, RP_FRAME_LENGTH_MAX, notes);
     rp_buffer_init(&notes->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     rp_arena_init(&notes->arena, node->ports.alloc);
-    node_check_init(&notes->check, node, on_checked, notes);
-    node->file_facts[NODE_FILE_IS_UNLISTED] = is_unlisted;
+    node_check_init(&notes->check, node, on_file_verified, notes);
+    node->file_facts[NODE_FILE_IS_UNLISTED] = has_unread_flush_notes;
     return 0;
 }
 
@@ -394,7 +394,7 @@ static void clear_part(struct rp_node *node)
 {
     struct node_flush_notes *notes = node->flushes->notes;
     while (notes->noted != NULL) {
-        forget_noted(notes, notes->noted);
+        untrack_note(notes, notes->noted);
     }
     rp_buffer_clear(&notes->cursor);
     rp_arena_clear(&notes->arena);

@@ -28,8 +28,8 @@
 
 enum phase { WAITING, ASKING, LISTING, NOTING, READING, DONE };
 
-struct left_file {
-    struct left_file *next;
+struct unregistered_file {
+    struct unregistered_file *next;
     struct rp_view path;
     int64_t mtime_unix_ns;
 };
@@ -48,27 +48,27 @@ struct node_recovery {
     int64_t left_unix_ns;   /* files up to this timestamp are not recovered */
     struct rp_buffer cursor;
     struct rp_arena arena; /* holds the list of files */
-    struct left_file *first, **end;
+    struct unregistered_file *first, **end;
     struct rp_hash *hash;
     struct rp_store_stat stat;
     rp_store_handle reader;
     uint64_t offset_bytes;
 };
 
-struct note {
+struct recovery_cutoff {
     int64_t left_unix_ns;
 };
 static const struct rp_json_field NOTE_FIELDS[] = {
-    {RP_JSON_FIELD(struct note, left_unix_ns, "left_unix_ns", RP_JSON_INT)},
+    {RP_JSON_FIELD(struct recovery_cutoff, left_unix_ns, "left_unix_ns", RP_JSON_INT)},
 };
-static const struct rp_json_shape NOTE_SHAPE = RP_JSON_SHAPE(struct note, NOTE_FIELDS);
+static const struct rp_json_shape NOTE_SHAPE = RP_JSON_SHAPE(struct recovery_cutoff, NOTE_FIELDS);
 
-static bool is_over(const struct node_recovery *recovery)
+static bool is_done_or_stopped(const struct node_recovery *recovery)
 {
     return recovery->phase == DONE || recovery->node->phase != NODE_RUNNING;
 }
 
-static void finish(struct node_recovery *recovery)
+static void finish_recovery(struct node_recovery *recovery)
 {
     recovery->phase = DONE;
     recovery->first = NULL;
@@ -82,7 +82,7 @@ static void finish(struct node_recovery *recovery)
 }
 
 /* Retries soon from the same position, after a disk error or while there is no room. */
-static void try_again(struct node_recovery *recovery)
+static void schedule_retry(struct node_recovery *recovery)
 {
     node_arm_after(recovery->node, &recovery->retry_timer, RETRY_NS);
 }
@@ -94,11 +94,11 @@ static bool is_unregistered(const struct rp_node *node, struct rp_view path)
     struct rp_partition partition;
     return node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path) &&
            node_file_ask(node, NODE_USE_REGISTER, path) == NODE_FILE_FREE &&
-           rp_partition_of(path, &partition) && rp_path_admit(node->traits, path) == RP_PATH_OK &&
-           rp_path_is_utf8(path);
+           rp_partition_parse_path(path, &partition) &&
+           rp_path_admit(node->traits, path) == RP_PATH_OK && rp_path_is_utf8(path);
 }
 
-static void read_next(struct node_recovery *recovery);
+static void open_next_unregistered_file(struct node_recovery *recovery);
 
 /* Uses the file's mtime as its creation time, so that every process would send the same registration. */
 static int register_file(struct node_recovery *recovery)
@@ -108,7 +108,7 @@ static int register_file(struct node_recovery *recovery)
     char sha256[RP_SHA256_HEX];
     rp_hash_finish(recovery->hash, sha256);
     if (!is_unregistered(node, recovery->first->path) ||
-        !rp_partition_of(recovery->first->path, &partition)) {
+        !rp_partition_parse_path(recovery->first->path, &partition)) {
         return 0; /* it is registered already */
     }
     struct rp_file_record record = {
@@ -126,41 +126,41 @@ static int register_file(struct node_recovery *recovery)
     return node_registrar_queue(node, &record, false);
 }
 
-static void end_file(struct node_recovery *recovery, int error)
+static void close_file_and_continue(struct node_recovery *recovery, int error)
 {
     node_read_close(recovery->node, &recovery->reader);
-    if (is_over(recovery)) {
+    if (is_done_or_stopped(recovery)) {
         return;
     }
     if (error != 0 && error != RP_ERR_NOT_FOUND) {
-        try_again(recovery);
+        schedule_retry(recovery);
         return;
     }
     recovery->first = recovery->first->next;
     node_registrar_run(recovery->node);
-    read_next(recovery);
+    open_next_unregistered_file(recovery);
 }
 
-static void read_more(struct node_recovery *recovery);
+static void hash_next_chunk(struct node_recovery *recovery);
 
 static void on_read(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
     struct rp_chunk chunk = recovery->call.request.chunk;
-    if (error != 0 || is_over(recovery) || chunk.length_bytes == 0) {
-        end_file(recovery, error); /* a file that has shrunk is a different file */
+    if (error != 0 || is_done_or_stopped(recovery) || chunk.length_bytes == 0) {
+        close_file_and_continue(recovery, error); /* a file that has shrunk is a different file */
         return;
     }
     rp_hash_update(recovery->hash, chunk);
     recovery->offset_bytes += chunk.length_bytes;
-    read_more(recovery);
+    hash_next_chunk(recovery);
 }
 
-static void read_more(struct node_recovery *recovery)
+static void hash_next_chunk(struct node_recovery *recovery)
 {
     uint64_t left_bytes = recovery->stat.size_bytes - recovery->offset_bytes;
     if (left_bytes == 0) {
-        end_file(recovery, register_file(recovery));
+        close_file_and_continue(recovery, register_file(recovery));
         return;
     }
     NODE_STORE(read, &recovery->call, on_read, recovery->reader, recovery->offset_bytes,
@@ -168,36 +168,36 @@ static void read_more(struct node_recovery *recovery)
 }
 
 /* The stat follows the open, so the file that is read either has this timestamp or is gone. */
-static void on_stated(void *owner, int error)
+static void on_stat_done(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
     recovery->stat = recovery->call.request.stat;
-    if (error != 0 || is_over(recovery)) {
-        end_file(recovery, error);
+    if (error != 0 || is_done_or_stopped(recovery)) {
+        close_file_and_continue(recovery, error);
         return;
     }
     rp_hash_begin(recovery->hash);
     recovery->offset_bytes = 0;
-    read_more(recovery);
+    hash_next_chunk(recovery);
 }
 
 static void on_opened(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
     recovery->reader = error == 0 ? recovery->call.request.handle : 0;
-    if (error != 0 || is_over(recovery)) {
-        end_file(recovery, error);
+    if (error != 0 || is_done_or_stopped(recovery)) {
+        close_file_and_continue(recovery, error);
         return;
     }
-    NODE_STORE(stat, &recovery->call, on_stated, recovery->first->path);
+    NODE_STORE(stat, &recovery->call, on_stat_done, recovery->first->path);
 }
 
-static bool is_hash_made(struct node_recovery *recovery)
+static bool ensure_hasher_open(struct node_recovery *recovery)
 {
     return recovery->hash != NULL || node_hash_open(recovery->node, &recovery->hash) == 0;
 }
 
-static void read_next(struct node_recovery *recovery)
+static void open_next_unregistered_file(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
     while (recovery->first != NULL && (recovery->first->mtime_unix_ns <= recovery->left_unix_ns ||
@@ -205,9 +205,9 @@ static void read_next(struct node_recovery *recovery)
         recovery->first = recovery->first->next;
     }
     if (recovery->first == NULL) {
-        finish(recovery);
-    } else if (!node_registrar_has_room(node, 1) || !is_hash_made(recovery)) {
-        try_again(recovery);
+        finish_recovery(recovery);
+    } else if (!node_registrar_has_room(node, 1) || !ensure_hasher_open(recovery)) {
+        schedule_retry(recovery);
     } else {
         NODE_STORE(read_open, &recovery->call, on_opened, recovery->first->path);
     }
@@ -216,29 +216,29 @@ static void read_next(struct node_recovery *recovery)
 /* ---- The note ------------------------------------------------------------------------------------- */
 
 /* Copies of files that were deleted before `known_index` were already removed when that snapshot was written. */
-static bool is_memory_long_enough(const struct node_recovery *recovery)
+static bool has_full_deletion_history(const struct node_recovery *recovery)
 {
     uint64_t forgotten_index = rp_manifest_forgotten_index(recovery->node->manifest);
     return forgotten_index == 0 || forgotten_index < recovery->known_index;
 }
 
-static void on_noted(void *owner, int error)
+static void on_cutoff_saved(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
-    if (!is_over(recovery)) {
+    if (!is_done_or_stopped(recovery)) {
         if (error != 0) {
-            try_again(recovery);
+            schedule_retry(recovery);
         } else {
-            finish(recovery);
+            finish_recovery(recovery);
         }
     }
 }
 
-static void leave_all(struct node_recovery *recovery)
+static void skip_files_and_save_cutoff(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
     struct rp_buffer json;
-    for (const struct left_file *file = recovery->first; file != NULL; file = file->next) {
+    for (const struct unregistered_file *file = recovery->first; file != NULL; file = file->next) {
         if (file->mtime_unix_ns > recovery->left_unix_ns) {
             recovery->left_unix_ns = file->mtime_unix_ns;
         }
@@ -246,22 +246,22 @@ static void leave_all(struct node_recovery *recovery)
     node_log(node, RP_LOG_WARN,
              "files stay unregistered: the manifest no longer records whether they were deleted");
     rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
-    int error =
-        rp_json_encode_object(&NOTE_SHAPE, 0, &(struct note){recovery->left_unix_ns}, &json);
+    int error = rp_json_encode_object(&NOTE_SHAPE, 0,
+                                      &(struct recovery_cutoff){recovery->left_unix_ns}, &json);
     if (error == 0) {
         error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(&json),
-                                on_noted);
+                                on_cutoff_saved);
     }
     rp_buffer_clear(&json);
     if (error != 0) {
-        try_again(recovery);
+        schedule_retry(recovery);
     }
 }
 
 /* Returns the saved mtime up to which files are not recovered, or INT64_MIN if the note cannot be decoded. */
-static int64_t decode_note(struct node_recovery *recovery)
+static int64_t decode_cutoff_time(struct node_recovery *recovery)
 {
-    struct note note = {INT64_MIN};
+    struct recovery_cutoff note = {INT64_MIN};
     struct rp_arena arena;
     rp_arena_init(&arena, recovery->node->ports.alloc);
     int error =
@@ -273,32 +273,33 @@ static int64_t decode_note(struct node_recovery *recovery)
 static void on_note_read(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
-    if (is_over(recovery)) {
+    if (is_done_or_stopped(recovery)) {
         return;
     }
     if (error != 0 && error != RP_ERR_NOT_FOUND && error != RP_ERR_TOO_LARGE) {
-        try_again(recovery);
+        schedule_retry(recovery);
         return;
     }
-    recovery->left_unix_ns = error == 0 ? decode_note(recovery) : INT64_MIN;
-    if (is_memory_long_enough(recovery)) {
+    recovery->left_unix_ns = error == 0 ? decode_cutoff_time(recovery) : INT64_MIN;
+    if (has_full_deletion_history(recovery)) {
         recovery->phase = READING;
-        read_next(recovery);
+        open_next_unregistered_file(recovery);
     } else {
         recovery->phase = NOTING;
-        leave_all(recovery);
+        skip_files_and_save_cutoff(recovery);
     }
 }
 
 /* ---- Listing -------------------------------------------------------------------------------------- */
 
-static int take_file(struct node_recovery *recovery, const struct rp_store_list_item *item)
+static int add_unregistered_file(struct node_recovery *recovery,
+                                 const struct rp_store_list_item *item)
 {
-    struct left_file *file = rp_arena_allocate(&recovery->arena, sizeof *file);
+    struct unregistered_file *file = rp_arena_allocate(&recovery->arena, sizeof *file);
     if (file == NULL) {
         return RP_ERR_NOMEM;
     }
-    *file = (struct left_file){.mtime_unix_ns = item->mtime_unix_ns};
+    *file = (struct unregistered_file){.mtime_unix_ns = item->mtime_unix_ns};
     int error = rp_arena_copy(&recovery->arena, item->path, &file->path);
     if (error == 0) {
         *recovery->end = file;
@@ -307,12 +308,13 @@ static int take_file(struct node_recovery *recovery, const struct rp_store_list_
     return error;
 }
 
-static int take_page(struct node_recovery *recovery, const struct rp_store_request *page)
+static int collect_unregistered_files(struct node_recovery *recovery,
+                                      const struct rp_store_request *page)
 {
     int error = 0;
     for (size_t i = 0; error == 0 && i < page->item_count; i += 1) {
         if (is_unregistered(recovery->node, page->items[i].path)) {
-            error = take_file(recovery, &page->items[i]);
+            error = add_unregistered_file(recovery, &page->items[i]);
         }
     }
     rp_buffer_reset(&recovery->cursor);
@@ -322,9 +324,9 @@ static int take_page(struct node_recovery *recovery, const struct rp_store_reque
     return error;
 }
 
-static void list_more(struct node_recovery *recovery);
+static void list_next_page(struct node_recovery *recovery);
 
-static void begin_list(struct node_recovery *recovery)
+static void begin_disk_listing(struct node_recovery *recovery)
 {
     recovery->phase = LISTING;
     recovery->knows_log = true;
@@ -333,29 +335,29 @@ static void begin_list(struct node_recovery *recovery)
     recovery->end = &recovery->first;
     rp_arena_reset(&recovery->arena);
     rp_buffer_reset(&recovery->cursor);
-    list_more(recovery);
+    list_next_page(recovery);
 }
 
 static void on_listed(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
     const struct rp_store_request *page = &recovery->call.request;
-    if (is_over(recovery)) {
+    if (is_done_or_stopped(recovery)) {
         return;
     }
-    error = error == 0 ? take_page(recovery, page) : error;
+    error = error == 0 ? collect_unregistered_files(recovery, page) : error;
     if (error != 0) { /* the disk may recover soon, so start over */
-        try_again(recovery);
+        schedule_retry(recovery);
     } else if (page->has_more && page->item_count > 0) {
-        list_more(recovery);
+        list_next_page(recovery);
     } else if (recovery->first == NULL) {
-        finish(recovery);
+        finish_recovery(recovery);
     } else {
         node_note_read(&recovery->note, rp_view_text(NOTE_NAME), on_note_read);
     }
 }
 
-static void list_more(struct node_recovery *recovery)
+static void list_next_page(struct node_recovery *recovery)
 {
     NODE_STORE(list, &recovery->call, on_listed, rp_view_make(NULL, 0),
                rp_buffer_view(&recovery->cursor), RP_WALK_PAGE_MAX);
@@ -363,22 +365,22 @@ static void list_more(struct node_recovery *recovery)
 
 /* ---- Waiting -------------------------------------------------------------------------------------- */
 
-static void on_index(void *owner, int error)
+static void on_read_index(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
-    if (is_over(recovery)) {
+    if (is_done_or_stopped(recovery)) {
         return;
     }
     recovery->phase = WAITING;
     recovery->barrier_index = error == 0 ? recovery->index_call.request.index : 0;
     if (error != 0) {
-        try_again(recovery);
+        schedule_retry(recovery);
     } else {
         node_recovery_run(recovery->node);
     }
 }
 
-static void ask_index(struct node_recovery *recovery)
+static void request_read_index(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
     recovery->phase = ASKING;
@@ -388,7 +390,7 @@ static void ask_index(struct node_recovery *recovery)
 void node_recovery_run(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
-    if (recovery->phase != WAITING || is_over(recovery) ||
+    if (recovery->phase != WAITING || is_done_or_stopped(recovery) ||
         rp_timer_is_armed(&recovery->retry_timer) ||
         node_file_ask(node, NODE_USE_REGISTER, rp_view_make(NULL, 0)) != NODE_FILE_FREE) {
         return;
@@ -396,9 +398,9 @@ void node_recovery_run(struct rp_node *node)
     /* Without catch-up, nothing else checks whether the manifest is current. */
     bool is_told = rp_readiness_has_barrier(node->readiness) || recovery->barrier_index != 0;
     if (!is_told) {
-        ask_index(recovery);
+        request_read_index(recovery);
     } else if (rp_manifest_applied_index(node->manifest) >= recovery->barrier_index) {
-        begin_list(recovery);
+        begin_disk_listing(recovery);
     }
 }
 
@@ -407,9 +409,9 @@ static void on_retry(void *context)
     struct node_recovery *recovery = context;
     switch (recovery->phase) {
     case WAITING: node_recovery_run(recovery->node); break;
-    case LISTING: begin_list(recovery); break;
-    case NOTING: leave_all(recovery); break;
-    case READING: read_next(recovery); break;
+    case LISTING: begin_disk_listing(recovery); break;
+    case NOTING: skip_files_and_save_cutoff(recovery); break;
+    case READING: open_next_unregistered_file(recovery); break;
     case ASKING:
     case DONE: break;
     }
@@ -420,7 +422,7 @@ static void on_retry(void *context)
 void node_recovery_start(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
-    if (node_flush_is_registered_later(node)) {
+    if (node_flush_recovers_on_restart(node)) {
         recovery->phase = WAITING;
     }
 }
@@ -445,14 +447,14 @@ void node_recovery_stop(struct rp_node *node)
 }
 
 /* A restore before any leader is known comes from the snapshot on this disk. */
-void node_recovery_restored(struct rp_node *node)
+void node_recovery_on_restore(struct rp_node *node)
 {
     if (!node_consensus_status(node).has_leader) {
         node->flushes->recovery->known_index = rp_manifest_applied_index(node->manifest);
     }
 }
 
-bool node_recovery_knows_log(const struct rp_node *node)
+bool node_recovery_has_replayed_log(const struct rp_node *node)
 {
     return rp_readiness_has_barrier(node->readiness) || node->flushes->recovery->knows_log;
 }
@@ -469,7 +471,7 @@ static int init_part(struct rp_node *node, void *state)
     recovery->node = node;
     recovery->phase = DONE;
     node_call_init(&recovery->call, node, recovery);
-    node_consensus_call_init(&recovery->index_call, node, on_index, recovery);
+    node_consensus_call_init(&recovery->index_call, node, on_read_index, recovery);
     node_note_init(&recovery->note, node, NOTE_BYTES_MAX, recovery);
     node_timer_init(&recovery->retry_timer, on_retry, recovery);
     rp_buffer_init(&recovery->cursor, node->ports.alloc, RP_FRAME_LENGTH_MAX);
@@ -481,7 +483,7 @@ static void clear_part(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
     recovery->is_again = false;
-    finish(recovery);
+    finish_recovery(recovery);
     node_note_clear(&recovery->note);
 }
 

@@ -5,8 +5,8 @@
 
 /* ---- Queueing files --------------------------------------------------------------------------- */
 
-static struct rp_registrar_event event_of(const struct rp_node *node,
-                                          enum rp_registrar_event_kind kind)
+static struct rp_registrar_event make_registrar_event(const struct rp_node *node,
+                                                      enum rp_registrar_event_kind kind)
 {
     return (struct rp_registrar_event){
         .kind = kind,
@@ -16,21 +16,22 @@ static struct rp_registrar_event event_of(const struct rp_node *node,
     };
 }
 
-static void see_queued(struct rp_node *node, const struct rp_file_record *record, int error)
+static void emit_flush_queued_event(struct rp_node *node, const struct rp_file_record *record,
+                                    int error)
 {
     NODE_SEE(node, .kind = RP_SEE_FLUSH_QUEUED, .error = error, .path = record->path,
              .sha256 = record->sha256, .size_bytes = record->size_bytes,
              .value = rp_registrar_counters(node->flushes->registrar).queue_depth);
 }
 
-static bool is_kept_until_seen(const struct rp_node *node)
+static bool retries_until_in_manifest(const struct rp_node *node)
 {
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN;
 }
 
 /* Until this process has passed its barrier, the log may still bring an older version of the path and its
  * deletion. That deletion does not concern the new version. */
-static bool may_have_versions(const struct rp_node *node, struct rp_view path)
+static bool may_have_older_versions(const struct rp_node *node, struct rp_view path)
 {
     return !rp_readiness_has_barrier(node->readiness) ||
            rp_manifest_file(node->manifest, path) != NULL;
@@ -38,21 +39,21 @@ static bool may_have_versions(const struct rp_node *node, struct rp_view path)
 
 int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record, bool is_update)
 {
-    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_FLUSHED);
+    struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_FLUSHED);
     event.command_type = is_update ? RP_CMD_UPDATE_FILE : RP_CMD_REGISTER_FILE;
     event.file = record;
-    event.is_rewrite = may_have_versions(node, record->path);
+    event.is_rewrite = may_have_older_versions(node, record->path);
     int error = rp_registrar_step(node->flushes->registrar, &event);
-    if (error == RP_ERR_STOPPED && is_kept_until_seen(node)) {
+    if (error == RP_ERR_STOPPED && retries_until_in_manifest(node)) {
         error = 0; /* the next process registers it */
     }
-    see_queued(node, record, error);
+    emit_flush_queued_event(node, record, error);
     return error;
 }
 
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count)
 {
-    return !is_kept_until_seen(node) ||
+    return !retries_until_in_manifest(node) ||
            rp_registrar_has_room(node->flushes->registrar, coming_count);
 }
 
@@ -62,7 +63,7 @@ bool node_registrar_has_room(const struct rp_node *node, size_t coming_count)
  * its registration would name a file that nobody has. */
 #define LOOK_AFTER_NS RP_NS_PER_S
 
-struct registration {
+struct pending_registration {
     struct rp_node_proposal proposal;
     struct rp_node *node;
     uint64_t ticket;
@@ -72,21 +73,22 @@ struct registration {
     uint8_t command[];
 };
 
-static void end_registration(struct registration *registration)
+static void end_registration(struct pending_registration *registration)
 {
     RP_ASSERT(!registration->call.is_in_flight);
     rp_file_entry_release(registration->entry);
     rp_release(registration->node->ports.alloc, registration);
 }
 
-static void on_answered(struct rp_node_proposal *proposal, int error)
+static void on_proposal_done(struct rp_node_proposal *proposal, int error)
 {
-    struct registration *registration = proposal->context;
+    struct pending_registration *registration = proposal->context;
     struct rp_node *node = registration->node;
-    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_ANSWERED);
+    struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_ANSWERED);
     event.ticket = registration->ticket;
     event.error = error;
-    event.is_proven = proposal->is_local && error != RP_ERR_OVERTAKEN; /* see is_overtaken */
+    event.is_proven =
+        proposal->is_local && error != RP_ERR_OVERTAKEN; /* see reject_if_superseded */
     event.is_unknown_command = strcmp(proposal->code, "invalid_command") == 0;
     end_registration(registration);
     if (node->is_dead) {
@@ -96,16 +98,16 @@ static void on_answered(struct rp_node_proposal *proposal, int error)
     node_registrar_run(node);
 }
 
-static void propose(struct registration *registration)
+static void submit_register_command(struct pending_registration *registration)
 {
     rp_node_propose(registration->node, &registration->proposal,
                     rp_view_make(registration->command, registration->command_bytes));
 }
 
 /* A file counts as absent only if stat succeeds and finds it missing, not if stat fails. */
-static void on_looked(void *owner, int error)
+static void on_stat_done(void *owner, int error)
 {
-    struct registration *registration = owner;
+    struct pending_registration *registration = owner;
     struct rp_node *node = registration->node;
     const struct rp_store_stat *stat = &registration->call.request.stat;
     bool is_gone = error == 0 && rp_presence_judge(node->presence, registration->entry, stat) ==
@@ -115,23 +117,23 @@ static void on_looked(void *owner, int error)
     } else if (is_gone) {
         registration->proposal.is_local = true;
         registration->proposal.code = "";
-        on_answered(&registration->proposal, RP_ERR_NOT_FOUND);
+        on_proposal_done(&registration->proposal, RP_ERR_NOT_FOUND);
     } else {
-        propose(registration);
+        submit_register_command(registration);
     }
 }
 
 /* Only the node's own manifest makes a refusal final, because answers are not authenticated. A signed request that has
  * taken effect through another registration is dropped like a stale rewrite. */
-static bool is_overtaken(struct rp_node *node, const struct rp_registrar_action *action)
+static bool reject_if_superseded(struct rp_node *node, const struct rp_registrar_action *action)
 {
     /* After a start the disk may hold a newer version than the manifest has replayed so far. */
-    bool is_stale =
-        rp_manifest_is_overtaken(node->manifest, action->record) && node_recovery_knows_log(node);
+    bool is_stale = rp_manifest_is_overtaken(node->manifest, action->record) &&
+                    node_recovery_has_replayed_log(node);
     if (!is_stale && !rp_manifest_has_request(node->manifest, action->record->request_id)) {
         return false;
     }
-    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_ANSWERED);
+    struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_ANSWERED);
     event.ticket = action->ticket;
     event.error = RP_ERR_OVERTAKEN;
     event.is_proven = true;
@@ -141,30 +143,30 @@ static bool is_overtaken(struct rp_node *node, const struct rp_registrar_action 
 
 static void propose_registration(struct rp_node *node, const struct rp_registrar_action *action)
 {
-    struct registration *registration =
+    struct pending_registration *registration =
         rp_allocate_zeroed(node->ports.alloc, sizeof *registration + action->command.length_bytes);
     if (registration == NULL) {
         return; /* the registrar retries if no answer comes */
     }
     registration->node = node;
     registration->ticket = action->ticket;
-    registration->proposal.done = on_answered;
+    registration->proposal.done = on_proposal_done;
     registration->proposal.context = registration;
     registration->command_bytes = action->command.length_bytes;
     memcpy(registration->command, action->command.bytes, action->command.length_bytes);
-    bool is_old = is_kept_until_seen(node) && action->waited_ns >= LOOK_AFTER_NS;
+    bool is_old = retries_until_in_manifest(node) && action->waited_ns >= LOOK_AFTER_NS;
     if (is_old &&
         rp_file_entry_new(node->ports.alloc, action->record, 0, &registration->entry) == 0) {
         node_call_init(&registration->call, node, registration);
-        NODE_STORE(stat, &registration->call, on_looked, registration->entry->path);
+        NODE_STORE(stat, &registration->call, on_stat_done, registration->entry->path);
     } else {
-        propose(registration);
+        submit_register_command(registration);
     }
 }
 
 /* The current version replaces the refused one on the disk. Without one, the file is removed, unless a forced cluster
  * has never known the path: then it holds the only copy of its rows. If memory is short, the next start removes it. */
-static void drop_refused(struct rp_node *node, const struct rp_file_record *record)
+static void discard_refused_version(struct rp_node *node, const struct rp_file_record *record)
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record->path);
     node_log(node, RP_LOG_WARN,
@@ -179,22 +181,23 @@ static void drop_refused(struct rp_node *node, const struct rp_file_record *reco
     }
 }
 
-static void see_register_done(struct rp_node *node, const struct rp_registrar_action *action)
+static void handle_registration_result(struct rp_node *node,
+                                       const struct rp_registrar_action *action)
 {
     NODE_SEE(node, .kind = RP_SEE_REGISTER_DONE,
              .error = action->outcome == RP_REGISTER_DONE ? 0 : action->error,
              .path = action->record->path, .sha256 = action->record->sha256,
              .size_bytes = action->record->size_bytes, .value = (uint64_t)action->outcome);
     if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
-        drop_refused(node, action->record);
+        discard_refused_version(node, action->record);
     }
     if (action->outcome != RP_REGISTER_ABANDONED) { /* an abandoned one resumes on restart */
-        node_flush_note_over(node, action->record);
+        node_flush_note_mark_obsolete(node, action->record);
     }
 }
 
 /* Files of an earlier process may be proposed once the manifest is known to be current. */
-static void compare_recovered(struct rp_node *node)
+static void check_recovered_files(struct rp_node *node)
 {
     if (node_is_manifest_current(node) &&
         rp_registrar_counters(node->flushes->registrar).held_count > 0) {
@@ -206,15 +209,15 @@ void node_registrar_run(struct rp_node *node)
 {
     struct node_flushes *flushes = node->flushes;
     struct rp_registrar_action action;
-    compare_recovered(node);
+    check_recovered_files(node);
     while (rp_registrar_next(flushes->registrar, &action)) {
         switch (action.kind) {
         case RP_REGISTRAR_DO_PROPOSE:
-            if (!is_overtaken(node, &action)) {
+            if (!reject_if_superseded(node, &action)) {
                 propose_registration(node, &action);
             }
             break;
-        case RP_REGISTRAR_DO_FINISH: see_register_done(node, &action); break;
+        case RP_REGISTRAR_DO_FINISH: handle_registration_result(node, &action); break;
         case RP_REGISTRAR_DO_STOPPED: flushes->is_registrar_stopped = true; break;
         }
     }
@@ -225,42 +228,42 @@ void node_registrar_run(struct rp_node *node)
     }
 }
 
-static void step(struct rp_node *node, enum rp_registrar_event_kind kind)
+static void send_registrar_event(struct rp_node *node, enum rp_registrar_event_kind kind)
 {
-    struct rp_registrar_event event = event_of(node, kind);
+    struct rp_registrar_event event = make_registrar_event(node, kind);
     rp_ignore(rp_registrar_step(node->flushes->registrar, &event));
     node_registrar_run(node);
 }
 
 static void on_timer(void *context)
 {
-    step(context, RP_REGISTRAR_EV_TIMER);
+    send_registrar_event(context, RP_REGISTRAR_EV_TIMER);
 }
 
 void node_registrar_leader_changed(struct rp_node *node)
 {
     node->flushes->left_ns = node_now(node);
-    step(node, RP_REGISTRAR_EV_LEADER_CHANGED);
+    send_registrar_event(node, RP_REGISTRAR_EV_LEADER_CHANGED);
 }
 
 /* Called from within apply, so the actions wait for node_work. */
 void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry)
 {
-    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_SEEN);
+    struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_SEEN);
     event.entry = entry;
     rp_ignore(rp_registrar_step(node->flushes->registrar, &event));
 }
 
 void node_registrar_restored(struct rp_node *node)
 {
-    node_recovery_restored(node);
+    node_recovery_on_restore(node);
     rp_registrar_compare(node->flushes->registrar, node->manifest, false);
 }
 
-int node_registrar_recover(struct rp_node *node, const struct rp_file_record *record,
-                           uint64_t known_index)
+int node_registrar_queue_recovered(struct rp_node *node, const struct rp_file_record *record,
+                                   uint64_t known_index)
 {
-    struct rp_registrar_event event = event_of(node, RP_REGISTRAR_EV_RECOVERED);
+    struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_RECOVERED);
     event.file = record;
     event.known_index = known_index;
     return rp_registrar_step(node->flushes->registrar, &event);
@@ -270,20 +273,20 @@ void node_registrar_stop(struct rp_node *node)
 {
     node_flush_notes_stop(node);
     node_recovery_stop(node);
-    step(node, RP_REGISTRAR_EV_STOP);
+    send_registrar_event(node, RP_REGISTRAR_EV_STOP);
 }
 
 void node_registrar_stop_batched(struct rp_node *node)
 {
-    step(node, RP_REGISTRAR_EV_STOP_BATCHED);
+    send_registrar_event(node, RP_REGISTRAR_EV_STOP_BATCHED);
 }
 
 void node_registrar_retry(struct rp_node *node)
 {
-    step(node, RP_REGISTRAR_EV_LEADER_CHANGED);
+    send_registrar_event(node, RP_REGISTRAR_EV_LEADER_CHANGED);
 }
 
-bool node_flush_is_registered(const struct rp_node *node)
+bool node_flush_are_all_registered(const struct rp_node *node)
 {
     return node->flushes->first == NULL && rp_registrar_is_idle(node->flushes->registrar) &&
            !node->file_facts[NODE_FILE_IS_UNLISTED](node, rp_view_make(NULL, 0)) &&
@@ -293,7 +296,7 @@ bool node_flush_is_registered(const struct rp_node *node)
 void node_registrar_stop_now(struct rp_node *node)
 {
     if (!node->flushes->is_registrar_stopped) {
-        step(node, RP_REGISTRAR_EV_STOP_NOW);
+        send_registrar_event(node, RP_REGISTRAR_EV_STOP_NOW);
     }
     node_flush_notes_stop(node);
     node_recovery_stop(node);

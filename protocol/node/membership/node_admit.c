@@ -16,14 +16,15 @@ struct node_join {
     struct node_consensus_call call;
 };
 
-static void destroy(struct node_join *join)
+static void free_join(struct node_join *join)
 {
     rp_arena_clear(&join->texts);
     rp_release(join->node->ports.alloc, join);
 }
 
 /* Signs and sends the answer to the join request with that nonce, then closes the connection. */
-static void answer(struct node_inbound *inbound, struct rp_view nonce, struct rp_message *message)
+static void send_signed_join_answer(struct node_inbound *inbound, struct rp_view nonce,
+                                    struct rp_message *message)
 {
     struct rp_node *node = node_inbound_node(inbound);
     char mac[RP_SHA256_HEX];
@@ -33,19 +34,20 @@ static void answer(struct node_inbound *inbound, struct rp_view nonce, struct rp
     node_inbound_end(inbound);
 }
 
-static void refuse(struct node_inbound *inbound, struct rp_view nonce, struct rp_view text)
+static void send_join_refusal(struct node_inbound *inbound, struct rp_view nonce,
+                              struct rp_view text)
 {
     struct rp_message message = {.type = RP_MSG_JOIN_RESPONSE};
     message.as.join_response.error = text;
-    answer(inbound, nonce, &message);
+    send_signed_join_answer(inbound, nonce, &message);
 }
 
-static void end_join(struct node_join *join, const char *refusal)
+static void refuse_and_free_join(struct node_join *join, const char *refusal)
 {
     if (join->inbound != NULL && !join->node->is_dead) {
-        refuse(join->inbound, join->nonce, rp_view_text(refusal));
+        send_join_refusal(join->inbound, join->nonce, rp_view_text(refusal));
     }
-    destroy(join);
+    free_join(join);
 }
 
 /* Lists the nodes of the manifest for the answer, in the scratch arena. */
@@ -79,7 +81,7 @@ static int list_nodes(struct rp_node *node, struct rp_join_response *response)
     return 0;
 }
 
-static void answer_success(struct node_join *join)
+static void send_join_success(struct node_join *join)
 {
     struct rp_node *node = join->node;
     struct rp_message message = {.type = RP_MSG_JOIN_RESPONSE};
@@ -90,33 +92,33 @@ static void answer_success(struct node_join *join)
     response->raft_leader = rp_view_text(node->config.raft_advertise_addr);
     rp_arena_reset(&node->scratch);
     if (list_nodes(node, response) != 0) {
-        end_join(join, "out of memory");
+        refuse_and_free_join(join, "out of memory");
         return;
     }
-    answer(join->inbound, join->nonce, &message);
-    destroy(join);
+    send_signed_join_answer(join->inbound, join->nonce, &message);
+    free_join(join);
 }
 
 static void on_admitted(void *owner, int error)
 {
     struct node_join *join = owner;
     if (join->inbound == NULL || error != 0) {
-        end_join(join, "failed to add to Raft cluster");
+        refuse_and_free_join(join, "failed to add to Raft cluster");
         return;
     }
-    answer_success(join);
+    send_join_success(join);
 }
 
-static void on_recorded(struct rp_node_proposal *proposal, int error)
+static void on_node_record_committed(struct rp_node_proposal *proposal, int error)
 {
     struct node_join *join = proposal->context;
     struct rp_node *node = join->node;
     if (join->inbound == NULL || error != 0 || node->phase != NODE_RUNNING) {
-        end_join(join, "failed to add to Raft cluster");
+        refuse_and_free_join(join, "failed to add to Raft cluster");
         return;
     }
     if (join->skips_consensus) {
-        answer_success(join);
+        send_join_success(join);
         return;
     }
     struct rp_member member = {
@@ -142,8 +144,8 @@ static uint64_t derived_raft_id(const struct rp_join_request *request)
     return hash == 0 ? 1 : hash;
 }
 
-static int copy_record(struct node_join *join, const struct rp_join_request *request,
-                       struct rp_view id)
+static int build_node_record_from_join(struct node_join *join,
+                                       const struct rp_join_request *request, struct rp_view id)
 {
     struct rp_node_record *record = &join->record;
     char version[RP_FOLDER_VERSION_BYTES];
@@ -177,7 +179,7 @@ static int copy_record(struct node_join *join, const struct rp_join_request *req
 }
 
 /* Handles the disconnect of a joining node. The callback of the pending call frees the session later. */
-static void cancel(void *session)
+static void cancel_join_session(void *session)
 {
     struct node_join *join = session;
     join->inbound = NULL;
@@ -192,7 +194,8 @@ static void on_ended(void *session, int error)
     }
 }
 
-static const struct node_session_type SESSION = {.events = {.ended = on_ended}, .cancel = cancel};
+static const struct node_session_type SESSION = {.events = {.ended = on_ended},
+                                                 .cancel = cancel_join_session};
 
 /* The record is proposed before the membership changes. Then the node table has the new raft id, and the former id,
  * which belonged to a wiped disk, is removed from consensus first. */
@@ -202,7 +205,7 @@ static void record_and_admit(struct node_inbound *inbound, const struct rp_join_
     char alias[RP_ALIAS_BYTES_MAX];
     struct node_join *join = rp_allocate_zeroed(node->ports.alloc, sizeof *join);
     if (join == NULL) {
-        refuse(inbound, request->auth_nonce, rp_view_text("out of memory"));
+        send_join_refusal(inbound, request->auth_nonce, rp_view_text("out of memory"));
         return;
     }
     join->node = node;
@@ -212,21 +215,21 @@ static void record_and_admit(struct node_inbound *inbound, const struct rp_join_
                             !rp_release_manages_votes(node->traits);
     rp_arena_init(&join->texts, node->ports.alloc);
     node_consensus_call_init(&join->call, node, on_admitted, join);
-    int error = copy_record(join, request, node_alias_settle(node, request, alias));
+    int error = build_node_record_from_join(join, request, node_alias_settle(node, request, alias));
     rp_buffer_reset(&node->command);
     if (error != 0 || rp_command_encode_node(&node->command, RP_CMD_ADD_NODE, &join->record) != 0) {
-        end_join(join, "out of memory");
+        refuse_and_free_join(join, "out of memory");
         return;
     }
     node_inbound_attach(inbound, &SESSION, join);
-    join->proposal.done = on_recorded;
+    join->proposal.done = on_node_record_committed;
     join->proposal.context = join;
     rp_node_propose(node, &join->proposal, rp_buffer_view(&node->command));
 }
 
 /* Redirects the joining node to the leader. A leader names itself, so that the next join can be signed for it. */
-static void redirect(struct node_inbound *inbound, struct rp_view nonce,
-                     const struct rp_consensus_status *status)
+static void redirect_to_leader(struct node_inbound *inbound, struct rp_view nonce,
+                               const struct rp_consensus_status *status)
 {
     struct rp_node *node = node_inbound_node(inbound);
     const struct rp_peer *leader =
@@ -241,29 +244,30 @@ static void redirect(struct node_inbound *inbound, struct rp_view nonce,
         message.as.leader_info.leader_id = leader->id;
         message.as.leader_info.leader_coord_addr = leader->address;
     }
-    answer(inbound, nonce, &message);
+    send_signed_join_answer(inbound, nonce, &message);
 }
 
 /* Returns true after answering with a verdict against the joining node's data folder. */
-static bool refuse_folder(struct node_inbound *inbound, const struct rp_join_request *request,
-                          const struct rp_consensus_status *status)
+static bool refuse_if_wrong_data_folder(struct node_inbound *inbound,
+                                        const struct rp_join_request *request,
+                                        const struct rp_consensus_status *status)
 {
     char mac[RP_SHA256_HEX];
     struct rp_message message = {.type = RP_MSG_LEADER_INFO};
-    if (!node_folder_refuses(node_inbound_node(inbound), request, status, &message.as.leader_info,
-                             mac)) {
+    if (!node_folder_refuse_if_invalid(node_inbound_node(inbound), request, status,
+                                       &message.as.leader_info, mac)) {
         return false;
     }
-    answer(inbound, request->auth_nonce, &message);
+    send_signed_join_answer(inbound, request->auth_nonce, &message);
     return true;
 }
 
-static bool has_our_name(const struct rp_node *node, const struct rp_join_request *request)
+static bool has_our_cluster_name(const struct rp_node *node, const struct rp_join_request *request)
 {
     return rp_view_equal(request->cluster_name, node_cluster(node));
 }
 
-static void refuse_with_names(struct node_inbound *inbound, struct rp_view theirs)
+static void send_cluster_name_mismatch(struct node_inbound *inbound, struct rp_view theirs)
 {
     struct rp_node *node = node_inbound_node(inbound);
     const struct rp_view parts[] = {rp_view_text("cluster name mismatch: expected "),
@@ -281,31 +285,34 @@ static void refuse_with_names(struct node_inbound *inbound, struct rp_view their
 }
 
 /* wire.md 5.6: a probe is expected, so it is not reported as a refused request. */
-static bool refuse_probe(struct node_inbound *inbound, const struct rp_join_request *request)
+static bool refuse_if_probe(struct node_inbound *inbound, const struct rp_join_request *request)
 {
     bool is_probe = rp_probe_is_request(request);
     if (is_probe) {
-        refuse(inbound, request->auth_nonce, rp_view_text(RP_PROBE_MARKER));
+        send_join_refusal(inbound, request->auth_nonce, rp_view_text(RP_PROBE_MARKER));
     }
     return is_probe;
 }
 
 /* wire.md 5: seeds of Arc's releases reveal a wrong cluster name before authentication. */
-static bool refuse_name(struct node_inbound *inbound, const struct rp_join_request *request)
+static bool refuse_if_wrong_cluster_name(struct node_inbound *inbound,
+                                         const struct rp_join_request *request)
 {
     struct rp_node *node = node_inbound_node(inbound);
-    if (node->traits->join_refusal == RP_JOIN_REFUSAL_ALIKE || has_our_name(node, request)) {
+    if (node->traits->join_refusal == RP_JOIN_REFUSAL_ALIKE ||
+        has_our_cluster_name(node, request)) {
         return false;
     }
     NODE_SEE(node, .kind = RP_SEE_REQUEST_REFUSED, .code = rp_view_text("join"),
              .peer_id = request->node_id, .error = RP_ERR_AUTH,
              .lsn = (uint64_t)request->auth_timestamp);
-    refuse_with_names(inbound, request->cluster_name);
+    send_cluster_name_mismatch(inbound, request->cluster_name);
     return true;
 }
 
 /* behaviour.md 4. Any node refuses an unknown role, even without a leader. */
-static bool refuse_role(struct node_inbound *inbound, const struct rp_join_request *request)
+static bool refuse_if_unknown_role(struct node_inbound *inbound,
+                                   const struct rp_join_request *request)
 {
     struct rp_node *node = node_inbound_node(inbound);
     bool is_known = rp_role_of(node->traits, request->role).length_bytes > 0;
@@ -315,13 +322,14 @@ static bool refuse_role(struct node_inbound *inbound, const struct rp_join_reque
         rp_ignore(rp_buffer_append_text(&text, "unrecognised node role \""));
         rp_ignore(rp_buffer_append(&text, request->role));
         rp_ignore(rp_buffer_append_text(&text, "\" (valid roles: " RP_ROLE_NAMES ")"));
-        refuse(inbound, request->auth_nonce, rp_buffer_view(&text));
+        send_join_refusal(inbound, request->auth_nonce, rp_buffer_view(&text));
         rp_buffer_clear(&text);
     }
     return !is_known;
 }
 
-static const char *refusal_of(const struct rp_node *node, const struct rp_join_request *request)
+static const char *auth_failure_message(const struct rp_node *node,
+                                        const struct rp_join_request *request)
 {
     if (node->traits->join_refusal == RP_JOIN_REFUSAL_ALIKE) {
         return "authentication failed";
@@ -333,8 +341,10 @@ static const char *refusal_of(const struct rp_node *node, const struct rp_join_r
 /* Learns the consensus address of the joining node, which is needed if it moved while no leader can record that. A
  * join that is not signed for this node may be a recording of one made to another node. It is trusted only without a
  * leader; otherwise the address comes from the log. */
-static void learn_route(struct rp_node *node, const struct rp_join_request *request,
-                        enum node_join_proof proof, const struct rp_consensus_status *status)
+static void learn_raft_address_from_join(struct rp_node *node,
+                                         const struct rp_join_request *request,
+                                         enum node_join_proof proof,
+                                         const struct rp_consensus_status *status)
 {
     bool is_believed =
         proof == NODE_JOIN_FOR_US || (proof == NODE_JOIN_FOR_ANYBODY && !status->has_leader);
@@ -348,7 +358,7 @@ static void learn_route(struct rp_node *node, const struct rp_join_request *requ
     }
 }
 
-void node_join_begin(struct node_inbound *inbound, const struct rp_message *message)
+void node_join_handle_request(struct node_inbound *inbound, const struct rp_message *message)
 {
     struct rp_node *node = node_inbound_node(inbound);
     const struct rp_join_request *request = &message->as.join_request;
@@ -360,7 +370,7 @@ void node_join_begin(struct node_inbound *inbound, const struct rp_message *mess
         .timestamp = request->auth_timestamp,
         .message = message,
     };
-    if (refuse_probe(inbound, request) || refuse_name(inbound, request)) {
+    if (refuse_if_probe(inbound, request) || refuse_if_wrong_cluster_name(inbound, request)) {
         return;
     }
     struct rp_consensus_status status = node_consensus_status(node);
@@ -368,18 +378,20 @@ void node_join_begin(struct node_inbound *inbound, const struct rp_message *mess
     bool is_proven = proof != NODE_JOIN_UNPROVEN || !status.is_leader;
     /* The MAC covers this cluster's name, so it is wrong for any other. */
     if (!node_authenticate(node, &tuple, request->auth_hmac, is_proven) ||
-        !has_our_name(node, request)) {
-        refuse(inbound, request->auth_nonce, rp_view_text(refusal_of(node, request)));
+        !has_our_cluster_name(node, request)) {
+        send_join_refusal(inbound, request->auth_nonce,
+                          rp_view_text(auth_failure_message(node, request)));
         return;
     }
     const bool has_claim =
         node_folder_is_checked(node) && request->is_bound_fetch && proof != NODE_JOIN_UNPROVEN;
-    if (refuse_role(inbound, request) || (has_claim && refuse_folder(inbound, request, &status))) {
+    if (refuse_if_unknown_role(inbound, request) ||
+        (has_claim && refuse_if_wrong_data_folder(inbound, request, &status))) {
         return;
     }
-    learn_route(node, request, proof, &status);
+    learn_raft_address_from_join(node, request, proof, &status);
     if (!status.is_leader || proof != NODE_JOIN_FOR_US) {
-        redirect(inbound, request->auth_nonce, &status);
+        redirect_to_leader(inbound, request->auth_nonce, &status);
         return;
     }
     record_and_admit(inbound, request);

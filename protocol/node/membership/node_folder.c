@@ -18,13 +18,13 @@ void node_folder_take(struct rp_node *node, const struct rp_node_record *record,
 {
     const struct rp_consensus_status status = node_consensus_status(node);
     if (node_folder_is_checked(node) && status.session != 0) {
-        const struct rp_folder_record seen = {record->index,
-                                              record->raft_id,
-                                              record->address,
-                                              record->version,
-                                              record->raft_id == status.raft_id,
-                                              is_applied};
-        rp_folder_check_record(&node->membership->folder, &seen);
+        const struct rp_folder_node_record seen = {record->index,
+                                                   record->raft_id,
+                                                   record->address,
+                                                   record->version,
+                                                   record->raft_id == status.raft_id,
+                                                   is_applied};
+        rp_folder_check_add_node_record(&node->membership->folder, &seen);
     }
 }
 
@@ -92,8 +92,8 @@ static bool knows_member(const struct rp_node *node, uint64_t raft_id)
 }
 
 /* Returns true if the joiner has our cluster id or a member in common; its folder may predate cluster ids. */
-static bool shares_history(const struct rp_node *node, uint64_t raft_id,
-                           const struct rp_folder_claim *claim)
+static bool shares_cluster_history(const struct rp_node *node, uint64_t raft_id,
+                                   const struct rp_data_folder_identity *claim)
 {
     bool is_shared = knows_member(node, raft_id) ||
                      (claim->cluster_id != 0 &&
@@ -104,12 +104,12 @@ static bool shares_history(const struct rp_node *node, uint64_t raft_id,
     return is_shared;
 }
 
-static enum rp_folder_verdict judge_folder(struct rp_node *node,
-                                           const struct rp_join_request *request,
-                                           const struct rp_consensus_status *status)
+static enum rp_folder_verdict check_joiner_data_folder(struct rp_node *node,
+                                                       const struct rp_join_request *request,
+                                                       const struct rp_consensus_status *status)
 {
     struct rp_folder_check *folder = &node->membership->folder;
-    const struct rp_folder_claim claim = rp_folder_claim_parse(request->version);
+    const struct rp_data_folder_identity claim = rp_folder_claim_parse(request->version);
     if (claim.session == 0 || status->session == 0 || !(folder->has_records || status->is_leader)) {
         return RP_FOLDER_ACCEPTED;
     }
@@ -118,7 +118,7 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
                : claim.session < status->session && status->has_leader ? RP_FOLDER_REPLACED
                                                                        : RP_FOLDER_ACCEPTED;
     }
-    if (!shares_history(node, request->raft_id, &claim)) {
+    if (!shares_cluster_history(node, request->raft_id, &claim)) {
         /* A lone node may be a seed that has lost its volume, so it takes precedence only over another lone node. */
         const bool prevails =
             status->has_contact ||
@@ -143,24 +143,24 @@ static enum rp_folder_verdict judge_folder(struct rp_node *node,
 }
 
 /* wire.md 8.12: the nonce of the join makes a verdict fresh, so it needs no timestamp. */
-static struct rp_auth_tuple verdict_tuple(const struct rp_node *node, struct rp_view nonce,
-                                          struct rp_view verdict)
+static struct rp_auth_tuple verdict_auth_tuple(const struct rp_node *node, struct rp_view nonce,
+                                               struct rp_view verdict)
 {
     return (struct rp_auth_tuple){
         .kind = RP_AUTH_FOLDER, .nonce = nonce, .cluster = node_cluster(node), .command = verdict};
 }
 
-bool node_folder_refuses(struct rp_node *node, const struct rp_join_request *request,
-                         const struct rp_consensus_status *status, struct rp_leader_info *info,
-                         char mac[RP_SHA256_HEX])
+bool node_folder_refuse_if_invalid(struct rp_node *node, const struct rp_join_request *request,
+                                   const struct rp_consensus_status *status,
+                                   struct rp_leader_info *info, char mac[RP_SHA256_HEX])
 {
-    const enum rp_folder_verdict verdict = judge_folder(node, request, status);
+    const enum rp_folder_verdict verdict = check_joiner_data_folder(node, request, status);
     if (verdict == RP_FOLDER_ACCEPTED) {
         return false;
     }
     info->folder_verdict = rp_view_text(rp_folder_verdict_name(verdict));
     const struct rp_auth_tuple tuple =
-        verdict_tuple(node, request->auth_nonce, info->folder_verdict);
+        verdict_auth_tuple(node, request->auth_nonce, info->folder_verdict);
     if (rp_auth_sign(node->auth, &tuple, mac) == 0) {
         info->folder_hmac = rp_view_make(mac, RP_SHA256_HEX);
     }
@@ -170,7 +170,7 @@ bool node_folder_refuses(struct rp_node *node, const struct rp_join_request *req
 bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
                               const struct rp_leader_info *info)
 {
-    const struct rp_auth_tuple tuple = verdict_tuple(node, nonce, info->folder_verdict);
+    const struct rp_auth_tuple tuple = verdict_auth_tuple(node, nonce, info->folder_verdict);
     enum rp_folder_verdict verdict = RP_FOLDER_VERDICT_COUNT - 1;
     while (verdict != RP_FOLDER_ACCEPTED &&
            !rp_view_is(info->folder_verdict, rp_folder_verdict_name(verdict))) {
@@ -189,9 +189,9 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
                        (const char *)peer.bytes, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
         node_log(node, RP_LOG_WARN, text);
     }
-    if (rp_folder_check_verdict(&node->membership->folder, verdict,
-                                status.has_contact || status.is_leader, node_now(node),
-                                VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns)) {
+    if (rp_folder_check_apply_verdict(
+            &node->membership->folder, verdict, status.has_contact || status.is_leader,
+            node_now(node), VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns)) {
         NODE_SEE(node, .kind = RP_SEE_FOLDER_REFUSED, .peer_address = peer,
                  .code = rp_view_text(rp_folder_verdict_advice(verdict)));
     }
@@ -202,7 +202,8 @@ struct rp_view node_folder_version(struct rp_node *node, char text[RP_FOLDER_VER
 {
     const struct rp_consensus_status status = node_consensus_status(node);
     if (node_folder_is_checked(node) && status.session != 0) {
-        rp_folder_check_draw_id(&node->membership->folder, node_wall_ns(node), status.raft_id);
+        rp_folder_generate_cluster_id(&node->membership->folder, node_wall_ns(node),
+                                      status.raft_id);
     }
     return rp_folder_check_version(&node->membership->folder, 0, text);
 }

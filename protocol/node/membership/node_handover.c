@@ -58,13 +58,13 @@ struct node_handover {
 
 /* ---- The local files ------------------------------------------------------------------------------ */
 
-static void mark_safe(struct node_handover *handover, struct local_file *file)
+static void mark_file_handed_over(struct node_handover *handover, struct local_file *file)
 {
     handover->unsafe_count -= !file->is_safe;
     file->is_safe = true;
 }
 
-static void drop_files(struct node_handover *handover)
+static void free_file_list(struct node_handover *handover)
 {
     for (size_t row = 0; row < handover->file_count; row += 1) {
         rp_file_entry_release(handover->files[row].entry);
@@ -76,14 +76,14 @@ static void drop_files(struct node_handover *handover)
 }
 
 /* Lists the manifest and the sources that may stand in for a merge. If memory is short, the next round retries. */
-static void list_files(struct node_handover *handover)
+static void build_handover_file_list(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
     const struct rp_file_entry *page[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
     size_t max =
         rp_manifest_file_count(node->manifest) + rp_manifest_deletion_count(node->manifest);
-    drop_files(handover);
+    free_file_list(handover);
     handover->files = rp_allocate_zeroed(node->ports.alloc, (max + 1) * sizeof *handover->files);
     if (handover->files == NULL) {
         return;
@@ -101,13 +101,13 @@ static void list_files(struct node_handover *handover)
     }
     handover->unsafe_count = handover->file_count;
     handover->listed_index = rp_manifest_applied_index(node->manifest);
-    handover->is_list_final = node_is_manifest_current(node) && node_flush_is_registered(node);
+    handover->is_list_final = node_is_manifest_current(node) && node_flush_are_all_registered(node);
 }
 
-static void on_stated(void *owner, int error);
+static void on_stat_done(void *owner, int error);
 
 /* Finds the files that are not on this disk: the node cannot hand them over. */
-static void stat_next(struct node_handover *handover)
+static void stat_next_file(struct node_handover *handover)
 {
     while (handover->stated_count < handover->file_count &&
            handover->files[handover->stated_count].is_safe) {
@@ -115,12 +115,12 @@ static void stat_next(struct node_handover *handover)
     }
     if (handover->stated_count < handover->file_count) {
         handover->is_stating = true;
-        NODE_STORE(stat, &handover->disk_call, on_stated,
+        NODE_STORE(stat, &handover->disk_call, on_stat_done,
                    handover->files[handover->stated_count].entry->path);
     }
 }
 
-static void on_stated(void *owner, int error)
+static void on_stat_done(void *owner, int error)
 {
     struct node_handover *handover = owner;
     struct rp_node *node = handover->node;
@@ -130,9 +130,9 @@ static void on_stated(void *owner, int error)
     struct local_file *file = &handover->files[handover->stated_count++];
     if (error == 0 && rp_presence_judge(node->presence, file->entry,
                                         &handover->disk_call.request.stat) == RP_PRESENCE_ABSENT) {
-        mark_safe(handover, file);
+        mark_file_handed_over(handover, file);
     }
-    stat_next(handover);
+    stat_next_file(handover);
     node_stop_advance(node);
 }
 
@@ -149,19 +149,19 @@ static void on_listed(void *owner, int error)
 
 /* ---- Answers -------------------------------------------------------------------------------------- */
 
-static int compare_lacking(const void *path, const void *file)
+static int compare_missing_file_path(const void *path, const void *file)
 {
     return rp_view_compare(*(const struct rp_view *)path,
                            ((const struct rp_lacking_file *)file)->path);
 }
 
 /* Returns true if the peer lacks the file, or a file that it was merged into. */
-static bool lacks_rows(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack,
-                       struct rp_view path)
+static bool peer_lacks_file_data(const struct rp_manifest *manifest,
+                                 const struct rp_heartbeat_ack *ack, struct rp_view path)
 {
     while (ack->lacking_count > 0 && path.length_bytes > 0) {
         if (bsearch(&path, ack->lacking, ack->lacking_count, sizeof *ack->lacking,
-                    compare_lacking) != NULL) {
+                    compare_missing_file_path) != NULL) {
             return true;
         }
         path = rp_manifest_successor(manifest, path);
@@ -170,7 +170,8 @@ static bool lacks_rows(const struct rp_manifest *manifest, const struct rp_heart
 }
 
 /* A peer that is ahead in the log may lack the output of a merge whose sources this node does not know. */
-static bool is_conclusive(const struct rp_manifest *manifest, const struct rp_heartbeat_ack *ack)
+static bool is_missing_list_complete(const struct rp_manifest *manifest,
+                                     const struct rp_heartbeat_ack *ack)
 {
     bool is_ahead = ack->applied_index > rp_manifest_applied_index(manifest);
     for (size_t row = 0; is_ahead && row < ack->lacking_count; row += 1) {
@@ -189,20 +190,21 @@ static uint64_t hash_peer(struct rp_view node_id)
 
 /* The holder with the highest rank verifies a file, so the holders share the reading. The ranks change
  * from time to time, because one holder may have a slow disk. */
-static uint64_t rank_holder(const struct node_handover *handover, const struct local_file *file,
-                            uint64_t peer)
+static uint64_t rank_peer_as_verifier(const struct node_handover *handover,
+                                      const struct local_file *file, uint64_t peer)
 {
     uint64_t period = (node_now(handover->node) - handover->began_ns) / RP_HANDOVER_VERIFY_NS;
     return ((rp_table_hash(file->entry->path) + period * GOLDEN_RATIO) ^ peer) * GOLDEN_RATIO;
 }
 
 /* Records a peer that has the file. An older build cannot verify, so its copy counts as much as two unverified ones. */
-static void add_holder(struct node_handover *handover, struct local_file *file, uint64_t peer,
-                       bool can_verify)
+static void record_peer_has_file(struct node_handover *handover, struct local_file *file,
+                                 uint64_t peer, bool can_verify)
 {
     struct rp_node *node = handover->node;
-    if (can_verify && (file->verifier == 0 || rank_holder(handover, file, peer) >
-                                                  rank_holder(handover, file, file->verifier))) {
+    if (can_verify &&
+        (file->verifier == 0 || rank_peer_as_verifier(handover, file, peer) >
+                                    rank_peer_as_verifier(handover, file, file->verifier))) {
         file->verifier = peer;
     }
     if (!can_verify || (file->holder != 0 && file->holder != peer)) {
@@ -211,18 +213,18 @@ static void add_holder(struct node_handover *handover, struct local_file *file, 
             file->trusted_ns = node_now(node) +
                                (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
         } else if (node_now(node) >= file->trusted_ns && !handover->has_found_damage) {
-            mark_safe(handover, file);
+            mark_file_handed_over(handover, file);
         }
     }
     file->holder = peer;
 }
 
 /* The peer lists verified files in the order of the question, which is that of `files`. */
-static void take_answer(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
+static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
 {
     const struct rp_manifest *manifest = handover->node->manifest;
     uint64_t peer = hash_peer(ack->node_id);
-    bool is_usable = is_conclusive(manifest, ack);
+    bool is_usable = is_missing_list_complete(manifest, ack);
     size_t verified = 0;
     handover->has_found_damage = handover->has_found_damage || ack->has_found_damage;
     for (size_t row = 0; row < handover->file_count; row += 1) {
@@ -230,9 +232,10 @@ static void take_answer(struct node_handover *handover, const struct rp_heartbea
         if (verified < ack->verified_count &&
             rp_view_equal(ack->verified[verified].path, file->entry->path)) {
             verified += 1;
-            mark_safe(handover, file);
-        } else if (is_usable && !file->is_safe && !lacks_rows(manifest, ack, file->entry->path)) {
-            add_holder(handover, file, peer, ack->is_verifying);
+            mark_file_handed_over(handover, file);
+        } else if (is_usable && !file->is_safe &&
+                   !peer_lacks_file_data(manifest, ack, file->entry->path)) {
+            record_peer_has_file(handover, file, peer, ack->is_verifying);
         } else if (file->verifier == peer) {
             file->verifier = 0;
         }
@@ -242,7 +245,7 @@ static void take_answer(struct node_handover *handover, const struct rp_heartbea
     }
 }
 
-static void ask_more(struct node_handover *handover);
+static void query_more_peers(struct node_handover *handover);
 
 static void on_answered(void *owner, int error, const struct rp_frame *reply)
 {
@@ -252,17 +255,17 @@ static void on_answered(void *owner, int error, const struct rp_frame *reply)
     const struct rp_heartbeat_ack *ack = &message.as.heartbeat_ack;
     handover->open_count -= 1;
     if (error == 0 && node_decode(node, reply, &message) == 0 &&
-        message.type == RP_MSG_HEARTBEAT_ACK && node_vouch_is_authentic(node, ack) &&
+        message.type == RP_MSG_HEARTBEAT_ACK && node_handover_ack_is_authentic(node, ack) &&
         ack->applied_index != 0) {
         handover->taker_count += 1;
         if (ack->applied_index >= handover->listed_index) {
-            take_answer(handover, ack);
+            apply_heartbeat_ack(handover, ack);
         }
     }
-    ask_more(handover);
+    query_more_peers(handover);
 }
 
-static void on_let_go(void *owner)
+static void on_exchange_abandoned(void *owner)
 {
     struct node_handover *handover = owner;
     handover->open_count -= 1;
@@ -272,7 +275,7 @@ static void on_let_go(void *owner)
 
 /* Arc's releases do not report missing files. A peer that has gone looks healthy for a while, so one that
  * answered no dial is skipped as long as others take files over. */
-static const struct rp_peer *next_peer(struct node_handover *handover, size_t *cursor)
+static const struct rp_peer *next_peer_to_query(struct node_handover *handover, size_t *cursor)
 {
     const struct rp_peer *peer;
     while ((peer = rp_peers_next(handover->node->peers, cursor)) != NULL) {
@@ -290,7 +293,7 @@ static const struct rp_peer *next_peer(struct node_handover *handover, size_t *c
 
 /* Names the files that the peer is to verify, and those without a known holder. The latter include merged
  * sources, which peers do not fetch by themselves. */
-static void name_files(struct node_handover *handover, uint64_t peer)
+static void select_files_to_verify(struct node_handover *handover, uint64_t peer)
 {
     struct rp_heartbeat *question = &handover->question;
     size_t paths_bytes = 0;
@@ -309,18 +312,18 @@ static void name_files(struct node_handover *handover, uint64_t peer)
     }
 }
 
-static void ask(struct node_handover *handover, const struct rp_peer *peer)
+static void send_handover_heartbeat(struct node_handover *handover, const struct rp_peer *peer)
 {
     struct node_exchange_spec spec = {
         .address = peer->address,
         .dial_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
         .reply_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
         .done = on_answered,
-        .let_go = on_let_go,
+        .let_go = on_exchange_abandoned,
         .owner = handover,
     };
     handover->asked_count += 1;
-    name_files(handover, hash_peer(peer->id));
+    select_files_to_verify(handover, hash_peer(peer->id));
     handover->question.stopping_ns = node_now(handover->node) - handover->began_ns;
     if (node_heartbeat_encode(handover->node, &handover->question, &spec.frame) == 0 &&
         node_exchange_begin(handover->node, &spec) == 0) {
@@ -328,7 +331,7 @@ static void ask(struct node_handover *handover, const struct rp_peer *peer)
     }
 }
 
-static void log_reason(struct node_handover *handover)
+static void log_why_shutdown_waits(struct node_handover *handover)
 {
 #define WAITING(reason)                                                                            \
     "the stop is waiting for " reason ", for shutdown_timeout at most; a second signal ends it"
@@ -344,11 +347,11 @@ static void log_reason(struct node_handover *handover)
     }
 }
 
-static void end_round(struct node_handover *handover)
+static void schedule_next_query_round(struct node_handover *handover)
 {
-    log_reason(handover);
+    log_why_shutdown_waits(handover);
     if (handover->is_list_final && !handover->disk_call.is_in_flight) {
-        stat_next(handover);
+        stat_next_file(handover);
     }
     node_arm_after(handover->node, &handover->timer, handover->pause_ns);
     handover->pause_ns = handover->pause_ns < HANDOVER_PAUSE_MAX_NS / 2 ? handover->pause_ns * 2
@@ -356,7 +359,7 @@ static void end_round(struct node_handover *handover)
 }
 
 /* Once more than two peers have answered, all are asked in each round: fewer answers would look like a loss. */
-static bool needs_all_peers(const struct node_handover *handover)
+static bool must_query_all_peers(const struct node_handover *handover)
 {
     size_t row = 0;
     while (row < handover->file_count &&
@@ -367,23 +370,24 @@ static bool needs_all_peers(const struct node_handover *handover)
            handover->former_taker_count > 2;
 }
 
-static void ask_more(struct node_handover *handover)
+static void query_more_peers(struct node_handover *handover)
 {
     if (node_handover_is_over(handover->node) || handover->open_count > 0) {
         return;
     }
-    size_t asked_max = handover->asked_count > 0 && needs_all_peers(handover) ? SIZE_MAX : 2,
+    size_t asked_max = handover->asked_count > 0 && must_query_all_peers(handover) ? SIZE_MAX : 2,
            cursor = 0;
     const struct rp_peer *peer;
-    while (handover->asked_count < asked_max && (peer = next_peer(handover, &cursor)) != NULL) {
-        ask(handover, peer);
+    while (handover->asked_count < asked_max &&
+           (peer = next_peer_to_query(handover, &cursor)) != NULL) {
+        send_handover_heartbeat(handover, peer);
     }
     if (handover->open_count == 0) {
-        end_round(handover);
+        schedule_next_query_round(handover);
     }
 }
 
-static void on_index(void *owner, int error)
+static void on_read_index(void *owner, int error)
 {
     struct node_handover *handover = owner;
     handover->barrier_index = error == 0 ? handover->index_call.request.index : 0;
@@ -391,7 +395,7 @@ static void on_index(void *owner, int error)
 
 /* A node that has just started may know neither its peers nor what an earlier process registered. Catch-up
  * has stopped, so the barrier is passed here. The recovery of unregistered files waits for it too. */
-static void pass_barrier(struct node_handover *handover)
+static void advance_read_barrier(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
     if (handover->barrier_index == 0 && !handover->index_call.is_in_flight) {
@@ -410,25 +414,25 @@ static void pass_barrier(struct node_handover *handover)
     }
 }
 
-static void begin_round(void *context)
+static void begin_query_round(void *context)
 {
     struct node_handover *handover = context;
     struct rp_node *node = handover->node;
     bool has_lost_taker = handover->taker_count < handover->former_taker_count;
     node_registry_record_departures(node); /* the next leader may have missed them */
     if (!node_is_manifest_current(node)) {
-        pass_barrier(handover);
+        advance_read_barrier(handover);
     }
     /* The copies of a peer that has gone, or has begun to stop, no longer count. */
     if (!handover->is_list_final || has_lost_taker) {
-        list_files(handover);
+        build_handover_file_list(handover);
     }
     handover->former_taker_count = handover->taker_count;
     handover->born_sequence = handover->asked_count = handover->taker_count = 0;
     for (size_t row = 0; row < handover->file_count; row += 1) {
         handover->files[row].holder = 0;
     }
-    ask_more(handover);
+    query_more_peers(handover);
 }
 
 static void on_timer(void *context)
@@ -438,7 +442,7 @@ static void on_timer(void *context)
         node_registrar_retry(handover->node);
     }
     if (!node_handover_is_over(handover->node)) {
-        begin_round(handover);
+        begin_query_round(handover);
     }
     node_stop_advance(handover->node);
 }
@@ -460,7 +464,7 @@ void node_handover_begin(struct rp_node *node)
     if (!node_consensus_status(node).has_leader) {
         node_discovery_again(node); /* the node may have been removed while it was cut off */
     }
-    begin_round(handover);
+    begin_query_round(handover);
 }
 
 bool node_handover_is_over(const struct rp_node *node)
@@ -496,8 +500,8 @@ void node_handover_end(struct rp_node *node)
     handover->is_over = true;
     node_disarm(node, &handover->timer);
     node_call_cancel(&handover->disk_call);
-    drop_files(handover);
-    node_vouch_stop(node);
+    free_file_list(handover);
+    node_handover_verifier_stop(node);
 }
 
 /* ---- Creation and shutdown ------------------------------------------------------------------------ */
@@ -509,13 +513,13 @@ static int init_part(struct rp_node *node, void *state)
     handover->node = node;
     node_timer_init(&handover->timer, on_timer, handover);
     node_call_init(&handover->disk_call, node, handover);
-    node_consensus_call_init(&handover->index_call, node, on_index, handover);
+    node_consensus_call_init(&handover->index_call, node, on_read_index, handover);
     return 0;
 }
 
 static void clear_part(struct rp_node *node)
 {
-    drop_files(node->handover);
+    free_file_list(node->handover);
 }
 
 const struct node_part NODE_HANDOVER_PART = {sizeof(struct node_handover), init_part, clear_part};

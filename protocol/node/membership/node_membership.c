@@ -9,7 +9,7 @@ static void on_request(struct node_inbound *inbound, const struct rp_message *me
                        struct rp_view payload, struct rp_view rest)
 {
     switch (message->type) {
-    case RP_MSG_JOIN_REQUEST: node_join_begin(inbound, message); return;
+    case RP_MSG_JOIN_REQUEST: node_join_handle_request(inbound, message); return;
     case RP_MSG_HEARTBEAT: node_heartbeat_received(inbound, message); return;
     case RP_MSG_FETCH_FILE: node_serve_begin(inbound, &message->as.fetch_file); return;
     case RP_MSG_FORWARD_APPLY: node_forwarded_begin(inbound, payload, rest); return;
@@ -55,19 +55,19 @@ void node_membership_propose(struct rp_node *node, struct membership_proposal *p
  * Every node warns when compactors are known and not exactly one is elected. A cluster without
  * compactors, and one with a single writer, stay quiet. */
 
-static bool is_up(const struct rp_peer *peer)
+static bool is_peer_healthy(const struct rp_peer *peer)
 {
     return peer != NULL && (peer->is_self || peer->state == RP_PEER_HEALTHY);
 }
 
-static bool is_able(const struct rp_peer *peer)
+static bool is_healthy_and_writable(const struct rp_peer *peer)
 {
-    return is_up(peer) && !peer->is_unwritable;
+    return is_peer_healthy(peer) && !peer->is_unwritable;
 }
 
 /* Returns the first node of that role, in the order in which they became known, that `is_fit` accepts. */
-static const struct rp_peer *find_heir(const struct rp_node *node, const char *role,
-                                       bool (*is_fit)(const struct rp_peer *peer))
+static const struct rp_peer *find_role_successor(const struct rp_node *node, const char *role,
+                                                 bool (*is_fit)(const struct rp_peer *peer))
 {
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
@@ -78,32 +78,32 @@ static const struct rp_peer *find_heir(const struct rp_node *node, const char *r
     return NULL;
 }
 
-static size_t count_up(const struct rp_node *node, const char *role)
+static size_t count_healthy_with_role(const struct rp_node *node, const char *role)
 {
     size_t count = 0;
     size_t cursor = 0;
     for (const struct rp_peer *peer; (peer = rp_peers_next(node->peers, &cursor)) != NULL;) {
-        count += rp_view_is(peer->role, role) && is_up(peer);
+        count += rp_view_is(peer->role, role) && is_peer_healthy(peer);
     }
     return count;
 }
 
-static bool is_holder_up(const struct rp_node *node, const struct rp_node_record *holder)
+static bool is_role_holder_healthy(const struct rp_node *node, const struct rp_node_record *holder)
 {
-    return holder != NULL && is_up(rp_peers_get(node->peers, holder->id));
+    return holder != NULL && is_peer_healthy(rp_peers_get(node->peers, holder->id));
 }
 
 /* ---- Warnings ---------------------------------------------------------------------------------- */
 
-static void warn(struct rp_node *node)
+static void warn_unless_one_compactor(struct rp_node *node)
 {
     const struct rp_node_record *active = rp_manifest_active_compactor(node->manifest);
     enum rp_role_warning warning;
     if (rp_peers_role_count(node->peers, rp_view_text("compactor")) == 0) {
         return;
     }
-    size_t elected_count =
-        active != NULL ? (is_holder_up(node, active) ? 1 : 0) : count_up(node, "compactor");
+    size_t elected_count = active != NULL ? (is_role_holder_healthy(node, active) ? 1 : 0)
+                                          : count_healthy_with_role(node, "compactor");
     if (rp_role_watch_check(&node->membership->role_watch, node_now(node), elected_count,
                             &warning)) {
         node_log(node, RP_LOG_WARN, rp_role_warning_text(warning));
@@ -112,8 +112,8 @@ static void warn(struct rp_node *node)
 
 /* ---- Failover ---------------------------------------------------------------------------------- */
 
-static void give(struct rp_node *node, enum rp_command_type type, const struct rp_peer *heir,
-                 const struct rp_node_record *holder)
+static void propose_role_assignment(struct rp_node *node, enum rp_command_type type,
+                                    const struct rp_peer *heir, const struct rp_node_record *holder)
 {
     struct rp_view former = holder == NULL ? rp_view_make(NULL, 0) : holder->id;
     rp_buffer_reset(&node->command);
@@ -123,27 +123,28 @@ static void give(struct rp_node *node, enum rp_command_type type, const struct r
 }
 
 /* Reassigns a role whose holder is missing or unfit. Does nothing with fewer than `count_min` nodes of that kind. */
-static void look(struct rp_node *node, enum rp_command_type type, const char *role,
-                 size_t count_min)
+static void fail_over_role_if_needed(struct rp_node *node, enum rp_command_type type,
+                                     const char *role, size_t count_min)
 {
     bool is_writer = type == RP_CMD_PROMOTE_WRITER;
     struct rp_role_vacancy *vacancy =
         is_writer ? &node->membership->writer : &node->membership->compactor;
     const struct rp_node_record *holder = is_writer ? rp_manifest_primary_writer(node->manifest)
                                                     : rp_manifest_active_compactor(node->manifest);
-    bool is_holder_able = holder != NULL && is_able(rp_peers_get(node->peers, holder->id));
+    bool is_holder_able =
+        holder != NULL && is_healthy_and_writable(rp_peers_get(node->peers, holder->id));
     if (rp_peers_role_count(node->peers, rp_view_text(role)) < count_min ||
         !rp_role_vacancy_look(vacancy, holder != NULL, is_holder_able)) {
         return;
     }
-    const struct rp_peer *heir = find_heir(node, role, is_able);
-    if (heir == NULL && !is_holder_up(node, holder)) {
-        heir = find_heir(node, role, is_up);
+    const struct rp_peer *heir = find_role_successor(node, role, is_healthy_and_writable);
+    if (heir == NULL && !is_role_holder_healthy(node, holder)) {
+        heir = find_role_successor(node, role, is_peer_healthy);
     }
     bool is_other = heir != NULL && (holder == NULL || !rp_view_equal(heir->id, holder->id));
     if (is_other && !node->membership->role.is_pending) {
         vacancy->absent_count = 0; /* the successor has missed no check */
-        give(node, type, heir, holder);
+        propose_role_assignment(node, type, heir, holder);
     }
 }
 
@@ -152,14 +153,14 @@ void node_roles_check(struct rp_node *node)
     if (node->phase != NODE_RUNNING) {
         return;
     }
-    warn(node);
+    warn_unless_one_compactor(node);
     struct rp_consensus_status status = node_consensus_status(node);
     if (!status.is_leader || !rp_node_can_compact(node)) {
         node->membership->writer.absent_count = node->membership->compactor.absent_count = 0;
         return;
     }
-    look(node, RP_CMD_ASSIGN_COMPACTOR, "compactor", 1);
-    look(node, RP_CMD_PROMOTE_WRITER, "writer", 2);
+    fail_over_role_if_needed(node, RP_CMD_ASSIGN_COMPACTOR, "compactor", 1);
+    fail_over_role_if_needed(node, RP_CMD_PROMOTE_WRITER, "writer", 2);
 }
 
 /* ---- Work and set-up --------------------------------------------------------------------------- */

@@ -76,15 +76,15 @@ struct node_membership {
 void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal);
 
 /* node_admit.c */
-void node_join_begin(struct node_inbound *inbound, const struct rp_message *message);
+void node_join_handle_request(struct node_inbound *inbound, const struct rp_message *message);
 
 /* node_folder.c */
 bool node_folder_is_checked(const struct rp_node *node);
 /* Judges the claim in a join whose second MAC is valid. Returns true after writing a signed verdict against the folder
  * into `info`, which `mac` must outlive. */
-bool node_folder_refuses(struct rp_node *node, const struct rp_join_request *request,
-                         const struct rp_consensus_status *status, struct rp_leader_info *info,
-                         char mac[RP_SHA256_HEX]);
+bool node_folder_refuse_if_invalid(struct rp_node *node, const struct rp_join_request *request,
+                                   const struct rp_consensus_status *status,
+                                   struct rp_leader_info *info, char mac[RP_SHA256_HEX]);
 /* Handles the answer to the join with that nonce. Returns false if it has no signed verdict on the data folder. */
 bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
                               const struct rp_leader_info *info);
@@ -146,8 +146,9 @@ void node_health_greet(struct rp_node *node);
 
 /* node_vouch.c */
 /* Checks the MAC of a peer's answer. Uses node->command. */
-bool node_vouch_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack);
-void node_vouch_stop(struct rp_node *node); /* cancels the verification that is under way */
+bool node_handover_ack_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack);
+void node_handover_verifier_stop(
+    struct rp_node *node); /* cancels the verification that is under way */
 /* Drops the files that wait for verification. Another stopping peer names its files again. */
 void node_vouch_peer_left(struct rp_node *node);
 /* Fills the answer to a stopping peer, in memory of node->scratch. */

@@ -33,7 +33,7 @@ static int write_paths(struct rp_buffer *text_out, const struct rp_lacking_file 
 
 /* Writes the text that the ack's MAC covers. NUL separates paths, since none is empty or contains one.
  * Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
-static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat_ack *ack)
+static int serialize_ack_for_mac(struct rp_buffer *text_out, const struct rp_heartbeat_ack *ack)
 {
     rp_buffer_reset(text_out);
     int error = rp_json_append_uint(text_out, ack->applied_index);
@@ -47,7 +47,8 @@ static int write_statement(struct rp_buffer *text_out, const struct rp_heartbeat
     return error;
 }
 
-static struct rp_auth_tuple tuple_of(const struct rp_node *node, const struct rp_heartbeat_ack *ack)
+static struct rp_auth_tuple ack_auth_tuple(const struct rp_node *node,
+                                           const struct rp_heartbeat_ack *ack)
 {
     return (struct rp_auth_tuple){
         .kind = RP_AUTH_LACKING,
@@ -58,39 +59,39 @@ static struct rp_auth_tuple tuple_of(const struct rp_node *node, const struct rp
     };
 }
 
-bool node_vouch_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack)
+bool node_handover_ack_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack)
 {
-    if (write_statement(&node->command, ack) != 0) {
+    if (serialize_ack_for_mac(&node->command, ack) != 0) {
         return false;
     }
-    struct rp_auth_tuple tuple = tuple_of(node, ack);
+    struct rp_auth_tuple tuple = ack_auth_tuple(node, ack);
     return rp_auth_check(node->auth, &tuple, ack->auth_hmac, node_wall_s(node),
                          RP_MAC_TOLERANCE_S) == RP_AUTH_OK;
 }
 
-static int sign(struct rp_node *node, struct rp_heartbeat_ack *ack)
+static int sign_heartbeat_ack(struct rp_node *node, struct rp_heartbeat_ack *ack)
 {
     char *mac = rp_arena_allocate(&node->scratch, RP_SHA256_HEX);
-    int error = mac == NULL ? RP_ERR_NOMEM : write_statement(&node->command, ack);
+    int error = mac == NULL ? RP_ERR_NOMEM : serialize_ack_for_mac(&node->command, ack);
     if (error != 0) {
         return error;
     }
     ack->auth_timestamp = node_wall_s(node);
-    struct rp_auth_tuple tuple = tuple_of(node, ack);
+    struct rp_auth_tuple tuple = ack_auth_tuple(node, ack);
     ack->auth_hmac = rp_view_make(mac, RP_SHA256_HEX);
     return rp_auth_sign(node->auth, &tuple, mac);
 }
 
 /* ---- Verification --------------------------------------------------------------------------------- */
 
-static void drop_queue(struct node_vouch *vouch)
+static void clear_verify_queue(struct node_vouch *vouch)
 {
     while (vouch->queue_count > 0) {
         rp_file_entry_release(vouch->queue[--vouch->queue_count]);
     }
 }
 
-static void verify_next(struct node_vouch *vouch)
+static void verify_next_queued_file(struct node_vouch *vouch)
 {
     struct rp_node *node = vouch->node;
     while (vouch->verifying == NULL && vouch->queue_count > 0) {
@@ -125,13 +126,14 @@ static void on_verified(void *owner, bool is_present)
     }
     rp_file_entry_release(entry);
     if (!node_is_ended(node)) {
-        verify_next(vouch);
+        verify_next_queued_file(vouch);
     }
 }
 
 /* Returns the file in which this node keeps the rows of `path`, or else the one that it needs for them.
  * Returns NULL if the rows were deleted. */
-static const struct rp_file_entry *find_copy(const struct rp_node *node, struct rp_view path)
+static const struct rp_file_entry *find_file_or_merge_output(const struct rp_node *node,
+                                                             struct rp_view path)
 {
     const struct rp_file_entry *entry = node_file_wanted(node, path);
     while (entry == NULL && (path = rp_manifest_successor(node->manifest, path)).length_bytes > 0) {
@@ -141,14 +143,14 @@ static const struct rp_file_entry *find_copy(const struct rp_node *node, struct 
 }
 
 /* Lists the named files that were hashed since the peer began to stop, and queues or fetches the others. */
-static void list_verified(struct rp_node *node, const struct rp_heartbeat *question,
-                          struct rp_heartbeat_ack *ack)
+static void list_verified_files(struct rp_node *node, const struct rp_heartbeat *question,
+                                struct rp_heartbeat_ack *ack)
 {
     struct node_vouch *vouch = node->vouch;
     rp_time_ns now_ns = node_now(node);
     rp_time_ns since_ns = now_ns > question->stopping_ns ? now_ns - question->stopping_ns : 0;
     if (question->verify_count > 0) {
-        drop_queue(vouch);
+        clear_verify_queue(vouch);
     }
     if (vouch->queue == NULL) {
         vouch->queue = rp_allocate(node->ports.alloc, RP_LACKING_MAX * sizeof(void *));
@@ -159,7 +161,8 @@ static void list_verified(struct rp_node *node, const struct rp_heartbeat *quest
     ack->has_found_damage = node->damage_found_ns > since_ns;
     ack->verified = question->verify; /* reuses the request's array, filtered in place */
     for (size_t row = 0; row < question->verify_count; row += 1) {
-        const struct rp_file_entry *entry = find_copy(node, question->verify[row].path);
+        const struct rp_file_entry *entry =
+            find_file_or_merge_output(node, question->verify[row].path);
         if (entry == NULL || rp_presence_is_fresh(node->presence, entry, since_ns)) {
             ack->verified[ack->verified_count++] = question->verify[row];
         } else if (!rp_presence_holds(node->presence, entry)) {
@@ -168,13 +171,13 @@ static void list_verified(struct rp_node *node, const struct rp_heartbeat *quest
             vouch->queue[vouch->queue_count++] = rp_file_entry_retain(entry);
         }
     }
-    verify_next(vouch);
+    verify_next_queued_file(vouch);
 }
 
 /* ---- The answer ----------------------------------------------------------------------------------- */
 
-static void add_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack, struct rp_view path,
-                        size_t *paths_bytes)
+static void add_missing_file_to_ack(struct rp_node *node, struct rp_heartbeat_ack *ack,
+                                    struct rp_view path, size_t *paths_bytes)
 {
     *paths_bytes += path.length_bytes;
     if (ack->lacking == NULL) {
@@ -189,7 +192,7 @@ static void add_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack, stru
     }
 }
 
-static void list_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack)
+static void list_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack)
 {
     const struct rp_file_entry *page[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0); /* borrowed from the manifest */
@@ -202,7 +205,7 @@ static void list_lacking(struct rp_node *node, struct rp_heartbeat_ack *ack)
         for (size_t row = 0; row < count; row += 1) {
             cursor = page[row]->path;
             if (!rp_presence_holds(node->presence, page[row])) {
-                add_lacking(node, ack, cursor, &paths_bytes);
+                add_missing_file_to_ack(node, ack, cursor, &paths_bytes);
             }
             rp_file_entry_release(page[row]);
         }
@@ -221,11 +224,11 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
         uint64_t applied_index = rp_manifest_applied_index(node->manifest);
         ack->applied_index = applied_index == 0 ? 1 : applied_index;
         if (question->has_verify) {
-            list_verified(node, question, ack);
+            list_verified_files(node, question, ack);
         }
-        list_lacking(node, ack);
+        list_missing_files(node, ack);
     }
-    rp_ignore(sign(node, ack));
+    rp_ignore(sign_heartbeat_ack(node, ack));
     node_room_hold(node);
     if (ack->has_lacking) {
         node_pull_hope(node); /* this may be the last chance to fetch abandoned files */
@@ -234,7 +237,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
 
 /* ---- Creation and shutdown ------------------------------------------------------------------------ */
 
-void node_vouch_stop(struct rp_node *node)
+void node_handover_verifier_stop(struct rp_node *node)
 {
     if (node->vouch->verifying != NULL) {
         node_check_cancel(&node->vouch->check);
@@ -243,7 +246,7 @@ void node_vouch_stop(struct rp_node *node)
 
 void node_vouch_peer_left(struct rp_node *node)
 {
-    drop_queue(node->vouch);
+    clear_verify_queue(node->vouch);
 }
 
 bool node_vouch_is_idle(const struct rp_node *node)
@@ -265,7 +268,7 @@ static void clear_part(struct rp_node *node)
     struct node_vouch *vouch = node->vouch;
     node_check_clear(&vouch->check);
     rp_file_entry_release(vouch->verifying);
-    drop_queue(vouch);
+    clear_verify_queue(vouch);
     rp_release(node->ports.alloc, (void *)vouch->queue);
 }
 

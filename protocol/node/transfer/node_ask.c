@@ -9,14 +9,14 @@ void node_ask_end(struct node_ask *ask)
     ask->entry = NULL;
 }
 
-static void conclude(struct node_ask *ask, enum node_ask_answer answer)
+static void finish_query_with_answer(struct node_ask *ask, enum node_ask_answer answer)
 {
     node_ask_end(ask);
     ask->answered(ask->owner, answer);
 }
 
 /* Returns the next peer, in the order in which they became known. */
-static const struct rp_peer *next_peer(struct node_ask *ask)
+static const struct rp_peer *next_peer_to_query(struct node_ask *ask)
 {
     size_t cursor = 0;
     const struct rp_peer *peer;
@@ -51,26 +51,26 @@ static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64
     return true;
 }
 
-static bool is_gone(const struct node_ask *ask, const struct rp_peer *peer)
+static bool is_peer_long_silent(const struct node_ask *ask, const struct rp_peer *peer)
 {
     rp_time_ns heard_ns = peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
     return peer->state != RP_PEER_HEALTHY && heard_ns < ask->heard_since_ns;
 }
 
-static void ask_next(struct node_ask *ask)
+static void query_next_peer(struct node_ask *ask)
 {
     const struct rp_peer *peer;
-    while ((peer = next_peer(ask)) != NULL) {
+    while ((peer = next_peer_to_query(ask)) != NULL) {
         if (peer->state == RP_PEER_HEALTHY && send_request(ask, peer, 0)) {
             return;
         }
-        ask->is_doubtful = ask->is_doubtful || !is_gone(ask, peer);
+        ask->is_doubtful = ask->is_doubtful || !is_peer_long_silent(ask, peer);
     }
-    conclude(ask, ask->is_doubtful ? NODE_ASK_UNTOLD : NODE_ASK_BY_NONE);
+    finish_query_with_answer(ask, ask->is_doubtful ? NODE_ASK_UNTOLD : NODE_ASK_BY_NONE);
 }
 
 /* Returns the peer that was asked last, or NULL if it is no longer a member. */
-static const struct rp_peer *asked_peer(const struct node_ask *ask)
+static const struct rp_peer *last_queried_peer(const struct node_ask *ask)
 {
     size_t cursor = 0;
     const struct rp_peer *peer;
@@ -83,8 +83,8 @@ static const struct rp_peer *asked_peer(const struct node_ask *ask)
 }
 
 /* Resumes a body that needs more time than one request has, and reports a body with a wrong checksum. */
-static bool follow_up(struct node_ask *ask, const struct rp_peer *peer,
-                      const struct rp_fetch_action *end)
+static bool resume_or_report_bad_checksum(struct node_ask *ask, const struct rp_peer *peer,
+                                          const struct rp_fetch_action *end)
 {
     int64_t byte_offset = end->class == RP_FETCH_CLASS_CHECKSUM
                               ? ask->entry->size_bytes
@@ -92,7 +92,7 @@ static bool follow_up(struct node_ask *ask, const struct rp_peer *peer,
     return end->sunk_bytes > 0 && send_request(ask, peer, byte_offset);
 }
 
-static bool on_answer(void *owner, const struct rp_fetch_action *action)
+static bool on_fetch_action(void *owner, const struct rp_fetch_action *action)
 {
     struct node_ask *ask = owner;
     const struct rp_fetch_ack *ack = rp_fetch_client_ack(ask->fetch.client);
@@ -108,19 +108,19 @@ static bool on_answer(void *owner, const struct rp_fetch_action *action)
     if (is_offered && ask->is_verifying) {
         return true;
     }
-    const struct rp_peer *peer = asked_peer(ask);
+    const struct rp_peer *peer = last_queried_peer(ask);
     if (ask->is_reporting) {
         node_ask_end(ask);
     } else if (peer != NULL && (has_ack ? is_offered : action->outcome == RP_FETCH_OK)) {
-        conclude(ask, NODE_ASK_HELD);
-    } else if (peer == NULL || has_ack || !follow_up(ask, peer, action)) {
+        finish_query_with_answer(ask, NODE_ASK_HELD);
+    } else if (peer == NULL || has_ack || !resume_or_report_bad_checksum(ask, peer, action)) {
         ask->is_doubtful |= !has_ack || ack->is_ok || ack->code != RP_ACK_CODE_NOT_FOUND;
-        ask_next(ask);
+        query_next_peer(ask);
     }
     return false;
 }
 
-static void on_answered(void *owner)
+static void on_fetch_actions_done(void *owner)
 {
     struct node_ask *ask = owner;
     node_settle(ask->fetch.node);
@@ -133,9 +133,9 @@ void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry)
     ask->born_sequence = 0;
     ask->is_doubtful = ask->is_reporting = false;
     if (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) {
-        conclude(ask, NODE_ASK_UNTOLD);
+        finish_query_with_answer(ask, NODE_ASK_UNTOLD);
     } else {
-        ask_next(ask);
+        query_next_peer(ask);
     }
 }
 
@@ -155,7 +155,7 @@ void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
 void node_ask_init(struct node_ask *ask, struct rp_node *node,
                    void (*answered)(void *owner, enum node_ask_answer answer), void *owner)
 {
-    static const struct node_fetch_owner ANSWERS = {on_answer, on_answered};
+    static const struct node_fetch_owner ANSWERS = {on_fetch_action, on_fetch_actions_done};
     *ask = (struct node_ask){.answered = answered, .owner = owner};
     node_fetch_init(&ask->fetch, node, &ANSWERS, ask);
 }

@@ -21,7 +21,7 @@ static void send_request(struct node_fetch *fetch, struct rp_chunk chunk)
     rp_fetch_client_step(fetch->client, &event);
 }
 
-static void run(struct node_fetch *fetch, struct rp_view address)
+static void run_fetch_client_actions(struct node_fetch *fetch, struct rp_view address)
 {
     struct rp_fetch_action action;
     while (rp_fetch_client_next(fetch->client, &action)) {
@@ -45,7 +45,7 @@ void node_fetch_step(struct node_fetch *fetch, struct rp_fetch_event *event)
 {
     event->now_ns = node_now(fetch->node);
     rp_fetch_client_step(fetch->client, event);
-    run(fetch, rp_view_make(NULL, 0));
+    run_fetch_client_actions(fetch, rp_view_make(NULL, 0));
     if (fetch->vtable->acted != NULL) {
         fetch->vtable->acted(fetch->owner);
     }
@@ -137,7 +137,7 @@ void node_fetch_begin(struct node_fetch *fetch, struct rp_view address)
 {
     struct rp_fetch_event event = {.kind = RP_FETCH_EV_START, .now_ns = node_now(fetch->node)};
     rp_fetch_client_step(fetch->client, &event);
-    run(fetch, address);
+    run_fetch_client_actions(fetch, address);
 }
 
 void node_fetch_end(struct node_fetch *fetch)

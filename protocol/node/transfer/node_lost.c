@@ -20,7 +20,7 @@ struct node_lost {
     struct rp_buffer text;
 };
 
-static void drop_files(struct node_lost *lost)
+static void free_file_list(struct node_lost *lost)
 {
     node_ask_end(&lost->ask);
     for (size_t row = 0; row < lost->file_count; row += 1) {
@@ -37,7 +37,7 @@ static void on_answered(void *owner, enum node_ask_answer answer)
     if (answer == NODE_ASK_BY_NONE) {
         lost->asked_count += 1;
     } else {
-        drop_files(lost);
+        free_file_list(lost);
         node_arm_after(lost->node, &lost->timer, RP_LOST_PAUSE_NS);
     }
     node_kick(lost->node);
@@ -50,7 +50,7 @@ static void on_timer(void *context)
 }
 
 /* Lists the files whose pull failed. If memory is short, the list stays empty until the next event. */
-static void list_files(struct node_lost *lost)
+static void list_failed_pulls(struct node_lost *lost)
 {
     struct rp_node *node = lost->node;
     size_t count = 0, cursor = 0;
@@ -69,7 +69,7 @@ static void list_files(struct node_lost *lost)
 }
 
 /* Returns true if the list has not changed while the peers were asked. */
-static bool is_list_complete(const struct node_lost *lost)
+static bool is_failed_list_unchanged(const struct node_lost *lost)
 {
     const struct rp_node *node = lost->node;
     size_t row = 0, cursor = 0;
@@ -84,7 +84,7 @@ static bool is_list_complete(const struct node_lost *lost)
     return row == lost->file_count;
 }
 
-static void name_file(struct node_lost *lost, const struct rp_file_entry *entry)
+static void report_lost_file(struct node_lost *lost, const struct rp_file_entry *entry)
 {
     struct rp_node *node = lost->node;
     const char *text = rp_readiness_has_caught_up(node->readiness)
@@ -98,21 +98,21 @@ static void name_file(struct node_lost *lost, const struct rp_file_entry *entry)
     }
 }
 
-static void conclude(struct node_lost *lost)
+static void declare_files_lost(struct node_lost *lost)
 {
-    if (is_list_complete(lost)) {
+    if (is_failed_list_unchanged(lost)) {
         for (size_t row = 0; row < lost->file_count; row += 1) {
-            name_file(lost, lost->files[row]);
+            report_lost_file(lost, lost->files[row]);
         }
         rp_readiness_give_up(lost->node->readiness);
     } else {
         node_arm_after(lost->node, &lost->timer, RP_LOST_PAUSE_NS);
     }
-    drop_files(lost);
+    free_file_list(lost);
 }
 
 /* Consensus may work while the peer channel does not, as with a wrong clock. */
-static bool hears_cluster(const struct rp_node *node)
+static bool can_reach_cluster(const struct rp_node *node)
 {
     struct rp_consensus_status status = node_consensus_status(node);
     return status.is_leader ||
@@ -124,20 +124,20 @@ void node_lost_run(struct rp_node *node)
     struct node_lost *lost = node->lost;
     rp_time_ns now_ns = node_now(node);
     /* Silent peers prove nothing to a node that may be cut off itself. */
-    bool is_cut_off = rp_readiness_has_caught_up(node->readiness) && !hears_cluster(node);
+    bool is_cut_off = rp_readiness_has_caught_up(node->readiness) && !can_reach_cluster(node);
     lost->began_ns = is_cut_off ? RP_TIME_NEVER : lost->began_ns < now_ns ? lost->began_ns : now_ns;
     if (is_cut_off || !rp_readiness_lacks_failed_only(node->readiness)) {
-        drop_files(lost);
+        free_file_list(lost);
         return;
     }
     if (node_ask_is_open(&lost->ask) || rp_timer_is_armed(&lost->timer)) {
         return;
     }
     if (lost->files == NULL) {
-        list_files(lost);
+        list_failed_pulls(lost);
     }
     if (lost->files != NULL && lost->asked_count == lost->file_count) {
-        conclude(lost);
+        declare_files_lost(lost);
     } else if (lost->files != NULL) {
         /* For peers that this process has never reached, it is unknown how long they have been gone. */
         bool is_old = now_ns - lost->began_ns >= RP_ABSENT_NS;
@@ -149,7 +149,7 @@ void node_lost_run(struct rp_node *node)
 void node_lost_stop(struct rp_node *node)
 {
     node_disarm(node, &node->lost->timer);
-    drop_files(node->lost);
+    free_file_list(node->lost);
 }
 
 bool node_lost_is_idle(const struct rp_node *node)
@@ -172,7 +172,7 @@ static int init_part(struct rp_node *node, void *state)
 static void clear_part(struct rp_node *node)
 {
     struct node_lost *lost = node->lost;
-    drop_files(lost);
+    free_file_list(lost);
     node_ask_clear(&lost->ask);
     rp_buffer_clear(&lost->text);
 }

@@ -17,7 +17,7 @@
 
 /* ---- Connections ------------------------------------------------------------------------------- */
 
-static struct control_conn *find(struct real_control *control, rp_conn id)
+static struct control_conn *find_connection(struct real_control *control, rp_conn id)
 {
     struct control_conn *conn = control->conns;
     while (conn != NULL && conn->id != id) {
@@ -27,12 +27,12 @@ static struct control_conn *find(struct real_control *control, rp_conn id)
 }
 
 /* Forgets a connection that the network has closed, or is about to close. */
-static void forget(struct control_conn *conn)
+static void free_connection(struct control_conn *conn)
 {
     struct real_control *control = conn->control;
     RP_LIST_REMOVE(control->conns, conn);
     if (conn->upload != NULL) {
-        control_upload_leave(conn->upload);
+        control_upload_on_disconnect(conn->upload);
     }
     rp_block_release(conn->answer.block);
     rp_buffer_clear(&conn->head);
@@ -40,13 +40,13 @@ static void forget(struct control_conn *conn)
     rp_release(control->alloc, conn);
 }
 
-static void cut(struct control_conn *conn)
+static void abort_connection(struct control_conn *conn)
 {
     conn->control->port.abort(conn->control->port.state, conn->id);
-    forget(conn);
+    free_connection(conn);
 }
 
-static void on_watch(void *context)
+static void on_idle_check_timer(void *context)
 {
     struct real_control *control = context;
     const struct rp_clock_port *clock = &control->spec.clock;
@@ -57,7 +57,7 @@ static void on_watch(void *context)
         bool is_busy =
             conn->upload != NULL && (conn->upload->is_writing || conn->upload->is_with_host);
         if (!is_busy && now_ns - conn->active_ns > REAL_CONTROL_IDLE_NS) {
-            cut(conn);
+            abort_connection(conn);
         }
     }
     if (control->conns != NULL) {
@@ -100,23 +100,23 @@ static bool is_read_only(const struct real_http_head *head)
            rp_view_is(head->method, "OPTIONS");
 }
 
-static void send_more(struct control_conn *conn)
+static void send_rest_of_response(struct control_conn *conn)
 {
     struct rp_net_port *port = &conn->control->port;
     size_t taken = port->send(port->state, conn->id, conn->answer);
     conn->answer = rp_chunk_slice(conn->answer, taken, conn->answer.length_bytes - taken);
     if (conn->answer.length_bytes == 0) {
         port->close(port->state, conn->id);
-        forget(conn);
+        free_connection(conn);
     }
 }
 
-void control_answer(struct control_conn *conn, unsigned status, const char *type,
-                    struct rp_view body)
+void control_send_response(struct control_conn *conn, unsigned status, const char *type,
+                           struct rp_view body)
 {
     struct rp_buffer text;
     rp_buffer_init(&text, conn->control->alloc, ANSWER_BYTES_MAX + 256);
-    int error = real_http_answer(&text, status, type, body);
+    int error = real_http_write_response(&text, status, type, body);
     if (error == 0) {
         text.length_bytes -=
             begins_with(rp_buffer_view(&conn->head), "HEAD ") ? body.length_bytes : 0;
@@ -124,18 +124,18 @@ void control_answer(struct control_conn *conn, unsigned status, const char *type
     }
     rp_buffer_clear(&text);
     if (error != 0) {
-        cut(conn);
+        abort_connection(conn);
         return;
     }
     conn->answer = rp_chunk_of(conn->answer.block);
-    send_more(conn);
+    send_rest_of_response(conn);
 }
 
 /* The client of a failed write may be a script that discards the response, so the log gets the cause too. */
 static void log_refusal(const struct control_conn *conn, const char *cause)
 {
     struct real_http_head head;
-    if (real_http_read(rp_buffer_view(&conn->head), &head) == REAL_HTTP_READY &&
+    if (real_http_parse_head(rp_buffer_view(&conn->head), &head) == REAL_HTTP_READY &&
         !is_read_only(&head)) {
         real_log_printf(&conn->control->spec.log, RP_LOG_WARN,
                         "control request %.*s %.*s failed: %s", REAL_LOG_VIEW(head.method),
@@ -143,74 +143,75 @@ static void log_refusal(const struct control_conn *conn, const char *cause)
     }
 }
 
-void control_refuse(struct control_conn *conn, unsigned status, const char *text)
+void control_send_error(struct control_conn *conn, unsigned status, const char *text)
 {
     char body[256];
     log_refusal(conn, text);
     int length = snprintf(body, sizeof body, "{\"error\":\"%s\"}\n", text);
-    control_answer(conn, status, "application/json", rp_view_make(body, (size_t)length));
+    control_send_response(conn, status, "application/json", rp_view_make(body, (size_t)length));
 }
 
 /* ---- Requests ---------------------------------------------------------------------------------- */
 
-static void tell(struct control_conn *conn, int (*write)(void *context, struct rp_buffer *out),
-                 const char *type)
+static void respond_with_host_output(struct control_conn *conn,
+                                     int (*write)(void *context, struct rp_buffer *out),
+                                     const char *type)
 {
     int error = write(conn->control->spec.host.context, &conn->text);
     if (error != 0) {
-        control_refuse(conn, 500, rp_strerror(error));
+        control_send_error(conn, 500, rp_strerror(error));
         return;
     }
-    control_answer(conn, 200, type, rp_buffer_view(&conn->text));
+    control_send_response(conn, 200, type, rp_buffer_view(&conn->text));
 }
 
 static void answer_readiness(struct control_conn *conn, bool is_ready)
 {
-    control_answer(conn, is_ready ? 200 : 503, "text/plain",
-                   rp_view_text(is_ready ? "ready\n" : "not ready\n"));
+    control_send_response(conn, is_ready ? 200 : 503, "text/plain",
+                          rp_view_text(is_ready ? "ready\n" : "not ready\n"));
 }
 
-static void answer_get(struct control_conn *conn, struct rp_view target)
+static void handle_get_request(struct control_conn *conn, struct rp_view target)
 {
-    const struct real_control_host *host = &conn->control->spec.host;
+    const struct real_control_callbacks *host = &conn->control->spec.host;
     if (rp_view_is(target, "/healthz") || rp_view_is(target, "/health")) {
-        control_answer(conn, 200, "text/plain", rp_view_text("ok\n"));
+        control_send_response(conn, 200, "text/plain", rp_view_text("ok\n"));
     } else if (rp_view_is(target, "/readyz")) {
         answer_readiness(conn, host->is_ready(host->context));
     } else if (rp_view_is(target, "/ready")) {
         answer_readiness(conn, !host->is_stopping(host->context));
     } else if (rp_view_is(target, "/metrics")) {
-        tell(conn, host->write_metrics, "text/plain; version=0.0.4");
+        respond_with_host_output(conn, host->write_metrics, "text/plain; version=0.0.4");
     } else if (rp_view_is(target, "/status")) {
-        tell(conn, host->write_status, "application/json");
+        respond_with_host_output(conn, host->write_status, "application/json");
     } else {
-        control_refuse(conn, 404,
-                       "there are /healthz, /readyz, /health, /ready, /metrics and /status");
+        control_send_error(conn, 404,
+                           "there are /healthz, /readyz, /health, /ready, /metrics and /status");
     }
 }
 
-/* wire.md 8.10: checks the signature with both secrets, whichever signed. Errors: as real_control_check. */
-static int check_order(const struct real_control *control, struct rp_view header,
-                       int64_t now_unix_s, struct real_control_order *order)
+/* wire.md 8.10: checks the signature with both secrets, whichever signed. Errors: as real_control_verify_signature. */
+static int verify_request_signature(const struct real_control *control, struct rp_view header,
+                                    int64_t now_unix_s, struct real_control_signed_fields *order)
 {
     const struct real_control_key first = {control->spec.secret, control->spec.cluster_name};
     const struct real_control_key second = {control->spec.second_secret,
                                             control->spec.cluster_name};
-    const int first_error = real_control_check(&first, header, now_unix_s, order);
-    const int second_error = real_control_check(&second, header, now_unix_s, order);
+    const int first_error = real_control_verify_signature(&first, header, now_unix_s, order);
+    const int second_error = real_control_verify_signature(&second, header, now_unix_s, order);
     return first_error == RP_ERR_AUTH ? second_error : first_error;
 }
 
 /* Returns why the request is refused, or NULL if its signature is valid and it is not a replay. */
-static const char *why_not_allowed(struct control_conn *conn, const struct real_http_head *head,
-                                   struct real_control_order *order)
+static const char *authorization_error(struct control_conn *conn, const struct real_http_head *head,
+                                       struct real_control_signed_fields *order)
 {
     struct real_control *control = conn->control;
     const struct rp_clock_port *clock = &control->spec.clock;
     int64_t now_unix_s = clock->wall_unix_ns(clock->state) / (int64_t)RP_NS_PER_S;
-    *order = (struct real_control_order){
+    *order = (struct real_control_signed_fields){
         .method = head->method, .target = head->target, .length_bytes = head->length_bytes};
-    int error = check_order(control, head->authorization, now_unix_s, order);
+    int error = verify_request_signature(control, head->authorization, now_unix_s, order);
     if (error == RP_ERR_TIME) {
         return "the clocks are more than five minutes apart";
     }
@@ -227,7 +228,7 @@ static const char *why_not_allowed(struct control_conn *conn, const struct real_
                : "this request was sent before";
 }
 
-static void ask_for_body(struct control_conn *conn)
+static void send_100_continue(struct control_conn *conn)
 {
     struct rp_net_port *port = &conn->control->port;
     struct rp_block *block = NULL;
@@ -238,32 +239,32 @@ static void ask_for_body(struct control_conn *conn)
     }
 }
 
-static void answer_signed(struct control_conn *conn, const struct real_http_head *head)
+static void handle_signed_request(struct control_conn *conn, const struct real_http_head *head)
 {
-    struct real_control_order order;
+    struct real_control_signed_fields order;
     bool is_delete = begins_with(head->target, DELETE_PATH);
     size_t prefix = strlen(is_delete ? DELETE_PATH : FLUSH_PATH);
-    const char *reason = why_not_allowed(conn, head, &order);
+    const char *reason = authorization_error(conn, head, &order);
     if (reason != NULL) {
-        control_refuse(conn, 403, reason);
+        control_send_error(conn, 403, reason);
         return;
     }
     struct rp_view target =
         rp_view_make(head->target.bytes + prefix, head->target.length_bytes - prefix);
-    if (real_http_decode(target, &conn->text) != 0) {
-        control_refuse(conn, 400, "the path cannot be read");
+    if (real_http_percent_decode(target, &conn->text) != 0) {
+        control_send_error(conn, 400, "the path cannot be read");
         return;
     }
     if (control_upload_begin(conn, rp_buffer_view(&conn->text), &order, is_delete)) {
         conn->upload->request.skips_barrier = head->skips_barrier;
         if (head->is_awaited) {
-            ask_for_body(conn);
+            send_100_continue(conn);
         }
     }
 }
 
 /* An upload holds up to three file descriptors, and must leave some for probes and for consensus. */
-static bool is_full_of_uploads(const struct real_control *control)
+static bool is_upload_limit_reached(const struct real_control *control)
 {
     size_t count = 0;
     for (const struct control_upload *upload = control->uploads; upload != NULL;
@@ -273,83 +274,86 @@ static bool is_full_of_uploads(const struct real_control *control)
     return count >= REAL_CONTROL_UPLOADS_MAX || count >= real_net_idle_max(control->net);
 }
 
-static void answer(struct control_conn *conn, const struct real_http_head *head)
+static void dispatch_request(struct control_conn *conn, const struct real_http_head *head)
 {
     if (is_read_only(head)) {
-        answer_get(conn, head->path);
-    } else if (is_full_of_uploads(conn->control)) {
-        control_refuse(conn, 503, "too many concurrent uploads");
+        handle_get_request(conn, head->path);
+    } else if (is_upload_limit_reached(conn->control)) {
+        control_send_error(conn, 503, "too many concurrent uploads");
     } else if (rp_view_is(head->method, "POST") &&
                (begins_with(head->target, FLUSH_PATH) || begins_with(head->target, DELETE_PATH))) {
-        answer_signed(conn, head);
+        handle_signed_request(conn, head);
     } else {
-        control_refuse(conn, 405, "GET, or POST below /flush/ or /delete/");
+        control_send_error(conn, 405, "GET, or POST below /flush/ or /delete/");
     }
 }
 
 /* Consumes the request's head, which may end in the middle of the chunk. */
-static void take_head(struct control_conn *conn, struct rp_chunk chunk)
+static void receive_request_head(struct control_conn *conn, struct rp_chunk chunk)
 {
     struct real_http_head head;
     struct real_control *control = conn->control;
     size_t former = conn->head.length_bytes, room = REAL_HTTP_HEAD_BYTES_MAX - former;
     size_t taken = chunk.length_bytes < room ? chunk.length_bytes : room;
     if (rp_buffer_append(&conn->head, rp_view_make(rp_chunk_view(chunk).bytes, taken)) != 0) {
-        cut(conn);
+        abort_connection(conn);
         return;
     }
     rp_conn id = conn->id;
-    switch (real_http_read(rp_buffer_view(&conn->head), &head)) {
+    switch (real_http_parse_head(rp_buffer_view(&conn->head), &head)) {
     case REAL_HTTP_MORE: return;
-    case REAL_HTTP_READY: answer(conn, &head); break;
-    case REAL_HTTP_BAD: control_refuse(conn, 400, "this is not an HTTP/1.x request"); return;
-    case REAL_HTTP_TOO_LARGE: control_refuse(conn, 431, "the head is too long"); return;
-    case REAL_HTTP_NO_LENGTH: control_refuse(conn, 411, "the body needs a Content-Length"); return;
+    case REAL_HTTP_READY: dispatch_request(conn, &head); break;
+    case REAL_HTTP_BAD: control_send_error(conn, 400, "this is not an HTTP/1.x request"); return;
+    case REAL_HTTP_TOO_LARGE: control_send_error(conn, 431, "the head is too long"); return;
+    case REAL_HTTP_NO_LENGTH:
+        control_send_error(conn, 411, "the body needs a Content-Length");
+        return;
     }
-    conn = find(control, id); /* the connection may have been closed by now */
+    conn = find_connection(control, id); /* the connection may have been closed by now */
     size_t begun = head.head_bytes - former;
     if (conn != NULL && conn->upload != NULL && chunk.length_bytes > begun) {
-        control_upload_take(conn->upload, rp_chunk_slice(chunk, begun, chunk.length_bytes - begun));
+        control_upload_receive_chunk(conn->upload,
+                                     rp_chunk_slice(chunk, begun, chunk.length_bytes - begun));
     }
 }
 
 static void on_received(void *context, rp_conn id, struct rp_chunk chunk)
 {
     struct real_control *control = context;
-    struct control_conn *conn = find(control, id);
+    struct control_conn *conn = find_connection(control, id);
     if (conn == NULL) {
         return;
     }
     conn->active_ns = control->spec.clock.now_ns(control->spec.clock.state);
     if (conn->upload != NULL) {
-        control_upload_take(conn->upload, chunk);
+        control_upload_receive_chunk(conn->upload, chunk);
     } else if (conn->answer.length_bytes == 0) {
-        take_head(conn, chunk);
+        receive_request_head(conn, chunk);
     }
 }
 
 static void on_writable(void *context, rp_conn id)
 {
     struct real_control *control = context;
-    struct control_conn *conn = find(control, id);
+    struct control_conn *conn = find_connection(control, id);
     if (conn != NULL && conn->answer.length_bytes > 0) {
         conn->active_ns = control->spec.clock.now_ns(control->spec.clock.state);
-        send_more(conn);
+        send_rest_of_response(conn);
     }
 }
 
 /* A client may half-close the connection after sending its request, and still gets the response. */
 static void on_ended(void *context, rp_conn id, int error)
 {
-    struct control_conn *conn = find(context, id);
+    struct control_conn *conn = find_connection(context, id);
     if (conn == NULL) {
         return;
     }
     if (error != 0) {
-        forget(conn);
+        free_connection(conn);
     } else if (conn->answer.length_bytes == 0 &&
                (conn->upload == NULL || conn->upload->written_bytes < conn->upload->length_bytes)) {
-        cut(conn);
+        abort_connection(conn);
     }
 }
 
@@ -370,7 +374,7 @@ static void free_control(struct real_control *control)
     rp_release(control->alloc, control);
 }
 
-static char *copy(const struct rp_alloc *alloc, struct rp_view *text)
+static char *copy_to_owned_string(const struct rp_alloc *alloc, struct rp_view *text)
 {
     char *bytes = rp_allocate(alloc, text->length_bytes + 1);
     if (bytes != NULL) {
@@ -381,12 +385,12 @@ static char *copy(const struct rp_alloc *alloc, struct rp_view *text)
     return bytes;
 }
 
-static int init(struct real_control *control)
+static int init_secrets_and_network(struct real_control *control)
 {
-    struct real_control_spec *spec = &control->spec;
-    control->secret = copy(control->alloc, &spec->secret);
-    control->second_secret = copy(control->alloc, &spec->second_secret);
-    control->cluster_name = copy(control->alloc, &spec->cluster_name);
+    struct real_control_options *spec = &control->spec;
+    control->secret = copy_to_owned_string(control->alloc, &spec->secret);
+    control->second_secret = copy_to_owned_string(control->alloc, &spec->second_secret);
+    control->cluster_name = copy_to_owned_string(control->alloc, &spec->cluster_name);
     if (control->secret == NULL || control->second_secret == NULL ||
         control->cluster_name == NULL) {
         return RP_ERR_NOMEM;
@@ -398,7 +402,7 @@ static int init(struct real_control *control)
 }
 
 int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
-                     const struct real_control_spec *spec, struct real_control **control_out)
+                     const struct real_control_options *spec, struct real_control **control_out)
 {
     struct real_control *control = rp_allocate_zeroed(alloc, sizeof *control);
     if (control == NULL) {
@@ -407,9 +411,9 @@ int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
     control->alloc = alloc;
     control->loop = loop;
     control->spec = *spec;
-    control->timer.fire = on_watch;
+    control->timer.fire = on_idle_check_timer;
     control->timer.context = control;
-    int error = init(control);
+    int error = init_secrets_and_network(control);
     if (error == 0) {
         const struct rp_net_events events = {.context = control,
                                              .accepted = on_accepted,
@@ -439,7 +443,7 @@ void real_control_close(struct real_control *control)
         control_upload_free(control->uploads);
     }
     while (control->conns != NULL) {
-        cut(control->conns);
+        abort_connection(control->conns);
     }
     if (control->net != NULL) {
         real_net_close(control->net);

@@ -26,7 +26,7 @@
 /* A client that neither sends nor receives anything for this long is disconnected. */
 #define REAL_CONTROL_IDLE_NS (30 * RP_NS_PER_S)
 
-struct real_control_host {
+struct real_control_callbacks {
     void *context;
     bool (*is_ready)(void *context);
     bool (*is_stopping)(void *context);
@@ -39,11 +39,11 @@ struct real_control_host {
     bool (*write_failed)(void *context, int error, uint64_t size_bytes);
 };
 
-struct real_control_spec {
+struct real_control_options {
     struct rp_view address;              /* "host:port", copied; port 0: any */
     struct rp_view secret, cluster_name; /* copied */
     struct rp_view second_secret;        /* copied; also accepted; may be empty */
-    struct real_control_host host;       /* copied */
+    struct real_control_callbacks host;  /* copied */
     bool is_reader;                      /* a reader refuses flushes and deletions */
     struct rp_store_port store;          /* the node's store */
     struct rp_clock_port clock;
@@ -55,7 +55,7 @@ struct real_control;
 
 /* Starts to listen. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (the address), RP_ERR_IO (it is taken; the log says more). */
 RP_MUST_USE int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
-                                 const struct real_control_spec *spec,
+                                 const struct real_control_options *spec,
                                  struct real_control **control_out);
 unsigned real_control_listen_port(const struct real_control *control);
 /* Frees the object and its open requests. The host must close its node, clock, store and consensus before the loop runs

@@ -14,8 +14,9 @@
 #define SCHEME "Replisim "
 
 /* Each part is hashed after its length, so that no bytes can move from one part into the next. */
-static int make_mac(const struct real_control_key *key, const struct real_control_order *order,
-                    char hex_out[RP_SHA256_HEX + 1])
+static int compute_request_mac(const struct real_control_key *key,
+                               const struct real_control_signed_fields *order,
+                               char hex_out[RP_SHA256_HEX + 1])
 {
     char numbers[64];
     uint8_t digest[EVP_MAX_MD_SIZE], mac[EVP_MAX_MD_SIZE];
@@ -47,8 +48,9 @@ static int make_mac(const struct real_control_key *key, const struct real_contro
     return is_made ? 0 : RP_ERR_NOMEM;
 }
 
-int real_control_sign(const struct real_control_key *key, const struct real_control_order *order,
-                      char text_out[REAL_CONTROL_AUTH_BYTES])
+int real_control_sign_request(const struct real_control_key *key,
+                              const struct real_control_signed_fields *order,
+                              char text_out[REAL_CONTROL_AUTH_BYTES])
 {
     char mac[RP_SHA256_HEX + 1];
     if (key->secret.length_bytes == 0 || key->secret.length_bytes > INT32_MAX ||
@@ -56,7 +58,7 @@ int real_control_sign(const struct real_control_key *key, const struct real_cont
         order->nonce.length_bytes != REAL_CONTROL_NONCE_HEX) {
         return RP_ERR_INVALID;
     }
-    int error = make_mac(key, order, mac);
+    int error = compute_request_mac(key, order, mac);
     if (error == 0) {
         (void)snprintf(text_out, REAL_CONTROL_AUTH_BYTES, SCHEME "%" PRId64 " %.*s %.*s %s",
                        order->time_unix_s, REAL_CONTROL_NONCE_HEX, (const char *)order->nonce.bytes,
@@ -66,8 +68,9 @@ int real_control_sign(const struct real_control_key *key, const struct real_cont
 }
 
 /* Parses "Replisim TIME", followed by three words of known length. */
-static bool take_header(struct rp_view header, struct real_control_order *order,
-                        struct rp_view *mac_out)
+static bool parse_authorization_header(struct rp_view header,
+                                       struct real_control_signed_fields *order,
+                                       struct rp_view *mac_out)
 {
     const size_t words = REAL_CONTROL_NONCE_HEX + 2 * RP_SHA256_HEX + 3, scheme = sizeof SCHEME - 1;
     char time[24];
@@ -89,13 +92,14 @@ static bool take_header(struct rp_view header, struct real_control_order *order,
            mac_out->bytes[-1] == ' ';
 }
 
-int real_control_check(const struct real_control_key *key, struct rp_view header,
-                       int64_t now_unix_s, struct real_control_order *order)
+int real_control_verify_signature(const struct real_control_key *key, struct rp_view header,
+                                  int64_t now_unix_s, struct real_control_signed_fields *order)
 {
     struct rp_view mac;
     char expected[RP_SHA256_HEX + 1];
     if (key->secret.length_bytes == 0 || key->secret.length_bytes > INT32_MAX ||
-        !take_header(header, order, &mac) || make_mac(key, order, expected) != 0 ||
+        !parse_authorization_header(header, order, &mac) ||
+        compute_request_mac(key, order, expected) != 0 ||
         CRYPTO_memcmp(expected, mac.bytes, RP_SHA256_HEX) != 0) {
         return RP_ERR_AUTH;
     }
@@ -104,7 +108,7 @@ int real_control_check(const struct real_control_key *key, struct rp_view header
     return is_fresh ? 0 : RP_ERR_TIME;
 }
 
-uint64_t real_control_request_id(const struct real_control_order *order)
+uint64_t real_control_request_id(const struct real_control_signed_fields *order)
 {
     struct rp_mixer mixer;
     rp_mixer_begin(&mixer);

@@ -17,7 +17,7 @@ struct real_control_key {
 };
 
 /* The signed fields of a request. The views are borrowed. */
-struct real_control_order {
+struct real_control_signed_fields {
     struct rp_view method, target;
     uint64_t length_bytes;
     struct rp_view sha256; /* the body's hash, in hex */
@@ -26,15 +26,16 @@ struct real_control_order {
 };
 
 /* Writes the header's value. Errors: RP_ERR_INVALID (no secret, or a hash or nonce of another length). */
-RP_MUST_USE int real_control_sign(const struct real_control_key *key,
-                                  const struct real_control_order *order,
-                                  char text_out[REAL_CONTROL_AUTH_BYTES]);
+RP_MUST_USE int real_control_sign_request(const struct real_control_key *key,
+                                          const struct real_control_signed_fields *order,
+                                          char text_out[REAL_CONTROL_AUTH_BYTES]);
 /* Takes time, nonce and hash from the header into `order`, which has the rest. Errors: RP_ERR_AUTH (also without a
  * secret), RP_ERR_TIME (the clocks are more than RP_MAC_TOLERANCE_S apart). The caller must detect replays. */
-RP_MUST_USE int real_control_check(const struct real_control_key *key, struct rp_view header,
-                                   int64_t now_unix_s, struct real_control_order *order);
+RP_MUST_USE int real_control_verify_signature(const struct real_control_key *key,
+                                              struct rp_view header, int64_t now_unix_s,
+                                              struct real_control_signed_fields *order);
 /* Returns the id by which the cluster remembers a request (behaviour.md 1.10); never 0. It does not depend on the
  * time, so a retry with the same nonce is the same request. */
-uint64_t real_control_request_id(const struct real_control_order *order);
+uint64_t real_control_request_id(const struct real_control_signed_fields *order);
 
 #endif

@@ -30,7 +30,7 @@ static const struct {
     {RP_ERR_NO_SPACE, 507, NULL},
 };
 
-static void refuse(struct control_conn *conn, int error)
+static void respond_with_error(struct control_conn *conn, int error)
 {
     unsigned status = 500;
     const char *text = NULL;
@@ -40,7 +40,7 @@ static void refuse(struct control_conn *conn, int error)
             text = REFUSALS[row].text;
         }
     }
-    control_refuse(conn, status, text != NULL ? text : rp_strerror(error));
+    control_send_error(conn, status, text != NULL ? text : rp_strerror(error));
 }
 
 void control_upload_free(struct control_upload *upload)
@@ -55,7 +55,7 @@ void control_upload_free(struct control_upload *upload)
     rp_release(control->alloc, upload);
 }
 
-static void respond(struct control_upload *upload)
+static void respond_and_free_upload(struct control_upload *upload)
 {
     struct control_conn *conn = upload->conn;
     const struct real_request *request = &upload->request;
@@ -69,14 +69,15 @@ static void respond(struct control_upload *upload)
     }
     control_upload_free(upload);
     if (conn != NULL && error != 0) {
-        refuse(conn, error);
+        respond_with_error(conn, error);
     } else if (conn != NULL) {
-        control_answer(conn, 200, "application/json", rp_view_text(body));
+        control_send_response(conn, 200, "application/json", rp_view_text(body));
     }
 }
 
-static struct rp_store_request *begin_call(struct control_upload *upload,
-                                           void (*done)(struct rp_store_request *call, int error))
+static struct rp_store_request *begin_store_request(struct control_upload *upload,
+                                                    void (*done)(struct rp_store_request *call,
+                                                                 int error))
 {
     upload->is_writing = true;
     upload->call = (struct rp_store_request){.done = done, .context = upload};
@@ -86,19 +87,19 @@ static struct rp_store_request *begin_call(struct control_upload *upload,
 static void on_discarded(struct rp_store_request *call, int error)
 {
     (void)error;
-    respond(call->context);
+    respond_and_free_upload(call->context);
 }
 
 /* Responds, after removing from the disk any body that the node has not taken. */
-static void finish(struct control_upload *upload, int error)
+static void discard_staged_and_respond(struct control_upload *upload, int error)
 {
     const struct rp_store_port *store = &upload->control->spec.store;
     upload->error = error;
     if (upload->request.file.staged == 0) {
-        respond(upload);
+        respond_and_free_upload(upload);
         return;
     }
-    store->stage_discard(store->state, begin_call(upload, on_discarded),
+    store->stage_discard(store->state, begin_store_request(upload, on_discarded),
                          upload->request.file.staged);
 }
 
@@ -106,16 +107,16 @@ static void finish(struct control_upload *upload, int error)
 
 static void on_done(struct real_request *request, int error)
 {
-    finish(request->context, error);
+    discard_staged_and_respond(request->context, error);
 }
 
-static void give_to_host(struct control_upload *upload)
+static void verify_hash_and_submit(struct control_upload *upload)
 {
-    const struct real_control_host *host = &upload->control->spec.host;
+    const struct real_control_callbacks *host = &upload->control->spec.host;
     char sha256[RP_SHA256_HEX];
     rp_hash_finish(upload->hash, sha256);
     if (memcmp(upload->request.file.sha256, sha256, RP_SHA256_HEX) != 0) {
-        finish(upload, RP_ERR_AUTH);
+        discard_staged_and_respond(upload, RP_ERR_AUTH);
         return;
     }
     upload->is_with_host = true;
@@ -125,21 +126,21 @@ static void give_to_host(struct control_upload *upload)
 static void on_written(struct rp_store_request *call, int error);
 
 /* Continues after a store call: writes more, submits the complete body, resumes reading, or fails the upload. */
-static void proceed(struct control_upload *upload, int error)
+static void continue_upload(struct control_upload *upload, int error)
 {
     struct real_control *control = upload->control;
     const struct rp_store_port *store = &control->spec.store;
     upload->is_writing = false;
     if ((error == RP_ERR_NO_SPACE || error == RP_ERR_IO) &&
         control->spec.host.write_failed(control->spec.host.context, error, upload->length_bytes)) {
-        finish(upload, RP_ERR_BUSY);
+        discard_staged_and_respond(upload, RP_ERR_BUSY);
     } else if (error != 0 || upload->conn == NULL) {
-        finish(upload, error);
+        discard_staged_and_respond(upload, error);
     } else if (upload->chunk.length_bytes > 0) {
-        store->stage_write(store->state, begin_call(upload, on_written),
+        store->stage_write(store->state, begin_store_request(upload, on_written),
                            upload->request.file.staged, upload->chunk);
     } else if (upload->written_bytes == upload->length_bytes) {
-        give_to_host(upload);
+        verify_hash_and_submit(upload);
     } else {
         rp_block_release(upload->chunk.block);
         upload->chunk = (struct rp_chunk){.block = NULL};
@@ -155,17 +156,17 @@ static void on_written(struct rp_store_request *call, int error)
     upload->written_bytes += taken_bytes;
     upload->chunk =
         rp_chunk_slice(upload->chunk, taken_bytes, upload->chunk.length_bytes - taken_bytes);
-    proceed(upload, error);
+    continue_upload(upload, error);
 }
 
 static void on_opened(struct rp_store_request *call, int error)
 {
     struct control_upload *upload = call->context;
     upload->request.file.staged = error == 0 ? call->handle : 0;
-    proceed(upload, error);
+    continue_upload(upload, error);
 }
 
-void control_upload_take(struct control_upload *upload, struct rp_chunk chunk)
+void control_upload_receive_chunk(struct control_upload *upload, struct rp_chunk chunk)
 {
     struct control_conn *conn = upload->conn;
     uint64_t left = upload->length_bytes - upload->written_bytes;
@@ -178,22 +179,23 @@ void control_upload_take(struct control_upload *upload, struct rp_chunk chunk)
     rp_hash_update(upload->hash, upload->chunk);
     conn->control->port.pause(conn->control->port.state, conn->id, true);
     if (!upload->is_writing) {
-        proceed(upload, 0);
+        continue_upload(upload, 0);
     }
 }
 
-void control_upload_leave(struct control_upload *upload)
+void control_upload_on_disconnect(struct control_upload *upload)
 {
     upload->conn = NULL;
     if (!upload->is_writing && !upload->is_with_host) {
-        finish(upload, RP_ERR_CLOSED);
+        discard_staged_and_respond(upload, RP_ERR_CLOSED);
     }
 }
 
 /* ---- The head ---------------------------------------------------------------------------------- */
 
 static struct control_upload *new_upload(struct control_conn *conn, struct rp_view path,
-                                         const struct real_control_order *order, bool is_delete)
+                                         const struct real_control_signed_fields *order,
+                                         bool is_delete)
 {
     struct real_control *control = conn->control;
     const struct rp_hash_port *hash = &control->spec.hash;
@@ -207,7 +209,7 @@ static struct control_upload *new_upload(struct control_conn *conn, struct rp_vi
     rp_hash_begin(upload->hash);
     memcpy(upload->path, path.bytes, path.length_bytes);
     path = rp_view_make(upload->path, path.length_bytes);
-    (void)rp_partition_of(path, &partition);
+    (void)rp_partition_parse_path(path, &partition);
     upload->request = (struct real_request){.done = on_done,
                                             .context = upload,
                                             .is_delete = is_delete,
@@ -228,33 +230,33 @@ static struct control_upload *new_upload(struct control_conn *conn, struct rp_vi
 }
 
 bool control_upload_begin(struct control_conn *conn, struct rp_view path,
-                          const struct real_control_order *order, bool is_delete)
+                          const struct real_control_signed_fields *order, bool is_delete)
 {
     const struct rp_store_port *store = &conn->control->spec.store;
     if (conn->control->spec.is_reader) { /* behaviour.md 3: leaders refuse its commands */
-        control_refuse(conn, 403,
-                       is_delete ? "this node is a reader: send the deletion to a writer"
-                                 : "a reader registers no files: give them to a writer");
+        control_send_error(conn, 403,
+                           is_delete ? "this node is a reader: send the deletion to a writer"
+                                     : "a reader registers no files: give them to a writer");
         return false;
     }
     const char *defect = !is_delete                ? real_request_check_path(path)
                          : order->length_bytes > 0 ? "a deletion has no body"
                                                    : NULL;
     if (defect != NULL) {
-        control_refuse(conn, 400, defect);
+        control_send_error(conn, 400, defect);
         return false;
     }
     struct control_upload *upload = new_upload(conn, path, order, is_delete);
     if (upload == NULL) {
-        refuse(conn, RP_ERR_NOMEM);
+        respond_with_error(conn, RP_ERR_NOMEM);
         return false;
     }
     if (is_delete) {
-        give_to_host(upload);
+        verify_hash_and_submit(upload);
         return false;
     }
     /* The nonce names the staging object, since a pull of the same version may be using the one of the hash. */
-    store->stage_open(store->state, begin_call(upload, on_opened), path, order->nonce,
+    store->stage_open(store->state, begin_store_request(upload, on_opened), path, order->nonce,
                       RP_STAGE_TRUNCATE);
     return order->length_bytes > 0;
 }

@@ -23,7 +23,7 @@ struct control_conn {
 struct real_control {
     const struct rp_alloc *alloc;
     uv_loop_t *loop;
-    struct real_control_spec spec; /* its texts are owned */
+    struct real_control_options spec; /* its texts are owned */
     char *secret, *second_secret, *cluster_name;
     struct real_net *net;
     struct rp_net_port port;
@@ -34,10 +34,10 @@ struct real_control {
 };
 
 /* Sends the HTTP response and closes the connection. */
-void control_answer(struct control_conn *conn, unsigned status, const char *type,
-                    struct rp_view body);
+void control_send_response(struct control_conn *conn, unsigned status, const char *type,
+                           struct rp_view body);
 /* Answers with the body {"error":"..."}. */
-void control_refuse(struct control_conn *conn, unsigned status, const char *text);
+void control_send_error(struct control_conn *conn, unsigned status, const char *text);
 
 /* ---- Signed requests (control_flush.c) ---------------------------------------------------------- */
 
@@ -59,11 +59,12 @@ struct control_upload {
 
 /* Begins a request whose signature is valid. Returns false if no body is expected; the connection may be gone then. */
 RP_MUST_USE bool control_upload_begin(struct control_conn *conn, struct rp_view path,
-                                      const struct real_control_order *order, bool is_delete);
+                                      const struct real_control_signed_fields *order,
+                                      bool is_delete);
 /* Takes a piece of the body; the connection is paused until it is written. */
-void control_upload_take(struct control_upload *upload, struct rp_chunk chunk);
+void control_upload_receive_chunk(struct control_upload *upload, struct rp_chunk chunk);
 /* Reports that the connection is gone. A request that has not reached the host yet is dropped. */
-void control_upload_leave(struct control_upload *upload);
+void control_upload_on_disconnect(struct control_upload *upload);
 /* Frees the upload without calling a port. */
 void control_upload_free(struct control_upload *upload);
 

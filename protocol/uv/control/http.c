@@ -8,7 +8,7 @@
 /* ---- Requests ---------------------------------------------------------------------------------- */
 
 /* Consumes the next word of a line, and the blanks after it. */
-static struct rp_view take_word(struct rp_view *rest)
+static struct rp_view consume_word(struct rp_view *rest)
 {
     const uint8_t *blank =
         rest->length_bytes == 0 ? NULL : memchr(rest->bytes, ' ', rest->length_bytes);
@@ -19,13 +19,13 @@ static struct rp_view take_word(struct rp_view *rest)
     return word;
 }
 
-static bool is_named(struct rp_view text, const char *name)
+static bool equals_ignoring_case(struct rp_view text, const char *name)
 {
     return text.length_bytes == strlen(name) &&
            strncasecmp((const char *)text.bytes, name, text.length_bytes) == 0;
 }
 
-static struct rp_view trim(struct rp_view text)
+static struct rp_view trim_whitespace(struct rp_view text)
 {
     while (text.length_bytes > 0 && (text.bytes[0] == ' ' || text.bytes[0] == '\t')) {
         text = rp_view_make(text.bytes + 1, text.length_bytes - 1);
@@ -37,7 +37,7 @@ static struct rp_view trim(struct rp_view text)
     return text;
 }
 
-static bool read_length(struct rp_view text, uint64_t *length_out)
+static bool parse_content_length(struct rp_view text, uint64_t *length_out)
 {
     uint64_t length = 0;
     for (size_t index = 0; index < text.length_bytes; index += 1) {
@@ -51,36 +51,37 @@ static bool read_length(struct rp_view text, uint64_t *length_out)
     return text.length_bytes > 0;
 }
 
-static enum real_http_verdict take_field(struct rp_view line, struct real_http_head *head,
-                                         bool *has_length)
+static enum real_http_verdict parse_header_field(struct rp_view line, struct real_http_head *head,
+                                                 bool *has_length)
 {
     const uint8_t *colon = memchr(line.bytes, ':', line.length_bytes);
     if (colon == NULL || colon == line.bytes || line.bytes[0] == ' ' || line.bytes[0] == '\t') {
         return REAL_HTTP_BAD;
     }
     struct rp_view name = rp_view_make(line.bytes, (size_t)(colon - line.bytes));
-    struct rp_view value = trim(rp_view_make(colon + 1, line.length_bytes - name.length_bytes - 1));
-    if (is_named(name, "content-length")) {
+    struct rp_view value =
+        trim_whitespace(rp_view_make(colon + 1, line.length_bytes - name.length_bytes - 1));
+    if (equals_ignoring_case(name, "content-length")) {
         uint64_t former = head->length_bytes;
-        bool is_read = read_length(value, &head->length_bytes);
+        bool is_read = parse_content_length(value, &head->length_bytes);
         if (!is_read || (*has_length && former != head->length_bytes)) {
             return REAL_HTTP_BAD;
         }
         *has_length = true;
-    } else if (is_named(name, "transfer-encoding")) {
+    } else if (equals_ignoring_case(name, "transfer-encoding")) {
         return REAL_HTTP_NO_LENGTH;
-    } else if (is_named(name, "expect")) {
-        head->is_awaited = is_named(value, "100-continue");
-    } else if (is_named(name, "replisim-barrier")) {
-        head->skips_barrier = is_named(value, "skip");
-    } else if (is_named(name, "authorization")) {
+    } else if (equals_ignoring_case(name, "expect")) {
+        head->is_awaited = equals_ignoring_case(value, "100-continue");
+    } else if (equals_ignoring_case(name, "replisim-barrier")) {
+        head->skips_barrier = equals_ignoring_case(value, "skip");
+    } else if (equals_ignoring_case(name, "authorization")) {
         head->authorization = value;
     }
     return REAL_HTTP_READY;
 }
 
 /* Consumes a line and returns it without its line end. Returns false if no line is complete. */
-static bool take_line(struct rp_view bytes, size_t *at, struct rp_view *line_out)
+static bool consume_line(struct rp_view bytes, size_t *at, struct rp_view *line_out)
 {
     const uint8_t *begin = bytes.bytes + *at;
     const uint8_t *end = memchr(begin, '\n', bytes.length_bytes - *at);
@@ -96,12 +97,12 @@ static bool take_line(struct rp_view bytes, size_t *at, struct rp_view *line_out
 }
 
 /* RFC 9112 3.2.2: a client that is configured for a proxy sends "http://host/path". */
-static struct rp_view without_authority(struct rp_view target)
+static struct rp_view strip_scheme_and_host(struct rp_view target)
 {
     const size_t scheme_bytes = strlen("http://");
     const uint8_t *slash = NULL;
     if (target.length_bytes > scheme_bytes &&
-        is_named(rp_view_make(target.bytes, scheme_bytes), "http://")) {
+        equals_ignoring_case(rp_view_make(target.bytes, scheme_bytes), "http://")) {
         slash = memchr(target.bytes + scheme_bytes, '/', target.length_bytes - scheme_bytes);
     }
     return slash == NULL
@@ -109,48 +110,48 @@ static struct rp_view without_authority(struct rp_view target)
                : rp_view_make(slash, target.length_bytes - (size_t)(slash - target.bytes));
 }
 
-static struct rp_view path_of(struct rp_view target)
+static struct rp_view path_without_query(struct rp_view target)
 {
     const uint8_t *query = memchr(target.bytes, '?', target.length_bytes);
     size_t length = query == NULL ? target.length_bytes : (size_t)(query - target.bytes);
     return rp_view_make(target.bytes, length - (length > 1 && target.bytes[length - 1] == '/'));
 }
 
-static enum real_http_verdict read_first(struct rp_view line, struct real_http_head *head)
+static enum real_http_verdict parse_request_line(struct rp_view line, struct real_http_head *head)
 {
     static const char VERSION[] = "HTTP/1.";
-    head->method = take_word(&line);
-    head->target = without_authority(take_word(&line));
-    head->path = path_of(head->target);
+    head->method = consume_word(&line);
+    head->target = strip_scheme_and_host(consume_word(&line));
+    head->path = path_without_query(head->target);
     bool is_right = head->method.length_bytes > 0 && head->target.length_bytes > 0 &&
                     head->target.bytes[0] == '/' && line.length_bytes == sizeof VERSION &&
                     memcmp(line.bytes, VERSION, sizeof VERSION - 1) == 0;
     return is_right ? REAL_HTTP_READY : REAL_HTTP_BAD;
 }
 
-static enum real_http_verdict more(struct rp_view bytes)
+static enum real_http_verdict incomplete_head_status(struct rp_view bytes)
 {
     return bytes.length_bytes >= REAL_HTTP_HEAD_BYTES_MAX ? REAL_HTTP_TOO_LARGE : REAL_HTTP_MORE;
 }
 
-enum real_http_verdict real_http_read(struct rp_view bytes, struct real_http_head *head_out)
+enum real_http_verdict real_http_parse_head(struct rp_view bytes, struct real_http_head *head_out)
 {
     struct rp_view line;
     bool has_length = false;
     *head_out = (struct real_http_head){.head_bytes = 0};
-    if (bytes.length_bytes == 0 || !take_line(bytes, &head_out->head_bytes, &line)) {
-        return more(bytes);
+    if (bytes.length_bytes == 0 || !consume_line(bytes, &head_out->head_bytes, &line)) {
+        return incomplete_head_status(bytes);
     }
-    enum real_http_verdict verdict = read_first(line, head_out);
+    enum real_http_verdict verdict = parse_request_line(line, head_out);
     while (verdict == REAL_HTTP_READY) {
         if (head_out->head_bytes == bytes.length_bytes ||
-            !take_line(bytes, &head_out->head_bytes, &line)) {
-            return more(bytes);
+            !consume_line(bytes, &head_out->head_bytes, &line)) {
+            return incomplete_head_status(bytes);
         }
         if (line.length_bytes == 0) {
             break;
         }
-        verdict = take_field(line, head_out, &has_length);
+        verdict = parse_header_field(line, head_out, &has_length);
     }
     return verdict;
 }
@@ -165,7 +166,7 @@ static int hex_digit(uint8_t byte)
                                           : -1;
 }
 
-int real_http_decode(struct rp_view text, struct rp_buffer *out)
+int real_http_percent_decode(struct rp_view text, struct rp_buffer *out)
 {
     int error = 0;
     for (size_t index = 0; index < text.length_bytes && error == 0; index += 1) {
@@ -184,7 +185,7 @@ int real_http_decode(struct rp_view text, struct rp_buffer *out)
     return error;
 }
 
-int real_http_encode(struct rp_view text, struct rp_buffer *out)
+int real_http_percent_encode(struct rp_view text, struct rp_buffer *out)
 {
     static const char HEX[] = "0123456789ABCDEF";
     int error = 0;
@@ -225,7 +226,8 @@ static const char *status_text(unsigned status)
     return "Other";
 }
 
-int real_http_answer(struct rp_buffer *out, unsigned status, const char *type, struct rp_view body)
+int real_http_write_response(struct rp_buffer *out, unsigned status, const char *type,
+                             struct rp_view body)
 {
     char head[256];
     (void)snprintf(head, sizeof head,

@@ -27,16 +27,16 @@ enum real_http_verdict {
     REAL_HTTP_NO_LENGTH  /* 411: the body is chunked */
 };
 /* Parses all bytes that have arrived so far. */
-enum real_http_verdict real_http_read(struct rp_view bytes, struct real_http_head *head_out);
+enum real_http_verdict real_http_parse_head(struct rp_view bytes, struct real_http_head *head_out);
 
 /* Decodes percent-encoding such as "a%20b". Errors: RP_ERR_SYNTAX, RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */
-RP_MUST_USE int real_http_decode(struct rp_view text, struct rp_buffer *out);
+RP_MUST_USE int real_http_percent_decode(struct rp_view text, struct rp_buffer *out);
 /* Percent-encodes all bytes but letters, digits and "-._~/". Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */
-RP_MUST_USE int real_http_encode(struct rp_view text, struct rp_buffer *out);
+RP_MUST_USE int real_http_percent_encode(struct rp_view text, struct rp_buffer *out);
 
 /* Appends a whole response; the body is its last part. Errors: RP_ERR_TOO_LARGE, RP_ERR_NOMEM. */
-RP_MUST_USE int real_http_answer(struct rp_buffer *out, unsigned status, const char *type,
-                                 struct rp_view body);
+RP_MUST_USE int real_http_write_response(struct rp_buffer *out, unsigned status, const char *type,
+                                         struct rp_view body);
 #define REAL_HTTP_CONTINUE "HTTP/1.1 100 Continue\r\n\r\n"
 
 #endif

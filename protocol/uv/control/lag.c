@@ -7,7 +7,7 @@ const double REAL_LAG_BOUNDS_S[REAL_LAG_BOUND_COUNT] = {0.01, 0.025, 0.05, 0.1, 
                                                         1,    2.5,   5,    10,  60,   600};
 
 /* A version of a file that was registered while this process ran, and has not arrived yet. */
-struct owed {
+struct awaited_file {
     int64_t made_unix_ns;
     uint64_t version;
     size_t path_bytes;
@@ -21,10 +21,10 @@ struct real_lag {
     struct rp_view node_id; /* borrowed */
     int64_t born_unix_ns;
     struct rp_table owed; /* by path; the values are owned */
-    struct real_lag_figures figures;
+    struct real_lag_metrics figures;
 };
 
-static void count(struct real_lag_figures *figures, uint64_t lag_ns)
+static void record_lag_sample(struct real_lag_metrics *figures, uint64_t lag_ns)
 {
     figures->count += 1;
     figures->sum_ns += lag_ns;
@@ -35,19 +35,19 @@ static void count(struct real_lag_figures *figures, uint64_t lag_ns)
     }
 }
 
-static void forget(struct real_lag *lag, struct rp_view path)
+static void stop_awaiting_file(struct real_lag *lag, struct rp_view path)
 {
     rp_release(lag->alloc, rp_table_remove(&lag->owed, path));
 }
 
 /* Starts to measure the lag of a registered file. If memory is short, its copy adds to refill_count instead. */
-static void owe(struct real_lag *lag, const struct rp_observation *seen)
+static void start_awaiting_file(struct real_lag *lag, const struct rp_observation *seen)
 {
-    forget(lag, seen->path);
+    stop_awaiting_file(lag, seen->path);
     if (seen->stamp_unix_ns < lag->born_unix_ns || rp_view_equal(seen->peer_id, lag->node_id)) {
         return;
     }
-    struct owed *owed = rp_allocate(lag->alloc, sizeof *owed + seen->path.length_bytes);
+    struct awaited_file *owed = rp_allocate(lag->alloc, sizeof *owed + seen->path.length_bytes);
     if (owed == NULL) {
         return;
     }
@@ -60,31 +60,31 @@ static void owe(struct real_lag *lag, const struct rp_observation *seen)
     }
 }
 
-static void take_copy(struct real_lag *lag, const struct rp_observation *seen)
+static void record_copy_arrival(struct real_lag *lag, const struct rp_observation *seen)
 {
-    const struct owed *owed = rp_table_get(&lag->owed, seen->path);
+    const struct awaited_file *owed = rp_table_get(&lag->owed, seen->path);
     if (owed == NULL) {
         lag->figures.refill_count += 1;
     } else if (owed->version == rp_table_hash(seen->sha256)) {
         int64_t now_unix_ns = lag->clock.wall_unix_ns(lag->clock.state);
-        count(&lag->figures, now_unix_ns > owed->made_unix_ns
-                                 ? (uint64_t)now_unix_ns - (uint64_t)owed->made_unix_ns
-                                 : 0);
-        forget(lag, seen->path);
+        record_lag_sample(&lag->figures, now_unix_ns > owed->made_unix_ns
+                                             ? (uint64_t)now_unix_ns - (uint64_t)owed->made_unix_ns
+                                             : 0);
+        stop_awaiting_file(lag, seen->path);
     }
 }
 
-static void see(void *context, const struct rp_observation *seen)
+static void on_node_observation(void *context, const struct rp_observation *seen)
 {
     struct real_lag *lag = context;
     bool is_own = seen->kind == RP_SEE_PUBLISHED && seen->value != 0;
     if ((seen->kind == RP_SEE_FILE_REGISTERED && seen->value2 == 0) ||
         seen->kind == RP_SEE_FILE_WAITS) {
-        owe(lag, seen);
+        start_awaiting_file(lag, seen);
     } else if (seen->kind == RP_SEE_FILE_DELETED || seen->kind == RP_SEE_PRESENT || is_own) {
-        forget(lag, seen->path);
+        stop_awaiting_file(lag, seen->path);
     } else if (seen->kind == RP_SEE_PUBLISHED && seen->error == 0) {
-        take_copy(lag, seen);
+        record_copy_arrival(lag, seen);
     }
 }
 
@@ -97,7 +97,7 @@ int real_lag_new(const struct rp_alloc *alloc, const struct rp_clock_port *clock
     }
     lag->alloc = alloc;
     lag->clock = *clock;
-    lag->observer = (struct rp_observer){lag, see};
+    lag->observer = (struct rp_observer){lag, on_node_observation};
     lag->node_id = node_id;
     lag->born_unix_ns = clock->wall_unix_ns(clock->state);
     rp_table_init(&lag->owed, alloc);
@@ -110,7 +110,7 @@ const struct rp_observer *real_lag_observer(const struct real_lag *lag)
     return &lag->observer;
 }
 
-const struct real_lag_figures *real_lag_figures(const struct real_lag *lag)
+const struct real_lag_metrics *real_lag_metrics(const struct real_lag *lag)
 {
     return &lag->figures;
 }

@@ -12,7 +12,7 @@
 #define REAL_LAG_BOUND_COUNT 12
 
 /* Metrics of the copies that this process has fetched. */
-struct real_lag_figures {
+struct real_lag_metrics {
     uint64_t refill_count; /* copies of older or lost files; excluded from the lag metrics */
     uint64_t count, sum_ns, last_ns, worst_ns;
     uint64_t counts[REAL_LAG_BOUND_COUNT]; /* cumulative counts, by upper bound */
@@ -25,7 +25,7 @@ struct real_lag;
 RP_MUST_USE int real_lag_new(const struct rp_alloc *alloc, const struct rp_clock_port *clock,
                              struct rp_view node_id, struct real_lag **lag_out);
 const struct rp_observer *real_lag_observer(const struct real_lag *lag);
-const struct real_lag_figures *real_lag_figures(const struct real_lag *lag);
+const struct real_lag_metrics *real_lag_metrics(const struct real_lag *lag);
 void real_lag_free(struct real_lag *lag); /* call it after freeing the node */
 
 #endif

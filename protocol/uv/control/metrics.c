@@ -11,18 +11,18 @@
 #include "protocol/raft/generation.h"
 
 /* A writer keeps its first error, so that a long text needs only one check. */
-struct writer {
+struct text_writer {
     struct rp_buffer *out;
     int error;
 };
 
-static void write_text(struct writer *writer, struct rp_view text)
+static void write_text(struct text_writer *writer, struct rp_view text)
 {
     writer->error = writer->error != 0 ? writer->error : rp_buffer_append(writer->out, text);
 }
 
-__attribute__((format(printf, 2, 3))) static void print(struct writer *writer, const char *format,
-                                                        ...)
+__attribute__((format(printf, 2, 3))) static void print(struct text_writer *writer,
+                                                        const char *format, ...)
 {
     char text[512];
     va_list arguments;
@@ -33,26 +33,28 @@ __attribute__((format(printf, 2, 3))) static void print(struct writer *writer, c
                rp_view_make(text, length < (int)sizeof text ? (size_t)length : sizeof text - 1));
 }
 
-static double seconds(uint64_t duration_ns)
+static double ns_to_seconds(uint64_t duration_ns)
 {
     return (double)duration_ns / (double)RP_NS_PER_S;
 }
 
 /* ---- Prometheus -------------------------------------------------------------------------------- */
 
-static void sample(struct writer *writer, const char *type, const char *name, const char *help,
-                   uint64_t value)
+static void write_metric(struct text_writer *writer, const char *type, const char *name,
+                         const char *help, uint64_t value)
 {
     print(writer, "# HELP replisim_%s %s\n# TYPE replisim_%s %s\nreplisim_%s %" PRIu64 "\n", name,
           help, name, type, name, value);
 }
 
-static void gauge(struct writer *writer, const char *name, const char *help, uint64_t value)
+static void write_gauge(struct text_writer *writer, const char *name, const char *help,
+                        uint64_t value)
 {
-    sample(writer, "gauge", name, help, value);
+    write_metric(writer, "gauge", name, help, value);
 }
 
-static void counter(struct writer *writer, const char *name, const char *help, uint64_t value)
+static void write_counter(struct text_writer *writer, const char *name, const char *help,
+                          uint64_t value)
 {
     print(
         writer,
@@ -88,7 +90,7 @@ static const struct {
 };
 _Static_assert(sizeof PULLS / sizeof PULLS[0] == RP_PULL_COUNTER_COUNT, "each has its help");
 
-static void write_pulls(struct writer *writer, const struct rp_pull_counters *counters)
+static void write_pull_metrics(struct text_writer *writer, const struct rp_pull_counters *counters)
 {
     for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
         char full[64];
@@ -97,15 +99,16 @@ static void write_pulls(struct writer *writer, const struct rp_pull_counters *co
         uint64_t value = rp_pull_counter_value(counters, row);
         if (strcmp(full, "pull_inflight_count") == 0) {
             /* Prometheus reserves the suffix for histograms, and allows it on untyped metrics. */
-            sample(writer, "untyped", full, "the same as replisim_pull_inflight", value);
-            gauge(writer, "pull_inflight", PULLS[row].help, value);
+            write_metric(writer, "untyped", full, "the same as replisim_pull_inflight", value);
+            write_gauge(writer, "pull_inflight", PULLS[row].help, value);
         } else {
-            (PULLS[row].is_gauge ? gauge : counter)(writer, full, PULLS[row].help, value);
+            (PULLS[row].is_gauge ? write_gauge : write_counter)(writer, full, PULLS[row].help,
+                                                                value);
         }
     }
 }
 
-static void write_lag(struct writer *writer, const struct real_lag_figures *lag)
+static void write_lag_histogram(struct text_writer *writer, const struct real_lag_metrics *lag)
 {
     static const char NAME[] = "replisim_replication_lag_seconds";
     print(writer,
@@ -117,7 +120,7 @@ static void write_lag(struct writer *writer, const struct real_lag_figures *lag)
               lag->counts[row]);
     }
     print(writer, "%s_bucket{le=\"+Inf\"} %" PRIu64 "\n%s_sum %.9f\n%s_count %" PRIu64 "\n", NAME,
-          lag->count, NAME, seconds(lag->sum_ns), NAME, lag->count);
+          lag->count, NAME, ns_to_seconds(lag->sum_ns), NAME, lag->count);
 }
 
 /* Counts the members that have a vote, as far as this node knows. */
@@ -133,7 +136,7 @@ static size_t count_voters(const struct rp_bridge *consensus)
 }
 
 /* Returns false while the gate refuses queries, because the missing files are not known yet. */
-static bool count_missing(const struct real_subject *subject, uint64_t *count_out)
+static bool count_missing_files(const struct real_status_source *subject, uint64_t *count_out)
 {
     if (rp_node_is_query_gated(subject->node)) {
         return false;
@@ -142,60 +145,62 @@ static bool count_missing(const struct real_subject *subject, uint64_t *count_ou
     return true;
 }
 
-int real_metrics_write(const struct real_subject *subject, struct rp_buffer *out)
+int real_metrics_write(const struct real_status_source *subject, struct rp_buffer *out)
 {
-    struct writer writer = {out, 0};
+    struct text_writer writer = {out, 0};
     struct rp_node_inspection seen;
     uint64_t missing_count = 0;
     rp_node_inspect(subject->node, &seen);
     const struct rp_manifest *manifest = seen.manifest;
-    gauge(&writer, "ready", "1: the node may answer queries", rp_node_is_ready(subject->node));
-    gauge(&writer, "leader", "1: the node leads the consensus", seen.is_leader);
-    gauge(&writer, "has_leader", "1: the node knows a leader", seen.has_leader);
-    gauge(&writer, "voters",
-          "members that vote: the cluster works while more than half of them run",
-          count_voters(subject->consensus));
-    gauge(&writer, "missing_any", "1: files are missing here", seen.is_missing_any);
-    if (count_missing(subject, &missing_count)) {
-        gauge(&writer, "missing_files", "files that the cluster has and this node lacks",
-              missing_count);
+    write_gauge(&writer, "ready", "1: the node may answer queries",
+                rp_node_is_ready(subject->node));
+    write_gauge(&writer, "leader", "1: the node leads the consensus", seen.is_leader);
+    write_gauge(&writer, "has_leader", "1: the node knows a leader", seen.has_leader);
+    write_gauge(&writer, "voters",
+                "members that vote: the cluster works while more than half of them run",
+                count_voters(subject->consensus));
+    write_gauge(&writer, "missing_any", "1: files are missing here", seen.is_missing_any);
+    if (count_missing_files(subject, &missing_count)) {
+        write_gauge(&writer, "missing_files", "files that the cluster has and this node lacks",
+                    missing_count);
     }
-    gauge(&writer, "manifest_files", "files that the cluster has",
-          manifest == NULL ? 0 : rp_manifest_file_count(manifest));
-    gauge(&writer, "manifest_index", "last entry of the log that was applied here",
-          manifest == NULL ? 0 : rp_manifest_applied_index(manifest));
-    gauge(&writer, "peers", "known nodes, this one included", seen.peer_count);
-    gauge(&writer, "connections", "of the peer channel, both directions", seen.connection_count);
-    gauge(&writer, "register_queue_depth", "own files that wait for their registration",
-          seen.registrar.queue_depth + seen.registrar.under_way_count);
-    counter(&writer, "registered", "own files that were registered", seen.registrar.applied);
-    counter(&writer, "register_errors", "registrations that failed and were tried again",
-            seen.registrar.apply_errs);
-    counter(&writer, "queries_refused", "by the gate of catch-up", seen.query_refused_count);
-    write_pulls(&writer, &seen.puller);
-    write_lag(&writer, real_lag_figures(subject->lag));
-    counter(&writer, "refilled",
-            "copies of files that are older than this process, or that it had and lost",
-            real_lag_figures(subject->lag)->refill_count);
+    write_gauge(&writer, "manifest_files", "files that the cluster has",
+                manifest == NULL ? 0 : rp_manifest_file_count(manifest));
+    write_gauge(&writer, "manifest_index", "last entry of the log that was applied here",
+                manifest == NULL ? 0 : rp_manifest_applied_index(manifest));
+    write_gauge(&writer, "peers", "known nodes, this one included", seen.peer_count);
+    write_gauge(&writer, "connections", "of the peer channel, both directions",
+                seen.connection_count);
+    write_gauge(&writer, "register_queue_depth", "own files that wait for their registration",
+                seen.registrar.queue_depth + seen.registrar.under_way_count);
+    write_counter(&writer, "registered", "own files that were registered", seen.registrar.applied);
+    write_counter(&writer, "register_errors", "registrations that failed and were tried again",
+                  seen.registrar.apply_errs);
+    write_counter(&writer, "queries_refused", "by the gate of catch-up", seen.query_refused_count);
+    write_pull_metrics(&writer, &seen.puller);
+    write_lag_histogram(&writer, real_lag_metrics(subject->lag));
+    write_counter(&writer, "refilled",
+                  "copies of files that are older than this process, or that it had and lost",
+                  real_lag_metrics(subject->lag)->refill_count);
     return writer.error;
 }
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
 /* `before` is the text between the previous member and the opening quote. */
-static void write_string(struct writer *writer, const char *before, struct rp_view value)
+static void write_string(struct text_writer *writer, const char *before, struct rp_view value)
 {
     write_text(writer, rp_view_text(before));
     writer->error = writer->error != 0 ? writer->error : rp_json_append_text(writer->out, value);
 }
 
-static const char *flag(bool is_true)
+static const char *json_bool_text(bool is_true)
 {
     return is_true ? "true" : "false";
 }
 
 /* Writes every node that this node lists, including itself. */
-static void write_peers(struct writer *writer, const struct rp_node *node)
+static void write_peers(struct text_writer *writer, const struct rp_node *node)
 {
     size_t cursor = 0;
     const char *before = "{\"node_id\":";
@@ -209,7 +214,8 @@ static void write_peers(struct writer *writer, const struct rp_node *node)
     }
 }
 
-static void write_counts(struct writer *writer, const struct rp_node_inspection *seen)
+static void write_catchup_and_pull_counts(struct text_writer *writer,
+                                          const struct rp_node_inspection *seen)
 {
     print(writer, ",\"catchup\":{");
     for (size_t row = 0; row < RP_CATCHUP_STATUS_COUNT; row += 1) {
@@ -225,13 +231,13 @@ static void write_counts(struct writer *writer, const struct rp_node_inspection 
 }
 
 /* Writes the manifest and the peers as JSON. "missing" is null while the number of missing files is unknown. */
-static void write_manifest(struct writer *writer, const struct real_subject *subject,
+static void write_manifest(struct text_writer *writer, const struct real_status_source *subject,
                            const struct rp_manifest *manifest)
 {
     uint64_t missing_count = 0;
     print(writer, ",\"manifest\":{\"files\":%zu,\"index\":%" PRIu64 ",\"missing\":",
           rp_manifest_file_count(manifest), rp_manifest_applied_index(manifest));
-    if (count_missing(subject, &missing_count)) {
+    if (count_missing_files(subject, &missing_count)) {
         print(writer, "%" PRIu64 "}", missing_count);
     } else {
         print(writer, "null}");
@@ -241,19 +247,19 @@ static void write_manifest(struct writer *writer, const struct real_subject *sub
     print(writer, "]");
 }
 
-static void write_log_end(struct writer *writer, struct rp_log_end end)
+static void write_last_log_position(struct text_writer *writer, struct rp_log_end end)
 {
     print(writer,
           ",\"log\":{\"generation\":%" PRIu64 ",\"term\":%" PRIu64 ",\"index\":%" PRIu64 "}",
           rp_generation_of_index(end.index), end.term, end.index);
 }
 
-int real_status_write(const struct real_subject *subject, struct rp_buffer *out)
+int real_status_write(const struct real_status_source *subject, struct rp_buffer *out)
 {
-    struct writer writer = {out, 0};
+    struct text_writer writer = {out, 0};
     struct rp_node_inspection seen;
     const struct rp_config *config = subject->config;
-    const struct real_lag_figures *lag = real_lag_figures(subject->lag);
+    const struct real_lag_metrics *lag = real_lag_metrics(subject->lag);
     rp_node_inspect(subject->node, &seen);
     write_string(&writer, "{\"node_id\":", rp_view_text(config->node_id));
     if (!rp_view_is(rp_node_name(subject->node), config->node_id)) {
@@ -266,20 +272,21 @@ int real_status_write(const struct real_subject *subject, struct rp_buffer *out)
     write_string(&writer, ",\"role\":", rp_view_text(config->role));
     write_string(&writer, ",\"release\":", rp_view_text(rp_release_name(subject->release)));
     print(&writer, ",\"ready\":%s,\"leader\":%s,\"has_leader\":%s",
-          flag(rp_node_is_ready(subject->node)), flag(seen.is_leader), flag(seen.has_leader));
+          json_bool_text(rp_node_is_ready(subject->node)), json_bool_text(seen.is_leader),
+          json_bool_text(seen.has_leader));
     if (rp_node_staleness(subject->node) != NULL) {
         write_string(&writer, ",\"stale\":", rp_view_text(rp_node_staleness(subject->node)));
     }
     print(&writer, ",\"voters\":%zu", count_voters(subject->consensus));
-    write_log_end(&writer, rp_bridge_log_end(subject->consensus));
+    write_last_log_position(&writer, rp_bridge_log_end(subject->consensus));
     if (seen.manifest != NULL) {
         write_manifest(&writer, subject, seen.manifest);
     }
     print(&writer,
           ",\"lag_seconds\":{\"copies\":%" PRIu64
           ",\"last\":%.6f,\"worst\":%.6f,\"refilled\":%" PRIu64 "}",
-          lag->count, seconds(lag->last_ns), seconds(lag->worst_ns), lag->refill_count);
-    write_counts(&writer, &seen);
+          lag->count, ns_to_seconds(lag->last_ns), ns_to_seconds(lag->worst_ns), lag->refill_count);
+    write_catchup_and_pull_counts(&writer, &seen);
     print(&writer, "}\n");
     return writer.error;
 }

@@ -5,7 +5,7 @@
 #include "protocol/node/node.h"
 #include "protocol/uv/control/lag.h"
 
-struct real_subject {
+struct real_status_source {
     struct rp_node *node;           /* borrowed, like all pointers here */
     const struct rp_config *config; /* secrets are never output */
     enum rp_release release;
@@ -14,8 +14,8 @@ struct real_subject {
 };
 
 /* Writes Prometheus's text format 0.0.4. Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE. */
-RP_MUST_USE int real_metrics_write(const struct real_subject *subject, struct rp_buffer *out);
+RP_MUST_USE int real_metrics_write(const struct real_status_source *subject, struct rp_buffer *out);
 /* Writes node_id, cluster_name, role, release, ready, leader, voters, manifest, peers, lag_seconds, catchup, pulls. */
-RP_MUST_USE int real_status_write(const struct real_subject *subject, struct rp_buffer *out);
+RP_MUST_USE int real_status_write(const struct real_status_source *subject, struct rp_buffer *out);
 
 #endif

@@ -12,9 +12,9 @@
 #define NEW_FILE_NS    RP_NS_PER_S
 #define NAME_BYTES_MAX 255u
 
-static void advance(void *context);
+static void advance_request(void *context);
 
-static void poll_again(struct real_request *request)
+static void schedule_next_poll(struct real_request *request)
 {
     const struct rp_clock_port *clock = &request->ports->clock;
     clock->arm(clock->state, &request->timer, clock->now_ns(clock->state) + POLL_NS);
@@ -35,7 +35,7 @@ static void on_proposed(struct rp_node_proposal *proposal, int error)
     }
     request->is_proposed = true;
     request->begun_ns = request->ports->clock.now_ns(request->ports->clock.state);
-    advance(request);
+    advance_request(request);
 }
 
 /* A deletion that finds no file still enters the Raft log, with an impossible path. Otherwise a retry of it could
@@ -59,7 +59,7 @@ static void propose_deletion(struct real_request *request)
     rp_buffer_clear(&command);
 }
 
-static void act(struct real_request *request)
+static void start_flush_or_deletion(struct real_request *request)
 {
     request->has_found_file =
         rp_manifest_file(rp_node_manifest(request->node), request->file.path) != NULL;
@@ -75,13 +75,13 @@ static void on_barrier(struct rp_consensus_request *barrier, int error)
     struct real_request *request = barrier->context;
     request->is_current = error == 0;
     if (error == 0) {
-        advance(request);
+        advance_request(request);
     } else {
-        poll_again(request);
+        schedule_next_poll(request);
     }
 }
 
-static void advance(void *context)
+static void advance_request(void *context)
 {
     struct real_request *request = context;
     const struct rp_consensus_port *consensus = &request->ports->consensus;
@@ -106,11 +106,11 @@ static void advance(void *context)
     } else if (!request->is_current && has_leader && waited_ns < limit_ns) {
         consensus->read_index(consensus->state, &request->barrier, request->begun_ns + limit_ns);
     } else if (is_new_file || (request->is_current && is_idle && !is_awaited)) {
-        act(request);
+        start_flush_or_deletion(request);
     } else if (waited_ns >= LIMIT_NS) {
         request->done(request, request->is_current ? RP_ERR_TIMEOUT : RP_ERR_NO_LEADER);
     } else {
-        poll_again(request);
+        schedule_next_poll(request);
     }
 }
 
@@ -118,7 +118,7 @@ static void advance(void *context)
 static void on_stat(struct rp_store_request *stat, int error)
 {
     stat->stat.is_present = stat->stat.is_present || error != 0;
-    advance(stat->context);
+    advance_request(stat->context);
 }
 
 void real_request_run(struct real_request *request, struct rp_node *node,
@@ -127,7 +127,7 @@ void real_request_run(struct real_request *request, struct rp_node *node,
     request->node = node;
     request->ports = ports;
     request->begun_ns = ports->clock.now_ns(ports->clock.state);
-    request->timer = (struct rp_timer){.fire = advance, .context = request};
+    request->timer = (struct rp_timer){.fire = advance_request, .context = request};
     request->stat = (struct rp_store_request){.done = on_stat, .context = request};
     request->barrier = (struct rp_consensus_request){.done = on_barrier, .context = request};
     request->proposal = (struct rp_node_proposal){.done = on_proposed, .context = request};
@@ -137,9 +137,9 @@ void real_request_run(struct real_request *request, struct rp_node *node,
         request->file.request_id = 0;
     }
     if (request->is_delete) {
-        advance(request);
+        advance_request(request);
     } else if (request->file.request_id == 0) {
-        act(request);
+        start_flush_or_deletion(request);
     } else {
         ports->store.stat(ports->store.state, &request->stat, request->file.path);
     }
@@ -168,7 +168,7 @@ const char *real_request_check_path(struct rp_view path)
         return "a name must not have two dots as a part between backslashes";
     }
     if (rp_path_admit(rp_release_traits(RP_RELEASE_CURRENT), path) != RP_PATH_OK ||
-        !rp_partition_of(path, &partition)) {
+        !rp_partition_parse_path(path, &partition)) {
         return "expected database/measurement/year/month/day/hour/name.parquet, with a name that "
                "ends in .parquet in lower case";
     }

@@ -16,7 +16,7 @@ static bool copy_text(struct rp_view text, char *target, size_t target_bytes)
     return true;
 }
 
-static bool take_port(struct rp_view text, struct real_address *address, int *port_out)
+static bool parse_port(struct rp_view text, struct real_address *address, int *port_out)
 {
     if (text.length_bytes == 0 || !copy_text(text, address->port, sizeof address->port) ||
         strspn(address->port, "0123456789") != text.length_bytes) {
@@ -27,7 +27,7 @@ static bool take_port(struct rp_view text, struct real_address *address, int *po
 }
 
 /* An IPv6 address contains colons, so it is enclosed in brackets. */
-static bool take_host(struct rp_view text, struct real_address *address)
+static bool parse_host(struct rp_view text, struct real_address *address)
 {
     bool is_bracketed =
         text.length_bytes >= 2 && text.bytes[0] == '[' && text.bytes[text.length_bytes - 1] == ']';
@@ -47,9 +47,9 @@ int real_address_parse(struct rp_view text, struct real_address *address_out)
         colon -= 1;
     }
     if (colon == 0 ||
-        !take_port(rp_view_make(text.bytes + colon, text.length_bytes - colon), address_out,
-                   &port) ||
-        !take_host(rp_view_make(text.bytes, colon - 1), address_out)) {
+        !parse_port(rp_view_make(text.bytes + colon, text.length_bytes - colon), address_out,
+                    &port) ||
+        !parse_host(rp_view_make(text.bytes, colon - 1), address_out)) {
         return RP_ERR_INVALID;
     }
     const char *host = address_out->host[0] == 0 ? "::" : address_out->host;

@@ -5,7 +5,7 @@
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 
-struct entry {
+struct timer_heap_entry {
     rp_time_ns
         deadline_ns; /* at least the time of arming, so a timer that rearms itself waits its turn */
     uint64_t number; /* counts the calls of `arm`: equal deadlines fire in that order */
@@ -17,7 +17,7 @@ struct real_clock {
     uv_timer_t wake;
     uv_idle_t soon; /* runs due timers; a zero-delay libuv timer could starve the loop */
     int open_handles;
-    struct entry *heap; /* owned */
+    struct timer_heap_entry *heap; /* owned */
     size_t count, capacity;
     uint64_t arm_count;
     bool is_firing, is_closed;
@@ -29,7 +29,7 @@ static rp_time_ns port_now(void *state)
     return uv_hrtime();
 }
 
-static int64_t port_wall(void *state)
+static int64_t port_wall_unix_ns(void *state)
 {
     struct timespec now;
     (void)state;
@@ -39,59 +39,61 @@ static int64_t port_wall(void *state)
 
 /* ---- The heap --------------------------------------------------------------------------------- */
 
-static bool is_before(const struct entry *left, const struct entry *right)
+static bool fires_before(const struct timer_heap_entry *left, const struct timer_heap_entry *right)
 {
     return left->deadline_ns != right->deadline_ns ? left->deadline_ns < right->deadline_ns
                                                    : left->number < right->number;
 }
 
-static void place(struct real_clock *clock, size_t at, struct entry entry)
+static void heap_set_entry(struct real_clock *clock, size_t at, struct timer_heap_entry entry)
 {
     clock->heap[at] = entry;
     entry.timer->port_handle = at + 1;
 }
 
-static void rise(struct real_clock *clock, size_t at, struct entry entry)
+static void heap_sift_up(struct real_clock *clock, size_t at, struct timer_heap_entry entry)
 {
-    while (at > 0 && is_before(&entry, &clock->heap[(at - 1) / 2])) {
-        place(clock, at, clock->heap[(at - 1) / 2]);
+    while (at > 0 && fires_before(&entry, &clock->heap[(at - 1) / 2])) {
+        heap_set_entry(clock, at, clock->heap[(at - 1) / 2]);
         at = (at - 1) / 2;
     }
-    place(clock, at, entry);
+    heap_set_entry(clock, at, entry);
 }
 
 /* Sifts an entry down or up from the vacant index `at` to restore the heap order. */
-static void settle(struct real_clock *clock, size_t at, struct entry entry)
+static void heap_sift_down_or_up(struct real_clock *clock, size_t at, struct timer_heap_entry entry)
 {
     for (size_t child = 2 * at + 1; child < clock->count; child = 2 * at + 1) {
-        if (child + 1 < clock->count && is_before(&clock->heap[child + 1], &clock->heap[child])) {
+        if (child + 1 < clock->count &&
+            fires_before(&clock->heap[child + 1], &clock->heap[child])) {
             child += 1;
         }
-        if (!is_before(&clock->heap[child], &entry)) {
+        if (!fires_before(&clock->heap[child], &entry)) {
             break;
         }
-        place(clock, at, clock->heap[child]);
+        heap_set_entry(clock, at, clock->heap[child]);
         at = child;
     }
-    rise(clock, at, entry);
+    heap_sift_up(clock, at, entry);
 }
 
-static void take_out(struct real_clock *clock, struct rp_timer *timer)
+static void heap_remove_timer(struct real_clock *clock, struct rp_timer *timer)
 {
     size_t at = (size_t)timer->port_handle - 1;
     RP_ASSERT(at < clock->count && clock->heap[at].timer == timer);
     timer->port_handle = 0;
     clock->count -= 1;
     if (at < clock->count) {
-        settle(clock, at, clock->heap[clock->count]);
+        heap_sift_down_or_up(clock, at, clock->heap[clock->count]);
     }
 }
 
-static void make_room(struct real_clock *clock)
+static void grow_heap_if_full(struct real_clock *clock)
 {
     if (clock->count == clock->capacity) {
         size_t capacity = clock->capacity == 0 ? 64 : clock->capacity * 2;
-        struct entry *heap = rp_resize(clock->alloc, clock->heap, capacity * sizeof *heap);
+        struct timer_heap_entry *heap =
+            rp_resize(clock->alloc, clock->heap, capacity * sizeof *heap);
         RP_ASSERT(heap != NULL); /* `arm` cannot fail, and a node cannot work without timers */
         clock->heap = heap;
         clock->capacity = capacity;
@@ -101,15 +103,15 @@ static void make_room(struct real_clock *clock)
 /* ---- Waking ----------------------------------------------------------------------------------- */
 
 static void on_wake(uv_timer_t *wake);
-static void on_soon(uv_idle_t *soon);
+static void on_idle_fire_timers(uv_idle_t *soon);
 
 /* The loop's time lags behind the clock and is truncated to milliseconds. Deadlines are rounded up, so the loop reaches
  * one only after the clock has passed it. */
-static void schedule(struct real_clock *clock)
+static void schedule_next_wakeup(struct real_clock *clock)
 {
     rp_time_ns deadline_ns = clock->count == 0 ? RP_TIME_NEVER : clock->heap[0].deadline_ns;
     if (deadline_ns <= uv_hrtime()) {
-        RP_ASSERT(uv_idle_start(&clock->soon, on_soon) == 0);
+        RP_ASSERT(uv_idle_start(&clock->soon, on_idle_fire_timers) == 0);
         return;
     }
     RP_ASSERT(uv_idle_stop(&clock->soon) == 0);
@@ -124,7 +126,7 @@ static void schedule(struct real_clock *clock)
 }
 
 /* Fires the due timers. Timers that are armed meanwhile wait for the next turn of the loop. */
-static void fire_due(struct real_clock *clock)
+static void fire_due_timers(struct real_clock *clock)
 {
     rp_time_ns now_ns = uv_hrtime();
     uint64_t arm_count = clock->arm_count;
@@ -132,23 +134,23 @@ static void fire_due(struct real_clock *clock)
     while (!clock->is_closed && clock->count > 0 && clock->heap[0].deadline_ns <= now_ns &&
            clock->heap[0].number < arm_count) {
         struct rp_timer *timer = clock->heap[0].timer;
-        take_out(clock, timer);
+        heap_remove_timer(clock, timer);
         timer->fire(timer->context);
     }
     clock->is_firing = false;
     if (!clock->is_closed) {
-        schedule(clock);
+        schedule_next_wakeup(clock);
     }
 }
 
 static void on_wake(uv_timer_t *wake)
 {
-    fire_due(wake->data);
+    fire_due_timers(wake->data);
 }
 
-static void on_soon(uv_idle_t *soon)
+static void on_idle_fire_timers(uv_idle_t *soon)
 {
-    fire_due(soon->data);
+    fire_due_timers(soon->data);
 }
 
 /* ---- The port --------------------------------------------------------------------------------- */
@@ -160,9 +162,9 @@ static void port_disarm(void *state, struct rp_timer *timer)
         return;
     }
     bool is_first = timer->port_handle == 1;
-    take_out(clock, timer);
+    heap_remove_timer(clock, timer);
     if (is_first && !clock->is_firing) {
-        schedule(clock);
+        schedule_next_wakeup(clock);
     }
 }
 
@@ -171,19 +173,20 @@ static void port_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns
     struct real_clock *clock = state;
     bool was_first = timer->port_handle == 1;
     if (timer->port_handle != 0) {
-        take_out(clock, timer);
+        heap_remove_timer(clock, timer);
     }
     if (clock->is_closed) {
         return;
     }
     rp_time_ns now_ns = uv_hrtime();
-    struct entry entry = {deadline_ns > now_ns ? deadline_ns : now_ns, clock->arm_count, timer};
+    struct timer_heap_entry entry = {deadline_ns > now_ns ? deadline_ns : now_ns, clock->arm_count,
+                                     timer};
     clock->arm_count += 1;
-    make_room(clock);
+    grow_heap_if_full(clock);
     clock->count += 1;
-    rise(clock, clock->count - 1, entry);
+    heap_sift_up(clock, clock->count - 1, entry);
     if ((was_first || timer->port_handle == 1) && !clock->is_firing) {
-        schedule(clock);
+        schedule_next_wakeup(clock);
     }
 }
 
@@ -205,7 +208,7 @@ int real_clock_new(const struct rp_alloc *alloc, uv_loop_t *loop, struct real_cl
 
 struct rp_clock_port real_clock_port(struct real_clock *clock)
 {
-    struct rp_clock_port port = {clock, port_now, port_wall, port_arm, port_disarm};
+    struct rp_clock_port port = {clock, port_now, port_wall_unix_ns, port_arm, port_disarm};
     return port;
 }
 

@@ -23,7 +23,7 @@
 #define DURABLE_COUNT 1024u
 
 /* Hashes of the folders whose names this process has made durable. A collision of slots costs a sync. */
-struct disk_durable {
+struct disk_synced_folders {
     _Atomic uint64_t keys[DURABLE_COUNT];
 };
 
@@ -43,7 +43,8 @@ static int open_beneath(int root_fd, const char *name, int flags)
 /* Opens the folder `part`, whose whole name has the hash `key`. That it exists does not make it durable: another thread
  * may have made it just now, or the sync after its creation has failed, possibly in an earlier process. Returns -1 and
  * sets errno, as openat. */
-static int open_durable(const struct disk *disk, int parent_fd, const char *part, uint64_t key)
+static int open_folder_durably(const struct disk *disk, int parent_fd, const char *part,
+                               uint64_t key)
 {
     _Atomic uint64_t *known = &disk->durable->keys[key % DURABLE_COUNT];
     if (faccessat(parent_fd, part, F_OK, 0) != 0) {
@@ -61,7 +62,8 @@ static int open_durable(const struct disk *disk, int parent_fd, const char *part
 }
 
 /* Opens a path one component at a time, in order to create folders or on systems without openat2. */
-static int walk(const struct disk *disk, const char *folder, bool is_made, int *fd_out)
+static int open_path_by_components(const struct disk *disk, const char *folder, bool is_made,
+                                   int *fd_out)
 {
     int fd = openat(disk->root_fd, ".", FOLDER_FLAGS);
     for (const char *rest = folder; fd >= 0 && *rest != 0;) {
@@ -75,7 +77,8 @@ static int walk(const struct disk *disk, const char *folder, bool is_made, int *
         part[length] = 0;
         uint64_t key = rp_table_hash(rp_view_make(folder, (size_t)(rest - folder) + length));
         rest += length + (rest[length] == '/');
-        int next_fd = is_made ? open_durable(disk, fd, part, key) : openat(fd, part, FOLDER_FLAGS);
+        int next_fd =
+            is_made ? open_folder_durably(disk, fd, part, key) : openat(fd, part, FOLDER_FLAGS);
         int error = errno;
         (void)close(fd);
         errno = error;
@@ -97,12 +100,13 @@ static int open_folder(const struct disk *disk, const char *folder, bool is_made
         *fd_out = -1;
     }
     /* ENOSYS and EPERM come from an old kernel or a sandbox. */
-    return is_made || errno == ENOSYS || errno == EPERM ? walk(disk, folder, is_made, fd_out)
-                                                        : errno;
+    return is_made || errno == ENOSYS || errno == EPERM
+               ? open_path_by_components(disk, folder, is_made, fd_out)
+               : errno;
 }
 
-int disk_open_folder_of(const struct disk *disk, const char *name, bool is_made, int *fd_out,
-                        const char **base_out)
+int disk_open_parent_folder(const struct disk *disk, const char *name, bool is_made, int *fd_out,
+                            const char **base_out)
 {
     char folder[PATH_MAX];
     const char *slash = strrchr(name, '/');
@@ -118,7 +122,7 @@ int disk_open_folder_of(const struct disk *disk, const char *name, bool is_made,
 
 /* ---- Files ------------------------------------------------------------------------------------ */
 
-static void describe(const struct stat *found, struct rp_store_stat *stat_out)
+static void convert_stat(const struct stat *found, struct rp_store_stat *stat_out)
 {
     struct rp_mixer mixer;
     rp_mixer_begin(&mixer);
@@ -138,17 +142,17 @@ static void describe(const struct stat *found, struct rp_store_stat *stat_out)
     };
 }
 
-void disk_describe(int fd, struct rp_store_stat *stat_out)
+void disk_stat_fd(int fd, struct rp_store_stat *stat_out)
 {
     struct stat found;
     memset(stat_out, 0, sizeof *stat_out);
     if (fstat(fd, &found) == 0 && S_ISREG(found.st_mode)) {
-        describe(&found, stat_out);
+        convert_stat(&found, stat_out);
     }
 }
 
 /* Returns true if the errno means that no file of that name can exist. */
-bool disk_is_absence(int error)
+bool disk_errno_means_absent(int error)
 {
     return error == ENOENT || error == ENOTDIR || error == ELOOP || error == ENAMETOOLONG ||
            error == EXDEV;
@@ -163,7 +167,7 @@ int disk_open_file(const struct disk *disk, const char *name, int flags, int *fd
     *fd_out = open_beneath(disk->root_fd, name, flags);
     int error = *fd_out >= 0 ? 0 : errno;
     if (error == ENOSYS || error == EPERM || (error == ENOENT && (flags & O_CREAT) != 0)) {
-        error = disk_open_folder_of(disk, name, (flags & O_CREAT) != 0, &folder_fd, &base);
+        error = disk_open_parent_folder(disk, name, (flags & O_CREAT) != 0, &folder_fd, &base);
         if (error == 0) {
             *fd_out = openat(folder_fd, base, flags | O_CLOEXEC, 0666);
             error = *fd_out >= 0 ? 0 : errno;
@@ -171,9 +175,9 @@ int disk_open_file(const struct disk *disk, const char *name, int flags, int *fd
         }
     }
     if (error != 0) {
-        return disk_is_absence(error) && (flags & O_CREAT) == 0 ? ENOENT : error;
+        return disk_errno_means_absent(error) && (flags & O_CREAT) == 0 ? ENOENT : error;
     }
-    disk_describe(*fd_out, stat_out);
+    disk_stat_fd(*fd_out, stat_out);
     if (!stat_out->is_present) {
         (void)close(*fd_out);
         return ENOENT;
@@ -201,7 +205,7 @@ static void remove_empty_folders(const struct disk *disk, const char *name)
     (void)snprintf(folder, sizeof folder, "%s", name);
     for (char *slash = strrchr(folder, '/'); slash != NULL; slash = strrchr(folder, '/')) {
         *slash = 0;
-        if (disk_open_folder_of(disk, folder, false, &above_fd, &base) != 0) {
+        if (disk_open_parent_folder(disk, folder, false, &above_fd, &base) != 0) {
             return;
         }
         bool is_removed = unlinkat(above_fd, base, AT_REMOVEDIR) == 0;
@@ -217,12 +221,12 @@ int disk_remove(const struct disk *disk, const char *name)
     const char *base;
     struct stat found;
     int folder_fd;
-    int error = disk_open_folder_of(disk, name, false, &folder_fd, &base);
+    int error = disk_open_parent_folder(disk, name, false, &folder_fd, &base);
     if (error != 0) {
-        return disk_is_absence(error) ? ENOENT : error;
+        return disk_errno_means_absent(error) ? ENOENT : error;
     }
     if (fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) != 0) {
-        error = disk_is_absence(errno) ? ENOENT : errno;
+        error = disk_errno_means_absent(errno) ? ENOENT : errno;
     } else if (!S_ISREG(found.st_mode)) {
         error = ENOENT;
     } else if (unlinkat(folder_fd, base, 0) != 0 || fsync(folder_fd) != 0) {
@@ -352,8 +356,8 @@ void disk_close(struct disk *disk)
     free(disk->durable);
 }
 
-void disk_each_staged(const struct disk *disk, void (*found)(void *context, const char *name),
-                      void *context)
+void disk_for_each_staged_file(const struct disk *disk,
+                               void (*found)(void *context, const char *name), void *context)
 {
     int fd = openat(disk->stage_fd, ".", FOLDER_FLAGS);
     DIR *entries = fd < 0 ? NULL : fdopendir(fd);

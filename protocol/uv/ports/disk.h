@@ -10,9 +10,9 @@
 
 struct disk {
     int root_fd;
-    int stage_fd;                 /* DATA/.replisim/staging, locked by this process */
-    bool is_memory;               /* the file system is in memory and never blocks */
-    struct disk_durable *durable; /* owned */
+    int stage_fd;                        /* DATA/.replisim/staging, locked by this process */
+    bool is_memory;                      /* the file system is in memory and never blocks */
+    struct disk_synced_folders *durable; /* owned */
 };
 
 #define DISK_PRIVATE ".replisim" /* reserved in the root; no object's name starts with it */
@@ -23,23 +23,23 @@ RP_MUST_USE int disk_make_folders(const char *folder);
 RP_MUST_USE int disk_open(const char *folder, struct disk *disk_out);
 void disk_close(struct disk *disk);
 /* Calls `found` for each file that earlier processes left in the staging folder. */
-void disk_each_staged(const struct disk *disk, void (*found)(void *context, const char *name),
-                      void *context);
+void disk_for_each_staged_file(const struct disk *disk,
+                               void (*found)(void *context, const char *name), void *context);
 
 /* Returns true if the errno means that no such file can exist: a folder is missing, or a link is in the way. */
-bool disk_is_absence(int error);
+bool disk_errno_means_absent(int error);
 /* Sets `is_present` to false if the name is missing, a folder or a link. */
 RP_MUST_USE int disk_stat(const struct disk *disk, const char *name,
                           struct rp_store_stat *stat_out);
-void disk_describe(int fd, struct rp_store_stat *stat_out);
+void disk_stat_fd(int fd, struct rp_store_stat *stat_out);
 /* Opens a regular file; `flags` are as for open. O_CREAT also creates folders. ENOENT means absent. */
 RP_MUST_USE int disk_open_file(const struct disk *disk, const char *name, int flags, int *fd_out,
                                struct rp_store_stat *stat_out);
 
 /* Opens the folder of a file; `base_out` is the rest of the name. With `is_made`, missing folders are made, and the names
  * of all folders on the way are durable. */
-RP_MUST_USE int disk_open_folder_of(const struct disk *disk, const char *name, bool is_made,
-                                    int *fd_out, const char **base_out);
+RP_MUST_USE int disk_open_parent_folder(const struct disk *disk, const char *name, bool is_made,
+                                        int *fd_out, const char **base_out);
 /* Removes a file durably, and any folders that become empty. ENOENT means absent, as for disk_stat. */
 RP_MUST_USE int disk_remove(const struct disk *disk, const char *name);
 

@@ -10,14 +10,14 @@
 
 #include "protocol/uv/ports/disk.h"
 
-struct page {
+struct list_page_builder {
     const struct disk *disk;
     struct disk_list *list;
     size_t item_capacity;
 };
 
 /* Returns true if `path`, or for a folder (with a final slash) any name below it, may belong on this page. */
-static bool is_wanted(const struct disk_list *list, struct rp_view path)
+static bool may_belong_on_page(const struct disk_list *list, struct rp_view path)
 {
     bool is_folder = path.bytes[path.length_bytes - 1] == '/';
     if (is_folder) {
@@ -33,14 +33,14 @@ static int compare_paths(const void *left, const void *right)
     return rp_view_compare(*(const struct rp_view *)left, *(const struct rp_view *)right);
 }
 
-static bool is_left_out(const char *name, bool is_root)
+static bool is_ignored_name(const char *name, bool is_root)
 {
     return strcmp(name, ".") == 0 || strcmp(name, "..") == 0 ||
            (is_root && strcmp(name, DISK_PRIVATE) == 0);
 }
 
 /* Some file systems do not report an entry's type. Links and devices are ignored. */
-static unsigned char kind_of(int folder_fd, const struct dirent *entry)
+static unsigned char dirent_type_of(int folder_fd, const struct dirent *entry)
 {
     struct stat found;
     if (entry->d_type != DT_UNKNOWN) {
@@ -52,11 +52,11 @@ static unsigned char kind_of(int folder_fd, const struct dirent *entry)
     return S_ISDIR(found.st_mode) ? DT_DIR : S_ISREG(found.st_mode) ? DT_REG : DT_UNKNOWN;
 }
 
-static int take_entry(const struct page *page, struct rp_view folder, int folder_fd,
-                      const struct dirent *entry, struct rp_buffer *paths)
+static int collect_dirent_path(const struct list_page_builder *page, struct rp_view folder,
+                               int folder_fd, const struct dirent *entry, struct rp_buffer *paths)
 {
     struct disk_list *list = page->list;
-    unsigned char kind = kind_of(folder_fd, entry);
+    unsigned char kind = dirent_type_of(folder_fd, entry);
     size_t name_bytes = strlen(entry->d_name);
     size_t length_bytes = folder.length_bytes + name_bytes + (kind == DT_DIR);
     if ((kind != DT_DIR && kind != DT_REG) ||
@@ -71,13 +71,14 @@ static int take_entry(const struct page *page, struct rp_view folder, int folder
     memcpy(bytes + folder.length_bytes, entry->d_name, name_bytes);
     bytes[length_bytes - 1] = kind == DT_DIR ? '/' : bytes[length_bytes - 1];
     struct rp_view path = rp_view_make(bytes, length_bytes);
-    return is_wanted(list, path) && rp_buffer_append(paths, rp_view_make(&path, sizeof path)) != 0
+    return may_belong_on_page(list, path) &&
+                   rp_buffer_append(paths, rp_view_make(&path, sizeof path)) != 0
                ? ENOMEM
                : 0;
 }
 
 /* Reads the relevant paths of a folder, sorts them, and closes the folder. */
-static int read_folder(const struct page *page, struct rp_view folder, int folder_fd,
+static int read_folder(const struct list_page_builder *page, struct rp_view folder, int folder_fd,
                        struct rp_buffer *paths)
 {
     DIR *entries = fdopendir(folder_fd);
@@ -90,8 +91,8 @@ static int read_folder(const struct page *page, struct rp_view folder, int folde
     errno = 0;
     for (const struct dirent *entry = readdir(entries); entry != NULL && error == 0;
          entry = readdir(entries)) {
-        if (!is_left_out(entry->d_name, folder.length_bytes == 0)) {
-            error = take_entry(page, folder, folder_fd, entry, paths);
+        if (!is_ignored_name(entry->d_name, folder.length_bytes == 0)) {
+            error = collect_dirent_path(page, folder, folder_fd, entry, paths);
         }
         errno = 0;
     }
@@ -104,13 +105,14 @@ static int read_folder(const struct page *page, struct rp_view folder, int folde
     return error;
 }
 
-static int add_item(struct page *page, int folder_fd, struct rp_view path, const char *base)
+static int add_file_to_page(struct list_page_builder *page, int folder_fd, struct rp_view path,
+                            const char *base)
 {
     struct disk_list *list = page->list;
     struct stat found;
     int error = fstatat(folder_fd, base, &found, AT_SYMLINK_NOFOLLOW) == 0 ? 0 : errno;
     if (error != 0 || !S_ISREG(found.st_mode)) {
-        return disk_is_absence(error) ? 0 : error; /* the file may have been removed */
+        return disk_errno_means_absent(error) ? 0 : error; /* the file may have been removed */
     }
     if (list->item_count == list->item_max) {
         list->has_more = true;
@@ -138,7 +140,8 @@ static int add_item(struct page *page, int folder_fd, struct rp_view path, const
     return 0;
 }
 
-static int open_listed(const struct page *page, struct rp_view folder, int *fd_out)
+static int open_folder_to_list(const struct list_page_builder *page, struct rp_view folder,
+                               int *fd_out)
 {
     char name[4096];
     const char *base;
@@ -147,10 +150,10 @@ static int open_listed(const struct page *page, struct rp_view folder, int *fd_o
     }
     rp_view_copy(name, folder);
     name[folder.length_bytes] = 0;
-    return disk_open_folder_of(page->disk, name, false, fd_out, &base);
+    return disk_open_parent_folder(page->disk, name, false, fd_out, &base);
 }
 
-static void close_listed(int *fd)
+static void close_folder_if_open(int *fd)
 {
     if (*fd >= 0) {
         (void)close(*fd);
@@ -158,43 +161,44 @@ static void close_listed(int *fd)
     }
 }
 
-static int visit_file(struct page *page, struct rp_view folder, struct rp_view path, int *folder_fd)
+static int visit_file(struct list_page_builder *page, struct rp_view folder, struct rp_view path,
+                      int *folder_fd)
 {
     char base[256];
     size_t length = path.length_bytes - folder.length_bytes;
     memcpy(base, path.bytes + folder.length_bytes, length); /* a file name has at most 255 bytes */
     base[length] = 0;
-    int error = *folder_fd < 0 ? open_listed(page, folder, folder_fd) : 0;
-    return error == 0 ? add_item(page, *folder_fd, path, base) : error;
+    int error = *folder_fd < 0 ? open_folder_to_list(page, folder, folder_fd) : 0;
+    return error == 0 ? add_file_to_page(page, *folder_fd, path, base) : error;
 }
 
 /* Lists `folder`, which is empty or ends with a slash. It is closed while subfolders are read, as trees can be deep. */
-static int list_folder(struct page *page, struct rp_view folder)
+static int list_folder(struct list_page_builder *page, struct rp_view folder)
 {
     struct rp_buffer paths;
     int fd = -1;
     rp_buffer_init(&paths, page->list->arena.alloc, SIZE_MAX);
-    int error = open_listed(page, folder, &fd);
+    int error = open_folder_to_list(page, folder, &fd);
     error = error != 0 ? error : read_folder(page, folder, fd, &paths);
     fd = -1;
     const struct rp_view *path = (const struct rp_view *)(const void *)paths.bytes;
     size_t left = paths.length_bytes / sizeof *path; /* if 0, `path` is NULL */
     for (; left > 0 && error == 0 && !page->list->has_more; left -= 1, path += 1) {
         if (path->bytes[path->length_bytes - 1] == '/') {
-            close_listed(&fd);
+            close_folder_if_open(&fd);
             error = list_folder(page, *path);
         } else {
             error = visit_file(page, folder, *path, &fd);
         }
     }
-    close_listed(&fd);
+    close_folder_if_open(&fd);
     rp_buffer_clear(&paths);
-    return disk_is_absence(error) ? 0 : error; /* removed meanwhile */
+    return disk_errno_means_absent(error) ? 0 : error; /* removed meanwhile */
 }
 
 int disk_list(const struct disk *disk, struct disk_list *list)
 {
-    struct page page = {.disk = disk, .list = list};
+    struct list_page_builder page = {.disk = disk, .list = list};
     struct rp_view folder = list->prefix;
     while (folder.length_bytes > 0 && folder.bytes[folder.length_bytes - 1] != '/') {
         folder.length_bytes -= 1;

@@ -15,7 +15,7 @@
 #define RETRY_MS   100
 #define KIND_COUNT 64
 
-struct line_kind {
+struct rate_limit_bucket {
     uint64_t key;
     uint64_t rested_ms; /* time from which a full burst of lines is allowed again */
     uint64_t suppressed_count;
@@ -30,7 +30,7 @@ struct real_log {
     struct rp_buffer line;    /* scratch */
     struct rp_buffer waiting; /* lines not yet written to `fd` */
     uint64_t lost_count;
-    struct line_kind kinds[KIND_COUNT];
+    struct rate_limit_bucket kinds[KIND_COUNT];
 };
 
 static const char *level_name(enum rp_log_level level)
@@ -49,8 +49,8 @@ static int append_time(struct rp_buffer *line)
     return rp_wall_time_append(line, time);
 }
 
-static int compose(struct real_log *log, enum rp_log_level level, struct rp_view text,
-                   uint64_t suppressed_count)
+static int format_json_line(struct real_log *log, enum rp_log_level level, struct rp_view text,
+                            uint64_t suppressed_count)
 {
     char end[48];
     (void)snprintf(end, sizeof end, ",\"suppressed\":%llu}\n",
@@ -68,16 +68,16 @@ static int compose(struct real_log *log, enum rp_log_level level, struct rp_view
     return error != 0 ? error : rp_buffer_append_text(line, suppressed_count == 0 ? "}\n" : end);
 }
 
-static void enqueue(struct real_log *log, enum rp_log_level level, struct rp_view text,
-                    uint64_t suppressed_count)
+static void enqueue_line(struct real_log *log, enum rp_log_level level, struct rp_view text,
+                         uint64_t suppressed_count)
 {
-    if (compose(log, level, text, suppressed_count) != 0 ||
+    if (format_json_line(log, level, text, suppressed_count) != 0 ||
         rp_buffer_append(&log->waiting, rp_buffer_view(&log->line)) != 0) {
         log->lost_count += 1;
     }
 }
 
-static void tell_lost(struct real_log *log)
+static void log_dropped_line_count(struct real_log *log)
 {
     char text[96];
     uint64_t lost_count = log->lost_count;
@@ -85,13 +85,13 @@ static void tell_lost(struct real_log *log)
     int length =
         snprintf(text, sizeof text, "%llu lines of this log were lost: its reader was too slow",
                  (unsigned long long)lost_count);
-    enqueue(log, RP_LOG_WARN, rp_view_make(text, (size_t)length), 0);
+    enqueue_line(log, RP_LOG_WARN, rp_view_make(text, (size_t)length), 0);
 }
 
 /* ---- Writing ---------------------------------------------------------------------------------- */
 
 /* A pipe with any room takes PIPE_BUF bytes at once; files and terminals do so too. */
-static bool has_room(const struct real_log *log)
+static bool is_fd_writable(const struct real_log *log)
 {
     struct pollfd ready = {.fd = log->fd, .events = POLLOUT};
     return poll(&ready, 1, 0) == 1;
@@ -108,11 +108,11 @@ static size_t write_some(const struct real_log *log, struct rp_view bytes)
     return errno == EAGAIN || errno == EINTR ? 0 : bytes.length_bytes;
 }
 
-static void flush_waiting(struct real_log *log)
+static void write_buffered_lines(struct real_log *log)
 {
     struct rp_buffer *waiting = &log->waiting;
     size_t done = 0;
-    while (done < waiting->length_bytes && has_room(log)) {
+    while (done < waiting->length_bytes && is_fd_writable(log)) {
         size_t written =
             write_some(log, rp_view_make(waiting->bytes + done, waiting->length_bytes - done));
         if (written == 0) {
@@ -128,12 +128,12 @@ static void flush_waiting(struct real_log *log)
 
 static void on_retry(uv_timer_t *retry);
 
-static void flush(struct real_log *log)
+static void flush_or_retry_later(struct real_log *log)
 {
-    flush_waiting(log);
+    write_buffered_lines(log);
     if (log->waiting.length_bytes == 0 && log->lost_count > 0) {
-        tell_lost(log);
-        flush_waiting(log);
+        log_dropped_line_count(log);
+        write_buffered_lines(log);
     }
     bool is_blocked = log->waiting.length_bytes > 0;
     if (is_blocked && !uv_is_closing((uv_handle_t *)&log->retry)) {
@@ -143,21 +143,21 @@ static void flush(struct real_log *log)
 
 static void on_retry(uv_timer_t *retry)
 {
-    flush(retry->data);
+    flush_or_retry_later(retry->data);
 }
 
 static void port_write(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct real_log *log = state;
     if (level >= log->least) {
-        enqueue(log, level, text, 0);
-        flush(log);
+        enqueue_line(log, level, text, 0);
+        flush_or_retry_later(log);
     }
 }
 
 /* ---- Rate limit ------------------------------------------------------------------------------- */
 
-static uint64_t kind_key(struct rp_view text)
+static uint64_t rate_limit_key(struct rp_view text)
 {
     uint64_t words = 0, cause = 0;
     unsigned blank_count = 0;
@@ -177,16 +177,16 @@ static uint64_t kind_key(struct rp_view text)
 }
 
 /* Finds the rate limit state for a kind of log line. A new kind evicts the one that has been quiet longest. */
-static struct line_kind *find_kind(struct real_log *log, uint64_t key)
+static struct rate_limit_bucket *find_rate_limit_bucket(struct real_log *log, uint64_t key)
 {
-    struct line_kind *quietest = log->kinds;
-    for (struct line_kind *kind = log->kinds; kind < log->kinds + KIND_COUNT; kind += 1) {
+    struct rate_limit_bucket *quietest = log->kinds;
+    for (struct rate_limit_bucket *kind = log->kinds; kind < log->kinds + KIND_COUNT; kind += 1) {
         if (kind->key == key) {
             return kind;
         }
         quietest = kind->rested_ms < quietest->rested_ms ? kind : quietest;
     }
-    *quietest = (struct line_kind){.key = key};
+    *quietest = (struct rate_limit_bucket){.key = key};
     return quietest;
 }
 
@@ -198,18 +198,18 @@ static void port_write_limited(void *state, enum rp_log_level level, struct rp_v
         return;
     }
     uint64_t now_ms = uv_now(log->retry.loop);
-    struct line_kind *kind = find_kind(log, kind_key(text));
+    struct rate_limit_bucket *kind = find_rate_limit_bucket(log, rate_limit_key(text));
     if (kind->rested_ms > now_ms + (uint64_t)(REAL_LOG_BURST_COUNT - 1) * REAL_LOG_REPEAT_MS) {
         kind->suppressed_count += 1;
         return;
     }
     kind->rested_ms = (kind->rested_ms > now_ms ? kind->rested_ms : now_ms) + REAL_LOG_REPEAT_MS;
-    enqueue(log, level, text, kind->suppressed_count);
+    enqueue_line(log, level, text, kind->suppressed_count);
     kind->suppressed_count = 0;
-    flush(log);
+    flush_or_retry_later(log);
 }
 
-struct rp_log_port real_log_limited_port(struct real_log *log)
+struct rp_log_port real_log_rate_limited_port(struct real_log *log)
 {
     return (struct rp_log_port){log, port_write_limited};
 }
@@ -276,5 +276,5 @@ static void on_closed(uv_handle_t *handle)
 void real_log_close(struct real_log *log)
 {
     uv_close((uv_handle_t *)&log->retry, on_closed);
-    flush(log);
+    flush_or_retry_later(log);
 }

@@ -31,7 +31,7 @@ struct rp_log_port real_log_port(struct real_log *log);
 /* Like real_log_port, but limits the warnings and errors of each kind to REAL_LOG_BURST_COUNT, and then to one per
  * REAL_LOG_REPEAT_MS. The next line of the kind counts the omitted ones in the field "suppressed". A kind is the first
  * two words of the text and its cause: what follows the last ": ", without digits. So one fault does not hide another. */
-struct rp_log_port real_log_limited_port(struct real_log *log);
+struct rp_log_port real_log_rate_limited_port(struct real_log *log);
 /* Writes the buffered lines that fit without blocking. The log is freed later, by the event loop. */
 void real_log_close(struct real_log *log);
 

@@ -15,11 +15,11 @@
 
 /* ---- Parts ------------------------------------------------------------------------------------ */
 
-static void part_gone(struct real_net *net);
+static void release_net_reference(struct real_net *net);
 
 static void on_handle_closed(uv_handle_t *handle)
 {
-    part_gone(handle->data);
+    release_net_reference(handle->data);
 }
 
 static void close_handles(struct real_net *net)
@@ -29,7 +29,7 @@ static void close_handles(struct real_net *net)
     uv_close((uv_handle_t *)&net->poll, on_handle_closed);
 }
 
-static void part_gone(struct real_net *net)
+static void release_net_reference(struct real_net *net)
 {
     net->part_count -= 1;
     if (net->part_count == 0) {
@@ -42,7 +42,7 @@ static void part_gone(struct real_net *net)
     }
 }
 
-void net_note(struct real_net *net, const char *host, const char *reason)
+void net_log_conn_failure(struct real_net *net, const char *host, const char *reason)
 {
     real_log_printf(&net->log, RP_LOG_WARN, "connection %s%s failed: %s",
                     host == NULL ? "from a peer" : "to ", host == NULL ? "" : host, reason);
@@ -51,7 +51,7 @@ void net_note(struct real_net *net, const char *host, const char *reason)
 /* ---- Connections ------------------------------------------------------------------------------ */
 
 /* Resets the oldest connection in `phase` if the phase is full. Well-behaved peers leave the phase quickly. */
-static void make_room(struct real_net *net, enum net_phase phase, size_t count_max)
+static void evict_oldest_if_phase_full(struct real_net *net, enum net_phase phase, size_t count_max)
 {
     if (net->phase_count[phase] < count_max) {
         return;
@@ -65,27 +65,27 @@ static void make_room(struct real_net *net, enum net_phase phase, size_t count_m
 
 static void on_sweep(uv_timer_t *sweep);
 
-void net_sweep_on(struct real_net *net)
+void net_start_sweep_timer(struct real_net *net)
 {
     if (!uv_is_active((uv_handle_t *)&net->sweep)) {
         RP_ASSERT(uv_timer_start(&net->sweep, on_sweep, SWEEP_MS, SWEEP_MS) == 0);
     }
 }
 
-void net_conn_enter(struct net_conn *conn, enum net_phase phase)
+void net_conn_set_phase(struct net_conn *conn, enum net_phase phase)
 {
     struct real_net *net = conn->net;
     if (phase == NET_SHAKING) {
-        make_room(net, phase, REAL_NET_SHAKE_MAX);
+        evict_oldest_if_phase_full(net, phase, REAL_NET_SHAKE_MAX);
     } else if (phase == NET_LINGERING) {
-        make_room(net, phase, REAL_NET_LINGER_MAX);
+        evict_oldest_if_phase_full(net, phase, REAL_NET_LINGER_MAX);
     }
     net->phase_count[conn->phase] -= 1;
     net->phase_count[phase] += 1;
     conn->phase = phase;
     conn->since_ms = uv_now(net->loop);
     if (phase != NET_OPEN && phase != NET_CLOSED) {
-        net_sweep_on(net);
+        net_start_sweep_timer(net);
     }
 }
 
@@ -102,11 +102,11 @@ struct net_conn *net_conn_new(struct real_net *net, struct net_dial *dial, enum 
     net->phase_count[NET_CLOSED] += 1;
     net->part_count += 1;
     RP_QUEUE_APPEND(net->first, net->last, conn);
-    net_conn_enter(conn, phase);
+    net_conn_set_phase(conn, phase);
     return conn;
 }
 
-bool net_conn_name(struct net_conn *conn)
+bool net_conn_assign_handle(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
     net->last_number += 1;
@@ -117,7 +117,7 @@ bool net_conn_name(struct net_conn *conn)
     return conn->handle.number != 0;
 }
 
-void net_conn_unname(struct net_conn *conn)
+void net_conn_release_handle(struct net_conn *conn)
 {
     if (conn->handle.number != 0) {
         rp_handles_remove(&conn->net->handles, &conn->handle);
@@ -125,7 +125,7 @@ void net_conn_unname(struct net_conn *conn)
     }
 }
 
-static struct net_conn *find(const struct real_net *net, rp_conn handle)
+static struct net_conn *find_conn_by_handle(const struct real_net *net, rp_conn handle)
 {
     return (struct net_conn *)rp_handles_find(&net->handles, handle);
 }
@@ -135,13 +135,13 @@ void net_conn_destroy(struct net_conn *conn)
     if (conn->phase == NET_CLOSED) {
         return;
     }
-    net_conn_unname(conn);
+    net_conn_release_handle(conn);
     net_socket_close(conn);
-    net_conn_enter(conn, NET_CLOSED);
+    net_conn_set_phase(conn, NET_CLOSED);
     if (conn->dial != NULL) {
-        net_dial_leave(conn->dial);
+        net_dial_cancel_lookup(conn->dial);
     }
-    net_conn_is_due(conn);
+    net_conn_schedule_work(conn);
 }
 
 void net_conn_reset(struct net_conn *conn)
@@ -164,13 +164,13 @@ static void free_conn(struct net_conn *conn)
     net_stream_clear(conn);
     net_dial_free(conn);
     rp_release(net->alloc, conn);
-    part_gone(net);
+    release_net_reference(net);
 }
 
 /* ---- Callbacks of the loop --------------------------------------------------------------------- */
 
 /* Serves the connections with pending work. Those scheduled meanwhile wait for the next loop iteration. */
-static void on_soon(uv_idle_t *soon)
+static void on_idle_serve_connections(uv_idle_t *soon)
 {
     struct real_net *net = soon->data;
     struct net_conn *conn = net->due_first;
@@ -183,13 +183,13 @@ static void on_soon(uv_idle_t *soon)
         if (conn->phase == NET_CLOSED) {
             free_conn(conn);
         } else {
-            net_stream_due(conn);
+            net_stream_run_pending_work(conn);
         }
         conn = next;
     }
 }
 
-void net_conn_is_due(struct net_conn *conn)
+void net_conn_schedule_work(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
     if (!conn->is_due) {
@@ -197,11 +197,11 @@ void net_conn_is_due(struct net_conn *conn)
         conn->due_next = NULL;
         *(net->due_last == NULL ? &net->due_first : &net->due_last->due_next) = conn;
         net->due_last = conn;
-        RP_ASSERT(uv_idle_start(&net->soon, on_soon) == 0);
+        RP_ASSERT(uv_idle_start(&net->soon, on_idle_serve_connections) == 0);
     }
 }
 
-static void sweep_lingering(struct net_conn *conn, uint64_t now_ms)
+static void expire_lingering_conn(struct net_conn *conn, uint64_t now_ms)
 {
     size_t left_bytes = net_stream_unsent_bytes(conn);
     if (left_bytes != conn->left_bytes && !conn->net->is_closed) {
@@ -219,17 +219,17 @@ static void sweep_lingering(struct net_conn *conn, uint64_t now_ms)
     }
 }
 
-static void sweep_conn(struct net_conn *conn, uint64_t now_ms)
+static void check_conn_timeouts(struct net_conn *conn, uint64_t now_ms)
 {
     if (conn->phase == NET_LINGERING) {
-        sweep_lingering(conn, now_ms);
+        expire_lingering_conn(conn, now_ms);
     } else if (conn->phase == NET_DIALING) {
-        net_dial_sweep(conn, now_ms);
+        net_dial_check_timeout(conn, now_ms);
     } else if (conn->phase == NET_SHAKING && now_ms - conn->since_ms >= REAL_NET_SHAKE_MS) {
         net_conn_reset(conn);
     } else if (conn->phase == NET_OPEN && conn->dial != NULL && !conn->is_probed) {
         /* Enable TCP keepalive only now, since most fetches end sooner. Dialling kept the sweep timer running. */
-        conn->is_probed = net_socket_probe(conn->fd);
+        conn->is_probed = net_socket_enable_keepalive(conn->fd);
     }
 }
 
@@ -238,10 +238,10 @@ static void on_sweep(uv_timer_t *sweep)
     struct real_net *net = sweep->data;
     uint64_t now_ms = uv_now(net->loop);
     for (struct net_conn *conn = net->first; conn != NULL; conn = conn->next) {
-        sweep_conn(conn, now_ms);
+        check_conn_timeouts(conn, now_ms);
     }
     if (net->is_held_up) {
-        net_socket_hold_up(net, false);
+        net_socket_pause_accepting(net, false);
     }
     if (net->phase_count[NET_DIALING] + net->phase_count[NET_SHAKING] +
             net->phase_count[NET_LINGERING] ==
@@ -253,7 +253,7 @@ static void on_sweep(uv_timer_t *sweep)
 /* ---- Listening -------------------------------------------------------------------------------- */
 
 /* Resolves the name synchronously, since a starting node has nothing else to do. */
-static int resolve(struct real_net *net, struct sockaddr_storage *socket_out)
+static int resolve_listen_address(struct real_net *net, struct sockaddr_storage *socket_out)
 {
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
     uv_getaddrinfo_t lookup;
@@ -284,7 +284,7 @@ static int port_listen(void *state)
         return net->is_closed ? RP_ERR_IO : 0;
     }
     net_socket_listen_stop(net);
-    int status = resolve(net, &socket);
+    int status = resolve_listen_address(net, &socket);
     status = status != 0 ? status : -net_socket_listen(net, (const struct sockaddr *)&socket);
     if ((status == UV_EAFNOSUPPORT || status == UV_EADDRNOTAVAIL) && net->address.host[0] == 0) {
         status = uv_ip4_addr("0.0.0.0", atoi(net->address.port), (struct sockaddr_in *)&socket);
@@ -324,13 +324,13 @@ static int port_dial(void *state, struct rp_view address, rp_conn *conn_out)
 
 static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
 {
-    struct net_conn *conn = find(state, handle);
+    struct net_conn *conn = find_conn_by_handle(state, handle);
     return conn == NULL ? chunk.length_bytes : net_stream_send(conn, chunk);
 }
 
 static void port_pause(void *state, rp_conn handle, bool is_paused)
 {
-    struct net_conn *conn = find(state, handle);
+    struct net_conn *conn = find_conn_by_handle(state, handle);
     if (conn != NULL && conn->is_paused != is_paused) {
         net_stream_pause(conn, is_paused);
     }
@@ -338,13 +338,13 @@ static void port_pause(void *state, rp_conn handle, bool is_paused)
 
 static void port_close(void *state, rp_conn handle)
 {
-    struct net_conn *conn = find(state, handle);
+    struct net_conn *conn = find_conn_by_handle(state, handle);
     if (conn == NULL) {
         return;
     }
-    net_conn_unname(conn);
+    net_conn_release_handle(conn);
     if (conn->phase == NET_OPEN && conn->has_sent && conn->error == 0) {
-        net_stream_linger(conn);
+        net_stream_close_gracefully(conn);
     } else {
         net_conn_destroy(conn);
     }
@@ -352,7 +352,7 @@ static void port_close(void *state, rp_conn handle)
 
 static void port_abort(void *state, rp_conn handle)
 {
-    struct net_conn *conn = find(state, handle);
+    struct net_conn *conn = find_conn_by_handle(state, handle);
     if (conn != NULL) {
         net_conn_reset(conn);
     }
@@ -360,7 +360,7 @@ static void port_abort(void *state, rp_conn handle)
 
 static size_t port_unsent_bytes(void *state, rp_conn handle)
 {
-    struct net_conn *conn = find(state, handle);
+    struct net_conn *conn = find_conn_by_handle(state, handle);
     return conn == NULL ? 0 : net_stream_unsent_bytes(conn);
 }
 

@@ -30,7 +30,7 @@ bool net_dial_is_resolving(const struct net_dial *dial)
     return dial->is_resolving;
 }
 
-void net_dial_leave(struct net_dial *dial)
+void net_dial_cancel_lookup(struct net_dial *dial)
 {
     if (dial->is_resolving) {
         (void)uv_cancel((uv_req_t *)&dial->lookup); /* only if the lookup has not begun */
@@ -47,7 +47,7 @@ void net_dial_free(struct net_conn *conn)
 
 /* ---- Attempts ---------------------------------------------------------------------------------- */
 
-static int error_of(int error)
+static int dial_error_from_errno(int error)
 {
     switch (error) {
     case ECONNREFUSED: return RP_ERR_REFUSED;
@@ -57,12 +57,12 @@ static int error_of(int error)
 }
 
 /* Ends an attempt. The next address is tried from the loop. */
-static void end_attempt(struct net_conn *conn, int error)
+static void fail_connect_attempt(struct net_conn *conn, int error)
 {
     conn->dial->is_connecting = false;
     conn->dial->error = error;
     net_socket_close(conn);
-    net_conn_is_due(conn);
+    net_conn_schedule_work(conn);
 }
 
 static int connect_to(struct net_conn *conn, const struct sockaddr *address)
@@ -70,43 +70,43 @@ static int connect_to(struct net_conn *conn, const struct sockaddr *address)
     conn->since_ms = uv_now(conn->net->loop);
     conn->fd = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (conn->fd < 0 ||
-        (connect(conn->fd, address, net_socket_length(address)) != 0 && errno != EINPROGRESS)) {
+        (connect(conn->fd, address, net_sockaddr_length(address)) != 0 && errno != EINPROGRESS)) {
         return errno;
     }
-    return net_socket_watch(conn) ? 0 : ENOMEM;
+    return net_socket_add_to_epoll(conn) ? 0 : ENOMEM;
 }
 
-static void attempt(struct net_conn *conn, const struct sockaddr *address)
+static void start_connect_attempt(struct net_conn *conn, const struct sockaddr *address)
 {
     conn->dial->error = 0;
     conn->dial->is_connecting = true;
     int error = connect_to(conn, address);
     if (error != 0 && conn->fd < 0 && error != EAFNOSUPPORT) {
-        net_note(conn->net, conn->dial->address.host,
-                 strerror(error)); /* the owner sees only "unreachable" */
+        net_log_conn_failure(conn->net, conn->dial->address.host,
+                             strerror(error)); /* the owner sees only "unreachable" */
     }
     if (error != 0) {
-        end_attempt(conn, error);
+        fail_connect_attempt(conn, error);
     }
 }
 
-bool net_dial_due(struct net_conn *conn)
+bool net_dial_try_next_address(struct net_conn *conn)
 {
     struct net_dial *dial = conn->dial;
     if (dial->error == 0) {
         return false;
     }
     if (dial->next == NULL) {
-        net_stream_fail(conn, error_of(dial->error));
+        net_stream_fail(conn, dial_error_from_errno(dial->error));
         return true;
     }
     const struct addrinfo *address = dial->next;
     dial->next = address->ai_next;
-    attempt(conn, address->ai_addr);
+    start_connect_attempt(conn, address->ai_addr);
     return true;
 }
 
-bool net_dial_hears(struct net_conn *conn, uint32_t events)
+bool net_dial_handle_events(struct net_conn *conn, uint32_t events)
 {
     struct net_dial *dial = conn->dial;
     int error = 0;
@@ -119,7 +119,7 @@ bool net_dial_hears(struct net_conn *conn, uint32_t events)
         error = errno;
     }
     if (error != 0) {
-        end_attempt(conn, error);
+        fail_connect_attempt(conn, error);
         return true;
     }
     if ((events & EPOLLOUT) == 0) {
@@ -131,11 +131,11 @@ bool net_dial_hears(struct net_conn *conn, uint32_t events)
     return false;
 }
 
-void net_dial_sweep(struct net_conn *conn, uint64_t now_ms)
+void net_dial_check_timeout(struct net_conn *conn, uint64_t now_ms)
 {
     const struct net_dial *dial = conn->dial;
     if (dial->next != NULL && dial->is_connecting && now_ms - conn->since_ms >= ATTEMPT_MS) {
-        end_attempt(conn, ETIMEDOUT);
+        fail_connect_attempt(conn, ETIMEDOUT);
     }
 }
 
@@ -152,15 +152,15 @@ static void on_resolved(uv_getaddrinfo_t *lookup, int status, struct addrinfo *f
         real_log_printf(&conn->net->log, RP_LOG_WARN, "cannot resolve the host name %s: %s",
                         conn->dial->address.host, uv_strerror(status));
     }
-    net_conn_is_due(conn);
+    net_conn_schedule_work(conn);
 }
 
-static int begin(struct net_conn *conn)
+static int resolve_or_connect(struct net_conn *conn)
 {
     struct net_dial *dial = conn->dial;
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     if (dial->address.is_numeric) {
-        attempt(conn, (const struct sockaddr *)&dial->address.socket);
+        start_connect_attempt(conn, (const struct sockaddr *)&dial->address.socket);
         return 0;
     }
     dial->lookup.data = conn;
@@ -180,8 +180,8 @@ int net_dial_peer(struct real_net *net, struct rp_view address, rp_conn *conn_ou
     }
     int error = real_address_parse(address, &dial->address);
     error = error == 0 && dial->address.host[0] == 0 ? RP_ERR_INVALID : error;
-    error = error == 0 && !net_conn_name(conn) ? RP_ERR_FULL : error;
-    error = error == 0 ? begin(conn) : error;
+    error = error == 0 && !net_conn_assign_handle(conn) ? RP_ERR_FULL : error;
+    error = error == 0 ? resolve_or_connect(conn) : error;
     if (error != 0) {
         net_conn_destroy(conn);
         return error;

@@ -86,64 +86,64 @@ struct real_net {
 
 /* Creates a connection without a handle. It takes `dial`, which is NULL if inbound. Returns NULL without memory. */
 struct net_conn *net_conn_new(struct real_net *net, struct net_dial *dial, enum net_phase phase);
-void net_conn_enter(struct net_conn *conn, enum net_phase phase);
+void net_conn_set_phase(struct net_conn *conn, enum net_phase phase);
 /* Gives the connection a handle. Returns false if memory is short. */
-RP_MUST_USE bool net_conn_name(struct net_conn *conn);
-void net_conn_unname(struct net_conn *conn); /* the node gets no more events */
+RP_MUST_USE bool net_conn_assign_handle(struct net_conn *conn);
+void net_conn_release_handle(struct net_conn *conn); /* the node gets no more events */
 /* Closes without notifying the node. Queued bytes may be lost, but those in the kernel are delivered. The memory
  * stays valid until the loop's next turn. */
 void net_conn_destroy(struct net_conn *conn);
 void net_conn_reset(struct net_conn *conn); /* like net_conn_destroy, but sends a TCP reset */
 /* Schedules the connection to be served from the loop, outside all calls of the node. */
-void net_conn_is_due(struct net_conn *conn);
+void net_conn_schedule_work(struct net_conn *conn);
 /* Starts the timer that checks connections for timeouts every half second. */
-void net_sweep_on(struct real_net *net);
+void net_start_sweep_timer(struct real_net *net);
 /* Logs why a connection failed. `host` is the dialled host, or NULL for an inbound connection. */
-void net_note(struct real_net *net, const char *host, const char *reason);
+void net_log_conn_failure(struct real_net *net, const char *host, const char *reason);
 
 /* ---- net_socket.c: sockets and epoll ------------------------------------------------------------ */
 
 /* Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int net_sockets_open(struct real_net *net);
 /* Enables TCP keepalive as net.h describes. Returns false with errno set. */
-RP_MUST_USE bool net_socket_probe(int fd);
+RP_MUST_USE bool net_socket_enable_keepalive(int fd);
 /* Registers the connection's socket with epoll. Returns false if the system has no room. */
-RP_MUST_USE bool net_socket_watch(struct net_conn *conn);
+RP_MUST_USE bool net_socket_add_to_epoll(struct net_conn *conn);
 void net_socket_close(struct net_conn *conn);
 /* Returns 0 or an errno. */
 RP_MUST_USE int net_socket_listen(struct real_net *net, const struct sockaddr *address);
 void net_socket_listen_stop(struct real_net *net);
 /* Pauses or resumes accepting connections. */
-void net_socket_hold_up(struct real_net *net, bool is_held_up);
-socklen_t net_socket_length(const struct sockaddr *address);
+void net_socket_pause_accepting(struct real_net *net, bool is_held_up);
+socklen_t net_sockaddr_length(const struct sockaddr *address);
 
 /* ---- net_dial.c ------------------------------------------------------------------------------- */
 
 RP_MUST_USE int net_dial_peer(struct real_net *net, struct rp_view address, rp_conn *conn_out);
 const char *net_dial_host(const struct net_dial *dial);
 /* Handles socket events of a connection attempt. Returns false if they do not concern the dial. */
-RP_MUST_USE bool net_dial_hears(struct net_conn *conn, uint32_t events);
+RP_MUST_USE bool net_dial_handle_events(struct net_conn *conn, uint32_t events);
 /* Tries the next address if an attempt has ended. Otherwise returns false. */
-RP_MUST_USE bool net_dial_due(struct net_conn *conn);
+RP_MUST_USE bool net_dial_try_next_address(struct net_conn *conn);
 /* Abandons a dial that the node has given up. */
-void net_dial_leave(struct net_dial *dial);
+void net_dial_cancel_lookup(struct net_dial *dial);
 /* Returns true while libuv resolves the host name. The lookup's callback then schedules the connection. */
 bool net_dial_is_resolving(const struct net_dial *dial);
-void net_dial_sweep(struct net_conn *conn, uint64_t now_ms);
+void net_dial_check_timeout(struct net_conn *conn, uint64_t now_ms);
 void net_dial_free(struct net_conn *conn);
 
 /* ---- net_stream.c: bytes ---------------------------------------------------------------------- */
 
 /* Starts the stream after TCP has connected or accepted it. */
 void net_stream_begin(struct net_conn *conn);
-void net_stream_event(struct net_conn *conn, uint32_t events); /* `events` are epoll's */
+void net_stream_handle_events(struct net_conn *conn, uint32_t events); /* `events` are epoll's */
 size_t net_stream_send(struct net_conn *conn, struct rp_chunk chunk);
 size_t net_stream_unsent_bytes(struct net_conn *conn);
 void net_stream_pause(struct net_conn *conn, bool is_paused);
 /* Delivers the queued bytes of a connection that the node has closed. */
-void net_stream_linger(struct net_conn *conn);
+void net_stream_close_gracefully(struct net_conn *conn);
 /* Sends the queued bytes, and reports events that had to be postponed. */
-void net_stream_due(struct net_conn *conn);
+void net_stream_run_pending_work(struct net_conn *conn);
 /* Handles a dead connection: removes its handle and notifies the node. */
 void net_stream_fail(struct net_conn *conn, int error);
 void net_stream_clear(struct net_conn *conn);

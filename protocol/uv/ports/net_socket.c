@@ -19,7 +19,7 @@
 #define EVENT_MAX      64
 #define FIXED_FD_COUNT 32u /* roughly the files that a node has open without connections */
 
-socklen_t net_socket_length(const struct sockaddr *address)
+socklen_t net_sockaddr_length(const struct sockaddr *address)
 {
     return address->sa_family == AF_INET6 ? sizeof(struct sockaddr_in6)
                                           : sizeof(struct sockaddr_in);
@@ -27,14 +27,14 @@ socklen_t net_socket_length(const struct sockaddr *address)
 
 /* ---- Connections -------------------------------------------------------------------------------- */
 
-bool net_socket_watch(struct net_conn *conn)
+bool net_socket_add_to_epoll(struct net_conn *conn)
 {
     struct epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET,
                                 .data.ptr = conn};
     return epoll_ctl(conn->net->poll_fd, EPOLL_CTL_ADD, conn->fd, &event) == 0;
 }
 
-static void take_reserve(struct real_net *net)
+static void open_reserve_fd(struct real_net *net)
 {
     if (net->reserve_fd < 0 && net->listen_fd >= 0) {
         net->reserve_fd = fcntl(net->poll_fd, F_DUPFD_CLOEXEC, 0);
@@ -42,7 +42,7 @@ static void take_reserve(struct real_net *net)
 }
 
 /* Closes the reserve descriptor. Returns false if there was none. */
-static bool release_reserve(struct real_net *net)
+static bool close_reserve_fd(struct real_net *net)
 {
     bool is_released = net->reserve_fd >= 0 && close(net->reserve_fd) == 0;
     net->reserve_fd = -1;
@@ -55,7 +55,7 @@ void net_socket_close(struct net_conn *conn)
     if (conn->fd >= 0) {
         (void)close(conn->fd);
         conn->fd = -1;
-        take_reserve(conn->net);
+        open_reserve_fd(conn->net);
     }
 }
 
@@ -66,7 +66,7 @@ static bool is_idle(const struct net_conn *conn)
 }
 
 /* Ends the oldest idle connection if there are at least `count_max`. */
-static void drop_idle(struct real_net *net, size_t count_max)
+static void drop_oldest_idle_conn(struct real_net *net, size_t count_max)
 {
     struct net_conn *oldest = NULL;
     size_t count = 0;
@@ -90,14 +90,14 @@ static void drop_idle(struct real_net *net, size_t count_max)
 
 static int accept_socket(struct real_net *net)
 {
-    drop_idle(net, net->idle_max);
+    drop_oldest_idle_conn(net, net->idle_max);
     int fd = accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (fd >= 0 || (errno != EMFILE && errno != ENFILE)) {
         return fd;
     }
-    if (!release_reserve(net)) {
-        drop_idle(net, 1);
-        (void)release_reserve(net); /* the reserve has taken the descriptor that was freed */
+    if (!close_reserve_fd(net)) {
+        drop_oldest_idle_conn(net, 1);
+        (void)close_reserve_fd(net); /* the reserve has taken the descriptor that was freed */
     }
     return accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 }
@@ -109,9 +109,9 @@ static void accept_one(struct real_net *net)
         return;
     }
     if (fd < 0) {
-        net_note(net, NULL, strerror(errno)); /* most likely too many open files */
-        net_socket_hold_up(net, true);
-        net_sweep_on(net);
+        net_log_conn_failure(net, NULL, strerror(errno)); /* most likely too many open files */
+        net_socket_pause_accepting(net, true);
+        net_start_sweep_timer(net);
         return;
     }
     struct net_conn *conn = net_conn_new(net, NULL, net->tls != NULL ? NET_SHAKING : NET_OPEN);
@@ -120,7 +120,7 @@ static void accept_one(struct real_net *net)
         return;
     }
     conn->fd = fd;
-    if (net_socket_watch(conn)) {
+    if (net_socket_add_to_epoll(conn)) {
         net_stream_begin(conn);
     } else {
         net_conn_destroy(conn);
@@ -139,7 +139,7 @@ static void on_events(uv_poll_t *poll, int status, int events)
     int count = epoll_wait(net->poll_fd, found, EVENT_MAX, 0);
     for (int i = 0; i < count; i += 1) {
         if (found[i].data.ptr != net) {
-            net_stream_event(found[i].data.ptr, found[i].events);
+            net_stream_handle_events(found[i].data.ptr, found[i].events);
         } else {
             has_caller = true;
         }
@@ -150,7 +150,7 @@ static void on_events(uv_poll_t *poll, int status, int events)
 }
 
 /* A node has three listeners, and needs most descriptors for files and for connections that are in use. */
-static size_t idle_limit(void)
+static size_t idle_connection_limit(void)
 {
     struct rlimit files = {.rlim_cur = RLIM_INFINITY};
     (void)getrlimit(RLIMIT_NOFILE, &files);
@@ -161,7 +161,7 @@ static size_t idle_limit(void)
 int net_sockets_open(struct real_net *net)
 {
     net->listen_fd = net->reserve_fd = -1;
-    net->idle_max = idle_limit();
+    net->idle_max = idle_connection_limit();
     net->poll_fd = epoll_create1(EPOLL_CLOEXEC);
     if (net->poll_fd < 0) {
         return RP_ERR_NOMEM;
@@ -174,7 +174,7 @@ int net_sockets_open(struct real_net *net)
 
 /* ---- Silent peers ------------------------------------------------------------------------------- */
 
-bool net_socket_probe(int fd)
+bool net_socket_enable_keepalive(int fd)
 {
     int on = 1, idle_s = REAL_NET_IDLE_S, pause_s = REAL_NET_PROBE_S, count = REAL_NET_PROBE_COUNT;
     return setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on) == 0 &&
@@ -185,16 +185,18 @@ bool net_socket_probe(int fd)
 
 /* ---- The listener ------------------------------------------------------------------------------- */
 
-static int bind_to(int fd, const struct sockaddr *address)
+static int bind_and_listen(int fd, const struct sockaddr *address)
 {
     int on = 1, off = 0;
     bool is_set =
         setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on) == 0 &&
         /* Accepted connections inherit these options. With TCP_NODELAY an answer does not wait for an acknowledgement. */
-        net_socket_probe(fd) && setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) == 0 &&
+        net_socket_enable_keepalive(fd) &&
+        setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on) == 0 &&
         (address->sa_family != AF_INET6 ||
          setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off) == 0);
-    return is_set && bind(fd, address, net_socket_length(address)) == 0 && listen(fd, BACKLOG) == 0
+    return is_set && bind(fd, address, net_sockaddr_length(address)) == 0 &&
+                   listen(fd, BACKLOG) == 0
                ? 0
                : errno;
 }
@@ -203,14 +205,14 @@ int net_socket_listen(struct real_net *net, const struct sockaddr *address)
 {
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = net};
     net->listen_fd = socket(address->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-    int error = net->listen_fd < 0 ? errno : bind_to(net->listen_fd, address);
+    int error = net->listen_fd < 0 ? errno : bind_and_listen(net->listen_fd, address);
     if (error == 0 && epoll_ctl(net->poll_fd, EPOLL_CTL_ADD, net->listen_fd, &event) != 0) {
         error = errno;
     }
     if (error != 0) {
         net_socket_listen_stop(net);
     }
-    take_reserve(net);
+    open_reserve_fd(net);
     return error;
 }
 
@@ -220,11 +222,11 @@ void net_socket_listen_stop(struct real_net *net)
         (void)close(net->listen_fd);
         net->listen_fd = -1;
     }
-    (void)release_reserve(net);
+    (void)close_reserve_fd(net);
     net->is_held_up = false;
 }
 
-void net_socket_hold_up(struct real_net *net, bool is_held_up)
+void net_socket_pause_accepting(struct real_net *net, bool is_held_up)
 {
     struct epoll_event event = {.events = is_held_up ? 0 : EPOLLIN, .data.ptr = net};
     if (net->listen_fd >= 0) {

@@ -23,7 +23,7 @@
 /* ---- Receive buffer ----------------------------------------------------------------------------- */
 
 /* Returns the room for received bytes, or 0 if memory is short. */
-static size_t receive_room(struct real_net *net)
+static size_t reserve_receive_space(struct real_net *net)
 {
     if (net->block != NULL && BLOCK_BYTES - net->block_used < BLOCK_LEAST) {
         rp_block_release(net->block);
@@ -39,7 +39,7 @@ static size_t receive_room(struct real_net *net)
 }
 
 /* Passes the next bytes of the block to the node. Bytes that it keeps stay in place; the rest is reused. */
-static void deliver(struct net_conn *conn, size_t length_bytes)
+static void deliver_received_bytes(struct net_conn *conn, size_t length_bytes)
 {
     struct real_net *net = conn->net;
     struct rp_chunk chunk = {net->block, net->block_used, length_bytes};
@@ -66,13 +66,13 @@ void net_stream_fail(struct net_conn *conn, int error)
 }
 
 /* Records a connection failure that occurred while the node was calling the port. The loop reports it later. */
-static void is_broken(struct net_conn *conn)
+static void defer_reset_error(struct net_conn *conn)
 {
     conn->error = RP_ERR_RESET;
-    net_conn_is_due(conn);
+    net_conn_schedule_work(conn);
 }
 
-static void peer_ended(struct net_conn *conn)
+static void report_peer_eof(struct net_conn *conn)
 {
     const struct rp_net_events *events = &conn->net->events;
     conn->is_peer_ended = true;
@@ -81,7 +81,7 @@ static void peer_ended(struct net_conn *conn)
 
 /* ---- Writing ---------------------------------------------------------------------------------- */
 
-static void tell_room(struct net_conn *conn)
+static void report_writable(struct net_conn *conn)
 {
     const struct rp_net_events *events = &conn->net->events;
     if (conn->wants_room && conn->handle.number != 0 && conn->phase == NET_OPEN &&
@@ -91,7 +91,7 @@ static void tell_room(struct net_conn *conn)
     }
 }
 
-static void drop_piece(struct net_conn *conn)
+static void drop_first_queued_chunk(struct net_conn *conn)
 {
     struct net_piece *piece = conn->first_piece;
     conn->first_piece = piece->next;
@@ -102,12 +102,12 @@ static void drop_piece(struct net_conn *conn)
 void net_stream_clear(struct net_conn *conn)
 {
     while (conn->first_piece != NULL) {
-        drop_piece(conn);
+        drop_first_queued_chunk(conn);
     }
     real_tls_free(conn->tls);
 }
 
-static bool keep_piece(struct net_conn *conn, struct rp_chunk chunk)
+static bool enqueue_chunk(struct net_conn *conn, struct rp_chunk chunk)
 {
     struct net_piece *piece = rp_allocate(conn->net->alloc, sizeof *piece);
     if (piece == NULL) {
@@ -122,7 +122,7 @@ static bool keep_piece(struct net_conn *conn, struct rp_chunk chunk)
 }
 
 /* Drops queued bytes that the kernel has accepted. */
-static void drop_bytes(struct net_conn *conn, size_t length_bytes)
+static void dequeue_sent_bytes(struct net_conn *conn, size_t length_bytes)
 {
     conn->queued_bytes -= length_bytes;
     while (length_bytes > 0) {
@@ -131,14 +131,14 @@ static void drop_bytes(struct net_conn *conn, size_t length_bytes)
         *chunk = rp_chunk_slice(*chunk, part, chunk->length_bytes - part);
         length_bytes -= part;
         if (chunk->length_bytes == 0) {
-            drop_piece(conn);
+            drop_first_queued_chunk(conn);
         }
     }
 }
 
 /* Disables Nagle's algorithm at the second write. The first write is sent at once anyway, but a later one would wait
  * until the first is acknowledged. */
-static void hurry(struct net_conn *conn)
+static void disable_nagle_on_second_write(struct net_conn *conn)
 {
     int on = 1;
     if (conn->dial != NULL && conn->push_count == 1) {
@@ -147,7 +147,7 @@ static void hurry(struct net_conn *conn)
     conn->push_count += conn->push_count < 2;
 }
 
-static ssize_t send_pieces(const struct net_conn *conn)
+static ssize_t send_queued_chunks(const struct net_conn *conn)
 {
     struct iovec parts[PIECES_MAX];
     struct msghdr message = {.msg_iov = parts};
@@ -162,18 +162,18 @@ static ssize_t send_pieces(const struct net_conn *conn)
 }
 
 /* Writes as much of the queue as the kernel accepts. The kernel signals when there is room for more. */
-static void push(struct net_conn *conn)
+static void flush_send_queue(struct net_conn *conn)
 {
     while (conn->first_piece != NULL && conn->fd >= 0 && conn->error == 0) {
-        hurry(conn);
-        ssize_t sent = send_pieces(conn);
+        disable_nagle_on_second_write(conn);
+        ssize_t sent = send_queued_chunks(conn);
         if (sent < 0 && errno == EAGAIN) {
             return;
         }
         if (sent >= 0) {
-            drop_bytes(conn, (size_t)sent);
+            dequeue_sent_bytes(conn, (size_t)sent);
         } else if (errno != EINTR) {
-            is_broken(conn);
+            defer_reset_error(conn);
         }
     }
 }
@@ -181,13 +181,13 @@ static void push(struct net_conn *conn)
 /* Returns false if memory is short. */
 static bool write_chunk(struct net_conn *conn, struct rp_chunk chunk)
 {
-    if (!keep_piece(conn, chunk)) {
+    if (!enqueue_chunk(conn, chunk)) {
         return false;
     }
     if (conn->queued_bytes > GATHER_BYTES) {
-        push(conn);
+        flush_send_queue(conn);
     } else {
-        net_conn_is_due(conn);
+        net_conn_schedule_work(conn);
     }
     return true;
 }
@@ -204,7 +204,7 @@ static bool flush_tls(struct net_conn *conn)
     if (rp_block_new(conn->net->alloc, length_bytes, &block, &bytes) != 0) {
         return false;
     }
-    real_tls_output(conn->tls, bytes, length_bytes);
+    real_tls_read_output(conn->tls, bytes, length_bytes);
     conn->has_sent = true;
     bool is_written = write_chunk(conn, rp_chunk_of(block));
     rp_block_release(block);
@@ -220,7 +220,7 @@ static size_t send_tls(struct net_conn *conn, struct rp_chunk chunk)
         if (real_tls_write(conn->tls, rp_view_make(rp_chunk_view(chunk).bytes + taken, part)) !=
                 0 ||
             !flush_tls(conn)) {
-            is_broken(conn);
+            defer_reset_error(conn);
             return chunk.length_bytes;
         }
         taken += part;
@@ -256,7 +256,7 @@ size_t net_stream_send(struct net_conn *conn, struct rp_chunk chunk)
     size_t taken = conn->tls != NULL ? send_tls(conn, chunk) : send_plain(conn, chunk);
     conn->wants_room = taken < chunk.length_bytes;
     if (conn->wants_room && conn->queued_bytes == 0) {
-        net_conn_is_due(conn); /* no epoll event will report it writable */
+        net_conn_schedule_work(conn); /* no epoll event will report it writable */
     }
     return taken;
 }
@@ -272,19 +272,19 @@ size_t net_stream_unsent_bytes(struct net_conn *conn)
 
 /* ---- Reading ---------------------------------------------------------------------------------- */
 
-static void open_conn(struct net_conn *conn)
+static void report_conn_open(struct net_conn *conn)
 {
     const struct rp_net_events *events = &conn->net->events;
-    net_conn_enter(conn, NET_OPEN);
+    net_conn_set_phase(conn, NET_OPEN);
     if (conn->dial != NULL) {
         events->connected(events->context, conn->handle.number, 0);
-    } else if (net_conn_name(conn)) {
+    } else if (net_conn_assign_handle(conn)) {
         events->accepted(events->context, conn->handle.number);
     } else {
         net_conn_reset(conn);
     }
     if (conn->handle.number != 0) {
-        tell_room(conn);
+        report_writable(conn);
     }
 }
 
@@ -292,7 +292,7 @@ static void open_conn(struct net_conn *conn)
 static void read_tls(struct net_conn *conn)
 {
     while (conn->handle.number != 0 && !conn->is_paused && !conn->is_peer_ended) {
-        size_t room = receive_room(conn->net);
+        size_t room = reserve_receive_space(conn->net);
         size_t length = 0;
         int error = room == 0
                         ? RP_ERR_NOMEM
@@ -301,47 +301,47 @@ static void read_tls(struct net_conn *conn)
         if (!flush_tls(conn) || (error != 0 && error != RP_ERR_CLOSED)) {
             net_stream_fail(conn, RP_ERR_RESET);
         } else if (error == RP_ERR_CLOSED) {
-            peer_ended(conn);
+            report_peer_eof(conn);
         } else if (length > 0) {
-            deliver(conn, length);
+            deliver_received_bytes(conn, length);
         } else {
             return;
         }
     }
 }
 
-static void shake(struct net_conn *conn)
+static void advance_tls_handshake(struct net_conn *conn)
 {
     bool is_done = false;
-    int error = real_tls_shake(conn->tls, &is_done);
+    int error = real_tls_handshake(conn->tls, &is_done);
     bool is_told = flush_tls(conn); /* this also sends an alert */
     if (error != 0) {
         const char *host = conn->dial == NULL ? NULL : net_dial_host(conn->dial);
-        net_note(conn->net, host, real_tls_reason(conn->tls));
+        net_log_conn_failure(conn->net, host, real_tls_failure_reason(conn->tls));
     }
     if (error != 0 || !is_told) {
         net_stream_fail(conn, RP_ERR_RESET);
     } else if (is_done) {
-        open_conn(conn);
+        report_conn_open(conn);
         read_tls(conn);
     }
 }
 
-static void take_raw(struct net_conn *conn, size_t length_bytes)
+static void process_tls_input(struct net_conn *conn, size_t length_bytes)
 {
     struct real_net *net = conn->net;
     if ((conn->tls == NULL && real_tls_new(net->tls, NULL, &conn->tls) != 0) ||
-        real_tls_take(conn->tls, rp_view_make(net->raw, length_bytes)) != 0) {
+        real_tls_feed_received(conn->tls, rp_view_make(net->raw, length_bytes)) != 0) {
         net_stream_fail(conn, RP_ERR_RESET);
     } else if (conn->phase == NET_OPEN) {
         read_tls(conn);
     } else {
-        shake(conn);
+        advance_tls_handshake(conn);
     }
 }
 
 /* Discards input after our close, when we only wait to see that the peer got our bytes. */
-static void discard(struct net_conn *conn, ssize_t length)
+static void discard_input_after_close(struct net_conn *conn, ssize_t length)
 {
     if (length > 0) {
         conn->discarded_bytes += (size_t)length;
@@ -356,23 +356,23 @@ static void discard(struct net_conn *conn, ssize_t length)
 }
 
 /* Handles the result of a read: 0 is the end of the stream, and a negative length is a broken connection. */
-static void take(struct net_conn *conn, ssize_t length)
+static void handle_read_result(struct net_conn *conn, ssize_t length)
 {
     bool is_plain = conn->phase == NET_OPEN && conn->tls == NULL;
     if (conn->phase == NET_LINGERING) {
-        discard(conn, length);
+        discard_input_after_close(conn, length);
     } else if (length == 0 && is_plain) {
-        peer_ended(conn);
+        report_peer_eof(conn);
     } else if (length <= 0) { /* an error, or EOF without TLS's close notice */
         net_stream_fail(conn, RP_ERR_RESET);
     } else if (is_plain) {
-        deliver(conn, (size_t)length);
+        deliver_received_bytes(conn, (size_t)length);
     } else {
-        take_raw(conn, (size_t)length);
+        process_tls_input(conn, (size_t)length);
     }
 }
 
-static bool is_listening(const struct net_conn *conn)
+static bool should_read_more(const struct net_conn *conn)
 {
     return conn->may_have_more && conn->fd >= 0 && !conn->is_peer_ended &&
            (conn->phase == NET_LINGERING || !conn->is_paused);
@@ -383,7 +383,7 @@ static void read_once(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
     bool is_plain = conn->phase == NET_OPEN && conn->tls == NULL;
-    size_t room = is_plain ? receive_room(net) : NET_RAW_BYTES;
+    size_t room = is_plain ? reserve_receive_space(net) : NET_RAW_BYTES;
     ssize_t length = -1;
     if (conn->is_at_end) {
         length = 0;
@@ -398,24 +398,24 @@ static void read_once(struct net_conn *conn)
         conn->may_have_more = conn->is_end_near;
         conn->is_at_end = conn->is_end_near;
     }
-    take(conn, length);
+    handle_read_result(conn, length);
 }
 
 static void read_all(struct net_conn *conn)
 {
-    for (unsigned count = 0; count < READS_MAX && is_listening(conn); count += 1) {
+    for (unsigned count = 0; count < READS_MAX && should_read_more(conn); count += 1) {
         read_once(conn);
     }
-    if (is_listening(conn)) {
-        net_conn_is_due(conn);
+    if (should_read_more(conn)) {
+        net_conn_schedule_work(conn);
     }
 }
 
-static void end_stream(struct net_conn *conn);
+static void shut_down_writes_if_drained(struct net_conn *conn);
 
-void net_stream_event(struct net_conn *conn, uint32_t events)
+void net_stream_handle_events(struct net_conn *conn, uint32_t events)
 {
-    if (conn->phase == NET_CLOSED || (conn->dial != NULL && net_dial_hears(conn, events))) {
+    if (conn->phase == NET_CLOSED || (conn->dial != NULL && net_dial_handle_events(conn, events))) {
         return;
     }
     if ((events & ~(uint32_t)EPOLLOUT) != 0) {
@@ -423,9 +423,9 @@ void net_stream_event(struct net_conn *conn, uint32_t events)
         conn->is_end_near = conn->is_end_near || (events & EPOLLRDHUP) != 0;
     }
     if (conn->first_piece != NULL) {
-        push(conn);
-        tell_room(conn);
-        end_stream(conn);
+        flush_send_queue(conn);
+        report_writable(conn);
+        shut_down_writes_if_drained(conn);
     }
     read_all(conn);
 }
@@ -434,12 +434,12 @@ void net_stream_begin(struct net_conn *conn)
 {
     struct real_net *net = conn->net;
     if (net->tls == NULL) {
-        open_conn(conn);
+        report_conn_open(conn);
     } else if (conn->dial != NULL) {
         if (real_tls_new(net->tls, net_dial_host(conn->dial), &conn->tls) != 0) {
             net_stream_fail(conn, RP_ERR_RESET);
         } else {
-            shake(conn);
+            advance_tls_handshake(conn);
         }
     }
 }
@@ -449,33 +449,33 @@ void net_stream_pause(struct net_conn *conn, bool is_paused)
     conn->is_paused = is_paused;
     conn->is_claimed = true;
     if (!is_paused && conn->phase == NET_OPEN && (conn->may_have_more || conn->tls != NULL)) {
-        net_conn_is_due(conn); /* for bytes that came during the pause */
+        net_conn_schedule_work(conn); /* for bytes that came during the pause */
     }
 }
 
-void net_stream_due(struct net_conn *conn)
+void net_stream_run_pending_work(struct net_conn *conn)
 {
     if (conn->error != 0) {
         net_stream_fail(conn, conn->error);
         return;
     }
-    if (conn->phase == NET_DIALING && net_dial_due(conn)) {
+    if (conn->phase == NET_DIALING && net_dial_try_next_address(conn)) {
         return;
     }
-    push(conn);
+    flush_send_queue(conn);
     if (conn->phase == NET_OPEN && conn->tls != NULL && !conn->is_paused) {
         read_tls(conn);
     }
     read_all(conn);
-    tell_room(conn);
-    end_stream(conn);
+    report_writable(conn);
+    shut_down_writes_if_drained(conn);
 }
 
 /* ---- Graceful close --------------------------------------------------------------------------- */
 
 /* Ends the stream once the kernel has all bytes. Closing with unread bytes would reset the connection, and the peer
  * might lose what it was sent. So input is read until the peer has closed too. */
-static void end_stream(struct net_conn *conn)
+static void shut_down_writes_if_drained(struct net_conn *conn)
 {
     if (conn->phase != NET_LINGERING || conn->first_piece != NULL || conn->is_shut) {
         return;
@@ -486,17 +486,17 @@ static void end_stream(struct net_conn *conn)
     }
 }
 
-void net_stream_linger(struct net_conn *conn)
+void net_stream_close_gracefully(struct net_conn *conn)
 {
-    net_conn_enter(conn, NET_LINGERING);
+    net_conn_set_phase(conn, NET_LINGERING);
     if (conn->tls != NULL) {
-        real_tls_end(conn->tls);
+        real_tls_shutdown(conn->tls);
         (void)flush_tls(conn); /* if out of memory, the peer gets no close notice */
     }
     conn->left_bytes = SIZE_MAX;
-    push(conn);
-    end_stream(conn);
-    if (is_listening(conn)) {
-        net_conn_is_due(conn);
+    flush_send_queue(conn);
+    shut_down_writes_if_drained(conn);
+    if (should_read_more(conn)) {
+        net_conn_schedule_work(conn);
     }
 }

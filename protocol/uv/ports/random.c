@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static _Noreturn void give_up(void)
+static _Noreturn void abort_on_rng_failure(void)
 {
     char reason[256];
     ERR_error_string_n(ERR_get_error(), reason, sizeof reason);
@@ -24,7 +24,7 @@ static void port_fill(void *state, enum rp_random_purpose purpose, uint8_t *byte
     while (length_bytes > 0) {
         int part = length_bytes < INT_MAX ? (int)length_bytes : INT_MAX;
         if (RAND_bytes(bytes, part) != 1) {
-            give_up();
+            abort_on_rng_failure();
         }
         bytes += part;
         length_bytes -= (size_t)part;

@@ -19,25 +19,25 @@
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
 
-static rp_store_handle handle_take(struct real_store *store, struct store_file *file)
+static rp_store_handle handle_allocate(struct real_store *store, struct store_file *file)
 {
     uint32_t place = store->first_free;
     if (place == 0) {
         uint32_t slot_count = store->slot_count == 0 ? 64 : store->slot_count * 2;
-        struct store_slot *slots =
+        struct store_handle_slot *slots =
             rp_resize(store->alloc, store->slots, slot_count * sizeof *slots);
         if (slots == NULL) {
             return 0;
         }
         for (uint32_t at = slot_count; at > store->slot_count; at -= 1) {
-            slots[at - 1] = (struct store_slot){NULL, 0, store->first_free};
+            slots[at - 1] = (struct store_handle_slot){NULL, 0, store->first_free};
             store->first_free = at;
         }
         store->slots = slots;
         store->slot_count = slot_count;
         place = store->first_free;
     }
-    struct store_slot *slot = &store->slots[place - 1];
+    struct store_handle_slot *slot = &store->slots[place - 1];
     store->first_free = slot->next_free;
     slot->file = file;
     file->reference_count += 1;
@@ -50,7 +50,7 @@ static struct store_file *handle_find(const struct real_store *store, rp_store_h
     if (place == 0 || place > store->slot_count) {
         return NULL;
     }
-    const struct store_slot *slot = &store->slots[place - 1];
+    const struct store_handle_slot *slot = &store->slots[place - 1];
     return slot->generation == (uint32_t)(handle >> 32) ? slot->file : NULL;
 }
 
@@ -59,8 +59,8 @@ static void handle_close(struct real_store *store, rp_store_handle handle)
     struct store_file *file = handle_find(store, handle);
     if (file != NULL) {
         uint32_t place = (uint32_t)handle;
-        struct store_slot *slot = &store->slots[place - 1];
-        *slot = (struct store_slot){NULL, slot->generation + 1, store->first_free};
+        struct store_handle_slot *slot = &store->slots[place - 1];
+        *slot = (struct store_handle_slot){NULL, slot->generation + 1, store->first_free};
         store->first_free = place;
         store_file_release(file);
     }
@@ -99,23 +99,23 @@ void store_file_release(struct store_file *file)
 
 /* ---- Jobs: from the call to the disk ------------------------------------------------------------- */
 
-void store_end_soon(struct store_job *job, int error)
+void store_defer_job_completion(struct store_job *job, int error)
 {
     struct real_store *store = job->store;
     job->error = error;
     RP_QUEUE_APPEND(store->ended.first, store->ended.last, job);
-    store_wake(store);
+    store_schedule_dispatch(store);
 }
 
-static void go_to_disk(struct store_job *job)
+static void queue_for_disk_io(struct store_job *job)
 {
     struct real_store *store = job->store;
     RP_QUEUE_APPEND(store->ready.first, store->ready.last, job);
     store->ready_count += 1;
-    store_wake(store);
+    store_schedule_dispatch(store);
 }
 
-static struct store_file *find_stage(struct real_store *store, const char *name)
+static struct store_file *find_staging_file(struct real_store *store, const char *name)
 {
     struct store_file *stage = store->stages;
     while (stage != NULL && strcmp(stage->stage_name, name) != 0) {
@@ -124,7 +124,7 @@ static struct store_file *find_stage(struct real_store *store, const char *name)
     return stage;
 }
 
-static struct store_file *make_stage(struct real_store *store, const char *stage_name)
+static struct store_file *add_staging_file(struct real_store *store, const char *stage_name)
 {
     struct store_file *stage = store_file_new(store->alloc, STORE_FILE_STAGE);
     if (stage != NULL) {
@@ -148,30 +148,30 @@ static bool set_name(struct store_file *stage, const char *name)
 static void begin_stage_open(struct store_job *job)
 {
     char name[STAGE_NAME_BYTES];
-    store_stage_name(job->name, rp_view_make(job->second, job->second_bytes), name);
-    struct store_file *stage = find_stage(job->store, name);
+    store_staging_file_name(job->name, rp_view_make(job->second, job->second_bytes), name);
+    struct store_file *stage = find_staging_file(job->store, name);
     if (stage != NULL && stage->is_open) {
-        store_end_soon(job, RP_ERR_BUSY);
+        store_defer_job_completion(job, RP_ERR_BUSY);
         return;
     }
-    stage = stage == NULL ? make_stage(job->store, name) : stage;
+    stage = stage == NULL ? add_staging_file(job->store, name) : stage;
     if (stage == NULL || !set_name(stage, job->name)) {
-        store_end_soon(job, RP_ERR_NOMEM);
+        store_defer_job_completion(job, RP_ERR_NOMEM);
         return;
     }
     stage->is_open = true;
     stage->reference_count += 1;
     job->file = stage;
     if (job->mode == RP_STAGE_APPEND && stage->has_file) {
-        go_to_disk(job);
+        queue_for_disk_io(job);
     } else {
-        store_end_soon(job,
-                       0); /* the first write that reaches the disk makes or empties the file */
+        store_defer_job_completion(
+            job, 0); /* the first write that reaches the disk makes or empties the file */
     }
 }
 
 /* Buffers a small file in memory until it is published, so that one thread pool job does all its disk work. */
-static bool hold(struct store_file *file, struct rp_chunk chunk)
+static bool buffer_chunk_in_memory(struct store_file *file, struct rp_chunk chunk)
 {
     if (file->kind != STORE_FILE_STAGE ||
         file->held_bytes + chunk.length_bytes > STORE_HELD_BYTES_MAX) {
@@ -191,40 +191,40 @@ static bool hold(struct store_file *file, struct rp_chunk chunk)
 static void begin_write(struct store_job *job)
 {
     if (job->file == NULL || job->file->kind == STORE_FILE_READ) {
-        store_end_soon(job, RP_ERR_IO);
-    } else if (hold(job->file, job->chunk)) {
+        store_defer_job_completion(job, RP_ERR_IO);
+    } else if (buffer_chunk_in_memory(job->file, job->chunk)) {
         job->taken_bytes = job->chunk.length_bytes;
-        store_end_soon(job, 0);
+        store_defer_job_completion(job, 0);
     } else {
-        go_to_disk(job);
+        queue_for_disk_io(job);
     }
 }
 
 /* Begins a publish or discard: closes the writer's handle and hides its staging file from other calls. */
-static void begin_end_of_stage(struct store_job *job)
+static void begin_publish_or_discard(struct store_job *job)
 {
     struct store_file *stage = job->file;
     if (stage == NULL || stage->kind != STORE_FILE_STAGE) {
-        store_end_soon(job, job->kind == STORE_JOB_DISCARD ? job->error : RP_ERR_IO);
+        store_defer_job_completion(job, job->kind == STORE_JOB_DISCARD ? job->error : RP_ERR_IO);
         return;
     }
     handle_close(job->store, job->handle);
     RP_LIST_REMOVE(job->store->stages, stage);
     store_file_release(stage); /* the list's reference */
     if (job->kind == STORE_JOB_DISCARD && !stage->has_file) {
-        store_end_soon(job, job->error);
+        store_defer_job_completion(job, job->error);
     } else {
-        go_to_disk(job);
+        queue_for_disk_io(job);
     }
 }
 
 /* Moves the staging files of `name` (of any name if NULL) that have no writer to the job, for removal. */
-static void take_leftovers(struct store_job *job, const char *name)
+static void collect_orphan_staging_files(struct store_job *job, const char *name)
 {
     char owner[STAGE_NAME_BYTES] = "";
     struct real_store *store = job->store;
     if (name != NULL) {
-        store_stage_name(name, rp_view_text(NULL), owner);
+        store_staging_file_name(name, rp_view_text(NULL), owner);
     }
     for (struct store_file *stage = store->stages, *next; stage != NULL; stage = next) {
         next = stage->next;
@@ -240,19 +240,19 @@ static void begin_read(struct store_job *job)
 {
     const struct store_file *file = job->file;
     if (file == NULL || file->kind != STORE_FILE_READ) {
-        store_end_soon(job, RP_ERR_IO);
+        store_defer_job_completion(job, RP_ERR_IO);
     } else if (job->offset_bytes >= file->size_bytes) {
-        store_end_soon(job, 0);
+        store_defer_job_completion(job, 0);
     } else {
         uint64_t rest = file->size_bytes - job->offset_bytes;
         job->length_bytes = job->length_bytes < rest ? job->length_bytes : (size_t)rest;
         if (file->whole == NULL) {
-            go_to_disk(job);
+            queue_for_disk_io(job);
             return;
         }
         job->chunk = rp_chunk_slice(rp_chunk_of(rp_block_retain(file->whole)),
                                     (size_t)job->offset_bytes, job->length_bytes);
-        store_end_soon(job, 0);
+        store_defer_job_completion(job, 0);
     }
 }
 
@@ -270,25 +270,25 @@ static void job_begin(struct store_job *job)
         job->kind = STORE_JOB_DISCARD; /* publishing and discarding end the writer in any case */
         job->error = RP_ERR_CANCELLED;
     } else if (job->is_cancelled) {
-        store_end_soon(job, RP_ERR_CANCELLED);
+        store_defer_job_completion(job, RP_ERR_CANCELLED);
         return;
     }
     switch (job->kind) {
     case STORE_JOB_STAGE_OPEN: begin_stage_open(job); return;
     case STORE_JOB_WRITE: begin_write(job); return;
     case STORE_JOB_PUBLISH:
-    case STORE_JOB_DISCARD: begin_end_of_stage(job); return;
+    case STORE_JOB_DISCARD: begin_publish_or_discard(job); return;
     case STORE_JOB_READ: begin_read(job); return;
-    case STORE_JOB_REMOVE: take_leftovers(job, job->name); break;
-    case STORE_JOB_SWEEP: take_leftovers(job, NULL); break;
+    case STORE_JOB_REMOVE: collect_orphan_staging_files(job, job->name); break;
+    case STORE_JOB_SWEEP: collect_orphan_staging_files(job, NULL); break;
     default: break;
     }
-    go_to_disk(job);
+    queue_for_disk_io(job);
 }
 
-static void lane_enter(struct store_job *job, uint64_t key)
+static void enqueue_job_in_lane(struct store_job *job, uint64_t key)
 {
-    struct store_lane *lane = &job->store->lanes[key % STORE_LANE_COUNT];
+    struct store_serial_queue *lane = &job->store->lanes[key % STORE_LANE_COUNT];
     bool is_free = lane->first == NULL;
     job->lane = lane;
     job->lane_next = NULL;
@@ -299,9 +299,9 @@ static void lane_enter(struct store_job *job, uint64_t key)
     }
 }
 
-static void lane_leave(struct store_job *job)
+static void start_next_job_in_lane(struct store_job *job)
 {
-    struct store_lane *lane = job->lane;
+    struct store_serial_queue *lane = job->lane;
     if (lane != NULL) {
         lane->first = job->lane_next;
         if (lane->first != NULL && !job->store->is_closed) {
@@ -326,7 +326,7 @@ static void job_free(struct store_job *job)
     rp_release(alloc, job);
 }
 
-static const char *verb_of(enum store_job_kind kind)
+static const char *job_verb_for_log(enum store_job_kind kind)
 {
     switch (kind) {
     case STORE_JOB_STAT:
@@ -345,15 +345,15 @@ static void log_failure(const struct real_store *store, const struct store_job *
     int error = job->system_error;
     const char *name = job->file != NULL && job->file->name != NULL ? job->file->name : job->name;
     if (error != 0 && (error != ENOENT || job->kind == STORE_JOB_PUBLISH)) {
-        real_log_printf(&store->log, RP_LOG_ERROR, "cannot %s %.600s: %s", verb_of(job->kind),
-                        name[0] == 0 ? "." : name,
+        real_log_printf(&store->log, RP_LOG_ERROR, "cannot %s %.600s: %s",
+                        job_verb_for_log(job->kind), name[0] == 0 ? "." : name,
                         error == ENOTDIR || error == ELOOP
                             ? "one of its folders is a symbolic link or a file"
                             : strerror(error));
     }
 }
 
-static int give_handle(struct store_job *job)
+static int assign_handle_to_request(struct store_job *job)
 {
     bool is_opening = job->kind == STORE_JOB_STAGE_OPEN || job->kind == STORE_JOB_READ_OPEN ||
                       job->kind == STORE_JOB_FILE_OPEN;
@@ -361,7 +361,7 @@ static int give_handle(struct store_job *job)
         return job->error;
     }
     if (job->error == 0) {
-        job->request->handle = handle_take(job->store, job->file);
+        job->request->handle = handle_allocate(job->store, job->file);
         job->request->size_bytes = job->file->size_bytes;
         job->file->key = job->key;
         (void)(job->file->name != NULL || set_name(job->file, job->name)); /* only for the log */
@@ -387,13 +387,13 @@ static void fill_request(const struct store_job *job, struct rp_store_request *r
     }
 }
 
-void store_job_end(struct store_job *job)
+void store_job_complete(struct store_job *job)
 {
     struct real_store *store = job->store;
     if (!store->is_closed) {
-        int error = give_handle(job);
+        int error = assign_handle_to_request(job);
         log_failure(store, job);
-        lane_leave(job);
+        start_next_job_in_lane(job);
         if (job->request != NULL) {
             fill_request(job, job->request);
             job->request->done(job->request, error);
@@ -402,14 +402,14 @@ void store_job_end(struct store_job *job)
     job_free(job);
 }
 
-void store_end_jobs(struct real_store *store)
+void store_run_job_callbacks(struct real_store *store)
 {
     struct store_queue ended = store->ended;
     store->ended = (struct store_queue){NULL, NULL};
     while (ended.first != NULL) {
         struct store_job *job = ended.first;
         RP_QUEUE_REMOVE(ended.first, ended.last, job);
-        store_job_end(job);
+        store_job_complete(job);
     }
 }
 
@@ -442,91 +442,93 @@ static struct store_job *job_new(struct real_store *store, enum store_job_kind k
 }
 
 /* Creates a job for `path`. If the path is unusable, ends the call with `refusal` and returns NULL. */
-static struct store_job *job_for_path(struct real_store *store, enum store_job_kind kind,
-                                      struct rp_store_request *request, struct rp_view path,
-                                      struct rp_view second, int refusal)
+static struct store_job *job_new_for_path(struct real_store *store, enum store_job_kind kind,
+                                          struct rp_store_request *request, struct rp_view path,
+                                          struct rp_view second, int refusal)
 {
     struct rp_buffer name;
     rp_buffer_init(&name, store->alloc, SIZE_MAX);
-    int error = store_append_name(store, path, &name);
+    int error = store_append_disk_name(store, path, &name);
     struct rp_view text = rp_view_make(name.bytes, error == 0 ? name.length_bytes - 1 : 0);
     struct store_job *job = job_new(store, kind, request, text, second);
     rp_buffer_clear(&name);
     if (job != NULL && error != 0) {
-        store_end_soon(job, error == RP_ERR_INVALID ? refusal : error);
+        store_defer_job_completion(job, error == RP_ERR_INVALID ? refusal : error);
         return NULL;
     }
     return job;
 }
 
-static void enter_by_name(struct store_job *job)
+static void enqueue_job_by_name(struct store_job *job)
 {
     if (job != NULL) {
         uint64_t key = rp_table_hash(rp_view_text(job->name));
         if (job->kind == STORE_JOB_STAGE_OPEN || job->kind == STORE_JOB_FILE_OPEN) {
             job->key = key;
         }
-        lane_enter(job, key);
+        enqueue_job_in_lane(job, key);
     }
 }
 
 /* Calls on a writer wait for earlier calls on its name. */
-static void enter_by_handle(struct store_job *job, rp_store_handle handle)
+static void enqueue_job_by_handle(struct store_job *job, rp_store_handle handle)
 {
     if (job != NULL) {
         const struct store_file *file = handle_find(job->store, handle);
         job->handle = handle;
-        lane_enter(job, file == NULL ? 0 : file->key);
+        enqueue_job_in_lane(job, file == NULL ? 0 : file->key);
     }
 }
 
-static struct rp_view none(void)
+static struct rp_view empty_view(void)
 {
     return rp_view_text(NULL);
 }
 
 static void port_stat(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    enter_by_name(job_for_path(state, STORE_JOB_STAT, request, path, none(), 0));
+    enqueue_job_by_name(job_new_for_path(state, STORE_JOB_STAT, request, path, empty_view(), 0));
 }
 
 static void port_stage_open(void *state, struct rp_store_request *request, struct rp_view path,
                             struct rp_view sha256_hex, enum rp_stage_mode mode)
 {
     struct store_job *job =
-        job_for_path(state, STORE_JOB_STAGE_OPEN, request, path, sha256_hex, RP_ERR_INVALID);
+        job_new_for_path(state, STORE_JOB_STAGE_OPEN, request, path, sha256_hex, RP_ERR_INVALID);
     if (job != NULL) {
         job->mode = mode;
-        enter_by_name(job);
+        enqueue_job_by_name(job);
     }
 }
 
 static void port_stage_write(void *state, struct rp_store_request *request, rp_store_handle writer,
                              struct rp_chunk chunk)
 {
-    struct store_job *job = job_new(state, STORE_JOB_WRITE, request, none(), none());
+    struct store_job *job = job_new(state, STORE_JOB_WRITE, request, empty_view(), empty_view());
     if (job != NULL) {
         job->chunk = chunk;
         (void)(chunk.block == NULL ? NULL : rp_block_retain(chunk.block));
-        enter_by_handle(job, writer);
+        enqueue_job_by_handle(job, writer);
     }
 }
 
 static void port_stage_publish(void *state, struct rp_store_request *request,
                                rp_store_handle writer)
 {
-    enter_by_handle(job_new(state, STORE_JOB_PUBLISH, request, none(), none()), writer);
+    enqueue_job_by_handle(job_new(state, STORE_JOB_PUBLISH, request, empty_view(), empty_view()),
+                          writer);
 }
 
 static void port_stage_discard(void *state, struct rp_store_request *request,
                                rp_store_handle writer)
 {
-    enter_by_handle(job_new(state, STORE_JOB_DISCARD, request, none(), none()), writer);
+    enqueue_job_by_handle(job_new(state, STORE_JOB_DISCARD, request, empty_view(), empty_view()),
+                          writer);
 }
 
 static void port_stage_sweep(void *state, struct rp_store_request *request)
 {
-    struct store_job *job = job_new(state, STORE_JOB_SWEEP, request, none(), none());
+    struct store_job *job = job_new(state, STORE_JOB_SWEEP, request, empty_view(), empty_view());
     if (job != NULL) {
         job_begin(job);
     }
@@ -536,10 +538,10 @@ static void port_file_open(void *state, struct rp_store_request *request, struct
                            enum rp_stage_mode mode)
 {
     struct store_job *job =
-        job_for_path(state, STORE_JOB_FILE_OPEN, request, path, none(), RP_ERR_INVALID);
+        job_new_for_path(state, STORE_JOB_FILE_OPEN, request, path, empty_view(), RP_ERR_INVALID);
     if (job != NULL) {
         job->mode = mode;
-        enter_by_name(job);
+        enqueue_job_by_name(job);
     }
 }
 
@@ -550,11 +552,12 @@ static void port_handle_close(void *state, rp_store_handle handle)
     struct store_file *file = handle_find(store, handle);
     bool is_long = file != NULL && file->fd >= 0 && file->size_bytes > STORE_LONG_BYTES &&
                    file->reference_count == 1;
-    struct store_job *job = is_long ? job_new(store, STORE_JOB_CLOSE, NULL, none(), none()) : NULL;
+    struct store_job *job =
+        is_long ? job_new(store, STORE_JOB_CLOSE, NULL, empty_view(), empty_view()) : NULL;
     if (job != NULL) {
         job->file = file;
         file->reference_count += 1;
-        go_to_disk(job);
+        queue_for_disk_io(job);
     }
     handle_close(store, handle);
 }
@@ -565,29 +568,29 @@ static void port_file_rename(void *state, struct rp_store_request *request, stru
     struct real_store *store = state;
     struct rp_buffer second;
     rp_buffer_init(&second, store->alloc, SIZE_MAX);
-    int error = store_append_name(store, to, &second);
+    int error = store_append_disk_name(store, to, &second);
     struct store_job *job =
-        job_for_path(store, STORE_JOB_RENAME, request, from,
-                     error == 0 ? rp_buffer_view(&second) : none(), RP_ERR_NOT_FOUND);
+        job_new_for_path(store, STORE_JOB_RENAME, request, from,
+                         error == 0 ? rp_buffer_view(&second) : empty_view(), RP_ERR_NOT_FOUND);
     if (job != NULL && error != 0) {
-        store_end_soon(job, error);
+        store_defer_job_completion(job, error);
     } else {
-        enter_by_name(job);
+        enqueue_job_by_name(job);
     }
     rp_buffer_clear(&second);
 }
 
 static void port_read_open(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    enter_by_name(
-        job_for_path(state, STORE_JOB_READ_OPEN, request, path, none(), RP_ERR_NOT_FOUND));
+    enqueue_job_by_name(job_new_for_path(state, STORE_JOB_READ_OPEN, request, path, empty_view(),
+                                         RP_ERR_NOT_FOUND));
 }
 
 /* A reader's content never changes, so reads need not wait for other calls. */
 static void port_read(void *state, struct rp_store_request *request, rp_store_handle reader,
                       uint64_t offset_bytes, size_t length_bytes)
 {
-    struct store_job *job = job_new(state, STORE_JOB_READ, request, none(), none());
+    struct store_job *job = job_new(state, STORE_JOB_READ, request, empty_view(), empty_view());
     if (job != NULL) {
         job->handle = reader;
         job->offset_bytes = offset_bytes;
@@ -598,7 +601,8 @@ static void port_read(void *state, struct rp_store_request *request, rp_store_ha
 
 static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
 {
-    enter_by_name(job_for_path(state, STORE_JOB_REMOVE, request, path, none(), RP_ERR_NOT_FOUND));
+    enqueue_job_by_name(
+        job_new_for_path(state, STORE_JOB_REMOVE, request, path, empty_view(), RP_ERR_NOT_FOUND));
 }
 
 /* Returns true if the folders in the prefix have valid names. */
@@ -626,13 +630,13 @@ static void port_list(void *state, struct rp_store_request *request, struct rp_v
     if (is_listable(prefix)) {
         job_begin(job);
     } else {
-        store_end_soon(job, 0);
+        store_defer_job_completion(job, 0);
     }
 }
 
 static void port_space(void *state, struct rp_store_request *request)
 {
-    struct store_job *job = job_new(state, STORE_JOB_SPACE, request, none(), none());
+    struct store_job *job = job_new(state, STORE_JOB_SPACE, request, empty_view(), empty_view());
     if (job != NULL) {
         job_begin(job);
     }
@@ -673,11 +677,11 @@ struct rp_store_port real_store_port(struct real_store *store)
 
 /* ---- Creation and shutdown -------------------------------------------------------------------- */
 
-static void find_leftover(void *context, const char *name)
+static void register_leftover_staging_file(void *context, const char *name)
 {
     struct real_store *store = context;
     struct store_file *stage =
-        strlen(name) == STAGE_NAME_BYTES - 1 ? make_stage(store, name) : NULL;
+        strlen(name) == STAGE_NAME_BYTES - 1 ? add_staging_file(store, name) : NULL;
     if (stage != NULL) {
         stage->has_file = true;
     }
@@ -703,7 +707,7 @@ int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
     store->traits = spec->traits;
     store->log = spec->log;
     store->folder_bytes = strlen(spec->folder);
-    disk_each_staged(&store->disk, find_leftover, store);
+    disk_for_each_staged_file(&store->disk, register_leftover_staging_file, store);
     RP_ASSERT(uv_idle_init(loop, &store->idle) == 0 && uv_check_init(loop, &store->told) == 0 &&
               uv_prepare_init(loop, &store->dispatch) == 0);
     store->idle.data = store;
@@ -717,7 +721,7 @@ int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
 
 static void on_closed(uv_handle_t *handle)
 {
-    store_part_gone(handle->data);
+    store_release_reference(handle->data);
 }
 
 static void drop_jobs(struct store_queue *queue)
@@ -730,7 +734,7 @@ static void drop_jobs(struct store_queue *queue)
 }
 
 /* Frees the lane's jobs that have not begun. Its first job is in the ready or ended queue, or on a worker thread. */
-static void drop_waiting(struct store_lane *lane)
+static void drop_unstarted_jobs(struct store_serial_queue *lane)
 {
     struct store_job *job = lane->first == NULL ? NULL : lane->first->lane_next;
     while (job != NULL) {
@@ -744,7 +748,7 @@ void real_store_close(struct real_store *store)
 {
     store->is_closed = true;
     for (size_t i = 0; i < STORE_LANE_COUNT; i += 1) {
-        drop_waiting(&store->lanes[i]);
+        drop_unstarted_jobs(&store->lanes[i]);
     }
     drop_jobs(&store->ready);
     drop_jobs(&store->ended);

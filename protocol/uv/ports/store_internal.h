@@ -56,7 +56,7 @@ enum store_job_kind {
     STORE_JOB_SPACE
 };
 
-struct store_lane {
+struct store_serial_queue {
     struct store_job *first, *last; /* the first job has begun */
 };
 
@@ -85,7 +85,7 @@ struct store_job {
         STORE_LANDED_SWAPPED
     } landed; /* how a rename can be undone */
     struct disk_list list;
-    struct store_lane *lane; /* NULL if the job is not ordered after others */
+    struct store_serial_queue *lane; /* NULL if the job is not ordered after others */
     struct store_job *lane_next;
     struct store_job *previous, *next; /* links in the job's queue or batch */
     char *name, *second; /* in `text`: the on-disk name, and the call's second argument */
@@ -99,7 +99,7 @@ struct store_queue {
 
 /* A folder that has new names which are not durable yet. On a memory file system it stays open for the next files,
  * but only briefly, because somebody may move it. */
-struct store_landing {
+struct store_publish_folder {
     int fd;                  /* -1 if no folder is open */
     struct store_job *first; /* the first job with a name in it */
     uint64_t since_ms;
@@ -107,13 +107,13 @@ struct store_landing {
     char folder[RP_PATH_BYTES_MAX]; /* the folder's name, with a final slash */
 };
 
-struct store_trip {
+struct store_job_batch {
     uv_work_t work;
     struct real_store *store;
     struct store_queue jobs;
 };
 
-struct store_slot {
+struct store_handle_slot {
     struct store_file *file;
     uint32_t generation;
     uint32_t next_free; /* 1 + the next free index; 0 at the end */
@@ -126,7 +126,7 @@ struct real_store {
     struct rp_log_port log;
     size_t folder_bytes; /* the length of the data folder's name, which counts toward the limit */
     struct disk disk;
-    struct store_landing landing; /* for jobs that run on the loop's thread */
+    struct store_publish_folder landing; /* for jobs that run on the loop's thread */
     bool is_closed;
     unsigned part_count; /* job batches and libuv handles that are not freed yet */
     uv_idle_t idle;      /* these three run while jobs are ended or ready */
@@ -136,10 +136,10 @@ struct real_store {
     struct store_queue ready; /* jobs that wait for a worker thread */
     size_t ready_count;
     unsigned trip_count;
-    struct store_file *stages; /* owned */
-    struct store_slot *slots;  /* owned */
+    struct store_file *stages;       /* owned */
+    struct store_handle_slot *slots; /* owned */
     uint32_t slot_count, first_free;
-    struct store_lane lanes[STORE_LANE_COUNT];
+    struct store_serial_queue lanes[STORE_LANE_COUNT];
 };
 
 /* Returns a file with one reference, or NULL if memory is short. */
@@ -151,28 +151,30 @@ void store_file_release(struct store_file *file); /* NULL is fine */
 /* Returns true if a file system can hold this name below a folder. */
 bool store_name_is_usable(struct rp_view name);
 /* Appends the on-disk name of a path, and a NUL. Errors: RP_ERR_INVALID, RP_ERR_NOMEM. */
-RP_MUST_USE int store_append_name(const struct real_store *store, struct rp_view path,
-                                  struct rp_buffer *text);
+RP_MUST_USE int store_append_disk_name(const struct real_store *store, struct rp_view path,
+                                       struct rp_buffer *text);
 /* Writes the name of a staging file, which consists of a digest of the name and one of name and hash. */
-void store_stage_name(const char *name, struct rp_view sha256, char text_out[STAGE_NAME_BYTES]);
+void store_staging_file_name(const char *name, struct rp_view sha256,
+                             char text_out[STAGE_NAME_BYTES]);
 
 /* ---- store.c ----------------------------------------------------------------------------------- */
 
-void store_end_soon(struct store_job *job, int error); /* the loop runs the job's callback */
+void store_defer_job_completion(struct store_job *job,
+                                int error); /* the loop runs the job's callback */
 /* Runs the callbacks of ended jobs. Jobs that end meanwhile wait for the next round. */
-void store_end_jobs(struct real_store *store);
-void store_job_end(struct store_job *job);
+void store_run_job_callbacks(struct real_store *store);
+void store_job_complete(struct store_job *job);
 
 /* ---- store_turns.c ----------------------------------------------------------------------------- */
 
 /* Signals a new job, so that the loop does not block before it is dispatched. */
-void store_wake(struct real_store *store);
-void store_part_gone(struct real_store *store);
+void store_schedule_dispatch(struct real_store *store);
+void store_release_reference(struct real_store *store);
 
 /* ---- store_trip.c ------------------------------------------------------------------------------ */
 
 /* Runs all jobs of a batch, either on a thread of the pool or, with `store->landing`, on the loop's thread. */
-void store_trip_run(struct store_trip *trip, struct store_landing *landing);
-void store_landing_close(struct store_landing *landing);
+void store_job_batch_run(struct store_job_batch *trip, struct store_publish_folder *landing);
+void store_publish_folder_close(struct store_publish_folder *landing);
 
 #endif

@@ -7,7 +7,7 @@
 #include "protocol/uv/ports/store_internal.h"
 #include "protocol/wire/path.h"
 
-static bool is_private(struct rp_view name)
+static bool is_in_reserved_folder(struct rp_view name)
 {
     size_t length = sizeof DISK_PRIVATE - 1;
     return name.length_bytes >= length && memcmp(name.bytes, DISK_PRIVATE, length) == 0 &&
@@ -30,12 +30,12 @@ bool store_name_is_usable(struct rp_view name)
             begin = at + 1;
         }
     }
-    return name.length_bytes < RP_PATH_BYTES_MAX && !is_private(name);
+    return name.length_bytes < RP_PATH_BYTES_MAX && !is_in_reserved_folder(name);
 }
 
 /* The part file's suffix is appended to the on-disk name, not to the path. */
-static int map_name(const struct real_store *store, struct rp_view path, struct rp_buffer *name,
-                    bool *is_refused_out)
+static int map_path_to_disk_name(const struct real_store *store, struct rp_view path,
+                                 struct rp_buffer *name, bool *is_refused_out)
 {
     struct rp_view suffix = rp_path_part_suffix(store->traits);
     size_t base_bytes = path.length_bytes - suffix.length_bytes;
@@ -48,15 +48,17 @@ static int map_name(const struct real_store *store, struct rp_view path, struct 
     return error != 0 ? error : rp_buffer_append(name, suffix);
 }
 
-int store_append_name(const struct real_store *store, struct rp_view path, struct rp_buffer *text)
+int store_append_disk_name(const struct real_store *store, struct rp_view path,
+                           struct rp_buffer *text)
 {
     size_t begin = text->length_bytes;
     bool is_refused = false;
     if (path.length_bytes == 0) {
         return RP_ERR_INVALID;
     }
-    int error = rp_path_is_stored_as_is(store->traits) ? rp_buffer_append(text, path)
-                                                       : map_name(store, path, text, &is_refused);
+    int error = rp_path_is_stored_as_is(store->traits)
+                    ? rp_buffer_append(text, path)
+                    : map_path_to_disk_name(store, path, text, &is_refused);
     struct rp_view name = rp_view_make(text->bytes + begin, text->length_bytes - begin);
     if (error == 0 && (is_refused || !store_name_is_usable(name))) {
         error = RP_ERR_INVALID;
@@ -70,7 +72,8 @@ static void append_hex(char *text, struct rp_mixer mixer)
                    (unsigned long long)mixer.high);
 }
 
-void store_stage_name(const char *name, struct rp_view sha256, char text_out[STAGE_NAME_BYTES])
+void store_staging_file_name(const char *name, struct rp_view sha256,
+                             char text_out[STAGE_NAME_BYTES])
 {
     struct rp_mixer mixer;
     rp_mixer_begin(&mixer);

@@ -11,7 +11,7 @@
 #include "protocol/uv/ports/store_internal.h"
 #include "protocol/wire/path.h"
 
-static int error_of(int system_error)
+static int store_error_from_errno(int system_error)
 {
     switch (system_error) {
     case 0: return 0;
@@ -23,15 +23,15 @@ static int error_of(int system_error)
     case EISDIR:
     case ENOTEMPTY:
     case EEXIST: return RP_ERR_INVALID; /* a folder has that name */
-    default: return disk_is_absence(system_error) ? RP_ERR_INVALID : RP_ERR_IO;
+    default: return disk_errno_means_absent(system_error) ? RP_ERR_INVALID : RP_ERR_IO;
     }
 }
 
-static void fail(struct store_job *job, int system_error)
+static void record_job_errno(struct store_job *job, int system_error)
 {
     if (system_error != 0 && job->error == 0) {
         job->system_error = system_error;
-        job->error = error_of(system_error);
+        job->error = store_error_from_errno(system_error);
     }
 }
 
@@ -46,7 +46,7 @@ static void close_file(struct store_file *file)
 }
 
 /* The file is closed here, on the worker thread, because closing frees its space. */
-static void unlink_stage(const struct disk *disk, struct store_file *stage)
+static void unlink_staging_file(const struct disk *disk, struct store_file *stage)
 {
     close_file(stage);
     if (stage->has_file) {
@@ -55,7 +55,7 @@ static void unlink_stage(const struct disk *disk, struct store_file *stage)
     }
 }
 
-static int open_stage(const struct disk *disk, struct store_file *stage)
+static int open_staging_file(const struct disk *disk, struct store_file *stage)
 {
     int flags = O_WRONLY | O_CREAT | O_CLOEXEC | (stage->size_bytes == 0 ? O_TRUNC : 0);
     if (stage->fd < 0) {
@@ -66,11 +66,11 @@ static int open_stage(const struct disk *disk, struct store_file *stage)
 }
 
 /* Writes the held bytes and then `chunk`, and reports how much of the chunk was written. */
-static int write_out(const struct disk *disk, struct store_file *file, struct rp_chunk chunk,
-                     size_t *taken_out)
+static int write_buffer_and_chunk(const struct disk *disk, struct store_file *file,
+                                  struct rp_chunk chunk, size_t *taken_out)
 {
     size_t written = 0;
-    int error = file->kind == STORE_FILE_STAGE ? open_stage(disk, file) : 0;
+    int error = file->kind == STORE_FILE_STAGE ? open_staging_file(disk, file) : 0;
     if (error == 0) {
         struct rp_view pieces[2] = {rp_view_make(file->held, file->held_bytes),
                                     rp_chunk_view(chunk)};
@@ -90,8 +90,8 @@ static int write_out(const struct disk *disk, struct store_file *file, struct rp
 /* Writes as much of the chunk as the disk accepts. The job fails only if no byte was written. */
 static void run_write(const struct disk *disk, struct store_job *job)
 {
-    int error = write_out(disk, job->file, job->chunk, &job->taken_bytes);
-    fail(job, job->taken_bytes > 0 ? 0 : error);
+    int error = write_buffer_and_chunk(disk, job->file, job->chunk, &job->taken_bytes);
+    record_job_errno(job, job->taken_bytes > 0 ? 0 : error);
 }
 
 /* Opens a staging file that an earlier process left, in order to continue it. */
@@ -101,24 +101,24 @@ static void run_stage_open(const struct disk *disk, struct store_job *job)
     struct rp_store_stat stat = {0};
     stage->fd = openat(disk->stage_fd, stage->stage_name, O_WRONLY | O_CLOEXEC);
     if (stage->fd >= 0) {
-        disk_describe(stage->fd, &stat);
+        disk_stat_fd(stage->fd, &stat);
     }
-    fail(job, stage->fd < 0 && errno != ENOENT ? errno : 0);
+    record_job_errno(job, stage->fd < 0 && errno != ENOENT ? errno : 0);
     stage->size_bytes = stat.size_bytes;
 }
 
 static void run_discard(const struct disk *disk, struct store_job *job)
 {
-    unlink_stage(disk, job->file);
+    unlink_staging_file(disk, job->file);
 }
 
 static void run_remove(const struct disk *disk, struct store_job *job)
 {
     for (struct store_file *stage = job->leftovers; stage != NULL; stage = stage->next) {
-        unlink_stage(disk, stage);
+        unlink_staging_file(disk, stage);
     }
     if (job->kind == STORE_JOB_REMOVE) {
-        fail(job, disk_remove(disk, job->name));
+        record_job_errno(job, disk_remove(disk, job->name));
     }
 }
 
@@ -132,17 +132,17 @@ static int sync_fd(const struct disk *disk, int fd)
 
 /* Hands the bytes to the kernel. If other files are published too, this starts their writeback, so that the first
  * sync does part of the others' work. */
-static void publish_bytes(const struct disk *disk, struct store_job *job)
+static void write_bytes_for_publish(const struct disk *disk, struct store_job *job)
 {
     size_t taken = 0;
-    fail(job, write_out(disk, job->file, (struct rp_chunk){0}, &taken));
+    record_job_errno(job, write_buffer_and_chunk(disk, job->file, (struct rp_chunk){0}, &taken));
     bool has_others = job->previous != NULL || job->next != NULL;
     if (job->error == 0 && has_others && !disk->is_memory) {
         (void)sync_file_range(job->file->fd, 0, 0, SYNC_FILE_RANGE_WRITE);
     }
 }
 
-void store_landing_close(struct store_landing *landing)
+void store_publish_folder_close(struct store_publish_folder *landing)
 {
     if (landing->fd >= 0) {
         (void)close(landing->fd);
@@ -152,8 +152,8 @@ void store_landing_close(struct store_landing *landing)
 
 /* Renames the staged file into the folder. A former version takes its place in the staging folder until the folder is
  * synced, if the file system can exchange names. */
-static int put_in_place(const struct disk *disk, int folder_fd, const char *base,
-                        struct store_job *job)
+static int rename_staged_into_folder(const struct disk *disk, int folder_fd, const char *base,
+                                     struct store_job *job)
 {
     struct store_file *stage = job->file;
     struct stat former;
@@ -175,8 +175,9 @@ static int put_in_place(const struct disk *disk, int folder_fd, const char *base
 
 /* Syncs the folder for the jobs before `end`. If that fails, their renames are undone: the next attempt would take a
  * file that it finds for durable, and a failed flush must not replace a confirmed one. */
-static void landing_sync(const struct disk *disk, struct store_landing *landing,
-                         const struct store_job *end)
+static void sync_folder_or_undo_renames(const struct disk *disk,
+                                        struct store_publish_folder *landing,
+                                        const struct store_job *end)
 {
     int error = landing->fd < 0 ? 0 : sync_fd(disk, landing->fd);
     for (struct store_job *job = landing->first; job != end && error != 0; job = job->next) {
@@ -185,7 +186,7 @@ static void landing_sync(const struct disk *disk, struct store_landing *landing,
         }
         const char *slash = strrchr(job->file->name, '/');
         const char *base = slash == NULL ? job->file->name : slash + 1;
-        fail(job, error);
+        record_job_errno(job, error);
         if (job->landed == STORE_LANDED_NEW) {
             (void)unlinkat(landing->fd, base, 0);
         } else if (job->landed == STORE_LANDED_SWAPPED) {
@@ -195,8 +196,8 @@ static void landing_sync(const struct disk *disk, struct store_landing *landing,
     }
 }
 
-static int landing_reach(const struct disk *disk, struct store_landing *landing,
-                         struct store_job *job, const char **base_out)
+static int open_publish_folder(const struct disk *disk, struct store_publish_folder *landing,
+                               struct store_job *job, const char **base_out)
 {
     const char *name = job->file->name;
     const char *slash = strrchr(name, '/');
@@ -206,59 +207,60 @@ static int landing_reach(const struct disk *disk, struct store_landing *landing,
         *base_out = name + folder_bytes;
         return 0;
     }
-    landing_sync(disk, landing, job);
-    store_landing_close(landing);
+    sync_folder_or_undo_renames(disk, landing, job);
+    store_publish_folder_close(landing);
     landing->first = job;
     landing->folder_bytes = folder_bytes;
     memcpy(landing->folder, name, folder_bytes);
-    return disk_open_folder_of(disk, name, true, &landing->fd, base_out);
+    return disk_open_parent_folder(disk, name, true, &landing->fd, base_out);
 }
 
 /* Moves the staged file into its folder. Retries, because the empty folder may be removed just before the file
  * arrives. */
-static int land(const struct disk *disk, struct store_landing *landing, struct store_job *job)
+static int rename_staged_with_retries(const struct disk *disk, struct store_publish_folder *landing,
+                                      struct store_job *job)
 {
     int error = ENOENT;
     for (int tries = 0; tries < 10 && error == ENOENT; tries += 1) {
         const char *base = NULL;
-        error = landing_reach(disk, landing, job, &base);
-        error = error != 0 ? error : put_in_place(disk, landing->fd, base, job);
+        error = open_publish_folder(disk, landing, job, &base);
+        error = error != 0 ? error : rename_staged_into_folder(disk, landing->fd, base, job);
         if (error != 0) {
-            landing_sync(disk, landing, job);
-            store_landing_close(landing);
+            sync_folder_or_undo_renames(disk, landing, job);
+            store_publish_folder_close(landing);
         }
     }
     return error;
 }
 
-static void publish_name(const struct disk *disk, struct store_landing *landing,
-                         struct store_job *job)
+static void sync_and_rename_staged(const struct disk *disk, struct store_publish_folder *landing,
+                                   struct store_job *job)
 {
     struct store_file *stage = job->file;
     if (job->error == 0) {
-        fail(job, sync_fd(disk, stage->fd));
+        record_job_errno(job, sync_fd(disk, stage->fd));
     }
     if (job->error == 0) {
-        fail(job, land(disk, landing, job));
+        record_job_errno(job, rename_staged_with_retries(disk, landing, job));
     }
     if (job->error == 0) {
-        disk_describe(stage->fd, &job->stat);
+        disk_stat_fd(stage->fd, &job->stat);
     }
 }
 
-static void publish_all(const struct disk *disk, struct store_landing *landing,
-                        struct store_job *first)
+static void publish_batch_files(const struct disk *disk, struct store_publish_folder *landing,
+                                struct store_job *first)
 {
     landing->first = first;
     for (struct store_job *job = first; job != NULL; job = job->next) {
         if (job->kind == STORE_JOB_PUBLISH) {
-            publish_name(disk, landing, job);
+            sync_and_rename_staged(disk, landing, job);
         }
     }
-    landing_sync(disk, landing, NULL);
+    sync_folder_or_undo_renames(disk, landing, NULL);
     for (struct store_job *job = first; job != NULL; job = job->next) {
         if (job->kind == STORE_JOB_PUBLISH) {
-            unlink_stage(disk, job->file);
+            unlink_staging_file(disk, job->file);
         }
     }
 }
@@ -271,14 +273,14 @@ static void open_object(const struct disk *disk, struct store_job *job, int flag
 {
     struct rp_store_stat stat = {0};
     int fd = -1;
-    fail(job, disk_open_file(disk, job->name, flags, &fd, &stat));
+    record_job_errno(job, disk_open_file(disk, job->name, flags, &fd, &stat));
     if (job->error != 0) {
         return;
     }
     job->file = store_file_new(job->store->alloc, kind);
     if (job->file == NULL) {
         (void)close(fd);
-        fail(job, ENOMEM);
+        record_job_errno(job, ENOMEM);
         return;
     }
     job->file->fd = fd;
@@ -295,11 +297,11 @@ static int rename_file(const struct disk *disk, const char *from, const char *to
 {
     const char *from_base, *to_base;
     int from_fd, to_fd;
-    int error = disk_open_folder_of(disk, from, false, &from_fd, &from_base);
+    int error = disk_open_parent_folder(disk, from, false, &from_fd, &from_base);
     if (error != 0) {
         return error;
     }
-    error = disk_open_folder_of(disk, to, true, &to_fd, &to_base);
+    error = disk_open_parent_folder(disk, to, true, &to_fd, &to_base);
     if (error == 0) {
         error = renameat(from_fd, from_base, to_fd, to_base) == 0 ? 0 : errno;
         (void)close(to_fd);
@@ -311,11 +313,11 @@ static int rename_file(const struct disk *disk, const char *from, const char *to
 static void run_rename(const struct disk *disk, struct store_job *job)
 {
     struct rp_store_stat before;
-    fail(job, disk_stat(disk, job->name, &before));
-    fail(job, before.is_present ? 0 : ENOENT);
+    record_job_errno(job, disk_stat(disk, job->name, &before));
+    record_job_errno(job, before.is_present ? 0 : ENOENT);
     if (job->error == 0) {
-        fail(job, rename_file(disk, job->name, job->second));
-        fail(job, disk_stat(disk, job->second, &job->stat));
+        record_job_errno(job, rename_file(disk, job->name, job->second));
+        record_job_errno(job, disk_stat(disk, job->second, &job->stat));
     }
 }
 
@@ -340,7 +342,7 @@ static int read_block(const struct store_job *job, int fd, uint64_t offset_bytes
 }
 
 /* Reads a small file into memory when it is opened, so that later reads need no worker thread. */
-static int read_whole(const struct store_job *job, struct store_file *file)
+static int read_whole_file(const struct store_job *job, struct store_file *file)
 {
     struct rp_chunk chunk;
     int error = read_block(job, file->fd, 0, (size_t)file->size_bytes, &chunk);
@@ -357,17 +359,17 @@ static void run_read_open(const struct disk *disk, struct store_job *job)
     open_object(disk, job, O_RDONLY, STORE_FILE_READ);
     if (job->file != NULL && job->file->size_bytes > 0 &&
         job->file->size_bytes <= STORE_HELD_BYTES_MAX) {
-        fail(job, read_whole(job, job->file));
+        record_job_errno(job, read_whole_file(job, job->file));
     }
 }
 
-static void run_space(const struct disk *disk, struct store_job *job)
+static void run_free_space_query(const struct disk *disk, struct store_job *job)
 {
     struct statvfs found;
     if (fstatvfs(disk->root_fd, &found) == 0) {
         job->free_bytes = (uint64_t)found.f_bavail * found.f_frsize;
     } else {
-        fail(job, errno);
+        record_job_errno(job, errno);
     }
 }
 
@@ -376,12 +378,12 @@ static void run_stat(const struct disk *disk, struct store_job *job)
 {
     const char *base;
     int folder_fd = -1;
-    fail(job, disk_stat(disk, job->name, &job->stat));
+    record_job_errno(job, disk_stat(disk, job->name, &job->stat));
     if (job->stat.is_present || rp_path_is_stored_as_is(job->store->traits)) {
         return;
     }
-    if (disk_open_folder_of(disk, job->name, false, &folder_fd, &base) == ENOTDIR) {
-        fail(job, ENOTDIR);
+    if (disk_open_parent_folder(disk, job->name, false, &folder_fd, &base) == ENOTDIR) {
+        record_job_errno(job, ENOTDIR);
     } else if (folder_fd >= 0) {
         (void)close(folder_fd);
     }
@@ -389,13 +391,13 @@ static void run_stat(const struct disk *disk, struct store_job *job)
 
 /* ---- Trips ----------------------------------------------------------------------------------------- */
 
-static void run(const struct disk *disk, struct store_job *job)
+static void run_disk_job(const struct disk *disk, struct store_job *job)
 {
     switch (job->kind) {
     case STORE_JOB_STAT: run_stat(disk, job); break;
     case STORE_JOB_STAGE_OPEN: run_stage_open(disk, job); break;
     case STORE_JOB_WRITE: run_write(disk, job); break;
-    case STORE_JOB_PUBLISH: publish_bytes(disk, job); break;
+    case STORE_JOB_PUBLISH: write_bytes_for_publish(disk, job); break;
     case STORE_JOB_DISCARD: run_discard(disk, job); break;
     case STORE_JOB_REMOVE:
     case STORE_JOB_SWEEP: run_remove(disk, job); break;
@@ -403,19 +405,19 @@ static void run(const struct disk *disk, struct store_job *job)
     case STORE_JOB_RENAME: run_rename(disk, job); break;
     case STORE_JOB_READ_OPEN: run_read_open(disk, job); break;
     case STORE_JOB_READ:
-        fail(job,
-             read_block(job, job->file->fd, job->offset_bytes, job->length_bytes, &job->chunk));
+        record_job_errno(
+            job, read_block(job, job->file->fd, job->offset_bytes, job->length_bytes, &job->chunk));
         break;
     case STORE_JOB_CLOSE: close_file(job->file); break;
-    case STORE_JOB_LIST: fail(job, disk_list(disk, &job->list)); break;
-    case STORE_JOB_SPACE: run_space(disk, job); break;
+    case STORE_JOB_LIST: record_job_errno(job, disk_list(disk, &job->list)); break;
+    case STORE_JOB_SPACE: run_free_space_query(disk, job); break;
     }
 }
 
-void store_trip_run(struct store_trip *trip, struct store_landing *landing)
+void store_job_batch_run(struct store_job_batch *trip, struct store_publish_folder *landing)
 {
     for (struct store_job *job = trip->jobs.first; job != NULL; job = job->next) {
-        run(&trip->store->disk, job);
+        run_disk_job(&trip->store->disk, job);
     }
-    publish_all(&trip->store->disk, landing, trip->jobs.first);
+    publish_batch_files(&trip->store->disk, landing, trip->jobs.first);
 }

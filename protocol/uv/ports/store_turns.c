@@ -7,52 +7,52 @@
 #define LANDING_MS 10
 #define ROUNDS_MAX 16 /* rounds of chained store calls before yielding to the loop */
 
-void store_part_gone(struct real_store *store)
+void store_release_reference(struct real_store *store)
 {
     store->part_count -= 1;
     if (store->part_count == 0) {
-        store_landing_close(&store->landing);
+        store_publish_folder_close(&store->landing);
         disk_close(&store->disk);
         rp_release(store->alloc, store->slots);
         rp_release(store->alloc, store);
     }
 }
 
-static void on_arrived(uv_work_t *work)
+static void run_batch_on_worker(uv_work_t *work)
 {
-    struct store_trip *trip = work->data;
-    struct store_landing landing = {.fd = -1};
-    store_trip_run(trip, &landing);
-    store_landing_close(&landing);
+    struct store_job_batch *trip = work->data;
+    struct store_publish_folder landing = {.fd = -1};
+    store_job_batch_run(trip, &landing);
+    store_publish_folder_close(&landing);
 }
 
-static void on_back(uv_work_t *work, int status)
+static void on_batch_finished(uv_work_t *work, int status)
 {
-    struct store_trip *trip = work->data;
+    struct store_job_batch *trip = work->data;
     struct real_store *store = trip->store;
     (void)status;
     store->trip_count -= 1;
     while (trip->jobs.first != NULL) {
         struct store_job *job = trip->jobs.first;
         RP_QUEUE_REMOVE(trip->jobs.first, trip->jobs.last, job);
-        store_job_end(job);
+        store_job_complete(job);
     }
     rp_release(store->alloc, trip);
     if (store->ready.first != NULL) {
-        store_wake(store);
+        store_schedule_dispatch(store);
     }
-    store_part_gone(store);
+    store_release_reference(store);
 }
 
 /* Returns true if the job is so large that others should not wait behind it. */
-static bool is_long(const struct store_job *job)
+static bool is_long_running_job(const struct store_job *job)
 {
     return job->kind == STORE_JOB_LIST || job->kind == STORE_JOB_SWEEP ||
            (job->kind == STORE_JOB_PUBLISH && job->file->size_bytes > STORE_LONG_BYTES);
 }
 
 /* Ends a job that was cancelled while it waited. A job that has taken staging objects must still run. */
-static bool is_dropped(struct store_job *job)
+static bool complete_if_cancelled(struct store_job *job)
 {
     bool is_late = job->kind == STORE_JOB_DISCARD || job->kind == STORE_JOB_REMOVE ||
                    job->kind == STORE_JOB_SWEEP;
@@ -64,106 +64,107 @@ static bool is_dropped(struct store_job *job)
         job->error = RP_ERR_CANCELLED;
         return false;
     }
-    store_end_soon(job, RP_ERR_CANCELLED);
+    store_defer_job_completion(job, RP_ERR_CANCELLED);
     return true;
 }
 
-static void take_ready(struct real_store *store, struct store_job *job, struct store_trip *trip)
+static void move_job_to_batch(struct real_store *store, struct store_job *job,
+                              struct store_job_batch *trip)
 {
     RP_QUEUE_REMOVE(store->ready.first, store->ready.last, job);
     store->ready_count -= 1;
-    if (!is_dropped(job)) {
+    if (!complete_if_cancelled(job)) {
         RP_QUEUE_APPEND(trip->jobs.first, trip->jobs.last, job);
     }
 }
 
-static void send_trip(struct real_store *store, size_t job_max)
+static void submit_batch_to_pool(struct real_store *store, size_t job_max)
 {
-    struct store_trip *trip = rp_allocate_zeroed(store->alloc, sizeof *trip);
+    struct store_job_batch *trip = rp_allocate_zeroed(store->alloc, sizeof *trip);
     RP_ASSERT(trip != NULL); /* no larger than the jobs, whose allocation succeeded */
     trip->store = store;
     trip->work.data = trip;
     bool has_long = false;
     for (size_t count = 0; count < job_max && store->ready.first != NULL && !has_long; count += 1) {
-        has_long = is_long(store->ready.first);
+        has_long = is_long_running_job(store->ready.first);
         if (has_long && count > 0) {
             break;
         }
-        take_ready(store, store->ready.first, trip);
+        move_job_to_batch(store, store->ready.first, trip);
     }
     store->trip_count += 1;
     store->part_count += 1;
-    RP_ASSERT(uv_queue_work(store->loop, &trip->work, on_arrived, on_back) == 0);
+    RP_ASSERT(uv_queue_work(store->loop, &trip->work, run_batch_on_worker, on_batch_finished) == 0);
 }
 
 /* On a memory file system, a small file is handled faster than a thread could start. But while a thread writes many
  * bytes, the loop's thread can hash others. */
-static bool is_quick(const struct store_job *job)
+static bool can_run_on_loop_thread(const struct store_job *job)
 {
-    return !is_long(job) &&
+    return !is_long_running_job(job) &&
            (job->kind != STORE_JOB_WRITE || job->chunk.length_bytes < STORE_HELD_BYTES_MAX);
 }
 
-static void run_here(struct real_store *store)
+static void run_quick_jobs_on_loop(struct real_store *store)
 {
-    struct store_trip trip = {.store = store};
+    struct store_job_batch trip = {.store = store};
     for (struct store_job *job = store->ready.first, *next; job != NULL; job = next) {
         next = job->next;
-        if (is_quick(job)) {
-            take_ready(store, job, &trip);
+        if (can_run_on_loop_thread(job)) {
+            move_job_to_batch(store, job, &trip);
         }
     }
     if (trip.jobs.first == NULL) {
         return;
     }
     if (uv_now(store->loop) - store->landing.since_ms > LANDING_MS) {
-        store_landing_close(&store->landing);
+        store_publish_folder_close(&store->landing);
         store->landing.since_ms = uv_now(store->loop);
     }
-    store_trip_run(&trip, &store->landing);
+    store_job_batch_run(&trip, &store->landing);
     while (trip.jobs.first != NULL) {
         struct store_job *job = trip.jobs.first;
         RP_QUEUE_REMOVE(trip.jobs.first, trip.jobs.last, job);
-        store_end_soon(job, job->error);
+        store_defer_job_completion(job, job->error);
     }
 }
 
 /* Runs all jobs that need no waiting, and those that their callbacks start. */
-static void work_here(struct real_store *store)
+static void run_inline_jobs_and_callbacks(struct real_store *store)
 {
     for (int round = 0; round < ROUNDS_MAX; round += 1) {
         if (store->disk.is_memory && store->ready.first != NULL) {
-            run_here(store);
+            run_quick_jobs_on_loop(store);
         }
         if (store->ended.first == NULL) {
             return;
         }
-        store_end_jobs(store);
+        store_run_job_callbacks(store);
     }
 }
 
-static void send_trips(struct real_store *store)
+static void submit_ready_batches(struct real_store *store)
 {
     while (store->ready.first != NULL && store->trip_count < STORE_TRIP_MAX) {
         size_t free_count = STORE_TRIP_MAX - store->trip_count;
         size_t share = (store->ready_count + free_count - 1) / free_count;
-        send_trip(store, share < STORE_TRIP_JOBS_MIN   ? STORE_TRIP_JOBS_MIN
-                         : share < STORE_TRIP_JOBS_MAX ? share
-                                                       : STORE_TRIP_JOBS_MAX);
+        submit_batch_to_pool(store, share < STORE_TRIP_JOBS_MIN   ? STORE_TRIP_JOBS_MIN
+                                    : share < STORE_TRIP_JOBS_MAX ? share
+                                                                  : STORE_TRIP_JOBS_MAX);
     }
 }
 
-static void on_events_told(uv_check_t *told)
+static void on_loop_check_phase(uv_check_t *told)
 {
-    work_here(told->data);
+    run_inline_jobs_and_callbacks(told->data);
 }
 
 /* Runs just before the loop blocks, when all calls of this turn are known. */
 static void on_dispatch(uv_prepare_t *dispatch)
 {
     struct real_store *store = dispatch->data;
-    work_here(store);
-    send_trips(store);
+    run_inline_jobs_and_callbacks(store);
+    submit_ready_batches(store);
     if (store->ended.first == NULL) {
         RP_ASSERT(uv_idle_stop(&store->idle) == 0 && uv_check_stop(&store->told) == 0 &&
                   uv_prepare_stop(dispatch) == 0);
@@ -176,9 +177,9 @@ static void on_idle(uv_idle_t *idle)
     (void)idle;
 }
 
-void store_wake(struct real_store *store)
+void store_schedule_dispatch(struct real_store *store)
 {
     RP_ASSERT(uv_idle_start(&store->idle, on_idle) == 0);
-    RP_ASSERT(uv_check_start(&store->told, on_events_told) == 0);
+    RP_ASSERT(uv_check_start(&store->told, on_loop_check_phase) == 0);
     RP_ASSERT(uv_prepare_start(&store->dispatch, on_dispatch) == 0);
 }

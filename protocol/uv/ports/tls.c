@@ -34,7 +34,7 @@ static int no_passphrase(char *text, int size, int is_writing, void *context)
 }
 
 /* Returns the text of the first error in OpenSSL's queue, which is the cause of the later ones. */
-static const char *first_reason(void)
+static const char *first_openssl_error_text(void)
 {
     unsigned long code = ERR_peek_error();
     const char *reason =
@@ -42,21 +42,21 @@ static const char *first_reason(void)
     return reason == NULL ? "unknown reason" : reason;
 }
 
-static int refuse(const char *what, const char *file, char note_out[160])
+static int report_tls_file_error(const char *what, const char *file, char note_out[160])
 {
-    (void)snprintf(note_out, 160, "%s %s: %s", what, file, first_reason());
+    (void)snprintf(note_out, 160, "%s %s: %s", what, file, first_openssl_error_text());
     ERR_clear_error();
     return RP_ERR_INVALID;
 }
 
-static int load(SSL_CTX *ssl, const struct real_tls_files *files, char note_out[160])
+static int load_certificates(SSL_CTX *ssl, const struct real_tls_files *files, char note_out[160])
 {
     SSL_CTX_set_default_passwd_cb(ssl, no_passphrase);
     if (SSL_CTX_use_certificate_chain_file(ssl, files->cert_file) != 1) {
-        return refuse("tls_cert_file", files->cert_file, note_out);
+        return report_tls_file_error("tls_cert_file", files->cert_file, note_out);
     }
     if (SSL_CTX_use_PrivateKey_file(ssl, files->key_file, SSL_FILETYPE_PEM) != 1) {
-        return refuse("tls_key_file", files->key_file, note_out);
+        return report_tls_file_error("tls_key_file", files->key_file, note_out);
     }
     /* OpenSSL has compared key and certificate only if they are of the same type. */
     if (SSL_CTX_check_private_key(ssl) != 1) {
@@ -68,17 +68,17 @@ static int load(SSL_CTX *ssl, const struct real_tls_files *files, char note_out[
     if (files->ca_file[0] == 0) {
         return SSL_CTX_set_default_verify_paths(ssl) == 1
                    ? 0
-                   : refuse("the system's certificates", "", note_out);
+                   : report_tls_file_error("the system's certificates", "", note_out);
     }
     /* As in Arc, each certificate of the file is a trust anchor, even if it is not self-signed. */
     (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl), X509_V_FLAG_PARTIAL_CHAIN);
     return SSL_CTX_load_verify_file(ssl, files->ca_file) == 1
                ? 0
-               : refuse("tls_ca_file", files->ca_file, note_out);
+               : report_tls_file_error("tls_ca_file", files->ca_file, note_out);
 }
 
 /* Sessions are never resumed: a ticket that nobody reads before it closes would reset the connection. */
-static SSL_CTX *make(const SSL_METHOD *method, int verify_mode)
+static SSL_CTX *new_ssl_context(const SSL_METHOD *method, int verify_mode)
 {
     SSL_CTX *ssl = SSL_CTX_new(method);
     if (ssl != NULL) {
@@ -101,13 +101,13 @@ int real_tls_context_new(const struct rp_alloc *alloc, const struct real_tls_fil
     }
     bool is_mutual = files->ca_file[0] != 0;
     context->alloc = alloc;
-    context->server =
-        make(TLS_server_method(),
-             is_mutual ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT : SSL_VERIFY_NONE);
-    context->client = make(TLS_client_method(), SSL_VERIFY_PEER);
+    context->server = new_ssl_context(TLS_server_method(),
+                                      is_mutual ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
+                                                : SSL_VERIFY_NONE);
+    context->client = new_ssl_context(TLS_client_method(), SSL_VERIFY_PEER);
     int error = context->server == NULL || context->client == NULL ? RP_ERR_NOMEM : 0;
-    error = error != 0 ? error : load(context->server, files, note_out);
-    error = error != 0 ? error : load(context->client, files, note_out);
+    error = error != 0 ? error : load_certificates(context->server, files, note_out);
+    error = error != 0 ? error : load_certificates(context->client, files, note_out);
     if (error != 0) {
         real_tls_context_free(context);
         return error;
@@ -130,7 +130,8 @@ int real_tls_context_reload(struct real_tls_context *context, const struct real_
     return error;
 }
 
-static void check_dates_in(const char *key, const char *file, const struct rp_log_port *log)
+static void warn_of_invalid_cert_dates(const char *key, const char *file,
+                                       const struct rp_log_port *log)
 {
     BIO *pem = BIO_new_file(file, "r");
     for (X509 *cert;
@@ -152,10 +153,10 @@ static void check_dates_in(const char *key, const char *file, const struct rp_lo
     ERR_clear_error();
 }
 
-void real_tls_check_dates(const struct real_tls_files *files, const struct rp_log_port *log)
+void real_tls_check_cert_dates(const struct real_tls_files *files, const struct rp_log_port *log)
 {
-    check_dates_in("tls_cert_file", files->cert_file, log);
-    check_dates_in("tls_ca_file", files->ca_file, log);
+    warn_of_invalid_cert_dates("tls_cert_file", files->cert_file, log);
+    warn_of_invalid_cert_dates("tls_ca_file", files->ca_file, log);
 }
 
 void real_tls_context_free(struct real_tls_context *context)
@@ -171,7 +172,7 @@ void real_tls_context_free(struct real_tls_context *context)
 
 /* Certificates omit the final dot of a fully qualified name. An IP address is matched as such, and is not sent as
  * SNI. */
-static bool expect_host(SSL *ssl, const char *host)
+static bool set_expected_peer_host(SSL *ssl, const char *host)
 {
     char name[256];
     size_t length = strlen(host);
@@ -216,7 +217,7 @@ int real_tls_new(const struct real_tls_context *context, const char *host,
     } else {
         SSL_set_connect_state(tls->ssl);
     }
-    if (host != NULL && !expect_host(tls->ssl, host)) {
+    if (host != NULL && !set_expected_peer_host(tls->ssl, host)) {
         real_tls_free(tls);
         return RP_ERR_NOMEM;
     }
@@ -235,22 +236,22 @@ void real_tls_free(struct real_tls *tls)
 size_t real_tls_client_hello(const struct rp_alloc *alloc, uint8_t *bytes, size_t max_bytes)
 {
     const struct real_tls_context context = {alloc, NULL,
-                                             make(TLS_client_method(), SSL_VERIFY_PEER)};
+                                             new_ssl_context(TLS_client_method(), SSL_VERIFY_PEER)};
     struct real_tls *tls = NULL;
     size_t length_bytes = 0;
     bool is_done = false;
     /* No certificate is ever checked. With an address as the host, the hello names no server. */
     if (context.client != NULL && real_tls_new(&context, "127.0.0.1", &tls) == 0 &&
-        real_tls_shake(tls, &is_done) == 0 && real_tls_output_bytes(tls) <= max_bytes) {
+        real_tls_handshake(tls, &is_done) == 0 && real_tls_output_bytes(tls) <= max_bytes) {
         length_bytes = real_tls_output_bytes(tls);
-        real_tls_output(tls, bytes, length_bytes);
+        real_tls_read_output(tls, bytes, length_bytes);
     }
     real_tls_free(tls);
     SSL_CTX_free(context.client);
     return length_bytes;
 }
 
-int real_tls_take(struct real_tls *tls, struct rp_view received)
+int real_tls_feed_received(struct real_tls *tls, struct rp_view received)
 {
     RP_ASSERT(received.length_bytes <= INT_MAX);
     int length = (int)received.length_bytes;
@@ -259,15 +260,16 @@ int real_tls_take(struct real_tls *tls, struct rp_view received)
 }
 
 /* The reason for refusing a certificate is more useful than "certificate verify failed". */
-static void keep_reason(struct real_tls *tls)
+static void save_failure_reason(struct real_tls *tls)
 {
     long verdict = SSL_get_verify_result(tls->ssl);
     (void)snprintf(tls->reason, sizeof tls->reason, "%s",
-                   verdict != X509_V_OK ? X509_verify_cert_error_string(verdict) : first_reason());
+                   verdict != X509_V_OK ? X509_verify_cert_error_string(verdict)
+                                        : first_openssl_error_text());
     ERR_clear_error();
 }
 
-int real_tls_shake(struct real_tls *tls, bool *is_done_out)
+int real_tls_handshake(struct real_tls *tls, bool *is_done_out)
 {
     ERR_clear_error();
     int result = SSL_do_handshake(tls->ssl);
@@ -275,11 +277,11 @@ int real_tls_shake(struct real_tls *tls, bool *is_done_out)
     if (result == 1 || SSL_get_error(tls->ssl, result) == SSL_ERROR_WANT_READ) {
         return 0;
     }
-    keep_reason(tls);
+    save_failure_reason(tls);
     return RP_ERR_AUTH;
 }
 
-const char *real_tls_reason(const struct real_tls *tls)
+const char *real_tls_failure_reason(const struct real_tls *tls)
 {
     return tls->reason;
 }
@@ -301,7 +303,7 @@ int real_tls_read(struct real_tls *tls, uint8_t *bytes, size_t max_bytes, size_t
     if (error == SSL_ERROR_ZERO_RETURN) {
         return RP_ERR_CLOSED;
     }
-    keep_reason(tls);
+    save_failure_reason(tls);
     return RP_ERR_RESET;
 }
 
@@ -313,11 +315,11 @@ int real_tls_write(struct real_tls *tls, struct rp_view bytes)
         SSL_write_ex(tls->ssl, bytes.bytes, bytes.length_bytes, &written) == 1) {
         return 0;
     }
-    keep_reason(tls);
+    save_failure_reason(tls);
     return RP_ERR_RESET;
 }
 
-void real_tls_end(struct real_tls *tls)
+void real_tls_shutdown(struct real_tls *tls)
 {
     (void)SSL_shutdown(tls->ssl); /* a failed connection sends no close notice */
     ERR_clear_error();
@@ -328,7 +330,7 @@ size_t real_tls_output_bytes(const struct real_tls *tls)
     return BIO_ctrl_pending(tls->output);
 }
 
-void real_tls_output(struct real_tls *tls, uint8_t *bytes, size_t length_bytes)
+void real_tls_read_output(struct real_tls *tls, uint8_t *bytes, size_t length_bytes)
 {
     size_t length = 0;
     RP_ASSERT(BIO_read_ex(tls->output, bytes, length_bytes, &length) == 1 &&

@@ -24,7 +24,7 @@ RP_MUST_USE int real_tls_context_new(const struct rp_alloc *alloc,
 RP_MUST_USE int real_tls_context_reload(struct real_tls_context *context,
                                         const struct real_tls_files *files, char note_out[160]);
 /* Logs a warning for each certificate in the files that has expired or is not valid yet. */
-void real_tls_check_dates(const struct real_tls_files *files, const struct rp_log_port *log);
+void real_tls_check_cert_dates(const struct real_tls_files *files, const struct rp_log_port *log);
 void real_tls_context_free(struct real_tls_context *context); /* open connections stay valid */
 
 /* `host` is the dialled host, or NULL for an inbound connection. Errors: RP_ERR_NOMEM. */
@@ -37,11 +37,11 @@ void real_tls_free(struct real_tls *tls);
 size_t real_tls_client_hello(const struct rp_alloc *alloc, uint8_t *bytes, size_t max_bytes);
 
 /* Takes bytes that came from the peer. Errors: RP_ERR_NOMEM. */
-RP_MUST_USE int real_tls_take(struct real_tls *tls, struct rp_view received);
+RP_MUST_USE int real_tls_feed_received(struct real_tls *tls, struct rp_view received);
 /* Advances the handshake as far as possible. The dialling side starts it with this call. Errors: RP_ERR_AUTH. */
-RP_MUST_USE int real_tls_shake(struct real_tls *tls, bool *is_done_out);
+RP_MUST_USE int real_tls_handshake(struct real_tls *tls, bool *is_done_out);
 /* Returns why the last call failed, for the log. The text is valid until the next call. */
-const char *real_tls_reason(const struct real_tls *tls);
+const char *real_tls_failure_reason(const struct real_tls *tls);
 
 /* Reads decrypted bytes. A length of 0 means that more input is needed. Errors: RP_ERR_CLOSED (the peer has ended
  * its stream), RP_ERR_RESET. */
@@ -49,10 +49,10 @@ RP_MUST_USE int real_tls_read(struct real_tls *tls, uint8_t *bytes, size_t max_b
                               size_t *length_out);
 /* Encrypts all the bytes. The handshake must be complete. Errors: RP_ERR_RESET. */
 RP_MUST_USE int real_tls_write(struct real_tls *tls, struct rp_view bytes);
-void real_tls_end(struct real_tls *tls); /* ends our side of the stream */
+void real_tls_shutdown(struct real_tls *tls); /* ends our side of the stream */
 
 /* Returns how many bytes wait to be sent to the peer. Any call may add to them. */
 size_t real_tls_output_bytes(const struct real_tls *tls);
-void real_tls_output(struct real_tls *tls, uint8_t *bytes, size_t length_bytes);
+void real_tls_read_output(struct real_tls *tls, uint8_t *bytes, size_t length_bytes);
 
 #endif

@@ -19,15 +19,15 @@
 #define SPACE_WARNING_MS    60000u
 
 /* A sent message for whose completion the library still waits. */
-struct sent {
-    struct sent *next;
+struct pending_send {
+    struct pending_send *next;
     struct raft_io_send *request;
     raft_io_send_cb done;
     struct rp_block *snapshot; /* owned reference; its release completes the request */
 };
 
 /* The bytes of a snapshot, which are the library's until the last of them is sent. */
-struct lent_block {
+struct borrowed_snapshot_block {
     struct rp_block block; /* must be the first member */
     const struct rp_alloc *alloc;
     struct raft_io_send *request;
@@ -49,7 +49,7 @@ struct real_consensus {
     raft_io_tick_cb tick;
     raft_io_recv_cb receive; /* NULL before the start and while closing */
     void (*close_disk)(struct raft_io *io, raft_io_close_cb done);
-    struct sent *sent_first, *sent_last;
+    struct pending_send *sent_first, *sent_last;
     uv_check_t turn; /* runs after each turn of the loop */
     bool is_closing; /* real_consensus_close was called */
     bool is_io_closed, is_failure_told;
@@ -79,8 +79,9 @@ static struct rp_view route_get(const struct real_consensus *consensus, uint64_t
     return known.length_bytes > 0 ? known : rp_bridge_address_host(configured_address);
 }
 
-static void post(struct real_consensus *consensus, struct rp_raft_message *message, uint64_t target,
-                 const char *configured_address, struct rp_block *snapshot)
+static void send_to_member(struct real_consensus *consensus, struct rp_raft_message *message,
+                           uint64_t target, const char *configured_address,
+                           struct rp_block *snapshot)
 {
     if (!consensus->disk.is_failed && !consensus->disk.is_closing) {
         message->target = target;
@@ -94,11 +95,11 @@ static void post(struct real_consensus *consensus, struct rp_raft_message *messa
 /* Runs libraft's send callbacks. They are deferred because libraft does not expect them from within io_send. */
 static void complete_sends(struct real_consensus *consensus, int status)
 {
-    struct sent *sent = consensus->sent_first;
+    struct pending_send *sent = consensus->sent_first;
     consensus->sent_first = NULL;
     consensus->sent_last = NULL;
     while (sent != NULL) {
-        struct sent *next = sent->next;
+        struct pending_send *next = sent->next;
         if (sent->snapshot != NULL) {
             rp_block_release(sent->snapshot);
         } else {
@@ -109,21 +110,22 @@ static void complete_sends(struct real_consensus *consensus, int status)
     }
 }
 
-static void lent_destroy(struct rp_block_kind const *kind, void *block)
+static void on_snapshot_block_released(struct rp_block_kind const *kind, void *block)
 {
-    struct lent_block *lent = block;
+    struct borrowed_snapshot_block *lent = block;
     (void)kind;
     lent->done(lent->request, 0);
     rp_release(lent->alloc, lent);
 }
 
-static const struct rp_block_kind LENT = {"consensus snapshot", lent_destroy, NULL};
+static const struct rp_block_kind LENT = {"consensus snapshot", on_snapshot_block_released, NULL};
 
 /* Wraps a snapshot's bytes in a block. Returns NULL if memory is short. */
-static struct rp_block *lend(const struct real_consensus *consensus, const struct sent *sent,
-                             const struct raft_buffer *data)
+static struct rp_block *wrap_snapshot_in_block(const struct real_consensus *consensus,
+                                               const struct pending_send *sent,
+                                               const struct raft_buffer *data)
 {
-    struct lent_block *lent = rp_allocate_zeroed(consensus->alloc, sizeof *lent);
+    struct borrowed_snapshot_block *lent = rp_allocate_zeroed(consensus->alloc, sizeof *lent);
     if (lent == NULL) {
         return NULL;
     }
@@ -134,7 +136,7 @@ static struct rp_block *lend(const struct real_consensus *consensus, const struc
     return &lent->block;
 }
 
-static void push_sent(struct real_consensus *consensus, struct sent *sent)
+static void append_pending_send(struct real_consensus *consensus, struct pending_send *sent)
 {
     if (consensus->sent_last == NULL) {
         consensus->sent_first = sent;
@@ -152,7 +154,7 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     if (consensus->disk.is_closing) {
         return RAFT_CANCELED;
     }
-    struct sent *sent = rp_allocate_zeroed(consensus->alloc, sizeof *sent);
+    struct pending_send *sent = rp_allocate_zeroed(consensus->alloc, sizeof *sent);
     if (sent == NULL) {
         return RAFT_NOMEM;
     }
@@ -160,22 +162,22 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     sent->done = done;
     if (message.kind == RP_RAFT_SNAPSHOT) {
         const struct raft_buffer *data = &body->install_snapshot.data;
-        sent->snapshot = lend(consensus, sent, data);
+        sent->snapshot = wrap_snapshot_in_block(consensus, sent, data);
         if (sent->snapshot == NULL) {
             rp_release(consensus->alloc, sent);
             return RAFT_NOMEM;
         }
         message.data = rp_view_make(data->base, data->len);
     }
-    post(consensus, &message, body->server_id, body->server_address, sent->snapshot);
-    push_sent(consensus, sent);
+    send_to_member(consensus, &message, body->server_id, body->server_address, sent->snapshot);
+    append_pending_send(consensus, sent);
     return 0;
 }
 
-static void send_aux(void *context, uint64_t target_raft_id, struct rp_view bytes)
+static void send_auxiliary_message(void *context, uint64_t target_raft_id, struct rp_view bytes)
 {
     struct rp_raft_message message = {.kind = rp_raft_kind_of_aux(bytes), .data = bytes};
-    post(context, &message, target_raft_id, NULL, NULL);
+    send_to_member(context, &message, target_raft_id, NULL, NULL);
 }
 
 /* ---- Receiving -------------------------------------------------------------------------------- */
@@ -183,21 +185,22 @@ static void send_aux(void *context, uint64_t target_raft_id, struct rp_view byte
 /* A member that waits for a snapshot refuses each heartbeat, since it lacks the snapshot's last entry, and the
  * library reads and sends the snapshot anew each time. So while one is on its way, such refusals get an index that
  * the library ignores. */
-static void soften_refusal(const struct real_consensus *consensus, uint64_t source,
-                           struct raft_append_entries_result *result)
+static void mask_rejection_during_snapshot(const struct real_consensus *consensus, uint64_t source,
+                                           struct raft_append_entries_result *result)
 {
     if (result->rejected != 0 && result->rejected == consensus->disk.snapshot_index &&
-        (real_raft_disk_is_reading(&consensus->disk) ||
-         real_raft_transport_has_snapshot(consensus->transport, source))) {
+        (real_raft_disk_is_reading_snapshot(&consensus->disk) ||
+         real_raft_transport_is_sending_snapshot(consensus->transport, source))) {
         result->rejected = UINT64_MAX;
     }
 }
 
-static void hand_over(struct real_consensus *consensus, const struct rp_raft_message *message)
+static void deliver_to_libraft(struct real_consensus *consensus,
+                               const struct rp_raft_message *message)
 {
     struct raft_message body = message->body;
     if (message->kind == RP_RAFT_APPEND_RESULT) {
-        soften_refusal(consensus, message->source, &body.append_entries_result);
+        mask_rejection_during_snapshot(consensus, message->source, &body.append_entries_result);
     }
     char *address = rp_raft_text(consensus->alloc, message->source_address);
     body.server_id = message->source;
@@ -220,14 +223,14 @@ static void on_message(void *context, struct rp_raft_message *message)
     if (rp_raft_kind_is_ours(message->kind)) {
         rp_bridge_aux_received(consensus->bridge, message->source, message->data);
     } else {
-        hand_over(consensus, message);
+        deliver_to_libraft(consensus, message);
     }
 }
 
 /* ---- Turns ------------------------------------------------------------------------------------ */
 
 /* Warns of a full volume, because libraft silently retries a write that fails for lack of space. */
-static void check_space(struct real_consensus *consensus)
+static void warn_if_volume_full(struct real_consensus *consensus)
 {
     const struct real_raft_folder *folder = &consensus->disk.folder;
     const uint64_t now_ms = uv_now(consensus->turn.loop);
@@ -250,12 +253,12 @@ static void on_tick(struct raft_io *io)
 {
     struct real_consensus *consensus = consensus_of(io);
     if (!consensus->disk.is_failed && !consensus->disk.is_closing) {
-        check_space(consensus);
+        warn_if_volume_full(consensus);
         consensus->tick(io);
     }
 }
 
-static void on_library_message(struct raft_io *io, struct raft_message *message)
+static void ignore_libraft_message(struct raft_io *io, struct raft_message *message)
 {
     (void)io;
     (void)message; /* never called: this transport carries nothing */
@@ -267,8 +270,8 @@ static int io_start(struct raft_io *io, unsigned tick_ms, raft_io_tick_cb tick,
     struct real_consensus *consensus = consensus_of(io);
     consensus->tick = tick;
     consensus->receive = receive;
-    const int status = consensus->disk.library.start(io, tick_ms, on_tick, on_library_message);
-    real_raft_folder_reserve(&consensus->disk.folder, REAL_RAFT_RESERVE_BYTES);
+    const int status = consensus->disk.library.start(io, tick_ms, on_tick, ignore_libraft_message);
+    real_raft_folder_reserve_space(&consensus->disk.folder, REAL_RAFT_RESERVE_BYTES);
     return status;
 }
 
@@ -284,10 +287,10 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
 static void on_bridge_failed(void *context, const char *reason)
 {
     struct real_consensus *consensus = context;
-    real_raft_disk_reject(&consensus->disk, reason);
+    real_raft_disk_fail_as_corrupt(&consensus->disk, reason);
 }
 
-static void tell_failure(struct real_consensus *consensus)
+static void report_disk_failure(struct real_consensus *consensus)
 {
     consensus->is_failure_told = true;
     real_log_printf(&consensus->log, RP_LOG_ERROR, "%s", consensus->disk.folder.note);
@@ -297,7 +300,7 @@ static void tell_failure(struct real_consensus *consensus)
 }
 
 /* Runs after each loop iteration, since disk callbacks may have changed libraft's state meanwhile. */
-static void on_turn(uv_check_t *turn)
+static void on_loop_iteration(uv_check_t *turn)
 {
     struct real_consensus *consensus = turn->data;
     if (consensus->is_closing) {
@@ -306,7 +309,7 @@ static void on_turn(uv_check_t *turn)
     complete_sends(consensus, 0);
     if (consensus->disk.is_failed) {
         if (!consensus->is_failure_told) {
-            tell_failure(consensus);
+            report_disk_failure(consensus);
         }
     } else if (consensus->receive != NULL) {
         rp_bridge_stepped(consensus->bridge);
@@ -315,7 +318,7 @@ static void on_turn(uv_check_t *turn)
 
 /* ---- Shutdown --------------------------------------------------------------------------------- */
 
-static void discard(struct real_consensus *consensus)
+static void free_consensus(struct real_consensus *consensus)
 {
     rp_raft_routes_clear(&consensus->routes);
     rp_release(consensus->alloc, consensus->path);
@@ -325,7 +328,7 @@ static void discard(struct real_consensus *consensus)
 }
 
 /* Closes whichever parts exist. The loop frees the net port and the clock. */
-static void close_parts(struct real_consensus *consensus)
+static void close_transport_and_net(struct real_consensus *consensus)
 {
     real_raft_transport_free(consensus->transport);
     consensus->transport = NULL;
@@ -335,20 +338,20 @@ static void close_parts(struct real_consensus *consensus)
     consensus->net = NULL;
 }
 
-static void on_turn_closed(uv_handle_t *handle)
+static void on_check_handle_closed(uv_handle_t *handle)
 {
     struct real_consensus *consensus = handle->data;
     rp_bridge_free(consensus->bridge);
     real_raft_disk_clear(&consensus->disk);
     real_clock_close(consensus->clock);
-    discard(consensus);
+    free_consensus(consensus);
 }
 
 /* Frees `consensus` once its io is closed and real_consensus_close has run. A graceful stop closes the io first. */
-static void end_when_closed(struct real_consensus *consensus)
+static void finish_close_if_io_closed(struct real_consensus *consensus)
 {
     if (consensus->is_closing && consensus->is_io_closed) {
-        uv_close((uv_handle_t *)&consensus->turn, on_turn_closed);
+        uv_close((uv_handle_t *)&consensus->turn, on_check_handle_closed);
     }
 }
 
@@ -356,7 +359,7 @@ static void on_io_closed(void *context)
 {
     struct real_consensus *consensus = context;
     consensus->is_io_closed = true;
-    end_when_closed(consensus);
+    finish_close_if_io_closed(consensus);
 }
 
 void real_consensus_close(struct real_consensus *consensus)
@@ -364,16 +367,17 @@ void real_consensus_close(struct real_consensus *consensus)
     consensus->is_closing = true;
     const bool was_io_closed = consensus->is_io_closed;
     rp_bridge_abandon(consensus->bridge);
-    close_parts(consensus);
+    close_transport_and_net(consensus);
     if (was_io_closed) {
-        end_when_closed(consensus);
+        finish_close_if_io_closed(consensus);
     }
 }
 
 /* ---- Start ------------------------------------------------------------------------------------ */
 
 /* Returns NULL if memory is short. */
-static char *own_address(const struct real_consensus *consensus, const struct rp_config *config)
+static char *advertised_raft_address(const struct real_consensus *consensus,
+                                     const struct rp_config *config)
 {
     char text[320];
     const char *setting =
@@ -418,7 +422,7 @@ static int open_net(struct real_consensus *consensus, uv_loop_t *loop,
     real_net_attach(consensus->net, &events);
     error = port.listen(port.state);
     if (error == 0) {
-        consensus->address = own_address(consensus, config);
+        consensus->address = advertised_raft_address(consensus, config);
         error = consensus->address == NULL ? RP_ERR_NOMEM : 0;
     }
     return error;
@@ -430,8 +434,8 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
         .alloc = consensus->alloc,
         .clock = real_clock_port(consensus->clock),
         .io = &consensus->disk.io,
-        .world = {consensus, send_aux, route_set, on_bridge_failed},
-        .guard = real_raft_transport_guard(consensus->transport),
+        .world = {consensus, send_auxiliary_message, route_set, on_bridge_failed},
+        .guard = real_raft_transport_replay_guard(consensus->transport),
         .raft_id = consensus->disk.folder.raft_id,
         .raft_address = rp_view_text(consensus->address),
         .snapshot_timeout_ms = SNAPSHOT_TIMEOUT_MS,
@@ -462,8 +466,8 @@ static int open_disk(struct real_consensus *consensus, uv_loop_t *loop)
     return error;
 }
 
-static int open_all(struct real_consensus *consensus, uv_loop_t *loop,
-                    const struct real_consensus_spec *spec)
+static int open_disk_net_and_bridge(struct real_consensus *consensus, uv_loop_t *loop,
+                                    const struct real_consensus_spec *spec)
 {
     int error = open_disk(consensus, loop);
     if (error != 0) {
@@ -474,7 +478,7 @@ static int open_all(struct real_consensus *consensus, uv_loop_t *loop,
         error = open_bridge(consensus, spec);
     }
     if (error != 0) {
-        close_parts(consensus);
+        close_transport_and_net(consensus);
         real_raft_disk_clear(&consensus->disk);
     }
     return error;
@@ -499,18 +503,18 @@ int real_consensus_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                     ? RP_ERR_NOMEM
                     : real_clock_new(alloc, loop, &consensus->clock);
     if (error == 0) {
-        error = open_all(consensus, loop, spec);
+        error = open_disk_net_and_bridge(consensus, loop, spec);
         if (error != 0) {
             real_clock_close(consensus->clock);
         }
     }
     if (error != 0) {
-        discard(consensus);
+        free_consensus(consensus);
         return error;
     }
     consensus->turn.data = consensus;
     (void)uv_check_init(loop, &consensus->turn);
-    (void)uv_check_start(&consensus->turn, on_turn);
+    (void)uv_check_start(&consensus->turn, on_loop_iteration);
     *consensus_out = consensus;
     return 0;
 }

@@ -42,7 +42,7 @@ static struct real_raft_disk *disk_of(struct raft_io *io)
 /* ---- Failures --------------------------------------------------------------------------------- */
 
 /* Marks the disk as failed. `reason` is NULL if the folder's note already has it. */
-static void fail(struct real_raft_disk *disk, const char *what, const char *reason)
+static void mark_disk_failed(struct real_raft_disk *disk, const char *what, const char *reason)
 {
     if (disk->is_failed || disk->is_closing) {
         return;
@@ -58,7 +58,7 @@ static void fail(struct real_raft_disk *disk, const char *what, const char *reas
 }
 
 /* The library reports damage and failed system calls alike as RAFT_IOERR, so only its text tells them apart. */
-static bool is_damage(int status, const char *text)
+static bool is_corruption_error(int status, const char *text)
 {
     bool is_found = status == RAFT_CORRUPT || status == RAFT_MALFORMED ||
                     (status == RAFT_IOERR && text[0] != '\0' && strstr(text, "probe") == NULL);
@@ -71,12 +71,12 @@ static bool is_damage(int status, const char *text)
 }
 
 /* Writes the error and a remedy into the folder's note. It advises removing the log only if the log is damaged. */
-static void explain(struct real_raft_disk *disk, int status)
+static void describe_error_and_remedy(struct real_raft_disk *disk, int status)
 {
     const char *text = disk->io.errmsg[0] != '\0' ? disk->io.errmsg : raft_strerror(status);
     (void)snprintf(
         disk->folder.note, sizeof disk->folder.note, "%s: %.200s. %s", disk->folder.path, text,
-        is_damage(status, disk->io.errmsg)
+        is_corruption_error(status, disk->io.errmsg)
             ? "When the file is damaged, remove the folder: the node then joins as a "
               "new member, and the others send it their log"
         : strstr(text, "no space") != NULL
@@ -84,18 +84,18 @@ static void explain(struct real_raft_disk *disk, int status)
             : "Keep the folder, correct the cause, and start the node again");
 }
 
-void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason)
+void real_raft_disk_fail_as_corrupt(struct real_raft_disk *disk, const char *reason)
 {
     if (!disk->is_failed) {
         (void)snprintf(disk->io.errmsg, sizeof disk->io.errmsg, "%s", reason);
-        explain(disk, RAFT_CORRUPT);
-        fail(disk, "", NULL);
+        describe_error_and_remedy(disk, RAFT_CORRUPT);
+        mark_disk_failed(disk, "", NULL);
     }
 }
 
 /* ---- Calls ------------------------------------------------------------------------------------ */
 
-static struct disk_call *call_new(struct real_raft_disk *disk, enum call_kind kind)
+static struct disk_call *disk_request_new(struct real_raft_disk *disk, enum call_kind kind)
 {
     struct disk_call *call = rp_allocate_zeroed(disk->alloc, sizeof *call);
     if (call != NULL) {
@@ -106,7 +106,7 @@ static struct disk_call *call_new(struct real_raft_disk *disk, enum call_kind ki
     return call;
 }
 
-static void call_free(struct disk_call *call)
+static void disk_request_free(struct disk_call *call)
 {
     RP_LIST_REMOVE(call->disk->first, call);
     rp_release(call->disk->alloc, call->entries);
@@ -129,7 +129,7 @@ static struct raft_snapshot *empty_snapshot(void)
     return snapshot;
 }
 
-static void end_get(const struct disk_call *call)
+static void complete_snapshot_get(const struct disk_call *call)
 {
     struct raft_snapshot *snapshot = call->snapshot != NULL ? call->snapshot : empty_snapshot();
     if (snapshot != NULL) { /* else the process ends with one request unfinished */
@@ -138,28 +138,28 @@ static void end_get(const struct disk_call *call)
 }
 
 /* Ends a pending disk request at close. libraft's callback then only releases its resources. */
-static void cancel(struct disk_call *call)
+static void cancel_disk_request(struct disk_call *call)
 {
     switch (call->kind) {
     case CALL_APPEND: call->append_done(call->append, RAFT_CANCELED); break;
     case CALL_PUT: call->put_done(call->put, RAFT_CANCELED); break;
-    case CALL_GET: end_get(call); break;
+    case CALL_GET: complete_snapshot_get(call); break;
     }
-    call_free(call);
+    disk_request_free(call);
 }
 
 /* Returns true if the disk request succeeded and may be reported to libraft. A failed one stays pending until close. */
-static bool is_durable(struct disk_call *call, int status, const char *what)
+static bool record_disk_result(struct disk_call *call, int status, const char *what)
 {
     struct real_raft_disk *disk = call->disk;
     if (disk->is_closing) {
-        cancel(call);
+        cancel_disk_request(call);
         return false;
     }
     if (status != 0) {
-        fail(disk, what, raft_strerror(status));
-    } else if (real_raft_folder_synced(&disk->folder, call->last_index) != 0) {
-        fail(disk, what, NULL);
+        mark_disk_failed(disk, what, raft_strerror(status));
+    } else if (real_raft_folder_raise_synced_index(&disk->folder, call->last_index) != 0) {
+        mark_disk_failed(disk, what, NULL);
     }
     return !disk->is_failed;
 }
@@ -213,9 +213,9 @@ static bool strip_padding(struct raft_entry *entries, size_t count)
 static void on_appended(struct raft_io_append *request, int status)
 {
     struct disk_call *call = request->data;
-    if (is_durable(call, status, "write entries")) {
+    if (record_disk_result(call, status, "write entries")) {
         call->append_done(call->append, 0);
-        call_free(call);
+        disk_request_free(call);
     }
 }
 
@@ -223,7 +223,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
                      const struct raft_entry entries[], unsigned count, raft_io_append_cb done)
 {
     struct real_raft_disk *disk = disk_of(io);
-    struct disk_call *call = call_new(disk, CALL_APPEND);
+    struct disk_call *call = disk_request_new(disk, CALL_APPEND);
     if (call == NULL) {
         return RAFT_NOMEM;
     }
@@ -240,13 +240,13 @@ static int io_append(struct raft_io *io, struct raft_io_append *request,
                                        : disk->library.append(io, &call->request.append,
                                                               call->entries, count, on_appended);
     if (status != 0) {
-        fail(disk, "write entries", raft_strerror(status));
+        mark_disk_failed(disk, "write entries", raft_strerror(status));
     }
     return 0;
 }
 
 /* Prepares to replace all log entries from `index` on, by lowering the durable index. Returns false on failure. */
-static bool begin_replacing(struct real_raft_disk *disk, uint64_t index)
+static bool prepare_log_truncation(struct real_raft_disk *disk, uint64_t index)
 {
     for (struct disk_call *call = disk->first; call != NULL; call = call->next) {
         if (call->kind == CALL_APPEND && call->last_index >= index) {
@@ -254,8 +254,8 @@ static bool begin_replacing(struct real_raft_disk *disk, uint64_t index)
         }
     }
     disk->next_index = index;
-    if (!disk->is_failed && real_raft_folder_lower(&disk->folder, index - 1) != 0) {
-        fail(disk, "replace entries", NULL);
+    if (!disk->is_failed && real_raft_folder_lower_synced_index(&disk->folder, index - 1) != 0) {
+        mark_disk_failed(disk, "replace entries", NULL);
     }
     return !disk->is_failed;
 }
@@ -263,10 +263,10 @@ static bool begin_replacing(struct real_raft_disk *disk, uint64_t index)
 static int io_truncate(struct raft_io *io, raft_index index)
 {
     struct real_raft_disk *disk = disk_of(io);
-    if (index < disk->next_index && begin_replacing(disk, index)) {
+    if (index < disk->next_index && prepare_log_truncation(disk, index)) {
         int status = disk->library.truncate(io, index);
         if (status != 0) {
-            fail(disk, "replace entries", raft_strerror(status));
+            mark_disk_failed(disk, "replace entries", raft_strerror(status));
         }
     }
     return 0;
@@ -274,13 +274,13 @@ static int io_truncate(struct raft_io *io, raft_index index)
 
 /* ---- Snapshots -------------------------------------------------------------------------------- */
 
-static void on_put(struct raft_io_snapshot_put *request, int status)
+static void on_snapshot_written(struct raft_io_snapshot_put *request, int status)
 {
     struct disk_call *call = request->data;
-    if (is_durable(call, status, "write a snapshot")) {
+    if (record_disk_result(call, status, "write a snapshot")) {
         call->disk->snapshot_index = call->snapshot_index;
         call->put_done(call->put, 0);
-        call_free(call);
+        disk_request_free(call);
     }
 }
 
@@ -290,7 +290,7 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
                            const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb done)
 {
     struct real_raft_disk *disk = disk_of(io);
-    struct disk_call *call = call_new(disk, CALL_PUT);
+    struct disk_call *call = disk_request_new(disk, CALL_PUT);
     if (call == NULL) {
         return RAFT_NOMEM;
     }
@@ -299,19 +299,20 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
     call->request.put.data = call;
     call->snapshot_index = snapshot->index;
     if (trailing == 0) {
-        (void)begin_replacing(disk, snapshot->index + 1);
+        (void)prepare_log_truncation(disk, snapshot->index + 1);
         call->last_index = snapshot->index;
     }
     int status = disk->is_failed ? 0
                                  : disk->library.snapshot_put(io, trailing, &call->request.put,
-                                                              snapshot, on_put);
+                                                              snapshot, on_snapshot_written);
     if (status != 0) {
-        fail(disk, "write a snapshot", raft_strerror(status));
+        mark_disk_failed(disk, "write a snapshot", raft_strerror(status));
     }
     return 0;
 }
 
-static void on_got(struct raft_io_snapshot_get *request, struct raft_snapshot *snapshot, int status)
+static void on_snapshot_read(struct raft_io_snapshot_get *request, struct raft_snapshot *snapshot,
+                             int status)
 {
     struct disk_call *call = request->data;
     if (status == 0) {
@@ -319,9 +320,9 @@ static void on_got(struct raft_io_snapshot_get *request, struct raft_snapshot *s
     } else {
         raft_free(snapshot); /* the failed read left the snapshot's fields unset */
     }
-    if (is_durable(call, status, "read a snapshot")) {
+    if (record_disk_result(call, status, "read a snapshot")) {
         call->get_done(call->get, call->snapshot, 0);
-        call_free(call);
+        disk_request_free(call);
     }
 }
 
@@ -329,21 +330,22 @@ static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *requ
                            raft_io_snapshot_get_cb done)
 {
     struct real_raft_disk *disk = disk_of(io);
-    struct disk_call *call = call_new(disk, CALL_GET);
+    struct disk_call *call = disk_request_new(disk, CALL_GET);
     if (call == NULL) {
         return RAFT_NOMEM;
     }
     call->get = request;
     call->get_done = done;
     call->request.get.data = call;
-    int status = disk->is_failed ? 0 : disk->library.snapshot_get(io, &call->request.get, on_got);
+    int status =
+        disk->is_failed ? 0 : disk->library.snapshot_get(io, &call->request.get, on_snapshot_read);
     if (status != 0) {
-        fail(disk, "read a snapshot", raft_strerror(status));
+        mark_disk_failed(disk, "read a snapshot", raft_strerror(status));
     }
     return 0;
 }
 
-bool real_raft_disk_is_reading(const struct real_raft_disk *disk)
+bool real_raft_disk_is_reading_snapshot(const struct real_raft_disk *disk)
 {
     const struct disk_call *call = disk->first;
     while (call != NULL && call->kind != CALL_GET) {
@@ -361,7 +363,7 @@ static int io_set_term(struct raft_io *io, raft_term term)
     struct real_raft_disk *disk = disk_of(io);
     if (!disk->is_failed && disk->library.set_term(io, term) != 0 &&
         (!real_raft_folder_is_full(&disk->folder) || disk->library.set_term(io, term) != 0)) {
-        fail(disk, "write the term", io->errmsg);
+        mark_disk_failed(disk, "write the term", io->errmsg);
     }
     return disk->is_failed ? RAFT_IOERR : 0;
 }
@@ -371,7 +373,7 @@ static int io_set_vote(struct raft_io *io, raft_id voter)
     struct real_raft_disk *disk = disk_of(io);
     if (!disk->is_failed && disk->library.set_vote(io, voter) != 0 &&
         (!real_raft_folder_is_full(&disk->folder) || disk->library.set_vote(io, voter) != 0)) {
-        fail(disk, "write the vote", io->errmsg);
+        mark_disk_failed(disk, "write the vote", io->errmsg);
     }
     return disk->is_failed ? RAFT_IOERR : 0;
 }
@@ -381,11 +383,11 @@ static int io_init(struct raft_io *io, raft_id id, const char *address)
     struct real_raft_disk *disk = disk_of(io);
     int status = disk->library.init(io, id, address);
     if (status != 0 && disk->folder.was_full) {
-        real_raft_folder_lend_block(&disk->folder);
+        real_raft_folder_free_one_block(&disk->folder);
         status = disk->library.init(io, id, address);
     }
     if (status != 0) {
-        explain(disk, status);
+        describe_error_and_remedy(disk, status);
     }
     return status;
 }
@@ -395,17 +397,18 @@ static int io_bootstrap(struct raft_io *io, const struct raft_configuration *con
     struct real_raft_disk *disk = disk_of(io);
     int status = disk->library.bootstrap(io, configuration);
     if (status != 0 && status != RAFT_CANTBOOTSTRAP) {
-        fail(disk, "begin a log", io->errmsg);
+        mark_disk_failed(disk, "begin a log", io->errmsg);
     }
     return status;
 }
 
 /* Returns false with the reason in the folder's note. */
-static bool is_usable(struct real_raft_disk *disk, size_t entry_count)
+static bool validate_loaded_log(struct real_raft_disk *disk, size_t entry_count)
 {
     const bool is_snapshot_alone = entry_count == 0 && disk->snapshot_index != 0;
-    return real_raft_folder_check(&disk->folder, disk->next_index - 1) == 0 &&
-           (!is_snapshot_alone || real_raft_folder_sweep(&disk->folder, disk->snapshot_index) == 0);
+    return real_raft_folder_check_last_index(&disk->folder, disk->next_index - 1) == 0 &&
+           (!is_snapshot_alone ||
+            real_raft_folder_remove_old_segments(&disk->folder, disk->snapshot_index) == 0);
 }
 
 static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
@@ -415,19 +418,19 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     struct real_raft_disk *disk = disk_of(io);
     int status = disk->library.load(io, term, vote, snapshot, start_index, entries, count);
     if (status != 0) {
-        explain(disk, status);
-        fail(disk, "", NULL);
+        describe_error_and_remedy(disk, status);
+        mark_disk_failed(disk, "", NULL);
         return status;
     }
     disk->next_index = *start_index + *count;
     disk->snapshot_index = *snapshot == NULL ? 0 : (*snapshot)->index;
     if (!strip_padding(*entries, *count)) {
         (void)snprintf(io->errmsg, sizeof io->errmsg, "a command has no end");
-        explain(disk, RAFT_CORRUPT);
-    } else if (is_usable(disk, *count)) {
+        describe_error_and_remedy(disk, RAFT_CORRUPT);
+    } else if (validate_loaded_log(disk, *count)) {
         return 0;
     }
-    fail(disk, "", NULL);
+    mark_disk_failed(disk, "", NULL);
     rp_stored_log_clear(&(struct rp_stored_log){*snapshot, *start_index, *entries, *count});
     *snapshot = NULL;
     *entries = NULL;
@@ -439,7 +442,7 @@ static void on_library_closed(struct raft_io *io)
 {
     struct real_raft_disk *disk = disk_of(io);
     while (disk->first != NULL) {
-        cancel(disk->first);
+        cancel_disk_request(disk->first);
     }
     if (disk->close_done != NULL) {
         disk->close_done(io);
@@ -499,7 +502,7 @@ static void transport_close(struct raft_uv_transport *transport, raft_uv_transpo
 
 /* ---- Creation and shutdown -------------------------------------------------------------------- */
 
-static void take_places(struct real_raft_disk *disk)
+static void install_io_wrappers(struct real_raft_disk *disk)
 {
     struct raft_io *io = &disk->io;
     disk->library = *io;
@@ -534,13 +537,13 @@ int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *allo
     }
     int status = raft_uv_init(&disk->io, loop, path, &disk->transport);
     if (status != 0) {
-        explain(disk, status);
+        describe_error_and_remedy(disk, status);
         real_raft_folder_close(&disk->folder);
         return status == RAFT_NOMEM ? RP_ERR_NOMEM : RP_ERR_IO;
     }
     raft_uv_set_auto_recovery(&disk->io, false);
     raft_uv_set_disk_retry(&disk->io, RETRY_MS);
-    take_places(disk);
+    install_io_wrappers(disk);
     return 0;
 }
 
@@ -548,6 +551,7 @@ void real_raft_disk_clear(struct real_raft_disk *disk)
 {
     raft_uv_close(&disk->io);
     /* The library has given back the space that it had allocated ahead. */
-    real_raft_folder_reserve(&disk->folder, 2 * REAL_RAFT_SEGMENT_BYTES + REAL_RAFT_RESERVE_BYTES);
+    real_raft_folder_reserve_space(&disk->folder,
+                                   2 * REAL_RAFT_SEGMENT_BYTES + REAL_RAFT_RESERVE_BYTES);
     real_raft_folder_close(&disk->folder);
 }

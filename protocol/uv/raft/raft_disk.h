@@ -42,9 +42,9 @@ RP_MUST_USE int real_raft_disk_open(struct real_raft_disk *disk, const struct rp
                                     uv_loop_t *loop, const char *path,
                                     struct rp_random_port random);
 /* Fails the disk because the data that it returned is unusable, as if it had detected that itself. */
-void real_raft_disk_reject(struct real_raft_disk *disk, const char *reason);
+void real_raft_disk_fail_as_corrupt(struct real_raft_disk *disk, const char *reason);
 /* Returns true while a snapshot is being read in order to send it. */
-bool real_raft_disk_is_reading(const struct real_raft_disk *disk);
+bool real_raft_disk_is_reading_snapshot(const struct real_raft_disk *disk);
 /* Call this after `closed`, or if no bridge was created. */
 void real_raft_disk_clear(struct real_raft_disk *disk);
 

@@ -33,7 +33,7 @@ __attribute__((format(printf, 2, 3))) static int fail(struct real_raft_folder *f
     return RP_ERR_IO;
 }
 
-static int fail_call(struct real_raft_folder *folder, const char *call, const char *name)
+static int set_syscall_error(struct real_raft_folder *folder, const char *call, const char *name)
 {
     return fail(folder, "%s/%s: cannot %s: %s", folder->path, name, call, strerror(errno));
 }
@@ -67,7 +67,7 @@ static int sync_folder(struct real_raft_folder *folder)
     if (fd >= 0) {
         close(fd);
     }
-    return is_synced ? 0 : fail_call(folder, "sync", ".");
+    return is_synced ? 0 : set_syscall_error(folder, "sync", ".");
 }
 
 static bool is_out_of_space(int error)
@@ -77,7 +77,7 @@ static bool is_out_of_space(int error)
 
 /* An existing file is overwritten in place, which needs no free space. If it does need space (copy-on-write), only the
  * clock keeps session numbers increasing. */
-static int store_member(struct real_raft_folder *folder)
+static int write_member_file(struct real_raft_folder *folder)
 {
     char text[MEMBER_BYTES];
     char path[PATH_MAX];
@@ -94,7 +94,7 @@ static int store_member(struct real_raft_folder *folder)
         is_written = close(fd) == 0 && is_written;
     }
     if (!is_written || (is_new && rename(new_path, path) != 0)) {
-        return fail_call(folder, "write", "member");
+        return set_syscall_error(folder, "write", "member");
     }
     return is_new ? sync_folder(folder) : 0;
 }
@@ -108,12 +108,12 @@ static bool has_log(const struct real_raft_folder *folder)
 }
 
 /* Reads the raft id and the session from the file `member`. */
-static int read_member(struct real_raft_folder *folder, int fd)
+static int parse_member_file(struct real_raft_folder *folder, int fd)
 {
     char text[MEMBER_BYTES];
     ssize_t length = read(fd, text, sizeof text - 1);
     if (length < 0) {
-        return fail_call(folder, "read", "member");
+        return set_syscall_error(folder, "read", "member");
     }
     text[length] = 0;
     if (sscanf(text, MEMBER_SCAN, &folder->raft_id, &folder->session) != 2 ||
@@ -126,7 +126,7 @@ static int read_member(struct real_raft_folder *folder, int fd)
     return 0;
 }
 
-static int load_member(struct real_raft_folder *folder, struct rp_random_port random)
+static int load_or_create_raft_id(struct real_raft_folder *folder, struct rp_random_port random)
 {
     char path[PATH_MAX];
     if (!path_of(folder, "member", path)) {
@@ -134,12 +134,12 @@ static int load_member(struct real_raft_folder *folder, struct rp_random_port ra
     }
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     if (fd >= 0) {
-        int error = read_member(folder, fd);
+        int error = parse_member_file(folder, fd);
         close(fd);
         return error;
     }
     if (errno != ENOENT) {
-        return fail_call(folder, "open", "member");
+        return set_syscall_error(folder, "open", "member");
     }
     if (has_log(folder)) {
         return fail(folder,
@@ -156,7 +156,7 @@ static int load_member(struct real_raft_folder *folder, struct rp_random_port ra
 
 /* ---- The last durable index ------------------------------------------------------------------- */
 
-static int store_synced(struct real_raft_folder *folder, uint64_t index)
+static int write_synced_index(struct real_raft_folder *folder, uint64_t index)
 {
     char text[SYNCED_BYTES + 1];
     (void)snprintf(text, sizeof text, SYNCED_FORMAT, index);
@@ -164,22 +164,22 @@ static int store_synced(struct real_raft_folder *folder, uint64_t index)
     if (pwrite(folder->synced_fd, text, SYNCED_BYTES, 0) != SYNCED_BYTES &&
         !(is_out_of_space(errno) &&
           (index >= folder->synced_index || ftruncate(folder->synced_fd, 0) == 0))) {
-        return fail_call(folder, "write", "synced");
+        return set_syscall_error(folder, "write", "synced");
     }
     folder->synced_index = index;
     return 0;
 }
 
-static int load_synced(struct real_raft_folder *folder)
+static int read_synced_index(struct real_raft_folder *folder)
 {
     char text[SYNCED_BYTES + 1] = "";
     char *end = text;
     ssize_t length = pread(folder->synced_fd, text, SYNCED_BYTES, 0);
     if (length < 0) {
-        return fail_call(folder, "read", "synced");
+        return set_syscall_error(folder, "read", "synced");
     }
     if (length == 0) { /* a new folder */
-        return store_synced(folder, 0);
+        return write_synced_index(folder, 0);
     }
     folder->synced_index = length == SYNCED_BYTES ? strtoull(text, &end, 10) : 0;
     if (end != text + SYNCED_BYTES - 1) {
@@ -191,7 +191,7 @@ static int load_synced(struct real_raft_folder *folder)
     return 0;
 }
 
-static int open_synced(struct real_raft_folder *folder)
+static int open_and_lock_synced_file(struct real_raft_folder *folder)
 {
     char path[PATH_MAX];
     if (!path_of(folder, "synced", path)) {
@@ -199,7 +199,7 @@ static int open_synced(struct real_raft_folder *folder)
     }
     folder->synced_fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     if (folder->synced_fd < 0) {
-        return fail_call(folder, "open", "synced");
+        return set_syscall_error(folder, "open", "synced");
     }
     /* Some network file systems do not support locks. */
     if (flock(folder->synced_fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
@@ -209,24 +209,24 @@ static int open_synced(struct real_raft_folder *folder)
     return 0;
 }
 
-int real_raft_folder_synced(struct real_raft_folder *folder, uint64_t index)
+int real_raft_folder_raise_synced_index(struct real_raft_folder *folder, uint64_t index)
 {
-    return index > folder->synced_index ? store_synced(folder, index) : 0;
+    return index > folder->synced_index ? write_synced_index(folder, index) : 0;
 }
 
-int real_raft_folder_lower(struct real_raft_folder *folder, uint64_t index)
+int real_raft_folder_lower_synced_index(struct real_raft_folder *folder, uint64_t index)
 {
     if (index >= folder->synced_index) {
         return 0;
     }
-    int error = store_synced(folder, index);
+    int error = write_synced_index(folder, index);
     if (error == 0 && fdatasync(folder->synced_fd) != 0) {
-        error = fail_call(folder, "sync", "synced");
+        error = set_syscall_error(folder, "sync", "synced");
     }
     return error;
 }
 
-int real_raft_folder_check(struct real_raft_folder *folder, uint64_t last_index)
+int real_raft_folder_check_last_index(struct real_raft_folder *folder, uint64_t last_index)
 {
     if (last_index < folder->synced_index) {
         return fail(folder,
@@ -235,7 +235,7 @@ int real_raft_folder_check(struct real_raft_folder *folder, uint64_t last_index)
                     "joins as a new member, and the others send it their log",
                     folder->path, last_index, folder->synced_index, folder->path);
     }
-    return store_synced(folder, last_index);
+    return write_synced_index(folder, last_index);
 }
 
 /* ---- Space ------------------------------------------------------------------------------------ */
@@ -247,7 +247,7 @@ bool real_raft_folder_is_full(const struct real_raft_folder *folder)
            (uint64_t)volume.f_bavail * volume.f_frsize < REAL_RAFT_SEGMENT_BYTES;
 }
 
-void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t size_bytes)
+void real_raft_folder_reserve_space(const struct real_raft_folder *folder, uint64_t size_bytes)
 {
     char path[PATH_MAX];
     int fd =
@@ -262,7 +262,7 @@ void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t si
     close(fd);
 }
 
-void real_raft_folder_lend_block(const struct real_raft_folder *folder)
+void real_raft_folder_free_one_block(const struct real_raft_folder *folder)
 {
     if (ftruncate(folder->synced_fd, 0) == 0) {
         (void)fsync(folder->synced_fd);
@@ -272,7 +272,7 @@ void real_raft_folder_lend_block(const struct real_raft_folder *folder)
 /* ---- Files of the library --------------------------------------------------------------------- */
 
 /* libraft names a closed log segment by its first and its last index. */
-static bool ends_before(const char *name, uint64_t index)
+static bool segment_ends_before(const char *name, uint64_t index)
 {
     const size_t digit_count = 16;
     const char *last = name + digit_count + 1;
@@ -281,17 +281,17 @@ static bool ends_before(const char *name, uint64_t index)
            strtoull(last, NULL, 10) < index;
 }
 
-int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_index)
+int real_raft_folder_remove_old_segments(struct real_raft_folder *folder, uint64_t snapshot_index)
 {
     DIR *listing = opendir(folder->path);
     if (listing == NULL) {
-        return fail_call(folder, "list", ".");
+        return set_syscall_error(folder, "list", ".");
     }
     int error = 0;
     for (const struct dirent *item; error == 0 && (item = readdir(listing)) != NULL;) {
-        if (ends_before(item->d_name, snapshot_index) &&
+        if (segment_ends_before(item->d_name, snapshot_index) &&
             unlinkat(dirfd(listing), item->d_name, 0) != 0) {
-            error = fail_call(folder, "remove", item->d_name);
+            error = set_syscall_error(folder, "remove", item->d_name);
         }
     }
     closedir(listing);
@@ -302,7 +302,7 @@ int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_in
 
 /* Peers reject a session below the last one that they know. A restored volume has an old session, so the clock counts
  * too. The stored session covers a clock that was set back. */
-static uint64_t session_after(uint64_t stored)
+static uint64_t next_session_number(uint64_t stored)
 {
     struct timespec now;
     const bool has_time = clock_gettime(CLOCK_REALTIME, &now) == 0 && now.tv_sec > 0;
@@ -320,19 +320,19 @@ int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
     if (error != 0) {
         return fail(folder, "%s: cannot make the folder: %s", path, strerror(error));
     }
-    error = open_synced(folder);
+    error = open_and_lock_synced_file(folder);
     if (error != 0) {
         return error;
     }
     folder->was_full = real_raft_folder_is_full(folder);
-    real_raft_folder_reserve(folder, 0);
-    error = load_synced(folder);
+    real_raft_folder_reserve_space(folder, 0);
+    error = read_synced_index(folder);
     if (error == 0) {
-        error = load_member(folder, random);
+        error = load_or_create_raft_id(folder, random);
     }
     if (error == 0) {
-        folder->session = session_after(folder->session);
-        error = store_member(folder);
+        folder->session = next_session_number(folder->session);
+        error = write_member_file(folder);
     }
     if (error != 0) {
         real_raft_folder_close(folder);

@@ -35,18 +35,22 @@ void real_raft_folder_close(struct real_raft_folder *folder);
 /* Returns true if the volume has no room for another file of the log. */
 bool real_raft_folder_is_full(const struct real_raft_folder *folder);
 /* Preallocates up to `size_bytes` in the file `reserve`. Opening the folder releases that space. */
-void real_raft_folder_reserve(const struct real_raft_folder *folder, uint64_t size_bytes);
+void real_raft_folder_reserve_space(const struct real_raft_folder *folder, uint64_t size_bytes);
 /* Frees the disk block of the file `synced` until its next write, as a last resort when the folder has no reserve. */
-void real_raft_folder_lend_block(const struct real_raft_folder *folder);
+void real_raft_folder_free_one_block(const struct real_raft_folder *folder);
 
 /* Records that the log is durable up to this index. Errors: RP_ERR_IO. */
-RP_MUST_USE int real_raft_folder_synced(struct real_raft_folder *folder, uint64_t index);
+RP_MUST_USE int real_raft_folder_raise_synced_index(struct real_raft_folder *folder,
+                                                    uint64_t index);
 /* Durably records that the entries after this index are about to be replaced. Errors: RP_ERR_IO. */
-RP_MUST_USE int real_raft_folder_lower(struct real_raft_folder *folder, uint64_t index);
+RP_MUST_USE int real_raft_folder_lower_synced_index(struct real_raft_folder *folder,
+                                                    uint64_t index);
 /* Removes the parts of the log that this snapshot has replaced. After a crash libraft leaves them, and takes them
  * for damage once new entries follow. Errors: RP_ERR_IO. */
-RP_MUST_USE int real_raft_folder_sweep(struct real_raft_folder *folder, uint64_t snapshot_index);
+RP_MUST_USE int real_raft_folder_remove_old_segments(struct real_raft_folder *folder,
+                                                     uint64_t snapshot_index);
 /* Checks the last index of the loaded log. Returns RP_ERR_IO if entries are missing; the log is then unusable. */
-RP_MUST_USE int real_raft_folder_check(struct real_raft_folder *folder, uint64_t last_index);
+RP_MUST_USE int real_raft_folder_check_last_index(struct real_raft_folder *folder,
+                                                  uint64_t last_index);
 
 #endif

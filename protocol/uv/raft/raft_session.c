@@ -14,14 +14,14 @@ static const uint8_t MAGIC[4] = {'r', 'p', 'r', '1'};
 #define LISTENER 'L'
 #define DIALLER  'D'
 
-static void put(uint8_t *bytes, uint64_t number)
+static void write_u64_big_endian(uint8_t *bytes, uint64_t number)
 {
     for (unsigned at = 0; at < 8; at += 1) {
         bytes[at] = (uint8_t)(number >> (56 - 8 * at));
     }
 }
 
-static uint64_t get(const uint8_t *bytes)
+static uint64_t read_u64_big_endian(const uint8_t *bytes)
 {
     uint64_t number = 0;
     for (unsigned at = 0; at < 8; at += 1) {
@@ -30,14 +30,15 @@ static uint64_t get(const uint8_t *bytes)
     return number;
 }
 
-static void draw_nonce(const struct real_raft_self *self, uint8_t *bytes)
+static void draw_nonce(const struct real_raft_identity *self, uint8_t *bytes)
 {
     self->random.fill(self->random.state, RP_RANDOM_NONCE, bytes, REAL_RAFT_NONCE_BYTES);
 }
 
 /* Collects the bytes that this side's proof covers. Returns false without memory. The caller always clears them. */
-static bool gather(const struct real_raft_self *self, const struct real_raft_session *session,
-                   uint8_t side, struct rp_buffer *bytes_out)
+static bool collect_signed_bytes(const struct real_raft_identity *self,
+                                 const struct real_raft_session *session, uint8_t side,
+                                 struct rp_buffer *bytes_out)
 {
     rp_buffer_init(bytes_out, self->alloc, SIZE_MAX);
     return rp_buffer_append_byte(bytes_out, side) == 0 &&
@@ -49,11 +50,12 @@ static bool gather(const struct real_raft_self *self, const struct real_raft_ses
 }
 
 /* Returns false if memory is short. */
-static bool prove(const struct real_raft_self *self, const struct real_raft_session *session,
-                  uint8_t side, char proof_out[RP_SHA256_HEX])
+static bool compute_handshake_mac(const struct real_raft_identity *self,
+                                  const struct real_raft_session *session, uint8_t side,
+                                  char proof_out[RP_SHA256_HEX])
 {
     struct rp_buffer bytes;
-    const bool is_complete = gather(self, session, side, &bytes);
+    const bool is_complete = collect_signed_bytes(self, session, side, &bytes);
     if (is_complete) {
         rp_raft_sign(self->signer, rp_buffer_view(&bytes), proof_out);
     }
@@ -61,59 +63,65 @@ static bool prove(const struct real_raft_self *self, const struct real_raft_sess
     return is_complete;
 }
 
-static bool is_right(const struct real_raft_self *self, const struct real_raft_session *session,
-                     uint8_t side, const uint8_t *proof)
+static bool is_handshake_mac_valid(const struct real_raft_identity *self,
+                                   const struct real_raft_session *session, uint8_t side,
+                                   const uint8_t *proof)
 {
     struct rp_buffer bytes;
-    const bool is_proven = gather(self, session, side, &bytes) &&
+    const bool is_proven = collect_signed_bytes(self, session, side, &bytes) &&
                            rp_raft_verify(self->signer, rp_buffer_view(&bytes), proof);
     rp_buffer_clear(&bytes);
     return is_proven;
 }
 
-void real_raft_greet(const struct real_raft_self *self, uint64_t target,
-                     struct real_raft_session *session)
+void real_raft_build_greeting(const struct real_raft_identity *self, uint64_t target,
+                              struct real_raft_session *session)
 {
     memcpy(session->greeting, MAGIC, sizeof MAGIC);
-    put(session->greeting + TARGET_AT, target);
-    put(session->greeting + SOURCE_AT, self->raft_id);
-    put(session->greeting + SOURCE_SESSION_AT, self->session);
+    write_u64_big_endian(session->greeting + TARGET_AT, target);
+    write_u64_big_endian(session->greeting + SOURCE_AT, self->raft_id);
+    write_u64_big_endian(session->greeting + SOURCE_SESSION_AT, self->session);
     draw_nonce(self, session->greeting + GREETING_NONCE_AT);
 }
 
-bool real_raft_answer(const struct real_raft_self *self, struct real_raft_session *session)
+bool real_raft_answer_greeting(const struct real_raft_identity *self,
+                               struct real_raft_session *session)
 {
     if (memcmp(session->greeting, MAGIC, sizeof MAGIC) != 0 ||
-        get(session->greeting + TARGET_AT) != self->raft_id) {
+        read_u64_big_endian(session->greeting + TARGET_AT) != self->raft_id) {
         return false;
     }
-    put(session->answer, self->session);
+    write_u64_big_endian(session->answer, self->session);
     draw_nonce(self, session->answer + ANSWER_NONCE_AT);
-    return prove(self, session, LISTENER, (char *)session->answer + REAL_RAFT_OPENING_BYTES);
+    return compute_handshake_mac(self, session, LISTENER,
+                                 (char *)session->answer + REAL_RAFT_OPENING_BYTES);
 }
 
-bool real_raft_prove(const struct real_raft_self *self, struct real_raft_session *session)
+bool real_raft_verify_answer_and_sign(const struct real_raft_identity *self,
+                                      struct real_raft_session *session)
 {
-    return is_right(self, session, LISTENER, session->answer + REAL_RAFT_OPENING_BYTES) &&
-           prove(self, session, DIALLER, (char *)session->proof);
+    return is_handshake_mac_valid(self, session, LISTENER,
+                                  session->answer + REAL_RAFT_OPENING_BYTES) &&
+           compute_handshake_mac(self, session, DIALLER, (char *)session->proof);
 }
 
-bool real_raft_is_proven(const struct real_raft_self *self, const struct real_raft_session *session)
+bool real_raft_is_dialler_proof_valid(const struct real_raft_identity *self,
+                                      const struct real_raft_session *session)
 {
-    return is_right(self, session, DIALLER, session->proof);
+    return is_handshake_mac_valid(self, session, DIALLER, session->proof);
 }
 
-uint64_t real_raft_source(const struct real_raft_session *session)
+uint64_t real_raft_source_id(const struct real_raft_session *session)
 {
-    return get(session->greeting + SOURCE_AT);
+    return read_u64_big_endian(session->greeting + SOURCE_AT);
 }
 
 uint64_t real_raft_source_session(const struct real_raft_session *session)
 {
-    return get(session->greeting + SOURCE_SESSION_AT);
+    return read_u64_big_endian(session->greeting + SOURCE_SESSION_AT);
 }
 
 uint64_t real_raft_target_session(const struct real_raft_session *session)
 {
-    return get(session->answer);
+    return read_u64_big_endian(session->answer);
 }

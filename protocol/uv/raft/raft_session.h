@@ -19,7 +19,7 @@ struct rp_raft_signer;
 #define REAL_RAFT_ANSWER_BYTES   (REAL_RAFT_OPENING_BYTES + RP_SHA256_HEX)
 
 /* This member's identity. */
-struct real_raft_self {
+struct real_raft_identity {
     const struct rp_alloc *alloc;
     struct rp_random_port random;
     struct rp_raft_signer *signer; /* borrowed */
@@ -34,20 +34,20 @@ struct real_raft_session {
 };
 
 /* Fills in the dialler's greeting. */
-void real_raft_greet(const struct real_raft_self *self, uint64_t target,
-                     struct real_raft_session *session);
+void real_raft_build_greeting(const struct real_raft_identity *self, uint64_t target,
+                              struct real_raft_session *session);
 /* Fills in the listener's answer to a greeting. Returns false if the greeting is for another member. */
-RP_MUST_USE bool real_raft_answer(const struct real_raft_self *self,
-                                  struct real_raft_session *session);
+RP_MUST_USE bool real_raft_answer_greeting(const struct real_raft_identity *self,
+                                           struct real_raft_session *session);
 /* Fills in the dialler's proof (a MAC). Returns false if the MAC in the listener's answer is invalid. */
-RP_MUST_USE bool real_raft_prove(const struct real_raft_self *self,
-                                 struct real_raft_session *session);
+RP_MUST_USE bool real_raft_verify_answer_and_sign(const struct real_raft_identity *self,
+                                                  struct real_raft_session *session);
 /* Returns true if the proof that the listener received is valid. */
-RP_MUST_USE bool real_raft_is_proven(const struct real_raft_self *self,
-                                     const struct real_raft_session *session);
+RP_MUST_USE bool real_raft_is_dialler_proof_valid(const struct real_raft_identity *self,
+                                                  const struct real_raft_session *session);
 
 /* These functions return the dialler's raft id, its session, and the listener's session. */
-uint64_t real_raft_source(const struct real_raft_session *session);
+uint64_t real_raft_source_id(const struct real_raft_session *session);
 uint64_t real_raft_source_session(const struct real_raft_session *session);
 uint64_t real_raft_target_session(const struct real_raft_session *session);
 

@@ -8,8 +8,8 @@
 
 enum stage { STAGE_GREETING, STAGE_PROOF, STAGE_LENGTH, STAGE_MESSAGE };
 
-struct raft_stream {
-    struct raft_stream *previous, *next;
+struct raft_inbound_stream {
+    struct raft_inbound_stream *previous, *next;
     rp_conn conn;
     enum stage stage;
     size_t need_bytes; /* bytes that the current stage needs */
@@ -40,36 +40,38 @@ static void library_release(void *state, void *pointer)
 
 static const struct rp_alloc LIBRARY = {NULL, library_allocate, library_resize, library_release};
 
-static bool is_stranger(const struct raft_stream *stream)
+static bool is_unauthenticated(const struct raft_inbound_stream *stream)
 {
     return stream->stage == STAGE_GREETING || stream->stage == STAGE_PROOF;
 }
 
 /* ---- Creation and shutdown -------------------------------------------------------------------- */
 
-struct raft_stream *raft_stream_find(const struct real_raft_transport *transport, rp_conn conn)
+struct raft_inbound_stream *raft_stream_find(const struct real_raft_transport *transport,
+                                             rp_conn conn)
 {
-    struct raft_stream *stream = transport->streams;
+    struct raft_inbound_stream *stream = transport->streams;
     while (stream != NULL && stream->conn != conn) {
         stream = stream->next;
     }
     return stream;
 }
 
-void raft_stream_drop(struct real_raft_transport *transport, struct raft_stream *stream)
+void raft_stream_drop(struct real_raft_transport *transport, struct raft_inbound_stream *stream)
 {
     transport->net.abort(transport->net.state, stream->conn);
-    transport->stranger_count -= is_stranger(stream);
+    transport->stranger_count -= is_unauthenticated(stream);
     RP_LIST_REMOVE(transport->streams, stream);
     rp_buffer_clear(&stream->bytes);
     rp_release(transport->alloc, stream);
 }
 
-static void drop_oldest_stranger(struct real_raft_transport *transport)
+static void drop_oldest_unauthenticated(struct real_raft_transport *transport)
 {
-    struct raft_stream *oldest = NULL;
-    for (struct raft_stream *stream = transport->streams; stream != NULL; stream = stream->next) {
-        oldest = is_stranger(stream) ? stream : oldest;
+    struct raft_inbound_stream *oldest = NULL;
+    for (struct raft_inbound_stream *stream = transport->streams; stream != NULL;
+         stream = stream->next) {
+        oldest = is_unauthenticated(stream) ? stream : oldest;
     }
     if (oldest != NULL) {
         raft_stream_drop(transport, oldest);
@@ -79,9 +81,9 @@ static void drop_oldest_stranger(struct real_raft_transport *transport)
 void raft_stream_accepted(struct real_raft_transport *transport, rp_conn conn)
 {
     if (transport->stranger_count == REAL_RAFT_STRANGER_MAX) {
-        drop_oldest_stranger(transport);
+        drop_oldest_unauthenticated(transport);
     }
-    struct raft_stream *stream = rp_allocate_zeroed(transport->alloc, sizeof *stream);
+    struct raft_inbound_stream *stream = rp_allocate_zeroed(transport->alloc, sizeof *stream);
     if (stream == NULL) {
         transport->net.abort(transport->net.state, conn);
         return;
@@ -94,14 +96,14 @@ void raft_stream_accepted(struct real_raft_transport *transport, rp_conn conn)
     transport->stranger_count += 1;
 }
 
-void raft_streams_sweep(struct real_raft_transport *transport)
+void raft_streams_check_timeouts(struct real_raft_transport *transport)
 {
     const rp_time_ns now_ns = raft_transport_now(transport);
-    struct raft_stream *stream = transport->streams;
+    struct raft_inbound_stream *stream = transport->streams;
     while (stream != NULL) {
-        struct raft_stream *next = stream->next;
+        struct raft_inbound_stream *next = stream->next;
         if (now_ns - stream->heard_ns >
-            (is_stranger(stream) ? REAL_RAFT_STRANGER_NS : RP_RAFT_SILENT_NS)) {
+            (is_unauthenticated(stream) ? REAL_RAFT_STRANGER_NS : RP_RAFT_SILENT_NS)) {
             raft_stream_drop(transport, stream);
         }
         stream = next;
@@ -112,64 +114,66 @@ void raft_streams_sweep(struct real_raft_transport *transport)
 
 /* Each stage consumes its bytes and enters the next stage. It returns false if the stream must be closed. */
 
-static void enter(struct raft_stream *stream, enum stage stage, size_t need_bytes)
+static void set_receive_stage(struct raft_inbound_stream *stream, enum stage stage,
+                              size_t need_bytes)
 {
     stream->stage = stage;
     stream->need_bytes = need_bytes;
 }
 
-static bool take_greeting(struct real_raft_transport *transport, struct raft_stream *stream,
-                          struct rp_view bytes)
+static bool handle_greeting(struct real_raft_transport *transport,
+                            struct raft_inbound_stream *stream, struct rp_view bytes)
 {
     struct rp_block *block = NULL;
     uint8_t *answer;
     memcpy(stream->session.greeting, bytes.bytes, sizeof stream->session.greeting);
-    if (!real_raft_answer(&transport->self, &stream->session) ||
+    if (!real_raft_answer_greeting(&transport->self, &stream->session) ||
         rp_block_new(transport->alloc, REAL_RAFT_ANSWER_BYTES, &block, &answer) != 0) {
         return false;
     }
     memcpy(answer, stream->session.answer, REAL_RAFT_ANSWER_BYTES);
     size_t taken = transport->net.send(transport->net.state, stream->conn, rp_chunk_of(block));
     rp_block_release(block);
-    enter(stream, STAGE_PROOF, sizeof stream->session.proof);
+    set_receive_stage(stream, STAGE_PROOF, sizeof stream->session.proof);
     return taken == REAL_RAFT_ANSWER_BYTES;
 }
 
-static bool take_proof(struct real_raft_transport *transport, struct raft_stream *stream,
-                       struct rp_view bytes)
+static bool verify_dialler_proof(struct real_raft_transport *transport,
+                                 struct raft_inbound_stream *stream, struct rp_view bytes)
 {
     memcpy(stream->session.proof, bytes.bytes, sizeof stream->session.proof);
-    if (!real_raft_is_proven(&transport->self, &stream->session)) {
+    if (!real_raft_is_dialler_proof_valid(&transport->self, &stream->session)) {
         return false;
     }
     transport->stranger_count -= 1;
-    enter(stream, STAGE_LENGTH, LENGTH_BYTES);
+    set_receive_stage(stream, STAGE_LENGTH, LENGTH_BYTES);
     return true;
 }
 
-static bool take_length(struct raft_stream *stream, struct rp_view bytes)
+static bool parse_length_prefix(struct raft_inbound_stream *stream, struct rp_view bytes)
 {
     size_t length_bytes = 0;
     for (unsigned at = 0; at < LENGTH_BYTES; at += 1) {
         length_bytes = length_bytes << 8 | bytes.bytes[at];
     }
-    enter(stream, STAGE_MESSAGE, length_bytes);
+    set_receive_stage(stream, STAGE_MESSAGE, length_bytes);
     return length_bytes > 0 && length_bytes <= REAL_RAFT_MESSAGE_BYTES_MAX;
 }
 
 /* Returns true if a member accepts this message (docs/wire.md, 9). */
-static bool is_welcome(struct real_raft_transport *transport, const struct raft_stream *stream,
-                       const struct rp_raft_message *message)
+static bool check_sender_and_replay(struct real_raft_transport *transport,
+                                    const struct raft_inbound_stream *stream,
+                                    const struct rp_raft_message *message)
 {
-    return message->source == real_raft_source(&stream->session) &&
+    return message->source == real_raft_source_id(&stream->session) &&
            message->source_session == real_raft_source_session(&stream->session) &&
            rp_raft_guard_is_meant(&transport->guard, message) &&
            rp_raft_guard_take(&transport->guard, message);
 }
 
 /* Moves the snapshot's bytes to the front of the receive buffer, and hands that buffer over to libraft. */
-static bool receive_snapshot(struct real_raft_transport *transport, struct raft_stream *stream,
-                             struct rp_raft_message *message)
+static bool receive_snapshot(struct real_raft_transport *transport,
+                             struct raft_inbound_stream *stream, struct rp_raft_message *message)
 {
     char *address = rp_raft_text(transport->alloc, message->source_address);
     const size_t length_bytes = message->data.length_bytes;
@@ -188,11 +192,11 @@ static bool receive_snapshot(struct real_raft_transport *transport, struct raft_
     return true;
 }
 
-static bool take_message(struct real_raft_transport *transport, struct raft_stream *stream,
-                         struct rp_view bytes)
+static bool verify_and_deliver_message(struct real_raft_transport *transport,
+                                       struct raft_inbound_stream *stream, struct rp_view bytes)
 {
     struct rp_raft_message message;
-    enter(stream, STAGE_LENGTH, LENGTH_BYTES);
+    set_receive_stage(stream, STAGE_LENGTH, LENGTH_BYTES);
     if (!rp_raft_is_authentic(transport->signer, bytes)) {
         return false;
     }
@@ -200,7 +204,7 @@ static bool take_message(struct real_raft_transport *transport, struct raft_stre
     if (error != 0) {
         return error == RP_ERR_NOMEM; /* out of memory: drop the message, keep the stream */
     }
-    if (!is_welcome(transport, stream, &message)) {
+    if (!check_sender_and_replay(transport, stream, &message)) {
         rp_raft_message_clear(&message);
         return true;
     }
@@ -211,20 +215,20 @@ static bool take_message(struct real_raft_transport *transport, struct raft_stre
     return true;
 }
 
-static bool take(struct real_raft_transport *transport, struct raft_stream *stream,
-                 struct rp_view bytes)
+static bool process_stage_input(struct real_raft_transport *transport,
+                                struct raft_inbound_stream *stream, struct rp_view bytes)
 {
     switch (stream->stage) {
-    case STAGE_GREETING: return take_greeting(transport, stream, bytes);
-    case STAGE_PROOF: return take_proof(transport, stream, bytes);
-    case STAGE_LENGTH: return take_length(stream, bytes);
-    case STAGE_MESSAGE: return take_message(transport, stream, bytes);
+    case STAGE_GREETING: return handle_greeting(transport, stream, bytes);
+    case STAGE_PROOF: return verify_dialler_proof(transport, stream, bytes);
+    case STAGE_LENGTH: return parse_length_prefix(stream, bytes);
+    case STAGE_MESSAGE: return verify_and_deliver_message(transport, stream, bytes);
     }
     return false;
 }
 
 /* Memory grows with the bytes that have arrived, not with the announced length. */
-static bool gather(struct raft_stream *stream, struct rp_view *bytes)
+static bool buffer_stage_input(struct raft_inbound_stream *stream, struct rp_view *bytes)
 {
     const size_t missing_bytes = stream->need_bytes - stream->bytes.length_bytes;
     const size_t length_bytes =
@@ -234,17 +238,17 @@ static bool gather(struct raft_stream *stream, struct rp_view *bytes)
     return error == 0;
 }
 
-void raft_stream_received(struct real_raft_transport *transport, struct raft_stream *stream,
+void raft_stream_received(struct real_raft_transport *transport, struct raft_inbound_stream *stream,
                           struct rp_view bytes)
 {
     bool is_good = true;
-    if (!is_stranger(stream)) {
+    if (!is_unauthenticated(stream)) {
         stream->heard_ns = raft_transport_now(transport);
     }
     while (is_good && bytes.length_bytes > 0) {
-        is_good = gather(stream, &bytes);
+        is_good = buffer_stage_input(stream, &bytes);
         if (is_good && stream->bytes.length_bytes == stream->need_bytes) {
-            is_good = take(transport, stream, rp_buffer_view(&stream->bytes));
+            is_good = process_stage_input(transport, stream, rp_buffer_view(&stream->bytes));
             rp_buffer_reset(&stream->bytes);
             if (stream->bytes.capacity_bytes > KEPT_BYTES) {
                 rp_buffer_clear(&stream->bytes);

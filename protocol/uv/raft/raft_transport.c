@@ -17,7 +17,7 @@ static void on_accepted(void *context, rp_conn conn)
 
 static void on_connected(void *context, rp_conn conn, int error)
 {
-    struct raft_link *link = raft_link_find(context, conn);
+    struct raft_outbound_link *link = raft_link_find(context, conn);
     if (link != NULL) {
         raft_link_connected(context, link, error);
     }
@@ -25,8 +25,8 @@ static void on_connected(void *context, rp_conn conn, int error)
 
 static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
 {
-    struct raft_link *link = raft_link_find(context, conn);
-    struct raft_stream *stream = link != NULL ? NULL : raft_stream_find(context, conn);
+    struct raft_outbound_link *link = raft_link_find(context, conn);
+    struct raft_inbound_stream *stream = link != NULL ? NULL : raft_stream_find(context, conn);
     if (link != NULL) {
         raft_link_received(context, link, rp_chunk_view(chunk));
     } else if (stream != NULL) {
@@ -36,7 +36,7 @@ static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
 
 static void on_writable(void *context, rp_conn conn)
 {
-    struct raft_link *link = raft_link_find(context, conn);
+    struct raft_outbound_link *link = raft_link_find(context, conn);
     if (link != NULL) {
         raft_link_writable(context, link);
     }
@@ -45,11 +45,11 @@ static void on_writable(void *context, rp_conn conn)
 /* A half-closed connection is of no use to either side. */
 static void on_ended(void *context, rp_conn conn, int error)
 {
-    struct raft_link *link = raft_link_find(context, conn);
-    struct raft_stream *stream = link != NULL ? NULL : raft_stream_find(context, conn);
+    struct raft_outbound_link *link = raft_link_find(context, conn);
+    struct raft_inbound_stream *stream = link != NULL ? NULL : raft_stream_find(context, conn);
     (void)error;
     if (link != NULL) {
-        raft_link_ended(context, link);
+        raft_link_disconnect(context, link);
     } else if (stream != NULL) {
         raft_stream_drop(context, stream);
     }
@@ -68,8 +68,8 @@ struct rp_net_events real_raft_transport_events(struct real_raft_transport *tran
 static void on_sweep(void *context)
 {
     struct real_raft_transport *transport = context;
-    raft_links_sweep(transport);
-    raft_streams_sweep(transport);
+    raft_links_check_timeouts(transport);
+    raft_streams_check_timeouts(transport);
     transport->clock.arm(transport->clock.state, &transport->sweep,
                          raft_transport_now(transport) + SWEEP_NS);
 }
@@ -90,7 +90,7 @@ int real_raft_transport_new(const struct rp_alloc *alloc,
     transport->log = spec->log;
     transport->received = spec->received;
     transport->context = spec->context;
-    transport->self = (struct real_raft_self){
+    transport->self = (struct real_raft_identity){
         alloc, spec->random, transport->signer, spec->cluster_name, spec->raft_id, spec->session};
     transport->guard = (struct rp_raft_guard){.alloc = alloc,
                                               .raft_id = spec->raft_id,
@@ -103,7 +103,8 @@ int real_raft_transport_new(const struct rp_alloc *alloc,
     return 0;
 }
 
-const struct rp_raft_guard *real_raft_transport_guard(const struct real_raft_transport *transport)
+const struct rp_raft_guard *
+real_raft_transport_replay_guard(const struct real_raft_transport *transport)
 {
     return &transport->guard;
 }

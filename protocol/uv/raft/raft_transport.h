@@ -53,10 +53,11 @@ struct rp_net_events real_raft_transport_events(struct real_raft_transport *tran
 void real_raft_transport_send(struct real_raft_transport *transport, struct rp_view address,
                               struct rp_raft_message *message, struct rp_block *data);
 /* Returns true if a snapshot is on its way to that member, or has just arrived there. */
-bool real_raft_transport_has_snapshot(const struct real_raft_transport *transport,
-                                      uint64_t raft_id);
+bool real_raft_transport_is_sending_snapshot(const struct real_raft_transport *transport,
+                                             uint64_t raft_id);
 /* Returns the guard that rejects replayed messages, borrowed until the transport is freed. */
-const struct rp_raft_guard *real_raft_transport_guard(const struct real_raft_transport *transport);
+const struct rp_raft_guard *
+real_raft_transport_replay_guard(const struct real_raft_transport *transport);
 /* Closes all connections and frees the transport. NULL is allowed. Do not call this from within `received`. */
 void real_raft_transport_free(struct real_raft_transport *transport);
 

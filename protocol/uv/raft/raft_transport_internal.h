@@ -8,8 +8,8 @@
 
 #define LENGTH_BYTES 4u
 
-struct raft_link;
-struct raft_stream;
+struct raft_outbound_link;
+struct raft_inbound_stream;
 
 struct real_raft_transport {
     const struct rp_alloc *alloc;
@@ -18,11 +18,11 @@ struct real_raft_transport {
     struct rp_log_port log;
     void (*received)(void *context, struct rp_raft_message *message);
     void *context;
-    struct real_raft_self self;
+    struct real_raft_identity self;
     struct rp_raft_signer *signer; /* owned */
     struct rp_raft_guard guard;
-    struct raft_link *links;     /* owned */
-    struct raft_stream *streams; /* owned; the newest first */
+    struct raft_outbound_link *links;    /* owned */
+    struct raft_inbound_stream *streams; /* owned; the newest first */
     size_t stranger_count;
     struct rp_timer sweep;
 };
@@ -31,23 +31,26 @@ rp_time_ns raft_transport_now(const struct real_raft_transport *transport);
 
 /* ---- raft_links.c: connections that we dialled -------------------------------------------------- */
 
-struct raft_link *raft_link_find(const struct real_raft_transport *transport, rp_conn conn);
-void raft_link_connected(struct real_raft_transport *transport, struct raft_link *link, int error);
-void raft_link_received(struct real_raft_transport *transport, struct raft_link *link,
+struct raft_outbound_link *raft_link_find(const struct real_raft_transport *transport,
+                                          rp_conn conn);
+void raft_link_connected(struct real_raft_transport *transport, struct raft_outbound_link *link,
+                         int error);
+void raft_link_received(struct real_raft_transport *transport, struct raft_outbound_link *link,
                         struct rp_view bytes);
-void raft_link_writable(struct real_raft_transport *transport, struct raft_link *link);
+void raft_link_writable(struct real_raft_transport *transport, struct raft_outbound_link *link);
 /* Closes a link and drops its queued messages. */
-void raft_link_ended(struct real_raft_transport *transport, struct raft_link *link);
-void raft_links_sweep(struct real_raft_transport *transport);
+void raft_link_disconnect(struct real_raft_transport *transport, struct raft_outbound_link *link);
+void raft_links_check_timeouts(struct real_raft_transport *transport);
 void raft_links_free(struct real_raft_transport *transport);
 
 /* ---- raft_streams.c: connections that others dialled -------------------------------------------- */
 
 void raft_stream_accepted(struct real_raft_transport *transport, rp_conn conn);
-struct raft_stream *raft_stream_find(const struct real_raft_transport *transport, rp_conn conn);
-void raft_stream_received(struct real_raft_transport *transport, struct raft_stream *stream,
+struct raft_inbound_stream *raft_stream_find(const struct real_raft_transport *transport,
+                                             rp_conn conn);
+void raft_stream_received(struct real_raft_transport *transport, struct raft_inbound_stream *stream,
                           struct rp_view bytes);
-void raft_stream_drop(struct real_raft_transport *transport, struct raft_stream *stream);
-void raft_streams_sweep(struct real_raft_transport *transport);
+void raft_stream_drop(struct real_raft_transport *transport, struct raft_inbound_stream *stream);
+void raft_streams_check_timeouts(struct real_raft_transport *transport);
 
 #endif

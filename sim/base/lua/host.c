@@ -11,12 +11,12 @@
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
 
-struct host {
+struct protected_call {
     void (*body)(lua_State *lua, void *context);
     void *context;
 };
 
-static void *allocate(void *state, void *block, size_t old_bytes, size_t new_bytes)
+static void *realloc_or_exit_for_lua(void *state, void *block, size_t old_bytes, size_t new_bytes)
 {
     (void)state;
     (void)old_bytes;
@@ -153,7 +153,7 @@ json_t *sim_lua_to_json(lua_State *lua)
     return value;
 }
 
-static int run_body(lua_State *lua)
+static int open_libraries_and_run_body(lua_State *lua)
 {
     static const luaL_Reg libraries[] = {{LUA_GNAME, luaopen_base},
                                          {LUA_STRLIBNAME, luaopen_string},
@@ -163,7 +163,7 @@ static int run_body(lua_State *lua)
     static const char *const removed[] = {"dofile", "loadfile", "print", "warn"};
     void *state = NULL;
     (void)lua_getallocf(lua, &state);
-    const struct host *host = state;
+    const struct protected_call *host = state;
 
     for (size_t index = 0; index < sizeof libraries / sizeof libraries[0]; index++) {
         luaL_requiref(lua, libraries[index].name, libraries[index].func, true);
@@ -184,9 +184,9 @@ int sim_lua_run(void (*body)(lua_State *lua, void *context), void *context,
                 struct sim_builder *error_out)
 {
     RP_ASSERT(body != NULL && error_out != NULL);
-    struct host host = {.body = body, .context = context};
-    lua_State *lua = sim_must(lua_newstate(allocate, &host));
-    lua_pushcfunction(lua, run_body);
+    struct protected_call host = {.body = body, .context = context};
+    lua_State *lua = sim_must(lua_newstate(realloc_or_exit_for_lua, &host));
+    lua_pushcfunction(lua, open_libraries_and_run_body);
     const int status = lua_pcall(lua, 0, 0, 0);
     if (status != LUA_OK) {
         const bool has_message = lua_type(lua, -1) == LUA_TSTRING;
@@ -197,15 +197,15 @@ int sim_lua_run(void (*body)(lua_State *lua, void *context), void *context,
     return status == LUA_OK ? RP_OK : RP_ERR_INVALID;
 }
 
-struct rendering {
+struct render_request {
     const char *module, *function;
     json_t *document;
     struct sim_builder *text;
 };
 
-static void render(lua_State *lua, void *context)
+static void call_render_function(lua_State *lua, void *context)
 {
-    const struct rendering *rendering = context;
+    const struct render_request *rendering = context;
     sim_lua_push_function(lua, rendering->module, rendering->function);
     sim_lua_push_json(lua, rendering->document);
     lua_call(lua, 1, 1);
@@ -221,6 +221,6 @@ static void render(lua_State *lua, void *context)
 int sim_lua_render(const char *module, const char *function, json_t *document,
                    struct sim_builder *text_out)
 {
-    struct rendering rendering = {module, function, document, text_out};
-    return sim_lua_run(render, &rendering, text_out);
+    struct render_request rendering = {module, function, document, text_out};
+    return sim_lua_run(call_render_function, &rendering, text_out);
 }

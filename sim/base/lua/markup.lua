@@ -12,16 +12,16 @@ function markup.escape(text)
   return (text:gsub("[&<>\"']", ENTITIES):gsub("[\0-\8\11-\31]", "\u{FFFD}"))
 end
 
-local function hex_bytes(bytes)
+local function escape_bytes_as_hex(bytes)
   return (bytes:gsub(".", function(byte) return ("\\x%02x"):format(byte:byte()) end))
 end
 
 --- Keeps the valid character at the start of a lead byte and its continuation bytes, if XML allows it.
-local function xml_character(bytes)
+local function escape_invalid_xml_character(bytes)
   local _, invalid_at = utf8.len(bytes)
   local valid = bytes:sub(1, (invalid_at or 0) - 1)
   if valid == "\u{FFFE}" or valid == "\u{FFFF}" then valid = "" end
-  return valid .. hex_bytes(bytes:sub(#valid + 1))
+  return valid .. escape_bytes_as_hex(bytes:sub(#valid + 1))
 end
 
 --- Escapes text for XML. Bytes that XML cannot hold become \xNN, as in results (docs/results.md).
@@ -29,8 +29,8 @@ end
 ---@param is_attribute? boolean an attribute also needs tab and newline escaped
 ---@return string
 function markup.escape_xml(text, is_attribute)
-  text = text:gsub('[&<>"]', ENTITIES):gsub("[\0-\8\11\12\14-\31]", hex_bytes)
-  text = text:gsub("[\128-\255][\128-\191]*", xml_character)
+  text = text:gsub('[&<>"]', ENTITIES):gsub("[\0-\8\11\12\14-\31]", escape_bytes_as_hex)
+  text = text:gsub("[\128-\255][\128-\191]*", escape_invalid_xml_character)
   return (text:gsub(is_attribute and "[\t\n\r]" or "\r", function(space)
     return ("&#%d;"):format(space:byte())
   end))

@@ -57,7 +57,7 @@ static char **without_const(const char *const *strings)
     return cast.plain;
 }
 
-static bool redirect(int source, int stream)
+static bool redirect_standard_stream(int source, int stream)
 {
     if (source == PROCESS_INHERIT) {
         return true;
@@ -67,7 +67,8 @@ static bool redirect(int source, int stream)
 }
 
 /* Runs in the child. It must not allocate, because another thread may have held the allocator's lock at the fork. */
-static _Noreturn void execute(const struct process_spec *spec, const char **variables, pid_t parent)
+static _Noreturn void set_up_child_and_exec(const struct process_spec *spec, const char **variables,
+                                            pid_t parent)
 {
     sigset_t no_signals;
     (void)sigemptyset(&no_signals);
@@ -78,8 +79,9 @@ static _Noreturn void execute(const struct process_spec *spec, const char **vari
 #endif
     if ((spec->dies_with_parent && getppid() != parent) ||
         (spec->folder != NULL && chdir(spec->folder) != 0) ||
-        !redirect(spec->input, STDIN_FILENO) || !redirect(spec->output, STDOUT_FILENO) ||
-        !redirect(spec->errors, STDERR_FILENO) ||
+        !redirect_standard_stream(spec->input, STDIN_FILENO) ||
+        !redirect_standard_stream(spec->output, STDOUT_FILENO) ||
+        !redirect_standard_stream(spec->errors, STDERR_FILENO) ||
         sigprocmask(SIG_SETMASK, &no_signals, NULL) != 0) {
         _exit(PROCESS_EXIT_SETUP_FAILED);
     }
@@ -100,7 +102,7 @@ pid_t process_spawn(const struct process_spec *spec)
     (void)fflush(NULL);
     const pid_t child = fork();
     if (child == 0) {
-        execute(spec, variables, parent);
+        set_up_child_and_exec(spec, variables, parent);
     }
     const int fork_errno = errno;
     free((void *)variables);

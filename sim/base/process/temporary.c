@@ -15,7 +15,7 @@
 
 /* The table is global and fixed in size, because its readers can neither take arguments nor allocate. A slot is free
  * unless its owner is the current process. */
-static struct slot {
+static struct temporary_path_slot {
     volatile sig_atomic_t owner;
     char path[PATH_MAX];
 } slots[SLOT_COUNT];
@@ -43,18 +43,18 @@ static void remove_tree(int parent, const char *name)
 
 void process_temporary_remove_all(void)
 {
-    for (const struct slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
+    for (const struct temporary_path_slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
         if (slot->owner == getpid()) {
             remove_tree(AT_FDCWD, slot->path);
         }
     }
 }
 
-static void add(const char *path)
+static void register_temporary_path(const char *path)
 {
     static bool has_handler;
     has_handler = has_handler || at_quick_exit(process_temporary_remove_all) == 0;
-    struct slot *slot = slots;
+    struct temporary_path_slot *slot = slots;
     while (slot->owner == getpid()) {
         slot += 1;
         RP_ASSERT(slot < slots + SLOT_COUNT);
@@ -74,7 +74,7 @@ int process_temporary_file(char *pattern)
 {
     const int file = mkstemp(pattern);
     if (file >= 0) {
-        add(pattern);
+        register_temporary_path(pattern);
     }
     return file;
 }
@@ -83,14 +83,14 @@ bool process_temporary_folder(char *pattern)
 {
     const bool is_made = mkdtemp(pattern) != NULL;
     if (is_made) {
-        add(pattern);
+        register_temporary_path(pattern);
     }
     return is_made;
 }
 
 void process_temporary_forget(const char *path)
 {
-    for (struct slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
+    for (struct temporary_path_slot *slot = slots; slot < slots + SLOT_COUNT; slot += 1) {
         if (slot->owner == getpid() && strcmp(slot->path, path) == 0) {
             slot->owner = 0;
         }

@@ -7,7 +7,7 @@
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 
-static const char *state_text(const struct check_process *process)
+static const char *process_state_name(const struct check_process *process)
 {
     if (!process->is_open) {
         return "down";
@@ -24,10 +24,12 @@ static const char *state_text(const struct check_process *process)
     return process->is_walking ? "walking" : "starting";
 }
 
-static void format_place(const struct check_pod *pod, const char *what, char place_out[128])
+static void format_violation_place(const struct check_pod *pod, const char *what,
+                                   char place_out[128])
 {
     struct rp_view role = sim_pod_role(pod->pod);
-    (void)snprintf(place_out, 128, "%.*s/%s/%s", CHECK_TEXT(role), state_text(&pod->process), what);
+    (void)snprintf(place_out, 128, "%.*s/%s/%s", CHECK_TEXT(role),
+                   process_state_name(&pod->process), what);
 }
 
 void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
@@ -43,11 +45,11 @@ void check_violate(struct check_pod *pod, enum sim_property property, const char
     (void)vsnprintf(detail, sizeof detail, format, arguments);
     va_end(arguments);
     if (property == SIM_PROP_CONVERGES || property == SIM_PROP_STAYS_COMPLETE) {
-        sim_room_explain(pod->pod, detail, sizeof detail);
+        sim_pod_explain_disk_shortage(pod->pod, detail, sizeof detail);
     } else if (property == SIM_PROP_LAST_COPY) {
         sim_room_explain_all(pod->checks->world, detail, sizeof detail);
     }
-    format_place(pod, what, place);
+    format_violation_place(pod, what, place);
     sim_world_violate(pod->checks->world, sim_property_name(property), pod->pod, place, detail);
 }
 
@@ -56,13 +58,13 @@ void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_p
 {
     char place[128];
     if (!pod->checks->is_disabled[property]) {
-        format_place(pod, what, place);
+        format_violation_place(pod, what, place);
         sim_world_violate_as(pod->checks->world, sim_property_name(property), pod->pod, release,
                              place, detail);
     }
 }
 
-int check_length(struct rp_view view)
+int check_truncated_text_length(struct rp_view view)
 {
     return view.length_bytes < 200 ? (int)view.length_bytes : 200;
 }
@@ -103,7 +105,7 @@ void check_forget_all(struct rp_table *table)
     }
 }
 
-static void load_page(struct check_files *files, struct rp_view cursor)
+static void load_manifest_page(struct check_files *files, struct rp_view cursor)
 {
     files->count = rp_manifest_page(files->manifest, cursor, files->page, CHECK_PAGE_MAX);
     files->next_index = 0;
@@ -117,14 +119,14 @@ void check_files_begin(struct check_files *files, const struct rp_manifest *mani
     files->manifest = manifest;
     files->count = files->next_index = 0;
     if (manifest != NULL) {
-        load_page(files, rp_view_make(NULL, 0));
+        load_manifest_page(files, rp_view_make(NULL, 0));
     }
 }
 
 const struct rp_file_entry *check_files_next(struct check_files *files)
 {
     if (files->next_index == CHECK_PAGE_MAX) {
-        load_page(files, files->page[CHECK_PAGE_MAX - 1]->path);
+        load_manifest_page(files, files->page[CHECK_PAGE_MAX - 1]->path);
     }
     return files->next_index < files->count ? files->page[files->next_index++] : NULL;
 }
@@ -187,14 +189,14 @@ const struct sim_content *check_stored(const struct check_pod *pod, struct rp_vi
     return sim_store_content(sim_pod_store(pod->pod), path);
 }
 
-size_t check_list_missing(const struct check_pod *pod, const struct sim_truth_file **files_out,
-                          size_t max)
+size_t check_list_missing_files(const struct check_pod *pod,
+                                const struct sim_truth_file **files_out, size_t max)
 {
     bool has_all = sim_truth_missing_count(CHECK_TRUTH(pod), pod->pod) == 0;
     return has_all ? 0 : sim_truth_missing(CHECK_TRUTH(pod), pod->pod, files_out, max);
 }
 
-struct check_pod *check_pod_numbered(const struct sim_checks *checks, uint64_t number)
+struct check_pod *check_pod_by_number(const struct sim_checks *checks, uint64_t number)
 {
     return sim_dense_get(&checks->pod_by_number, number);
 }

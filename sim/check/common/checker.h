@@ -314,8 +314,8 @@ static inline void check_reached(const struct check_pod *pod, enum sim_property 
 }
 
 /* Expands to the arguments of "%.*s". Long texts are cut, so that messages stay readable. */
-#define CHECK_TEXT(view) check_length(view), (const char *)(view).bytes
-int check_length(struct rp_view view);
+#define CHECK_TEXT(view) check_truncated_text_length(view), (const char *)(view).bytes
+int check_truncated_text_length(struct rp_view view);
 
 /* ---- The node --------------------------------------------------------------------------------- */
 
@@ -327,7 +327,7 @@ const struct rp_traits *check_traits(const struct check_pod *pod);
 bool check_has_catchup(const struct check_pod *pod);
 /* Returns true if a disk fault can make a present file look missing. */
 bool check_has_disk_fault(const struct check_pod *pod);
-struct check_pod *check_pod_numbered(const struct sim_checks *checks, uint64_t number);
+struct check_pod *check_pod_by_number(const struct sim_checks *checks, uint64_t number);
 /* Returns NULL if the node is down or standalone. */
 const struct rp_manifest *check_manifest_of(struct check_pod *pod);
 const struct rp_file_entry *check_entry(struct check_pod *pod, struct rp_view path);
@@ -352,8 +352,8 @@ const struct rp_file_entry *check_files_next(struct check_files *files);
 #define CHECK_VERSION(pod, path, sha256) sim_truth_version(CHECK_TRUTH(pod), path, sha256)
 #define CHECK_SHOWN(pod, path, content)  sim_truth_shown(CHECK_TRUTH(pod), path, content)
 /* Lists up to `max` committed files that the pod is missing, and returns their number. */
-size_t check_list_missing(const struct check_pod *pod, const struct sim_truth_file **files_out,
-                          size_t max);
+size_t check_list_missing_files(const struct check_pod *pod,
+                                const struct sim_truth_file **files_out, size_t max);
 
 /* ---- State by path or key --------------------------------------------------------------------- */
 

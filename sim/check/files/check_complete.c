@@ -12,8 +12,8 @@
 /* At most this many missing files are tracked when a node becomes ready. */
 #define MISSING_MAX 256u
 
-struct watch {
-    struct watch *next;
+struct missing_file_watch {
+    struct missing_file_watch *next;
     struct check_pod *pod; /* NULL for a new file, which any node may be missing */
     rp_time_ns due_ns;
     rp_time_ns since_ns; /* since when the file has been fetchable, or RP_TIME_NEVER */
@@ -22,13 +22,13 @@ struct watch {
 };
 
 /* State for the cluster: a queue. All entries wait equally long, so the first one is due first. */
-struct watches {
-    struct watch *first, **end;
+struct missing_file_watch_queue {
+    struct missing_file_watch *first, **end;
 };
 
-static void schedule(struct sim_checks *checks, struct watch *watch)
+static void schedule_watch_recheck(struct sim_checks *checks, struct missing_file_watch *watch)
 {
-    struct watches *watches = checks->state[CHECK_COMPLETE];
+    struct missing_file_watch_queue *watches = checks->state[CHECK_COMPLETE];
     watch->due_ns = check_now(checks) + CHECK_INTERVAL_NS;
     watch->next = NULL;
     if (watches->first == NULL) {
@@ -38,15 +38,15 @@ static void schedule(struct sim_checks *checks, struct watch *watch)
     watches->end = &watch->next;
 }
 
-static void start_watch(struct sim_checks *checks, struct check_pod *pod,
-                        const struct sim_truth_file *file)
+static void watch_missing_file(struct sim_checks *checks, struct check_pod *pod,
+                               const struct sim_truth_file *file)
 {
-    struct watch *watch = sim_allocate(checks->alloc, sizeof *watch);
+    struct missing_file_watch *watch = sim_allocate(checks->alloc, sizeof *watch);
     watch->pod = pod;
     watch->since_ns = RP_TIME_NEVER;
     watch->lsn = file->lsn;
     watch->file = file;
-    schedule(checks, watch);
+    schedule_watch_recheck(checks, watch);
 }
 
 /* Corrupt bytes in a file of the right size are left to the daily scrub. */
@@ -57,7 +57,7 @@ static bool is_silently_corrupt(struct check_pod *pod, const struct sim_truth_fi
            check_store_is_exempt(pod, file->path);
 }
 
-static bool is_lacking(struct check_pod *pod, const struct sim_truth_file *file)
+static bool is_ready_but_missing_file(struct check_pod *pod, const struct sim_truth_file *file)
 {
     return pod->process.is_ready && !pod->process.is_stopping &&
            pod->config->is_replication_enabled &&
@@ -65,7 +65,8 @@ static bool is_lacking(struct check_pod *pod, const struct sim_truth_file *file)
 }
 
 /* Reports a file that has been missing for too long while it could have been fetched. */
-static void check_duration(struct watch *watch, const struct sim_truth_file *file)
+static void check_missing_file_duration(struct missing_file_watch *watch,
+                                        const struct sim_truth_file *file)
 {
     struct check_pod *pod = watch->pod;
     struct sim_world *world = pod->checks->world;
@@ -88,19 +89,19 @@ static void check_duration(struct watch *watch, const struct sim_truth_file *fil
     }
 }
 
-static void check_watch(struct sim_checks *checks, struct watch *watch)
+static void recheck_watched_file(struct sim_checks *checks, struct missing_file_watch *watch)
 {
     const struct sim_truth_file *file = watch->file;
     bool is_owed = file->is_registered && file->lsn == watch->lsn;
-    if (is_owed && watch->pod != NULL && is_lacking(watch->pod, file)) {
-        check_duration(watch, file);
-        schedule(checks, watch);
+    if (is_owed && watch->pod != NULL && is_ready_but_missing_file(watch->pod, file)) {
+        check_missing_file_duration(watch, file);
+        schedule_watch_recheck(checks, watch);
         return;
     }
     for (struct check_pod *pod = checks->pods; is_owed && watch->pod == NULL && pod != NULL;
          pod = pod->next) {
-        if (is_lacking(pod, file)) {
-            start_watch(checks, pod, file);
+        if (is_ready_but_missing_file(pod, file)) {
+            watch_missing_file(checks, pod, file);
         }
     }
     rp_release(checks->alloc, watch);
@@ -108,28 +109,28 @@ static void check_watch(struct sim_checks *checks, struct watch *watch)
 
 static void on_step(struct check_pod *pod)
 {
-    struct watches *watches = pod->checks->state[CHECK_COMPLETE];
+    struct missing_file_watch_queue *watches = pod->checks->state[CHECK_COMPLETE];
     while (watches->first != NULL && watches->first->due_ns <= check_now(pod->checks)) {
-        struct watch *watch = watches->first;
+        struct missing_file_watch *watch = watches->first;
         watches->first = watch->next;
-        check_watch(pod->checks, watch);
+        recheck_watched_file(pod->checks, watch);
     }
 }
 
 static void on_vanished(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
-    if (file != NULL && file->is_registered && is_lacking(pod, file)) {
-        start_watch(pod->checks, pod, file);
+    if (file != NULL && file->is_registered && is_ready_but_missing_file(pod, file)) {
+        watch_missing_file(pod->checks, pod, file);
     }
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *files[MISSING_MAX];
-    size_t count = seen->value == 1 ? check_list_missing(pod, files, MISSING_MAX) : 0;
+    size_t count = seen->value == 1 ? check_list_missing_files(pod, files, MISSING_MAX) : 0;
     for (size_t row = 0; row < count; row += 1) {
-        start_watch(pod->checks, pod, files[row]);
+        watch_missing_file(pod->checks, pod, files[row]);
     }
 }
 
@@ -137,12 +138,12 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 {
     const struct sim_truth *truth = CHECK_TRUTH(pod);
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
-        start_watch(pod->checks, NULL, sim_truth_file(truth, seen->path));
+        watch_missing_file(pod->checks, NULL, sim_truth_file(truth, seen->path));
     }
 }
 
 const struct checker checker_complete = {
-    .cluster_bytes = sizeof(struct watches),
+    .cluster_bytes = sizeof(struct missing_file_watch_queue),
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
     .vanished = on_vanished,

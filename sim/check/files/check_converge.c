@@ -12,21 +12,21 @@
 enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_FOUND };
 
 /* State for one process. */
-struct loss_view {
+struct converge_process_state {
     struct check_marks damages; /* enum damage_state */
     rp_time_ns leader_ns;       /* when its leader last changed */
 };
 
-static enum damage_state damage_of(const struct check_pod *pod, struct rp_view path)
+static enum damage_state damage_state_of_path(const struct check_pod *pod, struct rp_view path)
 {
-    const struct loss_view *state = pod->process_state[CHECK_CONVERGE];
+    const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
     return (enum damage_state)check_marks_get(pod, &state->damages, path);
 }
 
-static void set_damage(struct check_pod *pod, struct rp_view path, enum damage_state damage)
+static void set_damage_state(struct check_pod *pod, struct rp_view path, enum damage_state damage)
 {
-    struct loss_view *state = pod->process_state[CHECK_CONVERGE];
-    if (damage_of(pod, path) != damage) {
+    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
+    if (damage_state_of_path(pod, path) != damage) {
         check_marks_set(pod, &state->damages, path, (uint8_t)damage);
     }
 }
@@ -38,33 +38,33 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     if (entry != NULL && seen->value2 == (uint64_t)entry->size_bytes &&
         check_traits(pod)->presence == RP_PRESENT_VERIFIED && pod->config->is_replication_enabled &&
         !check_store_holds(pod, entry->path, entry->sha256) &&
-        damage_of(pod, entry->path) == DAMAGE_UNKNOWN) {
-        set_damage(pod, entry->path, DAMAGE_REPORTED);
+        damage_state_of_path(pod, entry->path) == DAMAGE_UNKNOWN) {
+        set_damage_state(pod, entry->path, DAMAGE_REPORTED);
     }
 }
 
 static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->value == 1 || damage_of(pod, seen->path) == DAMAGE_REPORTED) {
-        set_damage(pod, seen->path, seen->value == 1 ? DAMAGE_FOUND : DAMAGE_UNKNOWN);
+    if (seen->value == 1 || damage_state_of_path(pod, seen->path) == DAMAGE_REPORTED) {
+        set_damage_state(pod, seen->path, seen->value == 1 ? DAMAGE_FOUND : DAMAGE_UNKNOWN);
     }
 }
 
 static void on_published(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == 0) {
-        set_damage(pod, seen->path, DAMAGE_UNKNOWN);
+        set_damage_state(pod, seen->path, DAMAGE_UNKNOWN);
     }
 }
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct loss_view *state = pod->process_state[CHECK_CONVERGE];
+    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
     (void)seen;
     state->leader_ns = check_now(pod->checks);
 }
 
-static bool has_holder(struct check_pod *pod, const struct sim_truth_file *file)
+static bool reachable_peer_has_file(struct check_pod *pod, const struct sim_truth_file *file)
 {
     struct sim_world *world = pod->checks->world;
     const struct sim_truth *truth = sim_world_truth(world);
@@ -92,11 +92,11 @@ static bool may_have_written(struct check_pod *pod, uint64_t origin_pod)
 
 /* Returns true if the node overwrote the only copy and died before registering the new version. The version in the
  * manifest no longer exists then, and the file on the disk is not damaged. */
-static bool is_overwritten(struct check_pod *pod, const struct sim_truth_file *file,
-                           const struct sim_content *content)
+static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_truth_file *file,
+                                     const struct sim_content *content)
 {
     char sha256[RP_SHA256_HEX];
-    if (has_holder(pod, file)) {
+    if (reachable_peer_has_file(pod, file)) {
         return false;
     }
     sim_content_sha256(content, sha256);
@@ -106,14 +106,16 @@ static bool is_overwritten(struct check_pod *pod, const struct sim_truth_file *f
 }
 
 /* A damaged last copy stays on the disk for salvage. The node has found it damaged, and counts it as missing. */
-static bool is_admitted_loss(struct check_pod *pod, const struct sim_truth_file *file)
+static bool is_known_damaged_last_copy(struct check_pod *pod, const struct sim_truth_file *file)
 {
-    return damage_of(pod, file->path) == DAMAGE_FOUND && !has_holder(pod, file);
+    return damage_state_of_path(pod, file->path) == DAMAGE_FOUND &&
+           !reachable_peer_has_file(pod, file);
 }
 
 /* The disk has an earlier version, and the node cannot catch up because no leader can be elected. */
-static bool cannot_know_better(struct check_pod *pod, const struct check_idle *idle,
-                               const struct sim_truth_file *file, const struct sim_content *content)
+static bool is_outdated_for_lack_of_leader(struct check_pod *pod, const struct check_idle *idle,
+                                           const struct sim_truth_file *file,
+                                           const struct sim_content *content)
 {
     if (idle->is_live || (pod->process.has_barrier && pod->process.applied_index >= file->lsn)) {
         return false;
@@ -125,7 +127,7 @@ static bool cannot_know_better(struct check_pod *pod, const struct check_idle *i
 static void check_missing_file(struct check_pod *pod, const struct check_idle *idle,
                                const struct sim_truth_file *file)
 {
-    if (damage_of(pod, file->path) == DAMAGE_REPORTED) {
+    if (damage_state_of_path(pod, file->path) == DAMAGE_REPORTED) {
         check_violate(
             pod, SIM_PROP_INTACT_BYTES, "rest/reported",
             "a peer reported a wrong checksum of %.*s, and the node has not checked its copy",
@@ -138,29 +140,29 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *i
     const struct sim_version *version = file->version;
     if (content != NULL && version != NULL && version->is_known &&
         !sim_content_is(content, version->key, version->length_bytes) &&
-        !is_overwritten(pod, file, content) && !is_admitted_loss(pod, file) &&
-        !cannot_know_better(pod, idle, file, content)) {
+        !is_only_copy_overwritten(pod, file, content) && !is_known_damaged_last_copy(pod, file) &&
+        !is_outdated_for_lack_of_leader(pod, idle, file, content)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
                       "%.*s has other bytes than its version in the manifest",
                       CHECK_TEXT(file->path));
     }
-    if (idle->is_live && has_holder(pod, file)) {
+    if (idle->is_live && reachable_peer_has_file(pod, file)) {
         check_violate(pod, SIM_PROP_CONVERGES, "rest/missing",
                       "%.*s is missing though another node that is up holds it",
                       CHECK_TEXT(file->path));
     }
 }
 
-static void check_missing(struct check_pod *pod, const struct check_idle *idle)
+static void check_all_missing_files(struct check_pod *pod, const struct check_idle *idle)
 {
     const struct sim_truth_file *files[MISSING_MAX];
-    size_t count = check_list_missing(pod, files, MISSING_MAX);
+    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
         check_missing_file(pod, idle, files[row]);
     }
 }
 
-static void check_log(struct check_pod *pod, const struct rp_node_inspection *inspection)
+static void check_log_caught_up(struct check_pod *pod, const struct rp_node_inspection *inspection)
 {
     uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
     if (!inspection->has_leader) {
@@ -174,7 +176,7 @@ static void check_log(struct check_pod *pod, const struct rp_node_inspection *in
     }
 }
 
-static bool is_anywhere(const struct check_pod *pod, const struct sim_truth_file *file)
+static bool any_pod_has_file(const struct check_pod *pod, const struct sim_truth_file *file)
 {
     struct sim_world *world = pod->checks->world;
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
@@ -188,9 +190,9 @@ static bool is_anywhere(const struct check_pod *pod, const struct sim_truth_file
 
 /* A stale node waits for absent peers as a new node does. The wait counts from the last end of a process, or from the
  * node's last change of leader if that is later. */
-static rp_time_ns waiting_since(const struct check_pod *pod)
+static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 {
-    const struct loss_view *state = pod->process_state[CHECK_CONVERGE];
+    const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
     if (!pod->process.has_caught_up) {
         return sim_pod_life_began(pod->pod);
     }
@@ -205,13 +207,13 @@ static rp_time_ns waiting_since(const struct check_pod *pod)
 static bool has_all_existing_files(struct check_pod *pod, const struct check_idle *idle)
 {
     const struct sim_truth_file *files[MISSING_MAX];
-    rp_time_ns age_ns = check_now(pod->checks) - waiting_since(pod);
+    rp_time_ns age_ns = check_now(pod->checks) - absent_peer_wait_start_ns(pod);
     if (idle->missing_count == 0 || idle->missing_count > MISSING_MAX) {
         return idle->missing_count == 0;
     }
-    size_t count = check_list_missing(pod, files, MISSING_MAX);
+    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
-        if (is_anywhere(pod, files[row])) {
+        if (any_pod_has_file(pod, files[row])) {
             return false;
         }
     }
@@ -222,13 +224,13 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
     const struct rp_node_inspection *inspection = &idle->inspection;
-    check_missing(pod, idle);
+    check_all_missing_files(pod, idle);
     if (!idle->is_live) {
         return;
     }
     check_reached(pod, SIM_PROP_CONVERGES);
     check_reached(pod, SIM_PROP_BECOMES_READY);
-    check_log(pod, inspection);
+    check_log_caught_up(pod, inspection);
     if (!inspection->is_ready && has_all_existing_files(pod, idle)) {
         check_violate(pod, SIM_PROP_BECOMES_READY, "rest/not-ready",
                       "the node holds every file that there is and does not report ready");
@@ -241,7 +243,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 }
 
 const struct checker checker_converge = {
-    .process_bytes = sizeof(struct loss_view),
+    .process_bytes = sizeof(struct converge_process_state),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .on[RP_SEE_ABSENT] = on_absent,
     .on[RP_SEE_PUBLISHED] = on_published,

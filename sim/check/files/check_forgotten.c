@@ -39,25 +39,26 @@ static bool is_in_manifest(struct sim_checks *checks, const struct sim_rows *row
 
 /* Returns true if the version's registration was undone on a reader, which may not register it again. The result lists
  * the file as lost. */
-static bool is_stranded(const struct check_pod *pod, const struct sim_version *version)
+static bool is_undone_on_reader(const struct check_pod *pod, const struct sim_version *version)
 {
     return version->undoing.cause != SIM_LOSS_NONE && strcmp(pod->config->role, "reader") == 0;
 }
 
 /* Skips flushes of the current process (property registers-all) and files that the scenario put on the disk. */
-static bool is_forgotten(struct check_pod *pod, const struct sim_version *version)
+static bool holds_unregistered_version(struct check_pod *pod, const struct sim_version *version)
 {
     const bool *is_checked = pod->state[CHECK_FORGOTTEN];
-    return *is_checked && !is_stranded(pod, version) &&
+    return *is_checked && !is_undone_on_reader(pod, version) &&
            check_store_holds(pod, version->path, version->sha256) &&
            sim_store_is_durable(sim_pod_store(pod->pod), version->path) &&
            !check_flush_is_owed(pod, version->path) && !check_store_is_exempt(pod, version->path);
 }
 
-static void check_forgotten(struct sim_checks *checks, const struct sim_version *version)
+static void report_unregistered_version(struct sim_checks *checks,
+                                        const struct sim_version *version)
 {
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
-        if (is_forgotten(pod, version)) {
+        if (holds_unregistered_version(pod, version)) {
             check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "rest/not-named",
                           "%.*s is whole on the disk, and no entry of the manifest has its rows",
                           CHECK_TEXT(version->path));
@@ -77,7 +78,7 @@ static void on_all_idle(struct sim_checks *checks, bool is_live)
             part += 1;
         }
         if (part < version->part_count) {
-            check_forgotten(checks, version);
+            report_unregistered_version(checks, version);
         }
     }
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {

@@ -12,7 +12,7 @@ struct query_state {
     uint32_t damage_rank; /* the pod's damage rank at that time */
 };
 
-struct bounds {
+struct missing_count_bounds {
     uint64_t count_min, count_max;
 };
 
@@ -33,7 +33,7 @@ static bool is_surely_missing(struct check_pod *pod, const struct sim_version *v
 }
 
 /* Returns true if the file is intact and the node is not about to verify it. */
-static bool is_surely_here(struct check_pod *pod, const struct sim_version *version)
+static bool is_intact_and_not_queued(struct check_pod *pod, const struct sim_version *version)
 {
     const struct check_path *record = check_path_find(pod, version->path);
     return (record == NULL || record->owed_count == 0) &&
@@ -43,7 +43,7 @@ static bool is_surely_here(struct check_pod *pod, const struct sim_version *vers
 
 /* Catch-up skips files that are merged away before it ends. After damage, the node may have dropped a copy in favour
  * of a merged file that is gone again. */
-static bool may_stand_in(struct check_pod *pod, const struct sim_version *source)
+static bool may_substitute_merge_output(struct check_pod *pod, const struct sim_version *source)
 {
     const struct query_state *query_state = pod->process_state[CHECK_QUERY];
     const struct rp_file_entry *replaced =
@@ -53,14 +53,14 @@ static bool may_stand_in(struct check_pod *pod, const struct sim_version *source
 }
 
 /* behaviour.md 12.1: queries read the rows from the file itself, or from all files that were merged into it. */
-static bool is_surely_read(struct check_pod *pod, const struct sim_version *version)
+static bool are_rows_surely_readable(struct check_pod *pod, const struct sim_version *version)
 {
-    if (is_surely_here(pod, version)) {
+    if (is_intact_and_not_queued(pod, version)) {
         return true;
     }
     for (size_t row = 0; row < version->source_count; row += 1) {
         const struct sim_version *source = version->sources[row];
-        if (!may_stand_in(pod, source) || !is_surely_read(pod, source)) {
+        if (!may_substitute_merge_output(pod, source) || !are_rows_surely_readable(pod, source)) {
             return false;
         }
     }
@@ -68,7 +68,7 @@ static bool is_surely_read(struct check_pod *pod, const struct sim_version *vers
 }
 
 /* Returns true if the node has checked each file of its manifest, except those in its queue. */
-static bool knows_its_disk(struct check_pod *pod)
+static bool has_checked_all_local_files(struct check_pod *pod)
 {
     struct rp_node_inspection inspection;
     rp_node_inspect(sim_pod_node(pod->pod), &inspection);
@@ -78,28 +78,29 @@ static bool knows_its_disk(struct check_pod *pod)
 
 /* ---- Counting ---------------------------------------------------------------------------------- */
 
-static void count_entry(struct check_pod *pod, const struct rp_file_entry *entry, bool knows_disk,
-                        struct bounds *bounds)
+static void add_entry_to_missing_bounds(struct check_pod *pod, const struct rp_file_entry *entry,
+                                        bool knows_disk, struct missing_count_bounds *bounds)
 {
     const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
     bool is_known = version != NULL && version->is_known &&
                     version->length_bytes == (uint64_t)entry->size_bytes;
     bounds->count_min += is_known && is_surely_missing(pod, version);
-    bounds->count_max += !(is_known && knows_disk && is_surely_read(pod, version));
+    bounds->count_max += !(is_known && knows_disk && are_rows_surely_readable(pod, version));
 }
 
 /* behaviour.md 1.8: no query reads a merge output that still waits for its sources. */
-static struct bounds bounds_of(struct check_pod *pod, struct rp_view prefix)
+static struct missing_count_bounds compute_missing_count_bounds(struct check_pod *pod,
+                                                                struct rp_view prefix)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    bool knows_disk = knows_its_disk(pod);
-    struct bounds bounds = {0};
+    bool knows_disk = has_checked_all_local_files(pod);
+    struct missing_count_bounds bounds = {0};
     struct check_files files;
     check_files_begin(&files, manifest);
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         if (rp_view_starts_with(entry->path, prefix) &&
             !rp_manifest_is_waiting(manifest, entry->path)) {
-            count_entry(pod, entry, knows_disk, &bounds);
+            add_entry_to_missing_bounds(pod, entry, knows_disk, &bounds);
         }
     }
     return bounds;
@@ -107,7 +108,7 @@ static struct bounds bounds_of(struct check_pod *pod, struct rp_view prefix)
 
 /* ---- Asking ------------------------------------------------------------------------------------ */
 
-static void ask(struct check_pod *pod, struct rp_view prefix)
+static void query_and_check_missing_count(struct check_pod *pod, struct rp_view prefix)
 {
     struct rp_query_answer answer = rp_node_query(sim_pod_node(pod->pod), prefix);
     check_reached(pod, SIM_PROP_QUERY_COMPLETE);
@@ -120,7 +121,7 @@ static void ask(struct check_pod *pod, struct rp_view prefix)
     if (answer.missing_count == 0 && sim_truth_missing_count(CHECK_TRUTH(pod), pod->pod) == 0) {
         return;
     }
-    struct bounds bounds = bounds_of(pod, prefix);
+    struct missing_count_bounds bounds = compute_missing_count_bounds(pod, prefix);
     bool is_low = answer.missing_count < bounds.count_min;
     if (is_low || answer.missing_count > bounds.count_max) {
         check_violate(pod, SIM_PROP_QUERY_COMPLETE, is_low ? "answer/too-few" : "answer/too-many",
@@ -141,9 +142,9 @@ static void on_query(struct check_pod *pod)
         return;
     }
     const struct rp_file_entry *first = NULL;
-    ask(pod, rp_view_text(""));
+    query_and_check_missing_count(pod, rp_view_text(""));
     if (rp_manifest_page(manifest, rp_view_make(NULL, 0), &first, 1) == 1) {
-        ask(pod, first->path);
+        query_and_check_missing_count(pod, first->path);
         rp_file_entry_release(first);
     }
 }

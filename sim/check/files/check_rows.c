@@ -5,34 +5,34 @@
 
 /* ---- The rows that queries read -------------------------------------------------------------- */
 
-static bool is_answering(const struct check_pod *pod)
+static bool is_serving_queries(const struct check_pod *pod)
 {
     return pod->process.is_ready && !pod->process.is_stopping && !pod->process.is_stopped;
 }
 
 /* Returns the pod to blame. Compactors of Arc's releases merge without regard for other nodes, so they are
  * responsible for the result. */
-static struct check_pod *cause_of(struct check_pod *pod, const struct sim_rows *rows)
+static struct check_pod *pod_to_blame_for_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct sim_version *latest = rows->holders[rows->holder_count - 1];
-    struct check_pod *maker = check_pod_numbered(pod->checks, latest->origin_pod);
+    struct check_pod *maker = check_pod_by_number(pod->checks, latest->origin_pod);
     return maker != NULL && sim_pod_release(maker->pod) < sim_pod_release(pod->pod) ? maker : pod;
 }
 
 static bool may_be_read_twice(const struct check_pod *pod, struct rp_view path)
 {
-    return is_answering(pod) && sim_truth_shares_rows(CHECK_TRUTH(pod), path);
+    return is_serving_queries(pod) && sim_truth_shares_rows(CHECK_TRUTH(pod), path);
 }
 
-static void check_read_once(struct check_pod *pod, struct rp_view path,
-                            const struct sim_version *version)
+static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path,
+                                      const struct sim_version *version)
 {
-    for (size_t part = 0; version != NULL && is_answering(pod) && part < version->part_count;
+    for (size_t part = 0; version != NULL && is_serving_queries(pod) && part < version->part_count;
          part += 1) {
         const struct sim_rows *rows = version->parts[part];
-        if (rows->holder_count > 1 && sim_rows_are_owed(rows) &&
+        if (rows->holder_count > 1 && sim_rows_must_be_retained(rows) &&
             sim_pod_read_count(pod->pod, rows) > 1) {
-            check_violate(cause_of(pod, rows), SIM_PROP_ROWS_STAY, "twice",
+            check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "twice",
                           "%.*s is here beside a file with the same rows, which queries read twice",
                           CHECK_TEXT(path));
             return;
@@ -54,16 +54,16 @@ static bool were_lost_to_fault(const struct check_pod *pod, struct rp_view path,
     return false;
 }
 
-static void check_still_here(struct check_pod *pod, struct rp_view path,
-                             const struct sim_version *version)
+static void check_rows_still_readable(struct check_pod *pod, struct rp_view path,
+                                      const struct sim_version *version)
 {
-    for (size_t part = 0; version != NULL && is_answering(pod) && part < version->part_count;
+    for (size_t part = 0; version != NULL && is_serving_queries(pod) && part < version->part_count;
          part += 1) {
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_ROWS_STAY);
-        if (sim_rows_are_owed(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
+        if (sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
             !were_lost_to_fault(pod, path, rows)) {
-            check_violate(cause_of(pod, rows), SIM_PROP_ROWS_STAY, "gone",
+            check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "gone",
                           "queries lose the rows of %.*s, which nobody has deleted",
                           CHECK_TEXT(path));
             return;
@@ -91,13 +91,14 @@ static void on_published(struct check_pod *pod, struct rp_view path,
     const struct sim_version *version =
         sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? CHECK_SHOWN(pod, path, content) : NULL;
     if (version != NULL) {
-        check_read_once(pod, path, version);
+        check_rows_not_duplicated(pod, path, version);
         check_not_overwritten(pod, version);
     }
 }
 
 /* Returns true if no other file on the disk has these rows. */
-static bool is_only_holder(struct check_pod *pod, struct rp_view path, const struct sim_rows *rows)
+static bool is_only_file_with_rows(struct check_pod *pod, struct rp_view path,
+                                   const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view other = rows->holders[row]->path;
@@ -110,7 +111,8 @@ static bool is_only_holder(struct check_pod *pod, struct rp_view path, const str
 
 /* behaviour.md 12.1: returns true if queries read the file in place of a merge output. Uses only the true state, as
  * the node's manifest may be wrong. */
-static bool stands_in(struct check_pod *pod, struct rp_view path, const struct sim_content *content)
+static bool substitutes_for_merge_output(struct check_pod *pod, struct rp_view path,
+                                         const struct sim_content *content)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     if (file == NULL || file->is_registered || file->departure != SIM_MERGED) {
@@ -118,14 +120,15 @@ static bool stands_in(struct check_pod *pod, struct rp_view path, const struct s
     }
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     return version != NULL && version->part_count != 0 &&
-           is_only_holder(pod, path, version->parts[0]);
+           is_only_file_with_rows(pod, path, version->parts[0]);
 }
 
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
-    if (is_answering(pod) && (sim_pod_reads(pod->pod, path) || stands_in(pod, path, content))) {
-        check_still_here(pod, path, CHECK_SHOWN(pod, path, content));
+    if (is_serving_queries(pod) &&
+        (sim_pod_reads(pod->pod, path) || substitutes_for_merge_output(pod, path, content))) {
+        check_rows_still_readable(pod, path, CHECK_SHOWN(pod, path, content));
     }
 }
 
@@ -137,10 +140,10 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
 {
     const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
-    check_read_once(pod, seen->path, version);
+    check_rows_not_duplicated(pod, seen->path, version);
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version &&
         file->lsn <= seen->value && file->departure != SIM_UNDONE) {
-        check_still_here(pod, seen->path, version);
+        check_rows_still_readable(pod, seen->path, version);
     }
 }
 
@@ -150,7 +153,7 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->version == NULL || !file->version->has_others ||
-        file->former != NULL || file->lsn != seen->lsn || !is_answering(pod) ||
+        file->former != NULL || file->lsn != seen->lsn || !is_serving_queries(pod) ||
         sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
         rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
         return;
@@ -168,7 +171,7 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
 /* ---- The files that a merge replaces --------------------------------------------------------- */
 
 /* Returns true if the version was in the manifest until a merge replaced it. */
-static bool is_replaced_now(struct sim_checks *checks, const struct sim_version *version)
+static bool is_registered_or_merged(struct sim_checks *checks, const struct sim_version *version)
 {
     const struct sim_truth_file *file =
         sim_truth_file(sim_world_truth(checks->world), version->path);
@@ -177,7 +180,7 @@ static bool is_replaced_now(struct sim_checks *checks, const struct sim_version 
 }
 
 /* Returns the merge from which the version descends through rewrites. */
-static const struct sim_version *merge_of(const struct sim_version *version)
+static const struct sim_version *merge_before_rewrites(const struct sim_version *version)
 {
     while (version->source_count > 0 && !sim_version_is_merge(version)) {
         version = version->sources[0];
@@ -185,9 +188,9 @@ static const struct sim_version *merge_of(const struct sim_version *version)
     return version;
 }
 
-static bool has_read(const struct sim_version *holder, const struct sim_version *version)
+static bool merge_has_source(const struct sim_version *holder, const struct sim_version *version)
 {
-    const struct sim_version *merge = merge_of(holder);
+    const struct sim_version *merge = merge_before_rewrites(holder);
     size_t row = 0;
     while (row < merge->source_count && merge->sources[row] != version) {
         row += 1;
@@ -195,10 +198,10 @@ static bool has_read(const struct sim_version *holder, const struct sim_version 
     return row < merge->source_count;
 }
 
-static void violate_merge(struct check_pod *pod, const struct sim_version *merge, const char *what,
-                          struct rp_view path, const char *text)
+static void report_merge_violation(struct check_pod *pod, const struct sim_version *merge,
+                                   const char *what, struct rp_view path, const char *text)
 {
-    struct check_pod *maker = check_pod_numbered(pod->checks, merge->origin_pod);
+    struct check_pod *maker = check_pod_by_number(pod->checks, merge->origin_pod);
     check_violate(maker == NULL ? pod : maker, SIM_PROP_MERGE_IS_CURRENT, what, "a merge %s %.*s",
                   text, CHECK_TEXT(path));
 }
@@ -213,11 +216,11 @@ static bool has_undone_source(const struct sim_version *version)
 }
 
 /* Reports a registered stale rewrite. A node of an older release applies any rewrite, whichever node made it. */
-static void check_rewrite(struct check_pod *pod, const struct sim_truth_file *file)
+static void check_rewrite_not_stale(struct check_pod *pod, const struct sim_truth_file *file)
 {
     const struct sim_version *version = file->version;
     if (sim_version_is_stale(version, file->former) && !has_undone_source(version)) {
-        struct check_pod *maker = check_pod_numbered(pod->checks, version->origin_pod);
+        struct check_pod *maker = check_pod_by_number(pod->checks, version->origin_pod);
         bool is_maker_to_blame =
             maker != NULL && sim_pod_release(maker->pod) <= sim_pod_release(pod->pod);
         check_violate(is_maker_to_blame ? maker : pod, SIM_PROP_MERGE_IS_CURRENT, "rewrite",
@@ -237,14 +240,15 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
     }
     check_reached(pod, SIM_PROP_MERGE_IS_CURRENT);
     if (!sim_version_is_merge(file->version)) {
-        check_rewrite(pod, file);
+        check_rewrite_not_stale(pod, file);
         return;
     }
     for (size_t row = 0; row < file->version->source_count; row += 1) {
         const struct sim_version *source = file->version->sources[row];
-        if (!is_replaced_now(pod->checks, source)) {
-            violate_merge(pod, file->version, "registered", source->path,
-                          "brings back a version that was replaced or deleted since it was read:");
+        if (!is_registered_or_merged(pod->checks, source)) {
+            report_merge_violation(
+                pod, file->version, "registered", source->path,
+                "brings back a version that was replaced or deleted since it was read:");
             return;
         }
     }
@@ -260,16 +264,16 @@ static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
     }
     const struct sim_rows *rows = file->version->parts[0];
     size_t row = 0;
-    while (row < rows->holder_count && !has_read(rows->holders[row], file->version)) {
+    while (row < rows->holder_count && !merge_has_source(rows->holders[row], file->version)) {
         row += 1;
     }
     if (row == rows->holder_count) {
-        violate_merge(pod, rows->holders[row - 1], "deleted", seen->path,
-                      "replaces a version that it has not read:");
+        report_merge_violation(pod, rows->holders[row - 1], "deleted", seen->path,
+                               "replaces a version that it has not read:");
     }
 }
 
-static void on_file(struct check_pod *pod, const struct rp_observation *seen)
+static void on_file_registered_or_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth *truth = CHECK_TRUTH(pod);
     if (seen->kind == RP_SEE_FILE_DELETED || may_be_read_twice(pod, seen->path)) {
@@ -284,8 +288,8 @@ static void on_file(struct check_pod *pod, const struct rp_observation *seen)
 }
 
 const struct checker checker_rows = {
-    .on[RP_SEE_FILE_REGISTERED] = on_file,
-    .on[RP_SEE_FILE_DELETED] = on_file,
+    .on[RP_SEE_FILE_REGISTERED] = on_file_registered_or_deleted,
+    .on[RP_SEE_FILE_DELETED] = on_file_registered_or_deleted,
     .published = on_published,
     .removed = on_removed,
 };

@@ -5,21 +5,21 @@
 #define SLACK_NS (5 * RP_NS_PER_S)
 
 /* State for one process. */
-struct alone {
+struct leader_loss_state {
     bool has_leader;
     rp_time_ns lost_ns; /* when the leader was lost, by check_clock */
 };
 
 static void process_begins(struct check_pod *pod)
 {
-    struct alone *alone = pod->process_state[CHECK_ALONE];
+    struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
     alone->lost_ns = check_clock(pod);
 }
 
 /* invariants.md, refuses-alone: a file that cannot be registered exists on one disk only. */
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct alone *alone = pod->process_state[CHECK_ALONE];
+    const struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
     rp_time_ns limit_ns = pod->config->flush_leader_timeout_ns;
     if (seen->error != 0 || limit_ns == 0 || alone->has_leader) {
         return;
@@ -37,13 +37,13 @@ static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct alone *alone = pod->process_state[CHECK_ALONE];
+    struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
     alone->lost_ns = alone->has_leader && seen->value == 0 ? check_clock(pod) : alone->lost_ns;
     alone->has_leader = seen->value != 0;
 }
 
 const struct checker checker_alone = {
-    .process_bytes = sizeof(struct alone),
+    .process_bytes = sizeof(struct leader_loss_state),
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush,
     .process_begins = process_begins,

@@ -4,7 +4,7 @@
 #include "sim/check/log/log.h"
 
 /* State for one process. */
-struct copied {
+struct copied_volume_state {
     const struct sim_pod
         *original; /* the owner of the copied volume, if it ran when this process began */
     uint64_t original_incarnation;
@@ -37,17 +37,17 @@ bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observati
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct copied *copied = pod->process_state[CHECK_FOLDER];
+    struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *other = sim_pod_running_original(pod->pod);
     (void)seen;
     if (other != NULL) {
-        *copied = (struct copied){other, sim_pod_life(other)};
+        *copied = (struct copied_volume_state){other, sim_pod_life(other)};
     }
 }
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct copied *copied = pod->process_state[CHECK_FOLDER];
+    const struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *original = copied->original;
     check_reached(pod, SIM_PROP_OWN_FOLDER);
     if (seen->value != 0 && original != NULL &&
@@ -68,7 +68,7 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 }
 
 const struct checker checker_folder = {
-    .process_bytes = sizeof(struct copied),
+    .process_bytes = sizeof(struct copied_volume_state),
     .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_FOLDER_REFUSED] = on_refused,

@@ -9,13 +9,13 @@
 #define SPREAD_NS (30 * RP_NS_PER_S)
 
 /* State for one process: the leave notices that it accepted, and the peers that are silent. */
-struct members {
+struct membership_check_state {
     struct rp_table leave_notices; /* struct leave_notice by node id */
     struct rp_table silences;      /* struct silence by node id */
 };
 
 /* A silence lasts from the first failed heartbeat to a peer until the next message from it. */
-struct silence {
+struct silent_peer {
     struct rp_view id;
     rp_time_ns since_ns; /* by check_clock */
 };
@@ -27,21 +27,21 @@ struct leave_notice {
 
 /* State for a pod: the leave notices that its current or last process sent. Notices of an earlier process may still
  * arrive, and do not count. */
-struct sent_notices {
+struct sent_leave_notices {
     struct rp_table nonces; /* a set of struct rp_view */
 };
 
 static void process_begins(struct check_pod *pod)
 {
-    struct sent_notices *sent_notices = pod->state[CHECK_MEMBERS];
+    struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
     check_forget_all(&sent_notices->nonces);
 }
 
 /* ---- Silence ---------------------------------------------------------------------------------- */
 
-static void end_silence(struct check_pod *pod, const struct rp_observation *seen)
+static void clear_peer_silence(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct members *members = pod->process_state[CHECK_MEMBERS];
+    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
     if (rp_table_count(&members->silences) != 0) {
         check_forget(&members->silences, seen->peer_id);
     }
@@ -49,7 +49,7 @@ static void end_silence(struct check_pod *pod, const struct rp_observation *seen
 
 /* behaviour.md 9.4: the last heartbeat stays valid for some intervals, and then health checks fail. One more
  * interval allows for their phase. */
-static rp_time_ns silence_limit(const struct check_pod *pod)
+static rp_time_ns max_healthy_silence_ns(const struct check_pod *pod)
 {
     return (RP_HEARTBEAT_INTERVALS + (rp_time_ns)pod->config->unhealthy_threshold + 1) *
            pod->config->health_check_interval_ns;
@@ -62,15 +62,15 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
         rp_node_lists(sim_pod_node(pod->pod), seen->peer_id) != RP_PEER_HEALTHY) {
         return;
     }
-    struct members *members = pod->process_state[CHECK_MEMBERS];
-    struct silence *silence = rp_table_get(&members->silences, seen->peer_id);
+    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+    struct silent_peer *silence = rp_table_get(&members->silences, seen->peer_id);
     if (silence == NULL) {
         silence =
             check_record(&members->silences, &pod->memory.alloc, seen->peer_id, sizeof *silence);
         silence->since_ns = check_clock(pod);
     }
     rp_time_ns silent_ns = check_clock(pod) - silence->since_ns;
-    if (silent_ns > silence_limit(pod)) {
+    if (silent_ns > max_healthy_silence_ns(pod)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "heartbeat/silent",
                       "%.*s has been silent for %llu s, and counts as healthy",
                       CHECK_TEXT(seen->peer_id), (unsigned long long)(silent_ns / RP_NS_PER_S));
@@ -87,7 +87,7 @@ static bool is_leave_notice(const struct rp_observation *seen)
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (is_leave_notice(seen)) {
-        struct sent_notices *sent_notices = pod->state[CHECK_MEMBERS];
+        struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
         (void)check_record(&sent_notices->nonces, pod->checks->alloc, seen->sha256,
                            sizeof(struct rp_view));
     }
@@ -95,30 +95,30 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    end_silence(pod, seen);
+    clear_peer_silence(pod, seen);
     if (is_leave_notice(seen)) {
-        struct members *members = pod->process_state[CHECK_MEMBERS];
+        struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
         struct leave_notice *leave_notice = check_record(
             &members->leave_notices, &pod->memory.alloc, seen->peer_id, sizeof *leave_notice);
         memcpy(leave_notice->nonce, seen->sha256.bytes, sizeof leave_notice->nonce);
     }
 }
 
-static struct check_pod *leader_of(const struct sim_checks *checks)
+static struct check_pod *current_leader_pod(const struct sim_checks *checks)
 {
     const struct sim_pod *leader = sim_world_leader(checks->world);
-    return leader == NULL ? NULL : check_pod_numbered(checks, sim_pod_number(leader));
+    return leader == NULL ? NULL : check_pod_by_number(checks, sim_pod_number(leader));
 }
 
 /* Returns true if the pod's last process sent a leave notice to the current leader, and the pod has stayed down. */
-static bool has_left(const struct check_pod *leader, const struct check_pod *pod)
+static bool has_left_gracefully(const struct check_pod *leader, const struct check_pod *pod)
 {
     if (leader == NULL || sim_pod_state(pod->pod) != SIM_POD_DOWN || pod->was_killed ||
         check_now(pod->checks) - pod->ended_ns < SPREAD_NS) {
         return false;
     }
-    const struct members *members = leader->process_state[CHECK_MEMBERS];
-    const struct sent_notices *sent_notices = pod->state[CHECK_MEMBERS];
+    const struct membership_check_state *members = leader->process_state[CHECK_MEMBERS];
+    const struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
     struct rp_view name = sim_pod_goes_by(pod->pod);
     const struct leave_notice *leave_notice = rp_table_get(&members->leave_notices, name);
     return leave_notice != NULL && sim_pod_means(leader->pod, name) == pod->pod &&
@@ -135,8 +135,8 @@ static bool is_reachable(struct check_pod *pod, struct check_pod *other)
            sim_world_can_talk(pod->pod, other->pod);
 }
 
-static void check_other(struct check_pod *pod, const struct check_pod *leader,
-                        struct check_pod *other)
+static void check_peer_listing(struct check_pod *pod, const struct check_pod *leader,
+                               struct check_pod *other)
 {
     struct rp_view id = sim_pod_goes_by(other->pod);
     enum rp_peer_state state = rp_node_lists(sim_pod_node(pod->pod), id);
@@ -153,7 +153,7 @@ static void check_other(struct check_pod *pod, const struct check_pod *leader,
     } else if (state != RP_PEER_HEALTHY && is_reachable(pod, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unhealthy",
                       "%.*s runs, and does not count as healthy", CHECK_TEXT(id));
-    } else if (is_listed && has_left(leader, other)) {
+    } else if (is_listed && has_left_gracefully(leader, other)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/listed",
                       "%.*s has left in good order, and is still in the list of members",
                       CHECK_TEXT(id));
@@ -162,7 +162,7 @@ static void check_other(struct check_pod *pod, const struct check_pod *leader,
 
 /* behaviour.md 9.2: if its registry has room, `current` knows each node of the manifest, even one that did not fit
  * earlier. */
-static void check_all_known(struct check_pod *pod, size_t peer_count)
+static void check_registry_has_all_nodes(struct check_pod *pod, size_t peer_count)
 {
     size_t record_count = rp_manifest_node_count(check_manifest_of(pod));
     if (check_traits(pod)->node_memory == RP_NODES_FORGOTTEN && peer_count < record_count) {
@@ -178,20 +178,20 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     if (!idle->is_live || rp_manifest_node_count(check_manifest_of(pod)) >= RP_PEER_COUNT_MAX) {
         return;
     }
-    const struct check_pod *leader = leader_of(pod->checks);
+    const struct check_pod *leader = current_leader_pod(pod->checks);
     check_reached(pod, SIM_PROP_LISTS_MEMBERS);
-    check_all_known(pod, idle->inspection.peer_count);
+    check_registry_has_all_nodes(pod, idle->inspection.peer_count);
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other != pod) {
-            check_other(pod, leader, other);
+            check_peer_listing(pod, leader, other);
         }
     }
 }
 
 const struct checker checker_members = {
-    .process_bytes = sizeof(struct members),
-    .pod_bytes = sizeof(struct sent_notices),
-    .on[RP_SEE_PEER] = end_silence,
+    .process_bytes = sizeof(struct membership_check_state),
+    .pod_bytes = sizeof(struct sent_leave_notices),
+    .on[RP_SEE_PEER] = clear_peer_silence,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,

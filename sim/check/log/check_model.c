@@ -11,7 +11,7 @@
 #include "sim/check/model/model.h"
 
 /* A summary of a manifest's state. */
-struct summary {
+struct manifest_summary {
     uint64_t index;
     struct rp_digest digest;
     uint64_t
@@ -19,40 +19,40 @@ struct summary {
 };
 
 /* The result of a command that was applied to the state of the previous outcome. */
-struct outcome {
-    struct summary summary;
+struct command_outcome {
+    struct manifest_summary summary;
     size_t change_end; /* end of the command's callbacks in the model's `changes` */
     bool is_refused;
     bool is_beginning; /* the model started from this state, without a command */
 };
 
-struct history {
+struct model_history {
     struct model model;
-    struct outcome *outcomes; /* by ascending index; the model is at the last one */
+    struct command_outcome *outcomes; /* by ascending index; the model is at the last one */
     size_t count, max;
 };
 
 /* State for the cluster. */
-struct histories {
-    struct history of[RP_RELEASE_COUNT];
+struct model_history_by_release {
+    struct model_history of[RP_RELEASE_COUNT];
 };
 
 /* State for one process: the command that it is applying. */
-struct applying {
+struct command_in_progress {
     bool is_open;
     struct model_command command; /* borrows its bytes until the command is applied */
-    struct summary before;
-    struct model_change *callbacks; /* the command's callbacks so far */
+    struct manifest_summary before;
+    struct model_expected_callback *callbacks; /* the command's callbacks so far */
     size_t callback_count, callback_max;
 };
 
 /* ---- Histories -------------------------------------------------------------------------------- */
 
-static struct summary summarize(const struct rp_manifest *manifest)
+static struct manifest_summary summarize_manifest(const struct rp_manifest *manifest)
 {
     const struct rp_node_record *compactor = rp_manifest_active_compactor(manifest);
     uint64_t forgotten_index = rp_manifest_forgotten_index(manifest);
-    return (struct summary){
+    return (struct manifest_summary){
         .index = rp_manifest_applied_index(manifest),
         .digest = rp_manifest_digest(manifest),
         .release_hash =
@@ -60,40 +60,41 @@ static struct summary summarize(const struct rp_manifest *manifest)
     };
 }
 
-static bool is_same_summary(const struct check_pod *pod, const struct summary *left,
-                            const struct summary *right)
+static bool is_same_summary(const struct check_pod *pod, const struct manifest_summary *left,
+                            const struct manifest_summary *right)
 {
     bool is_mixed = (pod->checks->releases & (pod->checks->releases - 1)) != 0;
     return left->index == right->index && check_is_same_digest(left->digest, right->digest) &&
            (!is_mixed || left->release_hash == right->release_hash);
 }
 
-static void add_outcome(struct history *history, struct outcome outcome)
+static void add_outcome(struct model_history *history, struct command_outcome outcome)
 {
     outcome.change_end = history->model.counts.change_count;
     *SIM_APPEND_IN(history->model.alloc, history->outcomes, history->count, history->max) = outcome;
 }
 
-static struct history *history_of(struct check_pod *pod)
+static struct model_history *model_history_for_pod(struct check_pod *pod)
 {
-    struct histories *histories = pod->checks->state[CHECK_MODEL];
+    struct model_history_by_release *histories = pod->checks->state[CHECK_MODEL];
     enum rp_release release = sim_pod_release(pod->pod);
-    struct history *history = &histories->of[release];
+    struct model_history *history = &histories->of[release];
     if (history->count == 0) {
         model_init(&history->model, release, pod->checks->alloc, pod->checks->paths);
-        add_outcome(history, (struct outcome){.is_beginning = true});
+        add_outcome(history, (struct command_outcome){.is_beginning = true});
     }
     return history;
 }
 
-static const struct summary *current_summary(const struct history *history)
+static const struct manifest_summary *current_summary(const struct model_history *history)
 {
     return &history->outcomes[history->count - 1].summary;
 }
 
 /* Returns NULL if the model has never been in this state. */
-static const struct outcome *outcome_at(const struct check_pod *pod, const struct history *history,
-                                        const struct summary *summary)
+static const struct command_outcome *find_outcome_by_summary(const struct check_pod *pod,
+                                                             const struct model_history *history,
+                                                             const struct manifest_summary *summary)
 {
     size_t low = 0, high = history->count - 1;
     while (low < high) {
@@ -104,14 +105,14 @@ static const struct outcome *outcome_at(const struct check_pod *pod, const struc
             high = middle;
         }
     }
-    const struct outcome *outcome = &history->outcomes[low];
+    const struct command_outcome *outcome = &history->outcomes[low];
     return is_same_summary(pod, &outcome->summary, summary) ? outcome : NULL;
 }
 
 static void on_history_changed(struct check_pod *pod, const struct rp_manifest *manifest)
 {
     (void)manifest;
-    memset(pod->checks->state[CHECK_MODEL], 0, sizeof(struct histories));
+    memset(pod->checks->state[CHECK_MODEL], 0, sizeof(struct model_history_by_release));
 }
 
 /* ---- Restarting from a manifest -------------------------------------------------------------- */
@@ -121,13 +122,13 @@ static void load_files(struct model *model, const struct rp_manifest *manifest)
     struct check_files files;
     check_files_begin(&files, manifest);
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        model_take_file(model, entry);
+        model_import_file(model, entry);
     }
 }
 
 /* Returns NULL if the role is vacant. */
-static const struct model_node *holder_in(const struct model *model,
-                                          const struct rp_node_record *holder)
+static const struct model_node *find_role_holder_in_model(const struct model *model,
+                                                          const struct rp_node_record *holder)
 {
     return holder == NULL ? NULL : rp_table_get(&model->nodes.by_id, holder->id);
 }
@@ -137,33 +138,36 @@ static void load_nodes(struct model *model, const struct rp_manifest *manifest)
     const struct rp_node_record *record = NULL;
     struct rp_view cursor = rp_view_make(NULL, 0);
     while (rp_manifest_node_page(manifest, cursor, &record, 1) == 1) {
-        model_take_node(model, record);
+        model_store_node(model, record);
         cursor = record->id; /* The manifest keeps the record alive. */
         rp_node_record_release(record);
     }
-    model->nodes.primary_writer = holder_in(model, rp_manifest_primary_writer(manifest));
-    model->nodes.active_compactor = holder_in(model, rp_manifest_active_compactor(manifest));
+    model->nodes.primary_writer =
+        find_role_holder_in_model(model, rp_manifest_primary_writer(manifest));
+    model->nodes.active_compactor =
+        find_role_holder_in_model(model, rp_manifest_active_compactor(manifest));
 }
 
 /* Restarts the model from the manifest. That is impossible during a merge, because a manifest does not say how many
  * files an output waits for. */
-static void catch_up(struct history *history, const struct rp_manifest *manifest)
+static void restart_model_from_manifest(struct model_history *history,
+                                        const struct rp_manifest *manifest)
 {
-    const struct summary summary = summarize(manifest);
+    const struct manifest_summary summary = summarize_manifest(manifest);
     if (summary.index > current_summary(history)->index &&
         rp_manifest_next_waiting(manifest, rp_view_make(NULL, 0)) == NULL) {
         model_reset(&history->model);
         load_files(&history->model, manifest);
         load_nodes(&history->model, manifest);
         history->model.nodes.changed_index = summary.index;
-        add_outcome(history, (struct outcome){.summary = summary, .is_beginning = true});
+        add_outcome(history, (struct command_outcome){.summary = summary, .is_beginning = true});
     }
 }
 
 /* ---- States ----------------------------------------------------------------------------------- */
 
 /* A manifest under comparison, and the violation to report if it differs. */
-struct comparison {
+struct manifest_comparison {
     struct check_pod *pod;
     const struct rp_manifest *manifest;
     const struct model *model;
@@ -171,7 +175,7 @@ struct comparison {
     const char *what;
 };
 
-static void report_difference(const struct comparison *comparison, const char *how,
+static void report_difference(const struct manifest_comparison *comparison, const char *how,
                               struct rp_view name)
 {
     check_violate(comparison->pod, comparison->property, comparison->what,
@@ -194,13 +198,13 @@ static const char *entry_difference(const struct model_file *file,
     return entry->lsn != file->lsn ? "it has another LSN for " : NULL;
 }
 
-static const char *merge_state_difference(const struct comparison *comparison,
+static const char *merge_state_difference(const struct manifest_comparison *comparison,
                                           const struct model_file *file, struct rp_view path)
 {
     const struct rp_manifest *manifest = comparison->manifest;
     const struct rp_view successor =
         file->successor == NULL ? rp_view_make(NULL, 0) : file->successor->text;
-    if (!file->is_registered && !model_remembers(comparison->model)) {
+    if (!file->is_registered && !model_has_exact_history(comparison->model)) {
         return NULL;
     }
     if (rp_manifest_is_waiting(manifest, path) != (file->awaited_count != 0) ||
@@ -212,7 +216,7 @@ static const char *merge_state_difference(const struct comparison *comparison,
                : NULL;
 }
 
-static void compare_file(const struct comparison *comparison, const struct sim_path *path)
+static void compare_file(const struct manifest_comparison *comparison, const struct sim_path *path)
 {
     const struct model_file *file = model_file(comparison->model, path);
     const char *how = entry_difference(file, rp_manifest_file(comparison->manifest, path->text));
@@ -222,7 +226,7 @@ static void compare_file(const struct comparison *comparison, const struct sim_p
     }
 }
 
-static bool is_node(const struct model_node *node, const struct rp_node_record *record)
+static bool node_matches_record(const struct model_node *node, const struct rp_node_record *record)
 {
     if (record == NULL) {
         return false;
@@ -233,26 +237,28 @@ static bool is_node(const struct model_node *node, const struct rp_node_record *
            node->index == other.index && node->born_index == other.born_index;
 }
 
-static void compare_nodes(const struct comparison *comparison)
+static void compare_nodes(const struct manifest_comparison *comparison)
 {
     const struct rp_manifest *manifest = comparison->manifest;
     const struct model *model = comparison->model;
     size_t cursor = 0;
     for (const struct model_node *node; (node = rp_table_next(&model->nodes.by_id, &cursor));) {
-        if (!is_node(node, rp_manifest_node(manifest, node->id))) {
+        if (!node_matches_record(node, rp_manifest_node(manifest, node->id))) {
             report_difference(comparison, "it has another record, or none, of ", node->id);
         }
     }
     if (rp_manifest_node_count(manifest) != rp_table_count(&model->nodes.by_id) ||
-        holder_in(model, rp_manifest_primary_writer(manifest)) != model->nodes.primary_writer ||
-        holder_in(model, rp_manifest_active_compactor(manifest)) != model->nodes.active_compactor) {
+        find_role_holder_in_model(model, rp_manifest_primary_writer(manifest)) !=
+            model->nodes.primary_writer ||
+        find_role_holder_in_model(model, rp_manifest_active_compactor(manifest)) !=
+            model->nodes.active_compactor) {
         report_difference(comparison, "it has other nodes or roles", rp_view_text(""));
     }
 }
 
-static void compare_deletions(const struct comparison *comparison)
+static void compare_deletions(const struct manifest_comparison *comparison)
 {
-    if (model_remembers(comparison->model) &&
+    if (model_has_exact_history(comparison->model) &&
         rp_manifest_forgotten_index(comparison->manifest) != 0) {
         report_difference(comparison, "it has forgotten deletions", rp_view_text(""));
     }
@@ -263,36 +269,37 @@ static void compare_deletions(const struct comparison *comparison)
 static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command)
 {
     (void)term;
-    struct applying *applying = pod->process_state[CHECK_MODEL];
+    struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
     const struct rp_manifest *manifest = check_manifest_of(pod);
     applying->is_open = manifest != NULL;
     if (applying->is_open) {
         applying->command = (struct model_command){.index = index, .bytes = command};
-        applying->before = summarize(manifest);
+        applying->before = summarize_manifest(manifest);
         applying->callback_count = 0;
     }
 }
 
 static void on_callback(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applying *applying = pod->process_state[CHECK_MODEL];
+    struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
     if (applying->is_open) {
         *SIM_APPEND_IN(&pod->memory.alloc, applying->callbacks, applying->callback_count,
-                       applying->callback_max) = (struct model_change){
+                       applying->callback_max) = (struct model_expected_callback){
             seen->kind, check_path_number(pod, seen->path), model_hash(seen->sha256), seen->lsn};
     }
 }
 
-static bool is_same_change(const struct model_change *left, const struct model_change *right)
+static bool is_same_change(const struct model_expected_callback *left,
+                           const struct model_expected_callback *right)
 {
     return left->kind == right->kind && left->path == right->path &&
            left->sha256 == right->sha256 && left->lsn == right->lsn;
 }
 
 static void check_callbacks(struct check_pod *pod, const struct model *model,
-                            const struct outcome *outcome)
+                            const struct command_outcome *outcome)
 {
-    const struct applying *applying = pod->process_state[CHECK_MODEL];
+    const struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
     size_t made = 0, expected = outcome[-1].change_end;
     while (made < applying->callback_count && expected < outcome->change_end &&
            is_same_change(&applying->callbacks[made], &model->changes[expected])) {
@@ -312,9 +319,9 @@ static void check_callbacks(struct check_pod *pod, const struct model *model,
 }
 
 static void check_outcome(struct check_pod *pod, const struct model *model,
-                          const struct outcome *outcome)
+                          const struct command_outcome *outcome)
 {
-    const struct applying *applying = pod->process_state[CHECK_MODEL];
+    const struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
     check_reached(pod, SIM_PROP_MANIFEST_AGREEMENT);
     if (outcome->is_refused == applying->command.is_refused_by_node) {
         check_callbacks(pod, model, outcome);
@@ -326,11 +333,11 @@ static void check_outcome(struct check_pod *pod, const struct model *model,
     }
 }
 
-static void check_touched(struct check_pod *pod, const struct rp_manifest *manifest,
-                          const struct model *model)
+static void compare_changed_state(struct check_pod *pod, const struct rp_manifest *manifest,
+                                  const struct model *model)
 {
-    const struct comparison comparison = {pod, manifest, model, SIM_PROP_MANIFEST_AGREEMENT,
-                                          "applied/model"};
+    const struct manifest_comparison comparison = {pod, manifest, model,
+                                                   SIM_PROP_MANIFEST_AGREEMENT, "applied/model"};
     for (size_t row = 0; row < model->touch_count; row += 1) {
         if (row == 0 || model->touches[row].path != model->touches[row - 1].path) {
             compare_file(&comparison, model->touches[row].path);
@@ -345,14 +352,15 @@ static void check_touched(struct check_pod *pod, const struct rp_manifest *manif
     compare_deletions(&comparison);
 }
 
-static void apply_first(struct check_pod *pod, const struct rp_manifest *manifest,
-                        struct history *history)
+static void apply_to_model_and_compare(struct check_pod *pod, const struct rp_manifest *manifest,
+                                       struct model_history *history)
 {
-    const struct applying *applying = pod->process_state[CHECK_MODEL];
+    const struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
     bool is_taken = model_apply(&history->model, &applying->command);
-    add_outcome(history, (struct outcome){.summary = summarize(manifest), .is_refused = !is_taken});
+    add_outcome(history, (struct command_outcome){.summary = summarize_manifest(manifest),
+                                                  .is_refused = !is_taken});
     check_outcome(pod, &history->model, &history->outcomes[history->count - 1]);
-    check_touched(pod, manifest, &history->model);
+    compare_changed_state(pod, manifest, &history->model);
     if (is_taken && history->model.has_replay && history->model.rules->has_merges) {
         check_violate(pod, SIM_PROP_NO_REPLAY, "request",
                       "log entry %llu carries out a signed request for the second time",
@@ -361,12 +369,12 @@ static void apply_first(struct check_pod *pod, const struct rp_manifest *manifes
 }
 
 /* A node in another state has diverged, which check_manifest.c reports from its digest. */
-static void apply_again(struct check_pod *pod, const struct rp_manifest *manifest,
-                        const struct history *history)
+static void compare_with_stored_outcome(struct check_pod *pod, const struct rp_manifest *manifest,
+                                        const struct model_history *history)
 {
-    const struct applying *applying = pod->process_state[CHECK_MODEL];
-    const struct summary after = summarize(manifest);
-    const struct outcome *outcome = outcome_at(pod, history, &after);
+    const struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
+    const struct manifest_summary after = summarize_manifest(manifest);
+    const struct command_outcome *outcome = find_outcome_by_summary(pod, history, &after);
     if (outcome != NULL && !outcome->is_beginning &&
         is_same_summary(pod, &outcome[-1].summary, &applying->before)) {
         check_outcome(pod, &history->model, outcome);
@@ -375,33 +383,33 @@ static void apply_again(struct check_pod *pod, const struct rp_manifest *manifes
 
 static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct applying *applying = pod->process_state[CHECK_MODEL];
+    struct command_in_progress *applying = pod->process_state[CHECK_MODEL];
     const struct rp_manifest *manifest = check_manifest_of(pod);
     bool is_judged = applying->is_open && seen->error != RP_ERR_NOMEM;
     applying->is_open = false;
     if (!is_judged) {
         return;
     }
-    struct history *history = history_of(pod);
-    const struct summary *present = current_summary(history);
+    struct model_history *history = model_history_for_pod(pod);
+    const struct manifest_summary *present = current_summary(history);
     applying->command.is_refused_by_node = seen->error != 0;
     if (applying->command.index <= present->index) {
-        apply_again(pod, manifest, history);
+        compare_with_stored_outcome(pod, manifest, history);
     } else if (is_same_summary(pod, present, &applying->before)) {
-        apply_first(pod, manifest, history);
+        apply_to_model_and_compare(pod, manifest, history);
     } else if (applying->before.index > present->index) {
-        catch_up(history, manifest);
+        restart_model_from_manifest(history, manifest);
     }
 }
 
 /* ---- Snapshots -------------------------------------------------------------------------------- */
 
 /* The model may be ahead of the snapshot, so only the parts that have not changed since are compared. */
-static void check_restored(struct check_pod *pod, const struct rp_manifest *manifest,
-                           const struct model *model)
+static void check_restored_snapshot(struct check_pod *pod, const struct rp_manifest *manifest,
+                                    const struct model *model)
 {
-    const struct comparison comparison = {pod, manifest, model, SIM_PROP_APPLY_DETERMINISTIC,
-                                          "restored/model"};
+    const struct manifest_comparison comparison = {pod, manifest, model,
+                                                   SIM_PROP_APPLY_DETERMINISTIC, "restored/model"};
     uint64_t index = rp_manifest_applied_index(manifest);
     check_reached(pod, SIM_PROP_APPLY_DETERMINISTIC);
     for (uint32_t number = 0; number < model->files_max; number += 1) {
@@ -422,18 +430,18 @@ static void on_restored(struct check_pod *pod, const struct rp_observation *seen
     if (manifest == NULL || seen->error != 0) {
         return;
     }
-    struct history *history = history_of(pod);
-    const struct summary summary = summarize(manifest);
-    if (summary.index != 0 && outcome_at(pod, history, &summary) != NULL) {
-        check_restored(pod, manifest, &history->model);
+    struct model_history *history = model_history_for_pod(pod);
+    const struct manifest_summary summary = summarize_manifest(manifest);
+    if (summary.index != 0 && find_outcome_by_summary(pod, history, &summary) != NULL) {
+        check_restored_snapshot(pod, manifest, &history->model);
     } else {
-        catch_up(history, manifest);
+        restart_model_from_manifest(history, manifest);
     }
 }
 
 const struct checker checker_model = {
-    .cluster_bytes = sizeof(struct histories),
-    .process_bytes = sizeof(struct applying),
+    .cluster_bytes = sizeof(struct model_history_by_release),
+    .process_bytes = sizeof(struct command_in_progress),
     .on[RP_SEE_FILE_WAITS] = on_callback,
     .on[RP_SEE_FILE_REGISTERED] = on_callback,
     .on[RP_SEE_FILE_DELETED] = on_callback,

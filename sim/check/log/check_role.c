@@ -10,7 +10,7 @@
 #include "sim/check/common/checker.h"
 
 /* State for one process. */
-struct forwarded {
+struct forwarded_request_state {
     bool is_open;             /* an accepted request has had no effect yet */
     bool is_own;              /* the leader's own proposal has had no effect yet */
     rp_time_ns held_until_ns; /* until then the leader may still propose a deferred request */
@@ -18,13 +18,13 @@ struct forwarded {
     char sender[RP_ALIAS_BYTES_MAX]; /* no node has a longer name */
 };
 
-static bool may_write(struct rp_view role)
+static bool role_may_change_manifest(struct rp_view role)
 {
     return rp_view_is(role, "writer") || rp_view_is(role, "compactor") ||
            rp_view_is(role, "standalone");
 }
 
-static bool is_about_files(uint8_t type)
+static bool is_file_command(uint8_t type)
 {
     return type == RP_CMD_REGISTER_FILE || type == RP_CMD_UPDATE_FILE ||
            type == RP_CMD_DELETE_FILE || type == RP_CMD_BATCH_FILE_OPS;
@@ -43,8 +43,8 @@ static bool is_alias_of(const struct sim_checks *checks, struct rp_view alias, s
 }
 
 /* behaviour.md 1.2: a rewrite by an older release may keep the origin of the file. */
-static void check_origins(struct check_pod *pod, struct rp_view sender, bool is_older,
-                          const struct rp_command *command, const char *what)
+static void check_sender_is_file_origin(struct check_pod *pod, struct rp_view sender, bool is_older,
+                                        const struct rp_command *command, const char *what)
 {
     for (size_t row = 0; row < command->operation_count; row += 1) {
         const struct rp_command_operation *operation = &command->operations[row];
@@ -61,11 +61,11 @@ static void check_origins(struct check_pod *pod, struct rp_view sender, bool is_
     }
 }
 
-static void check_command(struct check_pod *pod, struct rp_view sender,
-                          const struct rp_command *command)
+static void check_forwarded_command(struct check_pod *pod, struct rp_view sender,
+                                    const struct rp_command *command)
 {
     const struct rp_node_record *record = rp_manifest_node(check_manifest_of(pod), sender);
-    if (record != NULL && !may_write(record->role)) {
+    if (record != NULL && !role_may_change_manifest(record->role)) {
         check_violate(
             pod, SIM_PROP_ROLES_HOLD, "forwarded",
             "%.*s has the manifest changed, though its role \"%.*s\" gives no right to that",
@@ -74,19 +74,19 @@ static void check_command(struct check_pod *pod, struct rp_view sender,
         check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/sender",
                       "%.*s has the manifest changed, though no node ever had that name",
                       CHECK_TEXT(sender));
-    } else if (!is_about_files(command->type)) {
+    } else if (!is_file_command(command->type)) {
         check_violate(pod, SIM_PROP_ROLES_HOLD, "forwarded/type",
                       "%.*s has a command of type %u proposed, which is not about files",
                       CHECK_TEXT(sender), command->type);
     } else {
-        check_origins(pod, sender, record == NULL || !record->is_bound_fetch, command,
-                      "forwarded/origin");
+        check_sender_is_file_origin(pod, sender, record == NULL || !record->is_bound_fetch, command,
+                                    "forwarded/origin");
     }
 }
 
 static void on_proposes(struct check_pod *pod, struct rp_view bytes)
 {
-    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
+    struct forwarded_request_state *forwarded = pod->process_state[CHECK_ROLE];
     bool is_own = forwarded->is_own;
     if (!forwarded->is_open && !is_own) {
         return;
@@ -95,9 +95,10 @@ static void on_proposes(struct check_pod *pod, struct rp_view bytes)
     const struct rp_command *command = NULL;
     sim_must_succeed(rp_command_decode(pod->checks->alloc, 0, bytes, &command));
     if (is_own) {
-        check_origins(pod, sim_pod_goes_by(pod->pod), false, command, "own/origin");
+        check_sender_is_file_origin(pod, sim_pod_goes_by(pod->pod), false, command, "own/origin");
     } else if (command->type != RP_CMD_BARRIER) { /* Any member may ask for a barrier. */
-        check_command(pod, rp_view_make(forwarded->sender, forwarded->sender_bytes), command);
+        check_forwarded_command(pod, rp_view_make(forwarded->sender, forwarded->sender_bytes),
+                                command);
     }
     rp_command_release(command);
 }
@@ -106,13 +107,13 @@ static void on_proposes(struct check_pod *pod, struct rp_view bytes)
 static void on_conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
     (void)conn, (void)bytes;
-    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
+    struct forwarded_request_state *forwarded = pod->process_state[CHECK_ROLE];
     forwarded->is_open = forwarded->is_own = false;
 }
 
 static void on_call_ends(struct check_pod *pod)
 {
-    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
+    struct forwarded_request_state *forwarded = pod->process_state[CHECK_ROLE];
     if (forwarded->is_open) {
         forwarded->held_until_ns = check_now(pod->checks) + 2 * RP_PROPOSE_TIMEOUT_NS;
     }
@@ -124,7 +125,7 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     if (!rp_view_is(seen->code, "forward") || check_manifest_of(pod) == NULL) {
         return;
     }
-    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
+    struct forwarded_request_state *forwarded = pod->process_state[CHECK_ROLE];
     size_t length_bytes = seen->peer_id.length_bytes;
     check_reached(pod, SIM_PROP_ROLES_HOLD);
     on_call_ends(pod);
@@ -138,14 +139,14 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
 
 static void on_own_proposal(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct forwarded *forwarded = pod->process_state[CHECK_ROLE];
+    struct forwarded_request_state *forwarded = pod->process_state[CHECK_ROLE];
     on_call_ends(pod);
     forwarded->is_own = seen->value2 == 0 && check_now(pod->checks) >= forwarded->held_until_ns &&
                         sim_pod_release(pod->pod) == RP_RELEASE_CURRENT;
 }
 
 const struct checker checker_role = {
-    .process_bytes = sizeof(struct forwarded),
+    .process_bytes = sizeof(struct forwarded_request_state),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .on[RP_SEE_PROPOSED] = on_own_proposal,
     .proposes = on_proposes,

@@ -15,13 +15,13 @@
 #define MISSING_MAX 256u
 
 /* Rows that the node removed from its disk while it was stale. */
-struct removal {
-    struct removal *next;
+struct removal_while_stale {
+    struct removal_while_stale *next;
     const struct sim_version *version;
 };
 
 /* State for one process. Times named `clock` are by check_clock, the others are true time. */
-struct staleness {
+struct staleness_check_state {
     bool has_leader, was_full;
     rp_time_ns sampled_ns, leader_clock_ns;
     uint64_t awaited_index; /* the last committed index at `awaited_clock_ns` */
@@ -31,11 +31,11 @@ struct staleness {
     /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
     rp_time_ns hindered_first_ns, hindered_last_ns;
     struct check_marks given_up;
-    struct removal *removals;
+    struct removal_while_stale *removals;
 };
 
 /* Returns the node's max_staleness, or 0 if it has no such limit. */
-static rp_time_ns bound_of(const struct check_pod *pod)
+static rp_time_ns max_staleness_of(const struct check_pod *pod)
 {
     return check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED ? pod->config->max_staleness_ns
                                                                      : 0;
@@ -44,7 +44,7 @@ static rp_time_ns bound_of(const struct check_pod *pod)
 /* Returns true if queries miss these rows, although the node can know of them and has not found them lost. */
 static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
 {
-    const struct staleness *staleness = pod->process_state[CHECK_STALE];
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view path = rows->holders[row]->path;
         if (check_store_is_exempt(pod, path) || check_flush_is_here(pod, path) ||
@@ -52,11 +52,12 @@ static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
             return false;
         }
     }
-    return sim_rows_are_owed(rows) && sim_pod_read_count(pod->pod, rows) == 0;
+    return sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0;
 }
 
 /* Returns NULL if queries lack none of the rows of this version. */
-static const struct sim_rows *missing_part(struct check_pod *pod, const struct sim_version *version)
+static const struct sim_rows *find_missing_rows(struct check_pod *pod,
+                                                const struct sim_version *version)
 {
     for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
         if (are_rows_missing(pod, version->parts[part])) {
@@ -69,19 +70,20 @@ static const struct sim_rows *missing_part(struct check_pod *pod, const struct s
 /* ---- Ready for too long ------------------------------------------------------------------------ */
 
 /* Tracks the oldest missing rows rather than files, so that a merge does not reset their age. */
-static void follow_rows(struct check_pod *pod, struct staleness *staleness)
+static void track_oldest_missing_rows(struct check_pod *pod,
+                                      struct staleness_check_state *staleness)
 {
     const struct sim_truth_file *files[MISSING_MAX];
     if (staleness->missing_rows != NULL && are_rows_missing(pod, staleness->missing_rows)) {
         return;
     }
-    size_t count = check_has_catchup(pod) ? check_list_missing(pod, files, MISSING_MAX) : 0;
+    size_t count = check_has_catchup(pod) ? check_list_missing_files(pod, files, MISSING_MAX) : 0;
     rp_time_ns oldest_ns = RP_TIME_NEVER;
     staleness->missing_rows = NULL;
     staleness->missing_clock_ns = check_clock(pod);
     for (size_t row = 0; row < count; row += 1) {
         const struct sim_rows *rows =
-            files[row]->commit_ns < oldest_ns ? missing_part(pod, files[row]->version) : NULL;
+            files[row]->commit_ns < oldest_ns ? find_missing_rows(pod, files[row]->version) : NULL;
         if (rows != NULL) {
             staleness->missing_rows = rows;
             oldest_ns = files[row]->commit_ns;
@@ -89,22 +91,22 @@ static void follow_rows(struct check_pod *pod, struct staleness *staleness)
     }
 }
 
-static void judge_age(struct check_pod *pod, rp_time_ns since_clock_ns, const char *place,
-                      const char *state)
+static void check_ready_within_staleness(struct check_pod *pod, rp_time_ns since_clock_ns,
+                                         const char *place, const char *state)
 {
     rp_time_ns age_ns = check_clock(pod) - since_clock_ns;
-    if (pod->process.is_ready && age_ns > bound_of(pod) + SLACK_NS) {
+    if (pod->process.is_ready && age_ns > max_staleness_of(pod) + SLACK_NS) {
         check_violate(pod, SIM_PROP_STAYS_COMPLETE, place,
                       "the node is ready after %llu s %s, and max_staleness is %llu s",
                       (unsigned long long)(age_ns / RP_NS_PER_S), state,
-                      (unsigned long long)(bound_of(pod) / RP_NS_PER_S));
+                      (unsigned long long)(max_staleness_of(pod) / RP_NS_PER_S));
     }
 }
 
-static void note_hindered(struct check_pod *pod, rp_time_ns since_ns)
+static void record_possible_fault_delay(struct check_pod *pod, rp_time_ns since_ns)
 {
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
-    if (since_ns > staleness->hindered_last_ns + bound_of(pod) + SLACK_NS) {
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (since_ns > staleness->hindered_last_ns + max_staleness_of(pod) + SLACK_NS) {
         staleness->hindered_first_ns = since_ns;
     }
     staleness->hindered_last_ns = check_now(pod->checks);
@@ -115,9 +117,9 @@ static void on_step(struct check_pod *pod)
     if (pod->config->max_staleness_ns == 0) {
         return;
     }
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     rp_time_ns now_ns = check_now(pod->checks);
-    if (now_ns < staleness->sampled_ns + SAMPLE_NS || bound_of(pod) == 0 ||
+    if (now_ns < staleness->sampled_ns + SAMPLE_NS || max_staleness_of(pod) == 0 ||
         check_manifest_of(pod) == NULL) {
         return;
     }
@@ -126,7 +128,7 @@ static void on_step(struct check_pod *pod)
                      staleness->awaited_index <= last_index;
     bool was_frozen = now_ns > staleness->sampled_ns + 2 * SAMPLE_NS;
     if (is_behind || was_frozen || !staleness->has_leader || check_has_disk_fault(pod)) {
-        note_hindered(pod, staleness->sampled_ns);
+        record_possible_fault_delay(pod, staleness->sampled_ns);
     }
     staleness->sampled_ns = now_ns;
     if (!is_behind) {
@@ -136,12 +138,14 @@ static void on_step(struct check_pod *pod)
     if (staleness->has_leader) {
         staleness->leader_clock_ns = check_clock(pod);
     }
-    follow_rows(pod, staleness);
+    track_oldest_missing_rows(pod, staleness);
     check_reached(pod, SIM_PROP_STAYS_COMPLETE);
-    judge_age(pod, staleness->leader_clock_ns, "stale/leader", "without a leader");
-    judge_age(pod, staleness->awaited_clock_ns, "stale/log", "behind the log");
+    check_ready_within_staleness(pod, staleness->leader_clock_ns, "stale/leader",
+                                 "without a leader");
+    check_ready_within_staleness(pod, staleness->awaited_clock_ns, "stale/log", "behind the log");
     if (staleness->missing_rows != NULL) {
-        judge_age(pod, staleness->missing_clock_ns, "stale/rows", "without committed rows");
+        check_ready_within_staleness(pod, staleness->missing_clock_ns, "stale/rows",
+                                     "without committed rows");
     }
 }
 
@@ -150,33 +154,33 @@ static void on_step(struct check_pod *pod)
 /* A merge or a rewrite may hold rows that are older than its commit. */
 static bool is_excused_by_missing_file(struct check_pod *pod)
 {
-    const struct staleness *staleness = pod->process_state[CHECK_STALE];
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     const struct sim_truth_file *files[MISSING_MAX];
-    size_t count = check_list_missing(pod, files, MISSING_MAX);
+    size_t count = check_list_missing_files(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
         const struct sim_truth_file *file = files[row];
         bool is_merge = file->version != NULL && file->version->source_count > 0;
-        bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > bound_of(pod);
+        bool is_old = check_now(pod->checks) - file->commit_ns + SLACK_NS > max_staleness_of(pod);
         bool replaces_any = is_merge || check_stored(pod, file->path) != NULL;
-        if ((replaces_any && (staleness->was_full || sim_room_is_short(pod->pod))) ||
-            (bound_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
+        if ((replaces_any && (staleness->was_full || sim_pod_lacks_disk_space(pod->pod))) ||
+            (max_staleness_of(pod) != 0 && (is_old || is_merge || file->former != NULL))) {
             return true;
         }
     }
-    return bound_of(pod) != 0 && count == MISSING_MAX;
+    return max_staleness_of(pod) != 0 && count == MISSING_MAX;
 }
 
-static bool was_hindered(const struct check_pod *pod)
+static bool was_delayed_by_fault(const struct check_pod *pod)
 {
-    const struct staleness *staleness = pod->process_state[CHECK_STALE];
-    rp_time_ns now_ns = check_now(pod->checks), bound_ns = bound_of(pod);
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    rp_time_ns now_ns = check_now(pod->checks), bound_ns = max_staleness_of(pod);
     return bound_ns != 0 && now_ns - staleness->hindered_first_ns + SLACK_NS > bound_ns &&
            now_ns - staleness->hindered_last_ns < bound_ns + SLACK_NS;
 }
 
 void check_stale_unready(struct check_pod *pod)
 {
-    if (!was_hindered(pod) && !is_excused_by_missing_file(pod)) {
+    if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
                       "the node was ready and is not any more");
     }
@@ -187,11 +191,11 @@ void check_stale_unready(struct check_pod *pod)
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     if (!pod->process.has_caught_up || pod->process.is_ready) {
         return;
     }
-    struct removal *removal = sim_allocate(&pod->memory.alloc, sizeof *removal);
+    struct removal_while_stale *removal = sim_allocate(&pod->memory.alloc, sizeof *removal);
     removal->version = CHECK_SHOWN(pod, path, content);
     removal->next = staleness->removals;
     staleness->removals = removal;
@@ -199,10 +203,10 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
 
 static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     while (seen->value == 1 && staleness->removals != NULL) {
-        struct removal *removal = staleness->removals;
-        if (missing_part(pod, removal->version) != NULL) {
+        struct removal_while_stale *removal = staleness->removals;
+        if (find_missing_rows(pod, removal->version) != NULL) {
             check_violate(pod, SIM_PROP_ROWS_STAY, "gone",
                           "the node is ready again without the rows of %.*s, which it has removed",
                           CHECK_TEXT(removal->version->path));
@@ -216,14 +220,14 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 
 static void process_begins(struct check_pod *pod)
 {
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     staleness->sampled_ns = staleness->hindered_first_ns = check_now(pod->checks);
     staleness->leader_clock_ns = check_clock(pod);
 }
 
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     staleness->has_leader = seen->value != 0;
 }
 
@@ -231,13 +235,13 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value2 == RP_ANNOUNCE_SCRUB) {
-        note_hindered(pod, check_now(pod->checks));
+        record_possible_fault_delay(pod, check_now(pod->checks));
     }
 }
 
 static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     struct sim_world *world = pod->checks->world;
     const struct sim_truth_file *file = sim_truth_file(sim_world_truth(world), seen->path);
@@ -250,7 +254,7 @@ static void on_given_up(struct check_pod *pod, const struct rp_observation *seen
 /* A file that the node gave up on counts as missing again once a peer sends bytes of it. */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct staleness *staleness = pod->process_state[CHECK_STALE];
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     staleness->was_full = staleness->was_full || seen->error == RP_ERR_NO_SPACE;
     if (seen->value2 > 0 && check_marks_get(pod, &staleness->given_up, seen->path) != 0) {
         check_marks_set(pod, &staleness->given_up, seen->path, 0);
@@ -258,7 +262,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 }
 
 const struct checker checker_stale = {
-    .process_bytes = sizeof(struct staleness),
+    .process_bytes = sizeof(struct staleness_check_state),
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_ANNOUNCED] = on_announced,

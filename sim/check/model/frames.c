@@ -28,7 +28,7 @@ bool check_frame_of(struct rp_view bytes, struct check_frame *frame_out)
     return true;
 }
 
-static struct rp_view cut_front(struct rp_view *input, size_t length_bytes)
+static struct rp_view consume_bytes(struct rp_view *input, size_t length_bytes)
 {
     struct rp_view front = rp_view_make(input->bytes, length_bytes);
     *input = rp_view_make(input->bytes + length_bytes, input->length_bytes - length_bytes);
@@ -36,43 +36,43 @@ static struct rp_view cut_front(struct rp_view *input, size_t length_bytes)
 }
 
 /* Moves input into the buffer `begun` until that holds `size_bytes`. Returns false if the input ends first. */
-static bool fill(struct rp_buffer *begun, struct rp_view *input, size_t size_bytes)
+static bool fill_buffer_to_size(struct rp_buffer *begun, struct rp_view *input, size_t size_bytes)
 {
     if (begun->length_bytes < size_bytes && input->length_bytes > 0) {
         size_t lacking_bytes = size_bytes - begun->length_bytes;
         size_t length_bytes =
             lacking_bytes < input->length_bytes ? lacking_bytes : input->length_bytes;
-        sim_must_succeed(rp_buffer_append(begun, cut_front(input, length_bytes)));
+        sim_must_succeed(rp_buffer_append(begun, consume_bytes(input, length_bytes)));
     }
     return begun->length_bytes >= size_bytes;
 }
 
-enum check_frame_step check_frame_take(struct rp_buffer *begun, struct rp_view *input,
-                                       struct check_frame *frame_out)
+enum check_frame_step check_frame_read_next(struct rp_buffer *begun, struct rp_view *input,
+                                            struct check_frame *frame_out)
 {
     /* Nearly every frame is sent by itself and in one piece, and needs no copy. */
     if (begun->length_bytes == 0 && check_frame_of(*input, frame_out)) {
-        (void)cut_front(input, input->length_bytes);
+        (void)consume_bytes(input, input->length_bytes);
         return CHECK_FRAME_WHOLE;
     }
-    if (!fill(begun, input, CHECK_PREFIX_BYTES)) {
+    if (!fill_buffer_to_size(begun, input, CHECK_PREFIX_BYTES)) {
         return CHECK_FRAME_PARTIAL;
     }
     size_t size_bytes = check_frame_size(begun->bytes);
     if (size_bytes == 0) {
         return CHECK_FRAME_BAD_LENGTH;
     }
-    (void)fill(begun, input, size_bytes);
+    (void)fill_buffer_to_size(begun, input, size_bytes);
     return check_frame_of(rp_buffer_view(begun), frame_out) ? CHECK_FRAME_WHOLE
                                                             : CHECK_FRAME_PARTIAL;
 }
 
 /* ---- Members ---------------------------------------------------------------------------------- */
 
-static bool take_byte(struct rp_view *rest, char byte)
+static bool consume_byte_if_next(struct rp_view *rest, char byte)
 {
     bool is_next = rest->length_bytes > 0 && rest->bytes[0] == (uint8_t)byte;
-    (void)cut_front(rest, is_next ? 1 : 0);
+    (void)consume_bytes(rest, is_next ? 1 : 0);
     return is_next;
 }
 
@@ -81,22 +81,22 @@ static bool is_key_byte(uint8_t byte)
     return (byte >= 'a' && byte <= 'z') || (byte >= '0' && byte <= '9') || byte == '_';
 }
 
-static bool take_key(struct rp_view *rest, struct rp_view *key_out)
+static bool parse_json_key(struct rp_view *rest, struct rp_view *key_out)
 {
     size_t length_bytes = 0;
-    if (!take_byte(rest, '"')) {
+    if (!consume_byte_if_next(rest, '"')) {
         return false;
     }
     while (length_bytes < rest->length_bytes && is_key_byte(rest->bytes[length_bytes])) {
         length_bytes += 1;
     }
-    *key_out = cut_front(rest, length_bytes);
-    return take_byte(rest, '"') && take_byte(rest, ':');
+    *key_out = consume_bytes(rest, length_bytes);
+    return consume_byte_if_next(rest, '"') && consume_byte_if_next(rest, ':');
 }
 
 /* Returns the length up to the comma or brace that ends the value. Returns 0 if there is none, or if there is
  * whitespace outside strings. */
-static size_t value_length(struct rp_view rest)
+static size_t json_value_length(struct rp_view rest)
 {
     size_t depth = 0;
     bool is_in_string = false;
@@ -120,9 +120,9 @@ static size_t value_length(struct rp_view rest)
     return 0;
 }
 
-static bool take_value(struct rp_view *rest, struct rp_view *value_out)
+static bool parse_json_value(struct rp_view *rest, struct rp_view *value_out)
 {
-    struct rp_view value = cut_front(rest, value_length(*rest));
+    struct rp_view value = consume_bytes(rest, json_value_length(*rest));
     bool is_string = value.length_bytes >= 2 && value.bytes[0] == '"';
     *value_out = is_string ? rp_view_make(value.bytes + 1, value.length_bytes - 2) : value;
     return value.length_bytes > 0;
@@ -141,22 +141,22 @@ static size_t find_key(const struct check_members *members, struct rp_view key)
 bool check_members_read(struct rp_view json, struct check_members *members_out)
 {
     members_out->count = 0;
-    if (!take_byte(&json, '{')) {
+    if (!consume_byte_if_next(&json, '{')) {
         return false;
     }
     do {
         size_t row = members_out->count;
-        if (row == CHECK_MEMBERS_MAX || !take_key(&json, &members_out->rows[row].key) ||
+        if (row == CHECK_MEMBERS_MAX || !parse_json_key(&json, &members_out->rows[row].key) ||
             find_key(members_out, members_out->rows[row].key) != row ||
-            !take_value(&json, &members_out->rows[row].value)) {
+            !parse_json_value(&json, &members_out->rows[row].value)) {
             return false;
         }
         members_out->count += 1;
-    } while (take_byte(&json, ','));
-    return take_byte(&json, '}') && json.length_bytes == 0;
+    } while (consume_byte_if_next(&json, ','));
+    return consume_byte_if_next(&json, '}') && json.length_bytes == 0;
 }
 
-bool check_members_have(const struct check_members *members, const char *key)
+bool check_json_members_has_key(const struct check_members *members, const char *key)
 {
     return find_key(members, rp_view_text(key)) < members->count;
 }

@@ -38,8 +38,8 @@ enum check_frame_step { CHECK_FRAME_PARTIAL, CHECK_FRAME_WHOLE, CHECK_FRAME_BAD_
 
 /* Takes the next frame of a stream from the front of `input`. `begun` buffers an incomplete frame between calls.
  * After CHECK_FRAME_WHOLE the frame may point into `begun`, which the caller must then empty. */
-enum check_frame_step check_frame_take(struct rp_buffer *begun, struct rp_view *input,
-                                       struct check_frame *frame_out);
+enum check_frame_step check_frame_read_next(struct rp_buffer *begun, struct rp_view *input,
+                                            struct check_frame *frame_out);
 
 /* The members of a message; all views are borrowed from its JSON. */
 struct check_members {
@@ -52,7 +52,7 @@ struct check_members {
 
 /* Returns false unless the JSON is one object without whitespace, whose keys are lower case and unique. */
 bool check_members_read(struct rp_view json, struct check_members *members_out);
-bool check_members_have(const struct check_members *members, const char *key);
+bool check_json_members_has_key(const struct check_members *members, const char *key);
 /* Returns an empty view if the key is absent. */
 struct rp_view check_members_get(const struct check_members *members, const char *key);
 

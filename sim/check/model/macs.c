@@ -7,8 +7,8 @@
 #define FIELDS_MAX  9u  /* includes the final NULL */
 #define BLOCK_BYTES 64u /* the block size of SHA-256 */
 
-/* wire.md 8.1, 8.7 and 8.8. A field is the key of a member, a label after `=`, or one of add_field's own names. */
-static const struct rule {
+/* wire.md 8.1, 8.7 and 8.8. A field is the key of a member, a label after `=`, or one of append_field_to_mac_input's own names. */
+static const struct mac_rule {
     uint8_t type;
     enum check_mac mac;
     const char *key; /* the member that holds the MAC */
@@ -63,34 +63,35 @@ struct mac_state {
 
 /* ---- Fields ----------------------------------------------------------------------------------- */
 
-static bool is_named(const char *field, const char *name)
+static bool field_name_equals(const char *field, const char *name)
 {
     return strcmp(field, name) == 0;
 }
 
-static bool is_true(const struct mac_state *mac_state, const char *key)
+static bool is_json_member_true(const struct mac_state *mac_state, const char *key)
 {
     return rp_view_equal(check_members_get(mac_state->members, key), rp_view_text("true"));
 }
 
 /* A message may omit numbers that are 0 and flags that are false. */
-static struct rp_view plain_field(const struct mac_state *mac_state, const char *field)
+static struct rp_view unhashed_field_value(const struct mac_state *mac_state, const char *field)
 {
     if (field[0] == '=') {
         return rp_view_text(field + 1);
     }
-    if (is_named(field, "CLUSTER")) {
+    if (field_name_equals(field, "CLUSTER")) {
         return mac_state->signer->cluster;
     }
-    if (is_named(field, "ADDRESSEE")) {
+    if (field_name_equals(field, "ADDRESSEE")) {
         return mac_state->signer->addressee;
     }
-    if (is_named(field, "bound_fetch")) {
-        return rp_view_text(is_true(mac_state, field) ? "1" : "0");
+    if (field_name_equals(field, "bound_fetch")) {
+        return rp_view_text(is_json_member_true(mac_state, field) ? "1" : "0");
     }
-    bool is_number = is_named(field, "byte_offset") || is_named(field, "raft_id") ||
-                     is_named(field, "applied_index") || is_named(field, "auth_timestamp");
-    return is_number && !check_members_have(mac_state->members, field)
+    bool is_number =
+        field_name_equals(field, "byte_offset") || field_name_equals(field, "raft_id") ||
+        field_name_equals(field, "applied_index") || field_name_equals(field, "auth_timestamp");
+    return is_number && !check_json_members_has_key(mac_state->members, field)
                ? rp_view_text("0")
                : check_members_get(mac_state->members, field);
 }
@@ -100,10 +101,10 @@ static void hash_byte(const struct mac_state *mac_state, uint8_t byte)
     rp_sha256_update(mac_state->hash, rp_view_make(&byte, 1));
 }
 
-static void hash_join(const struct mac_state *mac_state)
+static void hash_join_fields(const struct mac_state *mac_state)
 {
     for (size_t row = 0; row < sizeof JOIN_FIELDS / sizeof JOIN_FIELDS[0]; row += 1) {
-        struct rp_view field = plain_field(mac_state, JOIN_FIELDS[row]);
+        struct rp_view field = unhashed_field_value(mac_state, JOIN_FIELDS[row]);
         for (int shift = 24; shift >= 0; shift -= 8) {
             hash_byte(mac_state, (uint8_t)(field.length_bytes >> shift));
         }
@@ -143,50 +144,51 @@ static void hash_paths(const struct mac_state *mac_state, struct rp_view list)
     }
 }
 
-static void hash_lacking(const struct mac_state *mac_state)
+static void hash_missing_files_report(const struct mac_state *mac_state)
 {
-    rp_sha256_update(mac_state->hash, plain_field(mac_state, "applied_index"));
-    hash_byte(mac_state, is_true(mac_state, "lacking_more") ? '+' : '.');
-    if (is_true(mac_state, "damaged")) {
+    rp_sha256_update(mac_state->hash, unhashed_field_value(mac_state, "applied_index"));
+    hash_byte(mac_state, is_json_member_true(mac_state, "lacking_more") ? '+' : '.');
+    if (is_json_member_true(mac_state, "damaged")) {
         hash_byte(mac_state, '!');
     }
     hash_paths(mac_state, check_members_get(mac_state->members, "lacking"));
-    if (is_true(mac_state, "verifies")) {
+    if (is_json_member_true(mac_state, "verifies")) {
         hash_byte(mac_state, 0);
         hash_paths(mac_state, check_members_get(mac_state->members, "verified"));
     }
 }
 
-static void add(struct mac_state *mac_state, struct rp_view bytes)
+static void append_to_mac_input(struct mac_state *mac_state, struct rp_view bytes)
 {
     sim_must_succeed(rp_buffer_append(&mac_state->text, bytes));
 }
 
-static void add_hash(struct mac_state *mac_state, void (*feed)(const struct mac_state *mac_state))
+static void append_digest_to_mac_input(struct mac_state *mac_state,
+                                       void (*feed)(const struct mac_state *mac_state))
 {
     char hex[RP_SHA256_HEX];
     rp_sha256_begin(mac_state->hash);
     feed(mac_state);
     rp_sha256_hex(mac_state->hash, hex);
-    add(mac_state, rp_view_make(hex, sizeof hex));
+    append_to_mac_input(mac_state, rp_view_make(hex, sizeof hex));
 }
 
-static void add_field(struct mac_state *mac_state, const char *field)
+static void append_field_to_mac_input(struct mac_state *mac_state, const char *field)
 {
-    if (is_named(field, "JOIN")) {
-        add_hash(mac_state, hash_join);
-    } else if (is_named(field, "COMMAND")) {
-        add_hash(mac_state, hash_command);
-    } else if (is_named(field, "LACKING")) {
-        add_hash(mac_state, hash_lacking);
+    if (field_name_equals(field, "JOIN")) {
+        append_digest_to_mac_input(mac_state, hash_join_fields);
+    } else if (field_name_equals(field, "COMMAND")) {
+        append_digest_to_mac_input(mac_state, hash_command);
+    } else if (field_name_equals(field, "LACKING")) {
+        append_digest_to_mac_input(mac_state, hash_missing_files_report);
     } else {
-        add(mac_state, plain_field(mac_state, field));
+        append_to_mac_input(mac_state, unhashed_field_value(mac_state, field));
     }
 }
 
 /* ---- HMAC (RFC 2104) -------------------------------------------------------------------------- */
 
-static void end_hash(struct rp_sha256 *hash, uint8_t digest_out[RP_SHA256_SIZE])
+static void finish_sha256_digest(struct rp_sha256 *hash, uint8_t digest_out[RP_SHA256_SIZE])
 {
     char hex[RP_SHA256_HEX];
     rp_sha256_hex(hash, hex);
@@ -194,14 +196,14 @@ static void end_hash(struct rp_sha256 *hash, uint8_t digest_out[RP_SHA256_SIZE])
     RP_ASSERT(is_hex);
 }
 
-static void begin_keyed(const struct mac_state *mac_state, uint8_t pad)
+static void begin_hash_with_padded_key(const struct mac_state *mac_state, uint8_t pad)
 {
     struct rp_view secret = mac_state->signer->secret;
     uint8_t block[BLOCK_BYTES] = {0};
     if (secret.length_bytes > BLOCK_BYTES) {
         rp_sha256_begin(mac_state->hash);
         rp_sha256_update(mac_state->hash, secret);
-        end_hash(mac_state->hash, block);
+        finish_sha256_digest(mac_state->hash, block);
     } else {
         memcpy(block, secret.bytes, secret.length_bytes);
     }
@@ -212,17 +214,19 @@ static void begin_keyed(const struct mac_state *mac_state, uint8_t pad)
     rp_sha256_update(mac_state->hash, rp_view_make(block, sizeof block));
 }
 
-static void sign(struct mac_state *mac_state, const struct rule *rule, char hex_out[RP_SHA256_HEX])
+static void compute_hmac(struct mac_state *mac_state, const struct mac_rule *rule,
+                         char hex_out[RP_SHA256_HEX])
 {
     uint8_t inner[RP_SHA256_SIZE];
     for (size_t row = 0; rule->fields[row] != NULL; row += 1) {
-        add(mac_state, rp_view_make("", row == 0 ? 0 : 1)); /* a NUL byte between fields */
-        add_field(mac_state, rule->fields[row]);
+        append_to_mac_input(mac_state,
+                            rp_view_make("", row == 0 ? 0 : 1)); /* a NUL byte between fields */
+        append_field_to_mac_input(mac_state, rule->fields[row]);
     }
-    begin_keyed(mac_state, 0x36);
+    begin_hash_with_padded_key(mac_state, 0x36);
     rp_sha256_update(mac_state->hash, rp_buffer_view(&mac_state->text));
-    end_hash(mac_state->hash, inner);
-    begin_keyed(mac_state, 0x5c);
+    finish_sha256_digest(mac_state->hash, inner);
+    begin_hash_with_padded_key(mac_state, 0x5c);
     rp_sha256_update(mac_state->hash, rp_view_make(inner, sizeof inner));
     rp_sha256_hex(mac_state->hash, hex_out);
 }
@@ -231,10 +235,10 @@ static void sign(struct mac_state *mac_state, const struct rule *rule, char hex_
 
 /* Returns NULL if the message needs no such MAC. A heartbeat ack is signed only if it lists the files that its
  * sender is missing. */
-static const struct rule *rule_of(enum check_mac mac, uint8_t type,
-                                  const struct check_members *members)
+static const struct mac_rule *find_mac_rule(enum check_mac mac, uint8_t type,
+                                            const struct check_members *members)
 {
-    if (type == CHECK_HEARTBEAT_ACK && !check_members_have(members, "applied_index")) {
+    if (type == CHECK_HEARTBEAT_ACK && !check_json_members_has_key(members, "applied_index")) {
         return NULL;
     }
     for (size_t row = 0; row < sizeof RULES / sizeof RULES[0]; row += 1) {
@@ -245,7 +249,7 @@ static const struct rule *rule_of(enum check_mac mac, uint8_t type,
     return NULL;
 }
 
-static bool has_escape(const struct check_members *members)
+static bool has_json_escape(const struct check_members *members)
 {
     for (size_t row = 0; row < members->count; row += 1) {
         struct rp_view value = members->rows[row].value;
@@ -259,15 +263,15 @@ static bool has_escape(const struct check_members *members)
 enum check_mac_verdict check_mac_judge(const struct check_signer *signer, enum check_mac mac,
                                        uint8_t type, const struct check_members *members)
 {
-    const struct rule *rule = rule_of(mac, type, members);
-    if (rule == NULL || has_escape(members)) {
+    const struct mac_rule *rule = find_mac_rule(mac, type, members);
+    if (rule == NULL || has_json_escape(members)) {
         return rule == NULL ? CHECK_MAC_UNNEEDED : CHECK_MAC_UNKNOWN;
     }
     char hex[RP_SHA256_HEX];
     struct mac_state mac_state = {.signer = signer, .members = members};
     sim_must_succeed(rp_sha256_new(signer->alloc, &mac_state.hash));
     rp_buffer_init(&mac_state.text, signer->alloc, SIZE_MAX);
-    sign(&mac_state, rule, hex);
+    compute_hmac(&mac_state, rule, hex);
     rp_buffer_clear(&mac_state.text);
     rp_sha256_free(mac_state.hash);
     return rp_view_equal(check_members_get(members, rule->key), rp_view_make(hex, sizeof hex))

@@ -12,13 +12,13 @@
 #define TOKEN_BYTES_MAX 128u
 #define REMEMBERED_MAX  65536u
 
-struct model_former {
-    const struct model_former *next;
+struct model_past_registration {
+    const struct model_past_registration *next;
     uint64_t registration, identity;
 };
 
 /* The command that is being applied. */
-struct step {
+struct apply_context {
     struct model *model;
     uint64_t index;
     bool is_refused_by_node;
@@ -49,13 +49,13 @@ struct rp_file_record model_record_of(const struct rp_file_entry *entry)
                                    .created_at = entry->created_at};
 }
 
-struct model_version model_version_of(const struct rp_file_record *file)
+struct model_entry_hashes model_version_of(const struct rp_file_record *file)
 {
     const int64_t moment[] = {file->created_at.unix_s, file->created_at.nsec};
     const int64_t numbers[] = {file->size_bytes, file->created_at.offset_s,
                                file->partition_time.unix_s, file->partition_time.nsec,
                                file->partition_time.offset_s};
-    struct model_version version = {.sha256 = model_hash(file->sha256)};
+    struct model_entry_hashes version = {.sha256 = model_hash(file->sha256)};
     uint64_t hash = model_hash_on(version.sha256, file->origin_node_id);
     version.registration = model_hash_on(hash, rp_view_make(moment, sizeof moment));
     hash = model_hash_on(version.registration, rp_view_make(numbers, sizeof numbers));
@@ -80,13 +80,13 @@ const struct model_file *model_file(const struct model *model, const struct sim_
     return path->number < model->files_max ? &model->files[path->number] : &UNKNOWN;
 }
 
-bool model_remembers(const struct model *model)
+bool model_has_exact_history(const struct model *model)
 {
     return !model->has_gaps && model->counts.former_count <= REMEMBERED_MAX;
 }
 
 /* Returns the path's record, which stays valid until a new path is added. */
-static struct model_file *file_slot(struct model *model, const struct sim_path *path)
+static struct model_file *ensure_file_record(struct model *model, const struct sim_path *path)
 {
     model->files = sim_dense_reserve(model->alloc, model->files, &model->files_max,
                                      (size_t)path->number + 1, sizeof *model->files);
@@ -94,12 +94,13 @@ static struct model_file *file_slot(struct model *model, const struct sim_path *
 }
 
 /* Saves the file's state for a rollback, and returns the file for modification. */
-static struct model_file *touch(const struct step *step, const struct sim_path *path)
+static struct model_file *save_file_for_rollback(const struct apply_context *step,
+                                                 const struct sim_path *path)
 {
     struct model *model = step->model;
-    struct model_file *file = file_slot(model, path);
+    struct model_file *file = ensure_file_record(model, path);
     *SIM_APPEND_IN(model->alloc, model->touches, model->touch_count, model->touches_max) =
-        (struct model_touch){path, *file};
+        (struct model_undo_record){path, *file};
     file->changed_index = step->index;
     return file;
 }
@@ -108,7 +109,8 @@ static void add_callback(struct model *model, enum rp_observation_kind kind,
                          const struct sim_path *path, uint64_t lsn)
 {
     *SIM_APPEND_IN(model->alloc, model->changes, model->counts.change_count, model->changes_max) =
-        (struct model_change){kind, path->number, model_file(model, path)->version.sha256, lsn};
+        (struct model_expected_callback){kind, path->number,
+                                         model_file(model, path)->version.sha256, lsn};
 }
 
 void model_reset(struct model *model)
@@ -127,35 +129,35 @@ void model_reset(struct model *model)
     model->has_gaps = true;
 }
 
-void model_take_file(struct model *model, const struct rp_file_entry *entry)
+void model_import_file(struct model *model, const struct rp_file_entry *entry)
 {
     const struct rp_file_record record = model_record_of(entry);
-    *file_slot(model, sim_paths_get(model->paths, entry->path)) = (struct model_file){
+    *ensure_file_record(model, sim_paths_get(model->paths, entry->path)) = (struct model_file){
         .is_registered = true, .version = model_version_of(&record), .lsn = entry->lsn};
     model->counts.file_count += 1;
 }
 
 /* ---- The end of a registration ---------------------------------------------------------------- */
 
-static bool has_named(const struct model *model, const struct sim_path *source,
-                      const struct sim_path *output)
+static bool is_source_of_merge_output(const struct model *model, const struct sim_path *source,
+                                      const struct sim_path *output)
 {
     const struct model_file *file = model_file(model, source);
     return file->is_registered && file->successor == output;
 }
 
 /* behaviour.md 1.8: unlinks a merge source from its output, or a merge output from its sources. */
-static void leave_merge(const struct step *step, const struct sim_path *path)
+static void detach_file_from_merge(const struct apply_context *step, const struct sim_path *path)
 {
     struct model *model = step->model;
-    struct model_file *file = touch(step, path);
+    struct model_file *file = save_file_for_rollback(step, path);
     if (file->successor != NULL) {
-        touch(step, file->successor)->named_count -= 1;
+        save_file_for_rollback(step, file->successor)->named_count -= 1;
         file->successor = NULL;
     }
     for (size_t row = 0; file->named_count != 0 && row < model->counts.source_count; row += 1) {
-        if (has_named(model, model->sources[row], path)) {
-            touch(step, model->sources[row])->successor = NULL;
+        if (is_source_of_merge_output(model, model->sources[row], path)) {
+            save_file_for_rollback(step, model->sources[row])->successor = NULL;
         }
     }
     model->counts.waiting_count -= file->awaited_count != 0;
@@ -163,29 +165,29 @@ static void leave_merge(const struct step *step, const struct sim_path *path)
 }
 
 /* behaviour.md 1.7: unregisters the file, and remembers its registration. */
-static void retire(const struct step *step, const struct sim_path *path)
+static void unregister_file(const struct apply_context *step, const struct sim_path *path)
 {
     struct model *model = step->model;
-    struct model_file *file = touch(step, path);
+    struct model_file *file = save_file_for_rollback(step, path);
     RP_ASSERT(file->is_registered);
     file->is_registered = false;
     model->counts.file_count -= 1;
     if (model->rules->has_merges) {
-        struct model_former *former = sim_allocate(model->alloc, sizeof *former);
-        *former = (struct model_former){file->formers, file->version.registration,
-                                        file->version.identity};
+        struct model_past_registration *former = sim_allocate(model->alloc, sizeof *former);
+        *former = (struct model_past_registration){file->formers, file->version.registration,
+                                                   file->version.identity};
         file->formers = former;
         model->counts.former_count += 1;
-        leave_merge(step, path);
+        detach_file_from_merge(step, path);
     }
 }
 
 /* Deletes a file. `successor` is the merge output that replaces it, or NULL. */
-static void delete_file(const struct step *step, const struct sim_path *path,
+static void delete_file(const struct apply_context *step, const struct sim_path *path,
                         const struct sim_path *successor)
 {
-    retire(step, path);
-    struct model_file *file = touch(step, path);
+    unregister_file(step, path);
+    struct model_file *file = save_file_for_rollback(step, path);
     file->deleted_index = step->model->rules->has_merges ? step->index : 0;
     file->successor = successor;
     add_callback(step->model, RP_SEE_FILE_DELETED, path, file->lsn);
@@ -193,9 +195,9 @@ static void delete_file(const struct step *step, const struct sim_path *path,
 
 /* ---- Registrations ---------------------------------------------------------------------------- */
 
-static bool is_former(const struct model_file *file, uint64_t registration)
+static bool is_past_registration(const struct model_file *file, uint64_t registration)
 {
-    const struct model_former *former = file->formers;
+    const struct model_past_registration *former = file->formers;
     while (former != NULL && former->registration != registration) {
         former = former->next;
     }
@@ -204,19 +206,19 @@ static bool is_former(const struct model_file *file, uint64_t registration)
 
 /* Returns true if the model's history requires a refusal. If the model's history has gaps, the node's verdict is
  * trusted instead. */
-static bool is_refused_by_history(const struct step *step, bool is_remembered)
+static bool is_refused_by_history(const struct apply_context *step, bool is_remembered)
 {
-    return model_remembers(step->model) ? is_remembered : step->is_refused_by_node;
+    return model_has_exact_history(step->model) ? is_remembered : step->is_refused_by_node;
 }
 
-static uint64_t identity_of(const struct rp_file_record *file)
+static uint64_t file_identity_hash(const struct rp_file_record *file)
 {
     uint8_t identity[RP_STATE_IDENTITY_BYTES];
     rp_file_record_identify(file, identity);
     return model_hash(rp_view_make(identity, sizeof identity));
 }
 
-static bool is_listed(struct rp_view list, size_t item_bytes, uint64_t hash)
+static bool list_contains_hash(struct rp_view list, size_t item_bytes, uint64_t hash)
 {
     size_t at = 0;
     while (at + item_bytes <= list.length_bytes &&
@@ -227,16 +229,17 @@ static bool is_listed(struct rp_view list, size_t item_bytes, uint64_t hash)
 }
 
 /* behaviour.md 1.9: a rewrite is stale if the version that it read was replaced or deleted. */
-static bool is_stale_rewrite(const struct step *step, const struct model_file *file,
+static bool is_stale_rewrite(const struct apply_context *step, const struct model_file *file,
                              const struct rp_lineage *lineage)
 {
     if (lineage->hashes.length_bytes == 0 ||
-        (file->is_registered && is_listed(lineage->hashes, RP_SHA256_HEX, file->version.sha256))) {
+        (file->is_registered &&
+         list_contains_hash(lineage->hashes, RP_SHA256_HEX, file->version.sha256))) {
         return false;
     }
-    const struct model_former *former = file->formers;
-    while (former != NULL &&
-           !is_listed(lineage->identities.view, RP_STATE_IDENTITY_BYTES, former->identity)) {
+    const struct model_past_registration *former = file->formers;
+    while (former != NULL && !list_contains_hash(lineage->identities.view, RP_STATE_IDENTITY_BYTES,
+                                                 former->identity)) {
         former = former->next;
     }
     return lineage->identities.view.length_bytes == 0 ||
@@ -244,19 +247,20 @@ static bool is_stale_rewrite(const struct step *step, const struct model_file *f
 }
 
 /* behaviour.md 1.8: a merge output may neither hide a live file, nor repeat a former registration. */
-static bool may_wait(const struct step *step, const struct model_file *file, uint64_t registration)
+static bool may_register_merge_output(const struct apply_context *step,
+                                      const struct model_file *file, uint64_t registration)
 {
     bool is_in_force = file->is_registered && file->awaited_count == 0;
-    return !is_in_force && !is_refused_by_history(step, is_former(file, registration));
+    return !is_in_force && !is_refused_by_history(step, is_past_registration(file, registration));
 }
 
-static void begin_version(const struct step *step, const struct sim_path *path,
-                          uint64_t awaited_count)
+static void register_new_version(const struct apply_context *step, const struct sim_path *path,
+                                 uint64_t awaited_count)
 {
     if (model_file(step->model, path)->is_registered) {
-        retire(step, path);
+        unregister_file(step, path);
     }
-    struct model_file *file = touch(step, path);
+    struct model_file *file = save_file_for_rollback(step, path);
     file->is_registered = true;
     file->deleted_index = 0;
     file->successor = NULL;
@@ -266,7 +270,7 @@ static void begin_version(const struct step *step, const struct sim_path *path,
 }
 
 /* behaviour.md 1.10: detects replays. `is_change` says that the operation replaces, adds or removes content. */
-static void note_request(struct model *model, uint64_t request_id, bool is_change)
+static void record_request_detect_replay(struct model *model, uint64_t request_id, bool is_change)
 {
     if (request_id == 0) {
         return;
@@ -278,11 +282,11 @@ static void note_request(struct model *model, uint64_t request_id, bool is_chang
         request_id;
 }
 
-static bool apply_registration(const struct step *step, struct rp_view bytes)
+static bool apply_registration(const struct apply_context *step, struct rp_view bytes)
 {
     struct model *model = step->model;
     struct rp_file_payload payload;
-    if (!model_read(model, &RP_FILE_PAYLOAD_SHAPE, bytes, &payload) ||
+    if (!model_decode_payload(model, &RP_FILE_PAYLOAD_SHAPE, bytes, &payload) ||
         !model_read_times(model, bytes, &payload.file.record) ||
         model_flaw(model->rules, &payload.file.record) != NULL) {
         return false;
@@ -292,21 +296,22 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
         payload.file.record.lineage = (struct rp_lineage){0};
     }
     const struct sim_path *path = sim_paths_get(model->paths, payload.file.record.path);
-    const struct model_version version = model_version_of(&payload.file.record);
+    const struct model_entry_hashes version = model_version_of(&payload.file.record);
     const struct model_file *held = model_file(model, path);
     bool is_repeated = held->is_registered && held->version.registration == version.registration;
     if (is_stale_rewrite(step, held, &payload.file.record.lineage) ||
-        (payload.replaces != 0 && !is_repeated && !may_wait(step, held, version.registration))) {
+        (payload.replaces != 0 && !is_repeated &&
+         !may_register_merge_output(step, held, version.registration))) {
         return false;
     }
-    note_request(model, payload.file.record.request_id,
-                 !held->is_registered || held->version.sha256 != version.sha256);
+    record_request_detect_replay(model, payload.file.record.request_id,
+                                 !held->is_registered || held->version.sha256 != version.sha256);
     if (!is_repeated) {
-        begin_version(step, path, payload.replaces);
+        register_new_version(step, path, payload.replaces);
     }
-    struct model_file *file = touch(step, path);
+    struct model_file *file = save_file_for_rollback(step, path);
     file->version = version;
-    file->version.identity = identity_of(&payload.file.record);
+    file->version.identity = file_identity_hash(&payload.file.record);
     file->lsn = step->index;
     add_callback(model, file->awaited_count != 0 ? RP_SEE_FILE_WAITS : RP_SEE_FILE_REGISTERED, path,
                  file->lsn);
@@ -316,38 +321,42 @@ static bool apply_registration(const struct step *step, struct rp_view bytes)
 /* ---- Deletions and merges --------------------------------------------------------------------- */
 
 /* An empty `sha256` matches any registered version. */
-static bool is_version(const struct model_file *file, struct rp_view sha256)
+static bool is_registered_with_sha256(const struct model_file *file, struct rp_view sha256)
 {
     return file->is_registered &&
            (sha256.length_bytes == 0 || file->version.sha256 == model_hash(sha256));
 }
 
-static bool name_output(const struct step *step, const struct sim_path *source,
-                        const struct sim_path *output, const struct rp_delete_payload *payload)
+static bool link_source_to_merge_output(const struct apply_context *step,
+                                        const struct sim_path *source,
+                                        const struct sim_path *output,
+                                        const struct rp_delete_payload *payload)
 {
     struct model *model = step->model;
     const struct model_file *file = model_file(model, source), *merged = model_file(model, output);
-    if (!is_version(file, payload->sha256) || file->awaited_count != 0 ||
-        !is_version(merged, payload->replaced_by_sha256) || merged->awaited_count == 0) {
+    if (!is_registered_with_sha256(file, payload->sha256) || file->awaited_count != 0 ||
+        !is_registered_with_sha256(merged, payload->replaced_by_sha256) ||
+        merged->awaited_count == 0) {
         return false;
     }
     if (file->successor != NULL) {
         return file->successor == output;
     }
-    touch(step, source)->successor = output;
-    touch(step, output)->named_count += 1;
+    save_file_for_rollback(step, source)->successor = output;
+    save_file_for_rollback(step, output)->named_count += 1;
     *SIM_APPEND_IN(model->alloc, model->sources, model->counts.source_count, model->sources_max) =
         source;
     return true;
 }
 
 /* Sets `output_out` to the merge output that the deletion names, if any. */
-static bool apply_deletion(const struct step *step, struct rp_view bytes,
+static bool apply_deletion(const struct apply_context *step, struct rp_view bytes,
                            const struct sim_path **output_out)
 {
     struct model *model = step->model;
     struct rp_delete_payload payload;
-    if (!model_read(model, &RP_DELETE_SHAPE, bytes, &payload) || payload.path.length_bytes == 0) {
+    if (!model_decode_payload(model, &RP_DELETE_SHAPE, bytes, &payload) ||
+        payload.path.length_bytes == 0) {
         return false;
     }
     if (!model->rules->has_merges) {
@@ -356,14 +365,14 @@ static bool apply_deletion(const struct step *step, struct rp_view bytes,
     const struct sim_path *path = sim_paths_get(model->paths, payload.path);
     if (payload.replaced_by.length_bytes != 0) {
         *output_out = sim_paths_get(model->paths, payload.replaced_by);
-        return name_output(step, path, *output_out, &payload);
+        return link_source_to_merge_output(step, path, *output_out, &payload);
     }
     const struct model_file *file = model_file(model, path);
-    if ((payload.sha256.length_bytes != 0 && !is_version(file, payload.sha256)) ||
+    if ((payload.sha256.length_bytes != 0 && !is_registered_with_sha256(file, payload.sha256)) ||
         (payload.takes_back && file->awaited_count == 0)) {
         return false;
     }
-    note_request(model, payload.request_id, file->is_registered);
+    record_request_detect_replay(model, payload.request_id, file->is_registered);
     if (file->is_registered) {
         delete_file(step, path, NULL);
     }
@@ -377,7 +386,8 @@ static int compare_paths(const void *left, const void *right)
 }
 
 /* behaviour.md 1.8: the output's callback comes first, followed by those of its sources in path order. */
-static void finish_merge(const struct step *step, const struct sim_path *output)
+static void finish_merge_if_complete(const struct apply_context *step,
+                                     const struct sim_path *output)
 {
     struct model *model = step->model;
     const struct model_file *file = model_file(model, output);
@@ -387,24 +397,25 @@ static void finish_merge(const struct step *step, const struct sim_path *output)
     add_callback(model, RP_SEE_FILE_REGISTERED, output, step->index);
     qsort((void *)model->sources, model->counts.source_count, sizeof(void *), compare_paths);
     for (size_t row = 0; row < model->counts.source_count; row += 1) {
-        if (has_named(model, model->sources[row], output)) {
+        if (is_source_of_merge_output(model, model->sources[row], output)) {
             delete_file(step, model->sources[row], output);
         }
     }
-    leave_merge(step, output);
+    detach_file_from_merge(step, output);
 }
 
 /* ---- Commands --------------------------------------------------------------------------------- */
 
-bool model_read(struct model *model, const struct rp_json_shape *shape, struct rp_view payload,
-                void *payload_out)
+bool model_decode_payload(struct model *model, const struct rp_json_shape *shape,
+                          struct rp_view payload, void *payload_out)
 {
     int error = rp_json_decode_object(shape, 0, payload, &model->arena, payload_out);
     sim_must_succeed(error == RP_ERR_NOMEM ? error : RP_OK);
     return error == 0;
 }
 
-static bool apply_operation(const struct step *step, const struct rp_command_envelope *operation,
+static bool apply_operation(const struct apply_context *step,
+                            const struct rp_command_envelope *operation,
                             const struct sim_path **output_out)
 {
     *output_out = NULL;
@@ -417,8 +428,8 @@ static bool apply_operation(const struct step *step, const struct rp_command_env
 }
 
 /* Merges take effect after the last operation, so a finished merge never needs a rollback. */
-static bool apply_operations(const struct step *step, const struct rp_command_envelope *operations,
-                             size_t count)
+static bool apply_operations(const struct apply_context *step,
+                             const struct rp_command_envelope *operations, size_t count)
 {
     const struct sim_path **outputs = (const struct sim_path **)sim_arena_allocate(
         &step->model->arena, (count + 1) * sizeof(void *));
@@ -429,32 +440,33 @@ static bool apply_operations(const struct step *step, const struct rp_command_en
     }
     for (size_t row = 0; row < count; row += 1) {
         if (outputs[row] != NULL) {
-            finish_merge(step, outputs[row]);
+            finish_merge_if_complete(step, outputs[row]);
         }
     }
     return true;
 }
 
-static bool apply_batch(const struct step *step, struct rp_view bytes)
+static bool apply_batch(const struct apply_context *step, struct rp_view bytes)
 {
     struct rp_batch_payload batch;
-    return model_read(step->model, &RP_BATCH_SHAPE, bytes, &batch) &&
+    return model_decode_payload(step->model, &RP_BATCH_SHAPE, bytes, &batch) &&
            apply_operations(step, batch.operations, batch.operation_count);
 }
 
-static bool is_barrier(struct model *model, struct rp_view bytes)
+static bool is_valid_barrier(struct model *model, struct rp_view bytes)
 {
     struct rp_node_id_payload barrier = {0};
-    return model_read(model, &RP_BARRIER_SHAPE, bytes, &barrier) &&
+    return model_decode_payload(model, &RP_BARRIER_SHAPE, bytes, &barrier) &&
            barrier.token.length_bytes != 0 && barrier.token.length_bytes <= TOKEN_BYTES_MAX;
 }
 
-static bool apply_command(const struct step *step, const struct rp_command_envelope *command)
+static bool apply_command(const struct apply_context *step,
+                          const struct rp_command_envelope *command)
 {
     struct model *model = step->model;
     if (command->type > model->rules->type_max) {
         return command->type == RP_CMD_BARRIER && model->rules->has_barriers &&
-               is_barrier(model, command->payload.view);
+               is_valid_barrier(model, command->payload.view);
     }
     switch (command->type) {
     case RP_CMD_REGISTER_FILE:
@@ -467,7 +479,7 @@ static bool apply_command(const struct step *step, const struct rp_command_envel
 
 bool model_apply(struct model *model, const struct model_command *command)
 {
-    const struct step step = {model, command->index, command->is_refused_by_node};
+    const struct apply_context step = {model, command->index, command->is_refused_by_node};
     struct rp_command_envelope envelope;
     if (model->counts.waiting_count == 0) {
         model->counts.source_count = 0;
@@ -476,12 +488,12 @@ bool model_apply(struct model *model, const struct model_command *command)
     model->touch_count = 0;
     model->has_replay = false;
     rp_arena_reset(&model->arena);
-    if (model_read(model, &RP_ENVELOPE_SHAPE, command->bytes, &envelope) &&
+    if (model_decode_payload(model, &RP_ENVELOPE_SHAPE, command->bytes, &envelope) &&
         apply_command(&step, &envelope)) {
         return true;
     }
     for (size_t row = model->touch_count; row > 0; row -= 1) {
-        const struct model_touch *touched = &model->touches[row - 1];
+        const struct model_undo_record *touched = &model->touches[row - 1];
         model->files[touched->path->number] = touched->before;
     }
     model->counts = before;

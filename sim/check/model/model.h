@@ -31,7 +31,7 @@ const char *model_flaw(const struct model_rules *rules, const struct rp_file_rec
 /* ---- State ------------------------------------------------------------------------------------ */
 
 /* Hashes of a manifest entry's fields, compared in place of its strings. */
-struct model_version {
+struct model_entry_hashes {
     uint64_t sha256;
     uint64_t registration; /* covers hash, origin and creation time (behaviour.md 2) */
     uint64_t identity;     /* the same fields, as the lineage of a rewrite encodes them */
@@ -41,7 +41,7 @@ struct model_version {
 /* The state of a path. It is all zero for an unknown path. */
 struct model_file {
     bool is_registered;
-    struct model_version version;
+    struct model_entry_hashes version;
     uint64_t lsn;
     uint64_t changed_index; /* log index of the last change */
     uint64_t deleted_index; /* log index of a remembered deletion, or 0 */
@@ -49,7 +49,7 @@ struct model_file {
     uint64_t awaited_count, named_count;
     const struct sim_path
         *successor; /* the merge output that this file names, or that replaced it */
-    const struct model_former *formers; /* registrations that were replaced or deleted */
+    const struct model_past_registration *formers; /* registrations that were replaced or deleted */
 };
 
 /* A node's record, with hashes in place of its strings. */
@@ -66,14 +66,14 @@ struct model_nodes {
 };
 
 /* A manifest callback that applying a command is expected to cause. */
-struct model_change {
+struct model_expected_callback {
     enum rp_observation_kind kind;
     uint32_t path; /* the path's number */
     uint64_t sha256, lsn;
 };
 
 /* A file as it was before the last command. */
-struct model_touch {
+struct model_undo_record {
     const struct sim_path *path;
     struct model_file before;
 };
@@ -95,8 +95,8 @@ struct model {
     bool has_gaps; /* the model started from a manifest without knowing its past */
     /* Merge sources that have named their output since the last moment when no merge output was waiting. */
     const struct sim_path **sources;
-    struct model_change *changes; /* the callbacks of all commands so far, in order */
-    struct model_touch *touches;  /* the rollback log of the last command */
+    struct model_expected_callback *changes; /* the callbacks of all commands so far, in order */
+    struct model_undo_record *touches;       /* the rollback log of the last command */
     size_t touch_count;
     uint64_t *requests; /* ids of the signed requests that took effect */
     size_t request_count, requests_max;
@@ -121,15 +121,15 @@ void model_init(struct model *model, enum rp_release release, const struct rp_al
 bool model_apply(struct model *model, const struct model_command *command);
 const struct model_file *model_file(const struct model *model, const struct sim_path *path);
 /* Returns true if the model remembers exactly the deletions and former registrations that a manifest does. */
-bool model_remembers(const struct model *model);
+bool model_has_exact_history(const struct model *model);
 
 /* Empties the model, so that it can be filled from a manifest in which no merge output waits for sources. */
 void model_reset(struct model *model);
-void model_take_file(struct model *model, const struct rp_file_entry *entry);
+void model_import_file(struct model *model, const struct rp_file_entry *entry);
 
 uint64_t model_hash(struct rp_view text);
 struct rp_file_record model_record_of(const struct rp_file_entry *entry);
-struct model_version model_version_of(const struct rp_file_record *file);
+struct model_entry_hashes model_version_of(const struct rp_file_record *file);
 
 /* ---- Times (model_times.c) -------------------------------------------------------------------- */
 
@@ -141,12 +141,12 @@ bool model_read_times(struct model *model, struct rp_view payload, struct rp_fil
 /* Applies a command about nodes or roles. Returns false if it is refused. */
 bool model_apply_to_nodes(struct model *model, uint64_t index,
                           const struct rp_command_envelope *command);
-void model_take_node(struct model *model, const struct rp_node_record *record);
+void model_store_node(struct model *model, const struct rp_node_record *record);
 struct model_node model_node_of(const struct rp_node_record *record);
 
 /* Returns false if the payload is malformed. Decoded strings stay valid until the next command. */
-bool model_read(struct model *model, const struct rp_json_shape *shape, struct rp_view payload,
-                void *payload_out);
+bool model_decode_payload(struct model *model, const struct rp_json_shape *shape,
+                          struct rp_view payload, void *payload_out);
 /* Extends `hash` with a further text. */
 uint64_t model_hash_on(uint64_t hash, struct rp_view text);
 

@@ -24,7 +24,7 @@ struct model_node model_node_of(const struct rp_node_record *record)
 }
 
 /* Updates a known node in place, so that primary_writer and active_compactor keep pointing to it. */
-void model_take_node(struct model *model, const struct rp_node_record *record)
+void model_store_node(struct model *model, const struct rp_node_record *record)
 {
     struct model_node *node = rp_table_get(&model->nodes.by_id, record->id);
     RP_ASSERT(record->id.length_bytes != 0);
@@ -39,11 +39,11 @@ void model_take_node(struct model *model, const struct rp_node_record *record)
     node->id = id;
 }
 
-static bool put_node(struct model *model, uint64_t index, struct rp_view bytes)
+static bool apply_add_or_update_node(struct model *model, uint64_t index, struct rp_view bytes)
 {
     struct rp_node_payload payload;
     struct rp_node_record *record = &payload.node;
-    if (!model_read(model, &RP_NODE_PAYLOAD_SHAPE, bytes, &payload) ||
+    if (!model_decode_payload(model, &RP_NODE_PAYLOAD_SHAPE, bytes, &payload) ||
         record->id.length_bytes == 0) {
         return false;
     }
@@ -51,7 +51,7 @@ static bool put_node(struct model *model, uint64_t index, struct rp_view bytes)
     bool is_same_member = known != NULL && known->raft_id != 0 && known->raft_id == record->raft_id;
     record->index = index;
     record->born_index = is_same_member ? known->born_index : index;
-    model_take_node(model, record);
+    model_store_node(model, record);
     return true;
 }
 
@@ -61,7 +61,7 @@ static bool put_node(struct model *model, uint64_t index, struct rp_view bytes)
 typedef bool act_fn(struct model_nodes *nodes, struct model_node *node,
                     const struct rp_node_id_payload *payload);
 
-static void vacate(const struct model_node **role, const struct model_node *node)
+static void clear_role_if_held(const struct model_node **role, const struct model_node *node)
 {
     *role = *role == node ? NULL : *role;
 }
@@ -75,15 +75,15 @@ static bool remove_node(struct model_nodes *nodes, struct model_node *node,
                         const struct rp_node_id_payload *payload)
 {
     if (node != NULL) {
-        vacate(&nodes->primary_writer, node);
-        vacate(&nodes->active_compactor, node);
+        clear_role_if_held(&nodes->primary_writer, node);
+        clear_role_if_held(&nodes->active_compactor, node);
         rp_release(nodes->by_id.alloc, rp_table_remove(&nodes->by_id, payload->node_id));
     }
     return true;
 }
 
-static bool set_state(struct model_nodes *nodes, struct model_node *node,
-                      const struct rp_node_id_payload *payload)
+static bool set_node_state(struct model_nodes *nodes, struct model_node *node,
+                           const struct rp_node_id_payload *payload)
 {
     (void)nodes;
     if (node != NULL) {
@@ -92,8 +92,8 @@ static bool set_state(struct model_nodes *nodes, struct model_node *node,
     return node != NULL;
 }
 
-static bool promote(struct model_nodes *nodes, struct model_node *node,
-                    const struct rp_node_id_payload *payload)
+static bool promote_writer(struct model_nodes *nodes, struct model_node *node,
+                           const struct rp_node_id_payload *payload)
 {
     struct model_node *former = rp_table_get(&nodes->by_id, payload->old_primary_id);
     if (node == NULL) {
@@ -107,19 +107,19 @@ static bool promote(struct model_nodes *nodes, struct model_node *node,
     return true;
 }
 
-static bool demote(struct model_nodes *nodes, struct model_node *node,
-                   const struct rp_node_id_payload *payload)
+static bool demote_writer(struct model_nodes *nodes, struct model_node *node,
+                          const struct rp_node_id_payload *payload)
 {
     (void)payload;
     if (node != NULL) {
         set_writer_state(node, "standby");
-        vacate(&nodes->primary_writer, node);
+        clear_role_if_held(&nodes->primary_writer, node);
     }
     return node != NULL;
 }
 
-static bool assign(struct model_nodes *nodes, struct model_node *node,
-                   const struct rp_node_id_payload *payload)
+static bool assign_compactor(struct model_nodes *nodes, struct model_node *node,
+                             const struct rp_node_id_payload *payload)
 {
     if (node == NULL && payload->node_id.length_bytes != 0) {
         return false;
@@ -128,11 +128,11 @@ static bool assign(struct model_nodes *nodes, struct model_node *node,
     return true;
 }
 
-static bool act_on_node(struct model *model, const struct rp_json_shape *shape,
-                        struct rp_view bytes, act_fn *act)
+static bool apply_command_to_node(struct model *model, const struct rp_json_shape *shape,
+                                  struct rp_view bytes, act_fn *act)
 {
     struct rp_node_id_payload payload = {0};
-    return model_read(model, shape, bytes, &payload) &&
+    return model_decode_payload(model, shape, bytes, &payload) &&
            act(&model->nodes, rp_table_get(&model->nodes.by_id, payload.node_id), &payload);
 }
 
@@ -143,13 +143,17 @@ bool model_apply_to_nodes(struct model *model, uint64_t index,
     model->nodes.changed_index = index;
     switch (command->type) {
     case RP_CMD_ADD_NODE:
-    case RP_CMD_UPDATE_NODE: return put_node(model, index, bytes);
-    case RP_CMD_REMOVE_NODE: return act_on_node(model, &RP_NODE_ID_SHAPE, bytes, remove_node);
+    case RP_CMD_UPDATE_NODE: return apply_add_or_update_node(model, index, bytes);
+    case RP_CMD_REMOVE_NODE:
+        return apply_command_to_node(model, &RP_NODE_ID_SHAPE, bytes, remove_node);
     case RP_CMD_UPDATE_NODE_STATE:
-        return act_on_node(model, &RP_NODE_STATE_SHAPE, bytes, set_state);
-    case RP_CMD_PROMOTE_WRITER: return act_on_node(model, &RP_PROMOTE_SHAPE, bytes, promote);
-    case RP_CMD_DEMOTE_WRITER: return act_on_node(model, &RP_NODE_ID_SHAPE, bytes, demote);
-    case RP_CMD_ASSIGN_COMPACTOR: return act_on_node(model, &RP_ASSIGN_SHAPE, bytes, assign);
+        return apply_command_to_node(model, &RP_NODE_STATE_SHAPE, bytes, set_node_state);
+    case RP_CMD_PROMOTE_WRITER:
+        return apply_command_to_node(model, &RP_PROMOTE_SHAPE, bytes, promote_writer);
+    case RP_CMD_DEMOTE_WRITER:
+        return apply_command_to_node(model, &RP_NODE_ID_SHAPE, bytes, demote_writer);
+    case RP_CMD_ASSIGN_COMPACTOR:
+        return apply_command_to_node(model, &RP_ASSIGN_SHAPE, bytes, assign_compactor);
     default: return false;
     }
 }

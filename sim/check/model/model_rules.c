@@ -55,7 +55,7 @@ static bool is_empty_segment(struct rp_view path, size_t at)
            (byte_at(path, at) == '/' || (byte_at(path, at) == '.' && byte_at(path, at + 1) == '/'));
 }
 
-static bool is_path(const struct model_rules *rules, struct rp_view path)
+static bool is_valid_path(const struct model_rules *rules, struct rp_view path)
 {
     if (path.length_bytes == 0 || !rules->checks_paths) {
         return path.length_bytes != 0;
@@ -75,7 +75,7 @@ static bool is_path(const struct model_rules *rules, struct rp_view path)
 }
 
 /* The loop has no early exit, so that the compiler can vectorize it. */
-static bool is_hash(struct rp_view text)
+static bool is_sha256_hex(struct rp_view text)
 {
     if (text.length_bytes != HASH_DIGITS) {
         return false;
@@ -91,10 +91,10 @@ static bool is_hash(struct rp_view text)
 
 const char *model_flaw(const struct model_rules *rules, const struct rp_file_record *file)
 {
-    if (!is_path(rules, file->path)) {
+    if (!is_valid_path(rules, file->path)) {
         return "path";
     }
-    if (rules->checks_content && !is_hash(file->sha256)) {
+    if (rules->checks_content && !is_sha256_hex(file->sha256)) {
         return "hash";
     }
     if (rules->checks_content && file->size_bytes < 0) {

@@ -12,15 +12,15 @@
 /* A node waits three minutes for a second copy before it frees disk space; its clock may run fast. */
 #define ROOM_WAIT_NS (150 * RP_NS_PER_S)
 
-static bool is_shown(struct check_pod *pod, const struct sim_version *version)
+static bool disk_has_version(struct check_pod *pod, const struct sim_version *version)
 {
     return check_store_holds(pod, version->path, version->sha256);
 }
 
-static bool has_copy(struct check_pod *pod, const struct sim_rows *rows)
+static bool disk_has_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     size_t row = 0;
-    while (row < rows->holder_count && !is_shown(pod, rows->holders[row])) {
+    while (row < rows->holder_count && !disk_has_version(pod, rows->holders[row])) {
         row += 1;
     }
     return row < rows->holder_count;
@@ -31,7 +31,8 @@ static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim
                                const struct check_pod *excluded)
 {
     struct check_pod *pod = checks->pods;
-    while (pod != NULL && (pod == excluded || sim_pod_is_gone(pod->pod) || !has_copy(pod, rows))) {
+    while (pod != NULL &&
+           (pod == excluded || sim_pod_is_gone(pod->pod) || !disk_has_rows(pod, rows))) {
         pod = pod->next;
     }
     return pod != NULL;
@@ -40,7 +41,7 @@ static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim
 /* ---- Graceful stops ------------------------------------------------------------------------------- */
 
 /* State for one process. Times are true virtual time, unless noted otherwise. */
-struct stop {
+struct graceful_stop_state {
     rp_time_ns started_ns, began_ns; /* when the process started, and when its stop began */
     rp_time_ns deadline_ns;          /* the handover's deadline, by check_clock */
     /* The last time when the handover was busy or blocked, and the last time when nothing hindered it. */
@@ -48,32 +49,32 @@ struct stop {
     rp_time_ns verified_ns; /* end of the time for verification, by check_clock */
     bool has_used_its_time;
     bool has_given_time;  /* the handover lasted until verified_ns */
-    bool was_stranded;    /* the result of is_stranded at the deadline */
+    bool was_stranded;    /* the result of is_successor_without_quorum at the deadline */
     bool had_taker;       /* when the stop began, a peer could take the files */
     bool has_lost_a_peer; /* a peer that may have confirmed copies has ended since */
 };
 
-static bool hands_over(const struct check_pod *pod)
+static bool release_hands_over_files(const struct check_pod *pod)
 {
     return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
 }
 
 /* Returns true if `other` was already stopping when the stop of `pod` began. */
-static bool was_leaving(const struct check_pod *other, const struct check_pod *pod)
+static bool began_stopping_earlier(const struct check_pod *other, const struct check_pod *pod)
 {
-    const struct stop *own = pod->process_state[CHECK_COPIES];
-    const struct stop *other_stop = other->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *own = pod->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *other_stop = other->process_state[CHECK_COPIES];
     return other->process.is_open && other->process.is_stopping &&
            other_stop->began_ns <= own->began_ns;
 }
 
 /* Marks the stopping nodes that may have relied on the copies of the pod that has ended. */
-static void note_end_of_peer(const struct check_pod *ended)
+static void record_peer_process_end(const struct check_pod *ended)
 {
     for (struct check_pod *pod = ended->checks->pods; pod != NULL; pod = pod->next) {
         if (pod != ended && pod->process.is_open && pod->process.is_stopping &&
-            !was_leaving(ended, pod)) {
-            struct stop *stop = pod->process_state[CHECK_COPIES];
+            !began_stopping_earlier(ended, pod)) {
+            struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
             stop->has_lost_a_peer = true;
         }
     }
@@ -82,10 +83,11 @@ static void note_end_of_peer(const struct check_pod *ended)
 /* Returns how far damage to a peer's copy excuses a stopping node (behaviour.md 13.4). A verification cannot foresee
  * later damage, and two holders are trusted once the time for verification is over. Only a running process can have
  * vouched for a copy: the volume of a peer that left earlier, or was wiped before its start, does not count. */
-static unsigned weigh_damage(const struct check_pod *other, const struct sim_rows *rows,
-                             const struct stop *stop)
+static unsigned count_excusing_damaged_copies(const struct check_pod *other,
+                                              const struct sim_rows *rows,
+                                              const struct graceful_stop_state *stop)
 {
-    const struct stop *other_stop = other->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *other_stop = other->process_state[CHECK_COPIES];
     unsigned weight = 0;
     for (size_t row = 0; other->process.is_open && row < rows->holder_count && weight == 0;
          row += 1) {
@@ -101,21 +103,21 @@ static unsigned weigh_damage(const struct check_pod *other, const struct sim_row
 }
 
 /* A stopping node that hands over its files may not count copies on a peer whose stop began first. */
-static bool may_leave_rows(struct check_pod *pod, const struct sim_rows *rows)
+static bool may_stop_despite_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
-    const struct stop *stop = pod->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     unsigned damage_weight = 0;
-    if (!hands_over(pod)) {
+    if (!release_hands_over_files(pod)) {
         return exists_on_any_disk(pod->checks, rows, pod);
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        if (other == pod || sim_pod_is_gone(other->pod) || was_leaving(other, pod)) {
+        if (other == pod || sim_pod_is_gone(other->pod) || began_stopping_earlier(other, pod)) {
             continue;
         }
-        if (has_copy(other, rows)) {
+        if (disk_has_rows(other, rows)) {
             return true;
         }
-        damage_weight += weigh_damage(other, rows, stop);
+        damage_weight += count_excusing_damaged_copies(other, rows, stop);
     }
     return damage_weight >= 2 || stop->has_lost_a_peer;
 }
@@ -128,20 +130,21 @@ static bool is_fetchable(const struct check_pod *pod, const struct sim_version *
            (file->is_registered || file->departure == SIM_MERGED);
 }
 
-static bool is_only_here(struct check_pod *pod, const struct sim_version *version)
+static bool holds_last_copy(struct check_pod *pod, const struct sim_version *version)
 {
-    if (version == NULL || (hands_over(pod) && !is_fetchable(pod, version))) {
+    if (version == NULL || (release_hands_over_files(pod) && !is_fetchable(pod, version))) {
         return false;
     }
     size_t part = 0;
-    while (part < version->part_count && (!sim_rows_are_owed(version->parts[part]) ||
-                                          may_leave_rows(pod, version->parts[part]))) {
+    while (part < version->part_count && (!sim_rows_must_be_retained(version->parts[part]) ||
+                                          may_stop_despite_rows(pod, version->parts[part]))) {
         part += 1;
     }
     return part < version->part_count;
 }
 
-static bool is_forgotten(const struct check_pod *pod, const struct sim_version *version)
+static bool is_flushed_but_unregistered(const struct check_pod *pod,
+                                        const struct sim_version *version)
 {
     return version != NULL && version->source_count == 0 && version->part_count == 1 &&
            !version->has_others && !version->parts[0]->is_committed &&
@@ -151,14 +154,14 @@ static bool is_forgotten(const struct check_pod *pod, const struct sim_version *
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->process_state[CHECK_COPIES];
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
     stop->started_ns = check_now(pod->checks);
 }
 
 static void on_stop_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->process_state[CHECK_COPIES];
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
     stop->began_ns = stop->busy_ns = check_now(pod->checks);
     stop->had_taker = sim_recover_has_taker(pod->checks->world, pod->pod);
@@ -166,7 +169,7 @@ static void on_stop_begin(struct check_pod *pod, const struct rp_observation *se
 
 static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->process_state[CHECK_COPIES];
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     rp_time_ns half_ns = seen->value / 2;
     stop->deadline_ns = check_clock(pod) + seen->value;
     stop->verified_ns =
@@ -174,12 +177,13 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
 }
 
 /* Returns true if all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
-static bool is_cluster_free(struct check_pod *pod)
+static bool can_peers_fetch_at_once(struct check_pod *pod)
 {
     struct sim_world *world = pod->checks->world;
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other->process.is_open &&
-            (other->process.active_count > 0 || !hands_over(other) || !check_has_catchup(other) ||
+            (other->process.active_count > 0 || !release_hands_over_files(other) ||
+             !check_has_catchup(other) ||
              !(sim_world_leader(world) == pod->pod ||
                sim_recover_reaches_leader(world, other->pod)))) {
             return false;
@@ -192,9 +196,9 @@ static bool is_cluster_free(struct check_pod *pod)
 /* Samples at each heartbeat whether the handover is blocked. A fault between two samples only delays a fetch. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->process_state[CHECK_COPIES];
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
-    if (pod->process.is_handing_over && !is_cluster_free(pod)) {
+    if (pod->process.is_handing_over && !can_peers_fetch_at_once(pod)) {
         stop->busy_ns = check_now(pod->checks);
     } else if (pod->process.is_handing_over) {
         stop->free_ns = check_now(pod->checks);
@@ -203,25 +207,25 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 
 static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->process_state[CHECK_COPIES];
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     stop->busy_ns = seen->value > 0 ? check_now(pod->checks) : stop->busy_ns;
 }
 
 /* Reaching the handover deadline excuses no loss if the handover was unblocked but idle long before it. */
-static bool has_waited_idly(const struct check_pod *pod)
+static bool reached_deadline_needlessly(const struct check_pod *pod)
 {
-    const struct stop *stop = pod->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     return stop->was_stranded ||
            (stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS);
 }
 
 /* Returns true if a successor started in time, and cannot join only because graceful stops have lost the majority. */
-static bool is_stranded(struct check_pod *pod)
+static bool is_successor_without_quorum(struct check_pod *pod)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        const struct stop *other_stop = other->process_state[CHECK_COPIES];
-        if (other->process.is_open && !other->process.is_stopping && hands_over(other) &&
-            check_has_catchup(other) &&
+        const struct graceful_stop_state *other_stop = other->process_state[CHECK_COPIES];
+        if (other->process.is_open && !other->process.is_stopping &&
+            release_hands_over_files(other) && check_has_catchup(other) &&
             other_stop->started_ns + IDLE_MAX_NS <= check_now(pod->checks) &&
             sim_recover_could_serve(pod->checks->world, pod->pod, other->pod)) {
             return check_consensus_is_lost_gracefully(pod->checks);
@@ -232,21 +236,22 @@ static bool is_stranded(struct check_pod *pod)
 
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct stop *stop = pod->process_state[CHECK_COPIES];
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
     stop->has_given_time = check_clock(pod) >= stop->verified_ns;
     stop->has_used_its_time = check_clock(pod) >= stop->deadline_ns;
     stop->was_stranded = stop->has_used_its_time &&
-                         pod->config->shutdown_timeout_ns >= IDLE_MAX_NS && is_stranded(pod);
+                         pod->config->shutdown_timeout_ns >= IDLE_MAX_NS &&
+                         is_successor_without_quorum(pod);
 }
 
 /* Reports a file whose rows would be lost if the disk went with the pod. Returns true after a violation. */
-static bool is_left_behind(struct check_pod *pod, struct rp_view path)
+static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
-    if (has_waited_idly(pod)) {
-        const struct stop *stop = pod->process_state[CHECK_COPIES];
-        if (is_only_here(pod, version)) {
+    if (reached_deadline_needlessly(pod)) {
+        const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+        if (holds_last_copy(pod, version)) {
             check_violate(pod, SIM_PROP_LAST_COPY,
                           stop->was_stranded ? "stopped/no-majority" : "stopped/idle",
                           "%s, and still only its disk has %.*s",
@@ -258,7 +263,7 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
         }
         return false;
     }
-    if (is_only_here(pod, version)) {
+    if (holds_last_copy(pod, version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
                       "the node has stopped in good order, and only its disk has %.*s",
                       CHECK_TEXT(path));
@@ -270,7 +275,7 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
                       CHECK_TEXT(path));
         return true;
     }
-    if (hands_over(pod) && is_forgotten(pod, version)) {
+    if (release_hands_over_files(pod) && is_flushed_but_unregistered(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "stopped",
                       "the node has stopped before its deadline, and %.*s of an earlier process is "
                       "not registered",
@@ -281,9 +286,9 @@ static bool is_left_behind(struct check_pod *pod, struct rp_view path)
 }
 
 /* Arc's releases have no deadline to wait for, so they are judged only while a peer could take the files. */
-static bool has_left_early(struct check_pod *pod)
+static bool stopped_before_deadline(struct check_pod *pod)
 {
-    const struct stop *stop = pod->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     return stop->deadline_ns != 0
                ? !stop->has_used_its_time && pod->config->is_replication_enabled
                : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
@@ -294,16 +299,17 @@ static void process_ends(struct check_pod *pod, bool is_crash)
     struct rp_view names[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
     if (pod->process.is_open) {
-        note_end_of_peer(pod);
+        record_peer_process_end(pod);
     }
-    if (is_crash || !pod->process.is_stopped || !(has_left_early(pod) || has_waited_idly(pod))) {
+    if (is_crash || !pod->process.is_stopped ||
+        !(stopped_before_deadline(pod) || reached_deadline_needlessly(pod))) {
         return;
     }
     for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
         count = sim_store_names(sim_pod_store(pod->pod), cursor, names, PAGE_MAX);
         for (size_t row = 0; row < count; row += 1) {
             cursor = names[row];
-            if (is_left_behind(pod, names[row])) {
+            if (report_if_file_left_behind(pod, names[row])) {
                 return;
             }
         }
@@ -321,24 +327,25 @@ static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
         }
     }
     return (pod->ended_ns != 0 && check_now(pod->checks) < pod->ended_ns + NOTICE_NS) ||
-           (!sim_pod_is_gone(pod->pod) && has_copy(pod, rows));
+           (!sim_pod_is_gone(pod->pod) && disk_has_rows(pod, rows));
 }
 
 static bool is_known_to_stop(const struct check_pod *pod)
 {
-    const struct stop *stop = pod->process_state[CHECK_COPIES];
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     return pod->process.is_open && pod->process.is_handing_over &&
            check_now(pod->checks) > stop->began_ns + NOTICE_NS;
 }
 
 /* behaviour.md 12.1: to free space, the node has removed a merge source, which was merged at `merged_ns`. */
-static void check_room_made(struct check_pod *pod, const struct sim_rows *rows, struct rp_view path,
-                            rp_time_ns merged_ns)
+static void check_merge_source_removal(struct check_pod *pod, const struct sim_rows *rows,
+                                       struct rp_view path, rp_time_ns merged_ns)
 {
     size_t peer_count = 0, holder_count = 0;
     /* Arc's compactors delete their inputs without naming the merge output, so this rule does not apply. */
-    if (!hands_over(pod) || rp_manifest_replaced(check_manifest_of(pod), path) == NULL ||
-        !sim_rows_are_owed(rows) || may_have_copy(pod, rows)) {
+    if (!release_hands_over_files(pod) ||
+        rp_manifest_replaced(check_manifest_of(pod), path) == NULL ||
+        !sim_rows_must_be_retained(rows) || may_have_copy(pod, rows)) {
         return;
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
@@ -364,7 +371,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
         check_reached(pod, SIM_PROP_LAST_COPY);
-        if (sim_rows_are_owed(version->parts[part]) &&
+        if (sim_rows_must_be_retained(version->parts[part]) &&
             !exists_on_any_disk(pod->checks, version->parts[part], NULL)) {
             check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
                           "the node removes %.*s, and nobody else has its rows", CHECK_TEXT(path));
@@ -372,13 +379,13 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
         }
         if (file != NULL && file->version == version && !file->is_registered &&
             file->departure == SIM_MERGED) {
-            check_room_made(pod, version->parts[part], path, file->delete_ns);
+            check_merge_source_removal(pod, version->parts[part], path, file->delete_ns);
         }
     }
 }
 
 const struct checker checker_copies = {
-    .process_bytes = sizeof(struct stop),
+    .process_bytes = sizeof(struct graceful_stop_state),
     .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
     .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,

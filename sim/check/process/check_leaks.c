@@ -3,14 +3,14 @@
 #include "sim/check/wire/wire.h"
 
 /* State for a pod, across its processes. */
-struct staging {
+struct staging_file_counts {
     enum rp_release last_release;
     size_t inherited_count; /* visible staging files left by another release */
     size_t leftover_count;  /* staging objects left by earlier processes */
 };
 
 /* State for one process: the lowest number of open connections. */
-struct connections {
+struct connection_samples {
     bool has_low;
     rp_time_ns since_ns;    /* when the current sampling interval began */
     size_t low, low_before; /* the minimum in this interval and in the previous one */
@@ -18,7 +18,7 @@ struct connections {
 
 static void process_begins(struct check_pod *pod)
 {
-    struct staging *staging = pod->state[CHECK_LEAKS];
+    struct staging_file_counts *staging = pod->state[CHECK_LEAKS];
     const struct sim_store *store = sim_pod_store(pod->pod);
     if (store != NULL && staging->last_release != sim_pod_release(pod->pod)) {
         staging->last_release = sim_pod_release(pod->pod);
@@ -37,7 +37,7 @@ static void sample_connections(struct check_pod *pod)
     if (node == NULL) {
         return;
     }
-    struct connections *connections = pod->process_state[CHECK_LEAKS];
+    struct connection_samples *connections = pod->process_state[CHECK_LEAKS];
     rp_time_ns now_ns = check_now(pod->checks);
     size_t open = rp_node_connection_count(node);
     size_t requests = rp_node_exchange_count(node);
@@ -52,14 +52,14 @@ static void sample_connections(struct check_pod *pod)
     connections->low = count < connections->low ? count : connections->low;
 }
 
-static size_t fewest_connections(const struct connections *connections)
+static size_t fewest_connections(const struct connection_samples *connections)
 {
     return connections->low < connections->low_before ? connections->low : connections->low_before;
 }
 
 /* Each health interval has a heartbeat to and from each peer. A dial and an answer take two round trips, so on a
  * slow network some are always under way. */
-static size_t exchange_bound(const struct check_pod *pod)
+static size_t max_heartbeats_in_flight(const struct check_pod *pod)
 {
     const struct sim_world *world = pod->checks->world;
     rp_time_ns open_ns = 4 * sim_world_spec(world)->network.latency_ns.high;
@@ -69,11 +69,11 @@ static size_t exchange_bound(const struct check_pod *pod)
 
 /* A node has one forwarding connection of its own. A current or former leader may also have one from each other
  * member. All other connections are transient. */
-static size_t connection_bound(struct check_pod *pod)
+static size_t max_idle_node_connections(struct check_pod *pod)
 {
     struct sim_world *world = pod->checks->world;
     size_t bound = 2; /* One more may lead to a former leader, until its idle timeout. */
-    bound += exchange_bound(pod);
+    bound += max_heartbeats_in_flight(pod);
     for (size_t index = 0; pod->process.was_leader && index < sim_world_pod_count(world);
          index += 1) {
         struct sim_pod *other = sim_world_pod_at(world, index);
@@ -84,9 +84,9 @@ static size_t connection_bound(struct check_pod *pod)
 
 static void check_connections(struct check_pod *pod)
 {
-    const struct connections *connections = pod->process_state[CHECK_LEAKS];
+    const struct connection_samples *connections = pod->process_state[CHECK_LEAKS];
     sample_connections(pod);
-    size_t bound = connection_bound(pod);
+    size_t bound = max_idle_node_connections(pod);
     size_t count = fewest_connections(connections);
     if (connections->has_low && count > bound) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/connections",
@@ -97,9 +97,9 @@ static void check_connections(struct check_pod *pod)
 /* ---- Staging ---------------------------------------------------------------------------------- */
 
 /* `kept_count` is the number of partial files that the node keeps on purpose. */
-static void check_staged(struct check_pod *pod, const char *what, uint64_t kept_count)
+static void check_leaked_staging_files(struct check_pod *pod, const char *what, uint64_t kept_count)
 {
-    const struct staging *staging = pod->state[CHECK_LEAKS];
+    const struct staging_file_counts *staging = pod->state[CHECK_LEAKS];
     const struct sim_store *store = sim_pod_store(pod->pod);
     size_t count = store == NULL ? 0 : sim_store_staged_count(store);
     if (count > staging->leftover_count + kept_count) {
@@ -111,7 +111,7 @@ static void check_staged(struct check_pod *pod, const char *what, uint64_t kept_
  * one is permanent. */
 static void check_staging_hidden(struct check_pod *pod)
 {
-    const struct staging *staging = pod->state[CHECK_LEAKS];
+    const struct staging_file_counts *staging = pod->state[CHECK_LEAKS];
     size_t count = sim_store_plain_count(sim_pod_store(pod->pod));
     if (count > staging->inherited_count) {
         check_violate(pod, SIM_PROP_ATOMIC_PUBLISH, "rest/staging-visible",
@@ -123,7 +123,7 @@ static void check_staging_hidden(struct check_pod *pod)
 
 /* Runs after RP_SEE_STOPPED and before the node is freed. A stop that gave up on a stuck disk still has open
  * requests. */
-static void check_stopped(struct check_pod *pod)
+static void check_leaks_after_stop(struct check_pod *pod)
 {
     struct rp_node *node = sim_pod_node(pod->pod);
     if (node == NULL) {
@@ -147,7 +147,7 @@ static void check_stopped(struct check_pod *pod)
 static void process_ends(struct check_pod *pod, bool is_crash)
 {
     if (pod->process.is_open && !is_crash && pod->process.is_stopped) {
-        check_stopped(pod);
+        check_leaks_after_stop(pod);
     }
 }
 
@@ -170,8 +170,8 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     if (inspection->serve_count == 0) {
         check_message_idle(pod);
     }
-    check_staged(pod, "rest/staging",
-                 kept_count < idle->missing_count ? kept_count : idle->missing_count);
+    check_leaked_staging_files(pod, "rest/staging",
+                               kept_count < idle->missing_count ? kept_count : idle->missing_count);
     check_staging_hidden(pod);
     if (inspection->request_count != 0) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/requests",
@@ -179,7 +179,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     }
 }
 
-static void finish(struct check_pod *pod)
+static void check_leaks_at_end_of_run(struct check_pod *pod)
 {
     if (sim_pod_is_up(pod->pod)) {
         return;
@@ -192,16 +192,16 @@ static void finish(struct check_pod *pod)
                       connections);
     }
     if (pod->process.is_stopped) {
-        check_staged(pod, "end/staging", 0);
+        check_leaked_staging_files(pod, "end/staging", 0);
     }
 }
 
 const struct checker checker_leaks = {
-    .pod_bytes = sizeof(struct staging),
-    .process_bytes = sizeof(struct connections),
+    .pod_bytes = sizeof(struct staging_file_counts),
+    .process_bytes = sizeof(struct connection_samples),
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .process_begins = process_begins,
     .process_ends = process_ends,
     .idle = on_idle,
-    .finish = finish,
+    .finish = check_leaks_at_end_of_run,
 };

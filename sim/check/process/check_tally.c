@@ -6,8 +6,8 @@
 #include "protocol/limits.h"
 #include "sim/check/wire/wire.h"
 
-static void compare(struct check_pod *pod, const char *place, const char *label, size_t count,
-                    size_t count_min, size_t count_max)
+static void check_count_in_range(struct check_pod *pod, const char *place, const char *label,
+                                 size_t count, size_t count_min, size_t count_max)
 {
     if (count < count_min || count > count_max) {
         check_violate(pod, SIM_PROP_NO_LEAKS, place, "the node counts %zu %s, and there are %s %zu",
@@ -18,42 +18,43 @@ static void compare(struct check_pod *pod, const char *place, const char *label,
 
 /* A fetch whose connection is gone may still wait for its store call. A one-shot request whose dial failed at once has
  * no connection, but it does not outlast a stop. */
-static void compare_connections(struct check_pod *pod, const struct rp_node_tally *tally)
+static void check_connection_counts(struct check_pod *pod, const struct rp_node_tally *tally)
 {
     const struct check_census census = check_message_census(pod);
-    compare(pod, "count/connections", "connections", tally->connection_count, census.open_count,
-            census.open_count);
-    compare(pod, "count/inbound", "inbound connections", tally->inbound_count, census.inbound_count,
-            census.inbound_count);
-    compare(pod, "count/serves", "fetches that it answers", tally->serve_count, census.fetch_count,
-            census.fetch_count + tally->request_count);
-    compare(pod, "count/exchanges", "one-shot requests", tally->exchange_count,
-            census.exchange_count,
-            pod->process.is_stopped ? census.exchange_count + census.silent_count : SIZE_MAX);
+    check_count_in_range(pod, "count/connections", "connections", tally->connection_count,
+                         census.open_count, census.open_count);
+    check_count_in_range(pod, "count/inbound", "inbound connections", tally->inbound_count,
+                         census.inbound_count, census.inbound_count);
+    check_count_in_range(pod, "count/serves", "fetches that it answers", tally->serve_count,
+                         census.fetch_count, census.fetch_count + tally->request_count);
+    check_count_in_range(
+        pod, "count/exchanges", "one-shot requests", tally->exchange_count, census.exchange_count,
+        pod->process.is_stopped ? census.exchange_count + census.silent_count : SIZE_MAX);
 }
 
 /* Between store calls, a file is open only for a transfer, for a pull, or as a kept partial download. */
-static void compare_files(struct check_pod *pod, const struct rp_node_tally *tally)
+static void check_open_file_counts(struct check_pod *pod, const struct rp_node_tally *tally)
 {
     const struct sim_store *store = sim_pod_store(pod->pod);
-    compare(pod, "count/freeing", "partial files that are being removed", tally->freeing_count, 0,
-            tally->request_count);
+    check_count_in_range(pod, "count/freeing", "partial files that are being removed",
+                         tally->freeing_count, 0, tally->request_count);
     if (tally->request_count == 0 && tally->serve_count == 0 && pod->process.active_count == 0) {
         size_t open_count = sim_store_handle_count(store);
-        compare(pod, "count/files", "open files", tally->kept_count, open_count, open_count);
+        check_count_in_range(pod, "count/files", "open files", tally->kept_count, open_count,
+                             open_count);
     }
 }
 
 /* behaviour.md 9.2: `current` knows only itself and the nodes in the log. Exceeding the peer limit is left to
  * bounded-state. */
-static void compare_peers(struct check_pod *pod, size_t peer_count)
+static void check_peer_count(struct check_pod *pod, size_t peer_count)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
     if (check_traits(pod)->join_answer == RP_JOIN_ANSWER_GIVES_ADDRESSES &&
         peer_count <= RP_PEER_COUNT_MAX) {
         bool is_recorded = rp_manifest_node(manifest, sim_pod_goes_by(pod->pod)) != NULL;
-        compare(pod, "count/peers", "peers", peer_count, 0,
-                rp_manifest_node_count(manifest) + !is_recorded);
+        check_count_in_range(pod, "count/peers", "peers", peer_count, 0,
+                             rp_manifest_node_count(manifest) + !is_recorded);
     }
 }
 
@@ -64,12 +65,12 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
         return;
     }
     check_reached(pod, SIM_PROP_NO_LEAKS);
-    compare_connections(pod, &tally);
-    compare(pod, "count/greetings", "greetings without an answer", tally.greeting_count, 0,
-            tally.exchange_count);
-    compare_peers(pod, idle->inspection.peer_count);
+    check_connection_counts(pod, &tally);
+    check_count_in_range(pod, "count/greetings", "greetings without an answer",
+                         tally.greeting_count, 0, tally.exchange_count);
+    check_peer_count(pod, idle->inspection.peer_count);
     if (idle->inspection.is_idle) {
-        compare_files(pod, &tally);
+        check_open_file_counts(pod, &tally);
     }
 }
 
@@ -79,8 +80,8 @@ static void process_ends(struct check_pod *pod, bool is_crash)
     struct rp_node_tally tally;
     if (pod->process.is_open && !is_crash && pod->process.is_stopped && node != NULL &&
         rp_node_tally(node, &tally)) {
-        compare_connections(pod, &tally);
-        compare_files(pod, &tally);
+        check_connection_counts(pod, &tally);
+        check_open_file_counts(pod, &tally);
     }
 }
 

@@ -11,30 +11,30 @@
 #define ACK_LIMIT_NS (10 * RP_NS_PER_S + 20 * RP_NS_PER_MS)
 
 /* The byte range that may follow an ack. It is all zero after a refusal. */
-struct body {
+struct response_body_range {
     uint64_t next_bytes, end_bytes;    /* offsets in the file */
     const struct sim_version *version; /* NULL if the file's bytes are unknown */
     uint64_t identity;                 /* identifies the object on the disk */
 };
 
-struct answer {
+struct fetch_response {
     struct check_link link;
     rp_time_ns accepted_ns; /* by check_clock */
     bool has_begun;         /* the node has sent the first bytes */
     size_t ack_left_bytes;
-    struct body body;
+    struct response_body_range body;
 };
 
 /* State for one process. */
-struct answers {
+struct fetch_responses {
     struct check_numbered conns; /* struct answer */
     uint64_t receiving;          /* the connection that received bytes last */
     /* The node's latest decision to refuse or serve a fetch. The next ack that it sends must match. */
     enum rp_serve_refusal refusal;
-    struct body granted;
+    struct response_body_range granted;
 };
 
-static bool is_judged(const struct check_pod *pod)
+static bool serves_announced_length(const struct check_pod *pod)
 {
     return check_traits(pod)->serve_length == RP_SERVE_ANNOUNCED;
 }
@@ -49,24 +49,24 @@ static bool is_fetch(const struct rp_observation *seen)
 static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
     (void)bytes;
-    struct answers *answers = pod->process_state[CHECK_ANSWER];
+    struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
     answers->receiving = conn;
 }
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct answers *answers = pod->process_state[CHECK_ANSWER];
-    if (is_fetch(seen) && is_judged(pod) &&
+    struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
+    if (is_fetch(seen) && serves_announced_length(pod) &&
         check_numbered_find(&answers->conns, answers->receiving) == NULL) {
-        struct answer *answer = check_numbered_add(&answers->conns, &pod->memory.alloc,
-                                                   answers->receiving, sizeof *answer);
+        struct fetch_response *answer = check_numbered_add(&answers->conns, &pod->memory.alloc,
+                                                           answers->receiving, sizeof *answer);
         answer->accepted_ns = check_clock(pod);
     }
 }
 
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct answers *answers = pod->process_state[CHECK_ANSWER];
+    struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
     if (is_fetch(seen)) {
         answers->refusal = (enum rp_serve_refusal)seen->value;
     }
@@ -84,14 +84,14 @@ static void check_offset(struct check_pod *pod, const struct rp_observation *see
 
 static void on_serve_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct answers *answers = pod->process_state[CHECK_ANSWER];
-    if (!is_judged(pod)) {
+    struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
+    if (!serves_announced_length(pod)) {
         return;
     }
     check_offset(pod, seen);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     answers->refusal = RP_SERVE_REFUSED_NOT;
-    answers->granted = (struct body){
+    answers->granted = (struct response_body_range){
         .next_bytes = seen->value,
         .end_bytes = (uint64_t)seen->size_bytes,
         .version = version != NULL && version->is_known ? version : NULL,
@@ -102,7 +102,7 @@ static void on_serve_begin(struct check_pod *pod, const struct rp_observation *s
 /* ---- The ack ---------------------------------------------------------------------------------- */
 
 /* Returns the code that wire.md 7 prescribes for the refusal. */
-static const char *code_of(enum rp_serve_refusal refusal)
+static const char *expected_ack_code(enum rp_serve_refusal refusal)
 {
     switch (refusal) {
     case RP_SERVE_REFUSED_PATH: return "invalid_path";
@@ -117,20 +117,21 @@ static const char *code_of(enum rp_serve_refusal refusal)
     }
 }
 
-static void check_code(struct check_pod *pod, enum rp_serve_refusal refusal, struct rp_view bytes)
+static void check_refusal_ack_code(struct check_pod *pod, enum rp_serve_refusal refusal,
+                                   struct rp_view bytes)
 {
     struct rp_arena arena;
     struct rp_fetch_file_ack ack;
     rp_arena_init(&arena, &pod->memory.alloc);
     check_reached(pod, SIM_PROP_ACK_CODE_FIXED);
-    if (check_ack_read(bytes, &arena, &ack) && !rp_view_is(ack.code, code_of(refusal))) {
+    if (check_ack_read(bytes, &arena, &ack) && !rp_view_is(ack.code, expected_ack_code(refusal))) {
         check_violate(pod, SIM_PROP_ACK_CODE_FIXED, "refused/code",
-                      "a fetch is refused with another code than %s", code_of(refusal));
+                      "a fetch is refused with another code than %s", expected_ack_code(refusal));
     }
     rp_arena_clear(&arena);
 }
 
-static void check_in_time(struct check_pod *pod, const struct answer *answer)
+static void check_ack_deadline(struct check_pod *pod, const struct fetch_response *answer)
 {
     rp_time_ns now_ns = check_clock(pod);
     check_reached(pod, SIM_PROP_EVERY_WAIT_BOUNDED);
@@ -141,15 +142,16 @@ static void check_in_time(struct check_pod *pod, const struct answer *answer)
     }
 }
 
-static void begin_answer(struct check_pod *pod, struct answer *answer, struct rp_chunk bytes)
+static void check_start_of_response(struct check_pod *pod, struct fetch_response *answer,
+                                    struct rp_chunk bytes)
 {
-    const struct answers *answers = pod->process_state[CHECK_ANSWER];
+    const struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
     struct rp_view ack = rp_chunk_view(bytes);
-    check_in_time(pod, answer);
+    check_ack_deadline(pod, answer);
     answer->has_begun = true;
     answer->ack_left_bytes = check_ack_frame_bytes(ack);
     if (answers->refusal != RP_SERVE_REFUSED_NOT) {
-        check_code(pod, answers->refusal, ack);
+        check_refusal_ack_code(pod, answers->refusal, ack);
     } else {
         answer->body = answers->granted;
     }
@@ -158,8 +160,8 @@ static void begin_answer(struct check_pod *pod, struct answer *answer, struct rp
 /* ---- The body --------------------------------------------------------------------------------- */
 
 /* Returns true if the bytes continue the file. `stored` only provides access to the run's file bodies. */
-static bool is_next_piece(const struct body *body, const struct sim_content *stored,
-                          struct rp_chunk bytes)
+static bool is_next_chunk_of_file(const struct response_body_range *body,
+                                  const struct sim_content *stored, struct rp_chunk bytes)
 {
     struct sim_content sent;
     sim_content_init(&sent, stored->bodies);
@@ -172,12 +174,13 @@ static bool is_next_piece(const struct body *body, const struct sim_content *sto
 
 /* A node cannot know of disk damage, and keeps reading an unlinked object. So the bytes must match the file only
  * while its object is intact and still in place. */
-static void check_piece(struct check_pod *pod, const struct body *body, struct rp_chunk bytes)
+static void check_chunk_matches_disk(struct check_pod *pod, const struct response_body_range *body,
+                                     struct rp_chunk bytes)
 {
     const struct sim_version *version = body->version;
     const struct sim_store *store = sim_pod_store(pod->pod);
     const struct sim_content *stored = sim_store_content(store, version->path);
-    if (stored != NULL && !is_next_piece(body, stored, bytes) &&
+    if (stored != NULL && !is_next_chunk_of_file(body, stored, bytes) &&
         sim_store_stat(store, version->path).identity == body->identity &&
         sim_content_is(stored, version->key, version->length_bytes)) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/other-bytes",
@@ -186,13 +189,14 @@ static void check_piece(struct check_pod *pod, const struct body *body, struct r
     }
 }
 
-static void check_body(struct check_pod *pod, struct body *body, struct rp_chunk bytes)
+static void check_body(struct check_pod *pod, struct response_body_range *body,
+                       struct rp_chunk bytes)
 {
     if (body->next_bytes + bytes.length_bytes > body->end_bytes) {
         check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/beyond",
                       "more bytes follow an ack than it announced");
     } else if (body->version != NULL) {
-        check_piece(pod, body, bytes);
+        check_chunk_matches_disk(pod, body, bytes);
     }
     body->next_bytes += bytes.length_bytes;
 }
@@ -201,13 +205,13 @@ static void check_body(struct check_pod *pod, struct body *body, struct rp_chunk
 
 static void on_conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    const struct answers *answers = pod->process_state[CHECK_ANSWER];
-    struct answer *answer = check_numbered_find(&answers->conns, conn);
+    const struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
+    struct fetch_response *answer = check_numbered_find(&answers->conns, conn);
     if (answer == NULL) {
         return;
     }
     if (!answer->has_begun) {
-        begin_answer(pod, answer, bytes);
+        check_start_of_response(pod, answer, bytes);
     }
     size_t ack_bytes =
         bytes.length_bytes < answer->ack_left_bytes ? bytes.length_bytes : answer->ack_left_bytes;
@@ -221,19 +225,19 @@ static void on_conn_sent(struct check_pod *pod, uint64_t conn, struct rp_chunk b
 static void on_conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node)
 {
     (void)is_by_node;
-    struct answers *answers = pod->process_state[CHECK_ANSWER];
-    struct answer *answer = check_numbered_find(&answers->conns, conn);
+    struct fetch_responses *answers = pod->process_state[CHECK_ANSWER];
+    struct fetch_response *answer = check_numbered_find(&answers->conns, conn);
     if (answer == NULL) {
         return;
     }
     if (!answer->has_begun) {
-        check_in_time(pod, answer);
+        check_ack_deadline(pod, answer);
     }
     check_numbered_remove(&answers->conns, &answer->link);
 }
 
 const struct checker checker_answer = {
-    .process_bytes = sizeof(struct answers),
+    .process_bytes = sizeof(struct fetch_responses),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .on[RP_SEE_REQUEST_REFUSED] = on_refused,
     .on[RP_SEE_SERVE_BEGIN] = on_serve_begin,

@@ -10,7 +10,7 @@
 #define UNSTAGED_BYTES_MAX (UINT64_C(2) * RP_FRAME_LENGTH_MAX)
 
 /* The connection of one fetch. */
-struct intake {
+struct fetch_connection {
     struct check_link link;
     struct rp_view path; /* borrowed from the paths of the run */
     uint64_t received_bytes;
@@ -18,33 +18,33 @@ struct intake {
 };
 
 /* State for one process. */
-struct intakes {
-    struct check_numbered conns;    /* struct intake */
-    struct rp_view dialed_path;     /* the path of the fetch that connects next, or empty */
-    const struct intake *receiving; /* the fetch that received bytes last, or NULL */
+struct fetch_connections {
+    struct check_numbered conns; /* struct intake */
+    struct rp_view dialed_path;  /* the path of the fetch that connects next, or empty */
+    const struct fetch_connection *receiving; /* the fetch that received bytes last, or NULL */
 };
 
 /* ---- Connections ------------------------------------------------------------------------------ */
 
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
+    struct fetch_connections *intakes = pod->process_state[CHECK_INTAKE];
     intakes->dialed_path = sim_paths_get(pod->checks->paths, seen->path)->text;
 }
 
 /* A dial that fails at once opens no connection. */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
+    struct fetch_connections *intakes = pod->process_state[CHECK_INTAKE];
     (void)seen;
     intakes->dialed_path = rp_view_make(NULL, 0);
 }
 
 static void on_conn_opened(struct check_pod *pod, uint64_t conn, bool is_inbound)
 {
-    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
+    struct fetch_connections *intakes = pod->process_state[CHECK_INTAKE];
     if (!is_inbound && intakes->dialed_path.length_bytes != 0) {
-        struct intake *intake =
+        struct fetch_connection *intake =
             check_numbered_add(&intakes->conns, &pod->memory.alloc, conn, sizeof *intake);
         intake->path = intakes->dialed_path;
         intakes->dialed_path = rp_view_make(NULL, 0);
@@ -54,8 +54,8 @@ static void on_conn_opened(struct check_pod *pod, uint64_t conn, bool is_inbound
 static void on_conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node)
 {
     (void)is_by_node;
-    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
-    struct intake *intake = check_numbered_find(&intakes->conns, conn);
+    struct fetch_connections *intakes = pod->process_state[CHECK_INTAKE];
+    struct fetch_connection *intake = check_numbered_find(&intakes->conns, conn);
     if (intake != NULL) {
         intakes->receiving = intakes->receiving == intake ? NULL : intakes->receiving;
         check_numbered_remove(&intakes->conns, &intake->link);
@@ -65,7 +65,7 @@ static void on_conn_closed(struct check_pod *pod, uint64_t conn, bool is_by_node
 /* ---- The body --------------------------------------------------------------------------------- */
 
 /* invariants.md, bounded-state: a body is written to the disk as it arrives. */
-static void check_unstaged(struct check_pod *pod, const struct intake *intake)
+static void check_buffered_bytes_limit(struct check_pod *pod, const struct fetch_connection *intake)
 {
     const struct check_pull *pull = check_pull_of(pod, intake->path);
     if (pull == NULL || check_traits(pod)->staging != RP_STAGING_PRIVATE) {
@@ -85,16 +85,16 @@ static void check_unstaged(struct check_pod *pod, const struct intake *intake)
 
 /* ---- The ack ---------------------------------------------------------------------------------- */
 
-static struct rp_view first_bytes(const struct intake *intake)
+static struct rp_view buffered_ack_bytes(const struct fetch_connection *intake)
 {
     bool is_full = intake->received_bytes >= ACK_BYTES_MAX;
     return rp_view_make(intake->first, is_full ? ACK_BYTES_MAX : (size_t)intake->received_bytes);
 }
 
 /* Reading a body forces its bytes to be generated, so nothing is kept after the ack is complete. */
-static void keep_first(struct intake *intake, struct rp_chunk bytes)
+static void buffer_ack_bytes(struct fetch_connection *intake, struct rp_chunk bytes)
 {
-    struct rp_view kept = first_bytes(intake);
+    struct rp_view kept = buffered_ack_bytes(intake);
     size_t room_bytes = ACK_BYTES_MAX - kept.length_bytes;
     size_t part_bytes = bytes.length_bytes < room_bytes ? bytes.length_bytes : room_bytes;
     if (part_bytes > 0 && kept.length_bytes < check_ack_frame_bytes(kept)) {
@@ -105,16 +105,16 @@ static void keep_first(struct intake *intake, struct rp_chunk bytes)
 
 static void on_call_begins(struct check_pod *pod, uint64_t conn, struct rp_chunk bytes)
 {
-    struct intakes *intakes = pod->process_state[CHECK_INTAKE];
-    struct intake *intake = check_numbered_find(&intakes->conns, conn);
+    struct fetch_connections *intakes = pod->process_state[CHECK_INTAKE];
+    struct fetch_connection *intake = check_numbered_find(&intakes->conns, conn);
     intakes->receiving = intake;
     if (intake == NULL) {
         return;
     }
     if (intake->received_bytes > UNSTAGED_BYTES_MAX) {
-        check_unstaged(pod, intake);
+        check_buffered_bytes_limit(pod, intake);
     }
-    keep_first(intake, bytes);
+    buffer_ack_bytes(intake, bytes);
     intake->received_bytes += bytes.length_bytes;
 }
 
@@ -140,8 +140,8 @@ static enum check_ack_says classify_ack(const struct check_pull *pull,
 }
 
 /* Most acks grant a whole file among honest nodes, or refuse with a code. Decoding these would slow every run. */
-static bool is_ordinary(const struct check_pod *pod, const struct check_pull *pull,
-                        const struct rp_observation *seen)
+static bool can_skip_ack_decoding(const struct check_pod *pod, const struct check_pull *pull,
+                                  const struct rp_observation *seen)
 {
     bool is_ok = seen->value2 != 0;
     return is_ok ? pull->offset_bytes == 0 && !pod->checks->has_hostile
@@ -150,25 +150,25 @@ static bool is_ordinary(const struct check_pod *pod, const struct check_pull *pu
 
 static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct intakes *intakes = pod->process_state[CHECK_INTAKE];
+    const struct fetch_connections *intakes = pod->process_state[CHECK_INTAKE];
     struct check_pull *pull = check_pull_of(pod, seen->path);
     enum rp_wire_fields needed =
         seen->value2 == 0 ? RP_WIRE_ACK_CODES : RP_WIRE_ACK_CODES_AND_OFFSETS;
-    if (pull == NULL || intakes->receiving == NULL || is_ordinary(pod, pull, seen) ||
+    if (pull == NULL || intakes->receiving == NULL || can_skip_ack_decoding(pod, pull, seen) ||
         check_traits(pod)->wire_fields < needed) {
         return;
     }
     struct rp_arena arena;
     struct rp_fetch_file_ack ack;
     rp_arena_init(&arena, &pod->memory.alloc);
-    if (check_ack_read(first_bytes(intakes->receiving), &arena, &ack)) {
+    if (check_ack_read(buffered_ack_bytes(intakes->receiving), &arena, &ack)) {
         pull->ack_says = classify_ack(pull, &ack);
     }
     rp_arena_clear(&arena);
 }
 
 const struct checker checker_intake = {
-    .process_bytes = sizeof(struct intakes),
+    .process_bytes = sizeof(struct fetch_connections),
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_ACK] = on_ack,
     .on[RP_SEE_FETCH_END] = on_fetch_end,

@@ -10,14 +10,14 @@
 #define PAUSE_COUNT 16u
 
 /* Consecutive accepted requests with the same timestamp. */
-struct run {
+struct same_timestamp_requests {
     int64_t stamp_s;
     uint64_t count;
 };
 
 /* State for one process. */
-struct nonces {
-    struct run *runs; /* in the memory of the process */
+struct nonce_cache_model {
+    struct same_timestamp_requests *runs; /* in the memory of the process */
     size_t run_count, run_max;
     uint64_t due_count;    /* requests until the next count */
     uint32_t count_max;    /* as configured when the process began */
@@ -27,7 +27,7 @@ struct nonces {
 
 static int64_t sample_wall_clock(struct check_pod *pod)
 {
-    struct nonces *nonces = pod->process_state[CHECK_NONCE];
+    struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     int64_t wall_s = sim_pod_wall_s(pod->pod);
     if (wall_s < nonces->latest_wall_s) {
         nonces->was_set_back = true;
@@ -37,9 +37,9 @@ static int64_t sample_wall_clock(struct check_pod *pod)
     return wall_s;
 }
 
-static void add_stamp(struct check_pod *pod, int64_t stamp_s)
+static void record_request_timestamp(struct check_pod *pod, int64_t stamp_s)
 {
-    struct nonces *nonces = pod->process_state[CHECK_NONCE];
+    struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     if (nonces->run_count == 0 || nonces->runs[nonces->run_count - 1].stamp_s != stamp_s) {
         SIM_APPEND_IN(&pod->memory.alloc, nonces->runs, nonces->run_count, nonces->run_max)
             ->stamp_s = stamp_s;
@@ -47,7 +47,7 @@ static void add_stamp(struct check_pod *pod, int64_t stamp_s)
     nonces->runs[nonces->run_count - 1].count += 1;
 }
 
-static void drop_before(struct nonces *nonces, int64_t stamp_s)
+static void drop_timestamps_before(struct nonce_cache_model *nonces, int64_t stamp_s)
 {
     size_t kept_count = 0;
     for (size_t row = 0; row < nonces->run_count; row += 1) {
@@ -59,7 +59,7 @@ static void drop_before(struct nonces *nonces, int64_t stamp_s)
     nonces->run_count = kept_count;
 }
 
-static uint64_t count_since(const struct nonces *nonces, int64_t stamp_s)
+static uint64_t count_requests_since(const struct nonce_cache_model *nonces, int64_t stamp_s)
 {
     uint64_t count = 0;
     for (size_t row = 0; row < nonces->run_count; row += 1) {
@@ -69,12 +69,13 @@ static uint64_t count_since(const struct nonces *nonces, int64_t stamp_s)
 }
 
 /* A nonce that has expired once may be forgotten, even if the clock was set back since. */
-static void check_count(struct check_pod *pod, const struct rp_node *node, int64_t wall_s)
+static void check_nonce_cache_size(struct check_pod *pod, const struct rp_node *node,
+                                   int64_t wall_s)
 {
-    struct nonces *nonces = pod->process_state[CHECK_NONCE];
-    drop_before(nonces, wall_s - CHECK_TOLERANCE_S - SWEEP_S);
-    uint64_t count_min = count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
-    uint64_t recent = count_since(nonces, INT64_MIN);
+    struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
+    drop_timestamps_before(nonces, wall_s - CHECK_TOLERANCE_S - SWEEP_S);
+    uint64_t count_min = count_requests_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S);
+    uint64_t recent = count_requests_since(nonces, INT64_MIN);
     uint64_t count_limit = recent < nonces->count_max ? recent : nonces->count_max;
     size_t count = rp_node_nonce_count(node);
     nonces->due_count = PAUSE_COUNT + count_limit / 2;
@@ -92,16 +93,16 @@ static void check_count(struct check_pod *pod, const struct rp_node *node, int64
 
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct nonces *nonces = pod->process_state[CHECK_NONCE];
+    struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     const struct rp_node *node = sim_pod_node(pod->pod);
     if (node == NULL || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
         return;
     }
     int64_t wall_s = sample_wall_clock(pod);
-    add_stamp(pod, (int64_t)seen->value);
+    record_request_timestamp(pod, (int64_t)seen->value);
     nonces->due_count -= 1;
     if (nonces->due_count == 0) {
-        check_count(pod, node, wall_s);
+        check_nonce_cache_size(pod, node, wall_s);
     }
 }
 
@@ -113,21 +114,22 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 
 bool check_nonce_may_refuse(const struct check_pod *pod)
 {
-    const struct nonces *nonces = pod->process_state[CHECK_NONCE];
-    return nonces->was_set_back || count_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S -
-                                                           SWEEP_S) >= nonces->count_max;
+    const struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
+    return nonces->was_set_back ||
+           count_requests_since(nonces, nonces->latest_wall_s - CHECK_TOLERANCE_S - SWEEP_S) >=
+               nonces->count_max;
 }
 
 static void process_begins(struct check_pod *pod)
 {
-    struct nonces *nonces = pod->process_state[CHECK_NONCE];
+    struct nonce_cache_model *nonces = pod->process_state[CHECK_NONCE];
     nonces->count_max = pod->config->nonce_count_max;
     nonces->due_count = PAUSE_COUNT;
     nonces->latest_wall_s = INT64_MIN;
 }
 
 const struct checker checker_nonce = {
-    .process_bytes = sizeof(struct nonces),
+    .process_bytes = sizeof(struct nonce_cache_model),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
     .on[RP_SEE_REQUEST_REFUSED] = on_refused,
     .process_begins = process_begins,

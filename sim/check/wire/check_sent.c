@@ -33,16 +33,17 @@ static const struct kind {
 
 /* State for one process: the addressee of the last request that had one, because the frame does not name it. The
  * cluster's state is the set of (release, type, length) combinations that were already checked. */
-struct addressed {
+struct last_request_addressee {
     char nonce[NONCE_HEX];
     struct rp_buffer addressee;
 };
 
 /* ---- MACs ------------------------------------------------------------------------------------- */
 
-static void note_addressee(struct check_pod *pod, struct rp_view nonce, struct rp_view addressee)
+static void record_request_addressee(struct check_pod *pod, struct rp_view nonce,
+                                     struct rp_view addressee)
 {
-    struct addressed *last = pod->process_state[CHECK_SENT];
+    struct last_request_addressee *last = pod->process_state[CHECK_SENT];
     if (nonce.length_bytes == NONCE_HEX) {
         memcpy(last->nonce, nonce.bytes, NONCE_HEX);
         rp_buffer_reset(&last->addressee);
@@ -53,18 +54,18 @@ static void note_addressee(struct check_pod *pod, struct rp_view nonce, struct r
 static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->peer_id.length_bytes != 0) {
-        note_addressee(pod, seen->sha256, seen->peer_id);
+        record_request_addressee(pod, seen->sha256, seen->peer_id);
     }
 }
 
 static void on_join_said(struct check_pod *pod, const struct rp_observation *seen)
 {
-    note_addressee(pod, seen->join->auth_nonce, seen->peer_id);
+    record_request_addressee(pod, seen->join->auth_nonce, seen->peer_id);
 }
 
 static void check_macs(struct check_pod *pod, uint8_t type, const struct check_members *members)
 {
-    const struct addressed *last = pod->process_state[CHECK_SENT];
+    const struct last_request_addressee *last = pod->process_state[CHECK_SENT];
     struct check_signer signer = check_auth_signer(pod);
     struct rp_view nonce = check_members_get(members, type == CHECK_JOIN ? "auth_nonce" : "nonce");
     bool knows_addressee = rp_view_equal(nonce, rp_view_make(last->nonce, NONCE_HEX));
@@ -82,15 +83,15 @@ static void check_macs(struct check_pod *pod, uint8_t type, const struct check_m
 
 /* ---- Frames ----------------------------------------------------------------------------------- */
 
-static void reject_stream(struct check_pod *pod, struct check_stream *stream, const char *what,
-                          const char *detail)
+static void report_malformed_stream(struct check_pod *pod, struct check_stream *stream,
+                                    const char *what, const char *detail)
 {
     stream->is_unread = true;
     check_violate(pod, SIM_PROP_EXACT_STREAM, what, "the node sends %s", detail);
 }
 
 /* Returns NULL for an unknown type. */
-static const struct kind *kind_of(uint8_t type)
+static const struct kind *find_frame_kind(uint8_t type)
 {
     for (size_t row = 0; row < sizeof KINDS / sizeof KINDS[0]; row += 1) {
         if (KINDS[row].type == type) {
@@ -100,7 +101,7 @@ static const struct kind *kind_of(uint8_t type)
     return NULL;
 }
 
-static bool is_new_form(struct check_pod *pod, const struct check_frame *frame)
+static bool record_frame_shape_if_new(struct check_pod *pod, const struct check_frame *frame)
 {
     uint64_t form = (uint64_t)frame->json.length_bytes << 16 | (uint64_t)frame->type << 8 |
                     sim_pod_release(pod->pod);
@@ -109,17 +110,17 @@ static bool is_new_form(struct check_pod *pod, const struct check_frame *frame)
     return sim_hash_set_add(pod->checks->state[CHECK_SENT], pod->checks->alloc, spread);
 }
 
-static void check_members(struct check_pod *pod, struct check_stream *stream,
-                          const struct kind *kind, struct rp_view json)
+static void check_frame_keys_and_macs(struct check_pod *pod, struct check_stream *stream,
+                                      const struct kind *kind, struct rp_view json)
 {
     struct check_members members;
     if (!check_members_read(json, &members)) {
-        reject_stream(pod, stream, "sent/json",
-                      "a frame whose length is not that of one JSON object");
+        report_malformed_stream(pod, stream, "sent/json",
+                                "a frame whose length is not that of one JSON object");
         return;
     }
     for (const char *const *key = kind->keys; *key != NULL; key += 1) {
-        if (!check_members_have(&members, *key)) {
+        if (!check_json_members_has_key(&members, *key)) {
             check_violate(pod, SIM_PROP_EXACT_STREAM, "sent/key",
                           "the node sends a frame of type 0x%02x without the key %s", kind->type,
                           *key);
@@ -135,25 +136,26 @@ static void check_members(struct check_pod *pod, struct check_stream *stream,
 static void check_complete_frame(struct check_pod *pod, struct check_stream *stream,
                                  const struct check_frame *frame)
 {
-    const struct kind *kind = kind_of(frame->type);
+    const struct kind *kind = find_frame_kind(frame->type);
     bool is_repeated = stream->last_type != 0;
     bool may_repeat = frame->type == stream->last_type &&
                       (frame->type == CHECK_FORWARD || frame->type == CHECK_FORWARD_ACK);
     check_reached(pod, SIM_PROP_EXACT_STREAM);
     if (kind == NULL || stream->is_answer != (kind->request != 0) ||
         kind->request != stream->request || (is_repeated && !may_repeat)) {
-        reject_stream(pod, stream, "sent/type", "a frame of a type that has no place there");
+        report_malformed_stream(pod, stream, "sent/type",
+                                "a frame of a type that has no place there");
         return;
     }
     stream->last_type = frame->type;
     stream->is_unread = frame->type == CHECK_FETCH_ACK;
-    if (is_new_form(pod, frame)) {
-        check_members(pod, stream, kind, frame->json);
+    if (record_frame_shape_if_new(pod, frame)) {
+        check_frame_keys_and_macs(pod, stream, kind, frame->json);
     }
 }
 
 /* A frame may be sent in pieces, but it must not announce more bytes than its complete JSON has. */
-static void check_partial(struct check_pod *pod, struct check_stream *stream)
+static void check_partial_frame(struct check_pod *pod, struct check_stream *stream)
 {
     const size_t head_bytes = CHECK_PREFIX_BYTES + 1;
     struct rp_view begun = rp_buffer_view(&stream->begun);
@@ -161,7 +163,8 @@ static void check_partial(struct check_pod *pod, struct check_stream *stream)
     if (begun.length_bytes > head_bytes && begun.bytes[begun.length_bytes - 1] == '}' &&
         check_members_read(rp_view_make(begun.bytes + head_bytes, begun.length_bytes - head_bytes),
                            &members)) {
-        reject_stream(pod, stream, "sent/length", "a frame that is shorter than its length says");
+        report_malformed_stream(pod, stream, "sent/length",
+                                "a frame that is shorter than its length says");
     }
 }
 
@@ -173,14 +176,14 @@ void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct
     struct rp_view input = rp_chunk_view(bytes);
     while (input.length_bytes > 0 && !stream->is_unread) {
         struct check_frame frame;
-        switch (check_frame_take(&stream->begun, &input, &frame)) {
+        switch (check_frame_read_next(&stream->begun, &input, &frame)) {
         case CHECK_FRAME_WHOLE:
             check_complete_frame(pod, stream, &frame);
             rp_buffer_reset(&stream->begun);
             break;
-        case CHECK_FRAME_PARTIAL: check_partial(pod, stream); break;
+        case CHECK_FRAME_PARTIAL: check_partial_frame(pod, stream); break;
         case CHECK_FRAME_BAD_LENGTH:
-            reject_stream(pod, stream, "sent/length", "a length that no frame has");
+            report_malformed_stream(pod, stream, "sent/length", "a length that no frame has");
             break;
         }
     }
@@ -188,12 +191,12 @@ void check_sent_bytes(struct check_pod *pod, struct check_stream *stream, struct
 
 static void process_begins(struct check_pod *pod)
 {
-    struct addressed *last = pod->process_state[CHECK_SENT];
+    struct last_request_addressee *last = pod->process_state[CHECK_SENT];
     rp_buffer_init(&last->addressee, &pod->memory.alloc, SIZE_MAX);
 }
 
 const struct checker checker_sent = {
-    .process_bytes = sizeof(struct addressed),
+    .process_bytes = sizeof(struct last_request_addressee),
     .cluster_bytes = sizeof(struct sim_hash_set),
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_JOIN_SAID] = on_join_said,

@@ -39,13 +39,13 @@ static const struct {
     [CALIBRATE_NODE_RESTART] = {"cluster.restart", "for a process to end and to start", DURATION},
 };
 
-static bool refuse_word(const char *word)
+static bool reject_positional_argument(const char *word)
 {
     return cli_refuse("%s: takes options only; did you mean --data %s?", word, word);
 }
 
 /* Writes a value with three digits. Each of the four units is a thousand times the previous one. */
-static int write_scaled(char *text_out, double value, const char *const units[4])
+static int format_with_unit(char *text_out, double value, const char *const units[4])
 {
     size_t unit = 0;
     for (; unit < 3 && value >= 999.5; unit += 1) {
@@ -56,24 +56,24 @@ static int write_scaled(char *text_out, double value, const char *const units[4]
 
 /* The simulator draws uniformly from a range. The range gets the measured median and interquartile range, but does not
  * extend below the 5th percentile. */
-static const char *parameter_value(size_t quantity, char text_out[VALUE_BYTES])
+static const char *format_parameter_value(size_t quantity, char text_out[VALUE_BYTES])
 {
     static const char *const rates[] = {"B/s", "kB/s", "MB/s", "GB/s"};
     static const char *const times[] = {"ns", "us", "ms", "s"};
-    const struct calibrate_spread *spread = &measured.spreads[quantity];
+    const struct calibrate_statistics *spread = &measured.spreads[quantity];
     if (quantities[quantity].kind == RANGE) {
         double radius_s = fmin(spread->high - spread->low, spread->median - spread->least);
-        int length = write_scaled(text_out, (spread->median - radius_s) * 1e9, times);
-        write_scaled(stpcpy(text_out + length, ".."), (spread->median + radius_s) * 1e9, times);
+        int length = format_with_unit(text_out, (spread->median - radius_s) * 1e9, times);
+        format_with_unit(stpcpy(text_out + length, ".."), (spread->median + radius_s) * 1e9, times);
     } else if (quantities[quantity].kind == DURATION) {
-        write_scaled(text_out, spread->median * 1e9, times);
+        format_with_unit(text_out, spread->median * 1e9, times);
     } else {
-        write_scaled(text_out, spread->median, rates);
+        format_with_unit(text_out, spread->median, rates);
     }
     return text_out;
 }
 
-static bool is_trusted(void)
+static bool is_measurement_reliable(void)
 {
     bool is_steady = true;
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
@@ -89,7 +89,7 @@ static void print_warning(FILE *file, const char *prefix)
         (void)snprintf(reason, sizeof reason, "other processes used %.0f %% of the processors",
                        100 * measured.others_busy);
     }
-    if (!is_trusted()) {
+    if (!is_measurement_reliable()) {
         (void)fprintf(file, "%sDo not trust these figures: %s. Measure again at rest.\n", prefix,
                       reason);
     }
@@ -113,7 +113,7 @@ static void write_parameters(FILE *file)
         if (i == 0 || strncmp(name, quantities[i - 1].name, dot + 1) != 0) {
             (void)fprintf(file, "\n[%.*s]\n", (int)dot, name);
         }
-        (void)fprintf(file, "%s = \"%s\"  # %s\n", name + dot + 1, parameter_value(i, value),
+        (void)fprintf(file, "%s = \"%s\"  # %s\n", name + dot + 1, format_parameter_value(i, value),
                       quantities[i].about);
     }
 }
@@ -122,7 +122,7 @@ static void print_summary(void)
 {
     char value[VALUE_BYTES];
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-        printf("  %-18s %-18s %s", quantities[i].name, parameter_value(i, value),
+        printf("  %-18s %-18s %s", quantities[i].name, format_parameter_value(i, value),
                quantities[i].about);
         if (measured.spreads[i].round_count > 1) {
             printf("; rounds differ by %.0f %%", 100 * measured.spreads[i].drift);
@@ -146,16 +146,17 @@ static json_t *result_json(void)
     char value[VALUE_BYTES];
     json_t *metrics = json_object(), *sets = json_object();
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-        const struct calibrate_spread *spread = &measured.spreads[i];
-        json_object_set_new(sets, quantities[i].name, json_string(parameter_value(i, value)));
+        const struct calibrate_statistics *spread = &measured.spreads[i];
+        json_object_set_new(sets, quantities[i].name,
+                            json_string(format_parameter_value(i, value)));
         json_object_set_new(metrics, quantities[i].name,
                             json_pack("{ss sf sf sf sf}", "unit",
                                       quantities[i].kind == RATE ? "bytes/s" : "s", "median",
                                       spread->median, "lower_quartile", spread->low,
                                       "upper_quartile", spread->high, "drift", spread->drift));
     }
-    return json_pack("{sb sf so so}", "trusted", is_trusted(), "others_busy", measured.others_busy,
-                     "set", sets, "figures", metrics);
+    return json_pack("{sb sf so so}", "trusted", is_measurement_reliable(), "others_busy",
+                     measured.others_busy, "set", sets, "figures", metrics);
 }
 
 static void show_progress(bool is_measuring)
@@ -173,7 +174,8 @@ static int calibrate_command(void)
     if (given.out != NULL && !cli_file_open(&file, given.out)) {
         return CLI_EXIT_WRONG;
     }
-    enum calibrate_result result = calibrate_all(given.data, show_progress, &measured, &error);
+    enum calibrate_result result =
+        calibrate_measure_host(given.data, show_progress, &measured, &error);
     if (result == CALIBRATE_INTERRUPTED) {
         atomic_file_drop(&file);
         sim_builder_clear(&error);
@@ -231,7 +233,7 @@ const struct cli_command cli_calibrate_command = {
         "exit codes: "
         "0 measured, even if the machine was too busy for figures to trust, which is told;\n"
         "2 an option is wrong, or DIR cannot be used; 3 the program itself failed\n",
-    .take_word = refuse_word,
+    .take_word = reject_positional_argument,
     .complete = cli_complete_files,
     .run = calibrate_command,
 };

@@ -19,14 +19,14 @@ static struct {
 
 /* ---- Results ----------------------------------------------------------------------------------- */
 
-static const struct conform_item *item_at(size_t index)
+static const struct conform_item *conformance_item_at(size_t index)
 {
-    return given.listen != NULL ? conform_listen_at(index) : conform_at(index);
+    return given.listen != NULL ? conform_listen_item_at(index) : conform_item_at(index);
 }
 
 static json_t *item_json(size_t index)
 {
-    const struct conform_item *item = item_at(index);
+    const struct conform_item *item = conformance_item_at(index);
     return json_pack("{sI ss ss ss}", "number", (json_int_t)index + 1, "name", item->name,
                      "section", item->section, "claim", item->claim);
 }
@@ -34,23 +34,23 @@ static json_t *item_json(size_t index)
 /* Prints the conformance test items, and the releases that are known to fail them. */
 static void print_catalogue(void)
 {
-    const size_t count = given.listen != NULL ? conform_listen_count() : conform_count();
+    const size_t count = given.listen != NULL ? conform_listen_item_count() : conform_item_count();
     json_t *items = json_array();
     for (size_t index = 0; index < count; index++) {
         json_t *releases = json_array();
         for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
-            if (conform_is_weak(item_at(index), rp_release_traits(release))) {
+            if (conform_is_known_weakness(conformance_item_at(index), rp_release_traits(release))) {
                 json_array_append_new(releases, json_string(rp_release_name(release)));
             }
         }
-        json_array_append_new(items,
-                              json_pack("{so so ss?}", "item", item_json(index), "weak_releases",
-                                        releases, "weakness", item_at(index)->weakness));
+        json_array_append_new(items, json_pack("{so so ss?}", "item", item_json(index),
+                                               "weak_releases", releases, "weakness",
+                                               conformance_item_at(index)->weakness));
     }
     cli_view(stdout, "conform.catalogue", items);
 }
 
-struct results {
+struct conformance_results {
     json_t *items;
     size_t counts[CONFORM_VERDICT_COUNT];
 };
@@ -58,7 +58,7 @@ struct results {
 /* Adds the result of the next item. Without --json the result is printed at once. */
 static void add_result(void *context, size_t index, const struct conform_result *result)
 {
-    struct results *results = context;
+    struct conformance_results *results = context;
     RP_ASSERT(index == json_array_size(results->items));
     json_t *item = item_json(index);
     json_object_update_new(
@@ -73,7 +73,7 @@ static void add_result(void *context, size_t index, const struct conform_result 
 }
 
 /* Prints the totals, and writes the JUnit file. Returns the exit code. */
-static int print_totals(const struct results *results)
+static int print_totals(const struct conformance_results *results)
 {
     int code = results->counts[CONFORM_FAILED] > 0 ? CLI_EXIT_FAIL : CLI_EXIT_PASS;
     json_t *document = json_pack("{ss ss sO}", "peer", given.address, "release",
@@ -107,13 +107,13 @@ static int print_totals(const struct results *results)
 
 /* ---- Running ----------------------------------------------------------------------------------- */
 
-static int check_server(struct results *results)
+static int run_server_checks(struct conformance_results *results)
 {
     struct conform_session *session = conform_session_new(&given.spec);
     int error = 0;
-    for (size_t i = 0; i < conform_count() && error == 0; i++) {
+    for (size_t i = 0; i < conform_item_count() && error == 0; i++) {
         struct conform_result result;
-        error = conform_check(session, i, &result);
+        error = conform_run_item(session, i, &result);
         if (error == 0) {
             add_result(results, i, &result);
         }
@@ -127,7 +127,7 @@ static int check_preconditions(struct conform_peer *peer)
 {
     struct conform_session *session = conform_session_new(&given.spec);
     enum conform_outlook outlook = CONFORM_GOOD;
-    int error = conform_look(session, &outlook);
+    int error = conform_check_setup(session, &outlook);
     conform_session_free(session);
     if (error != 0) {
         cli_refuse("%s", rp_strerror(error));
@@ -153,9 +153,9 @@ static int check_preconditions(struct conform_peer *peer)
     }
 }
 
-static int check_node(const char *peer_address)
+static int run_conformance_suite(const char *peer_address)
 {
-    struct results results = {.items = json_array()};
+    struct conformance_results results = {.items = json_array()};
     const struct conform_socket_options listen = {.own_address = given.listen,
                                                   .peer_address = peer_address,
                                                   .peer_name = given.address,
@@ -166,7 +166,7 @@ static int check_node(const char *peer_address)
                                                   .on_message = cli_refuse};
     int code = CLI_EXIT_BROKEN;
     int error = given.listen != NULL ? conform_listen_on_socket(&given.spec, &listen)
-                                     : check_server(&results);
+                                     : run_server_checks(&results);
     if (error == 0) {
         code = print_totals(&results);
     } else if (error == RP_ERR_IO) {
@@ -185,24 +185,25 @@ static int check_node(const char *peer_address)
 }
 
 /* Accepts only loopback addresses, unless the user owns the peer. Returns false after printing an error. */
-static bool resolve(const char *option, const char *address, struct conform_peer *peer_out)
+static bool resolve_permitted_address(const char *option, const char *address,
+                                      struct conform_peer *peer_out)
 {
     char note[CONFORM_NOTE_BYTES];
-    return conform_peer_find(address, given.is_own, getaddrinfo, peer_out, note) ==
+    return conform_peer_resolve(address, given.is_own, getaddrinfo, peer_out, note) ==
                CONFORM_PEER_FOUND ||
            cli_refuse("%s%s: %s", option, address, note);
 }
 
-static int find_and_check(void)
+static int connect_and_run_suite(void)
 {
     static struct conform_peer own, peer;
     static struct conform_port port;
     char reached[CONFORM_PEER_ADDRESS_BYTES];
-    if ((given.listen != NULL && !resolve("--listen ", given.listen, &own)) ||
-        !resolve("", given.address, &peer)) {
+    if ((given.listen != NULL && !resolve_permitted_address("--listen ", given.listen, &own)) ||
+        !resolve_permitted_address("", given.address, &peer)) {
         return CLI_EXIT_WRONG;
     }
-    port = conform_peer_port(&peer);
+    port = conform_peer_io_interface(&peer);
     given.spec.port = &port;
     int connection = port.dial(port.state);
     if (connection < 0 || !conform_peer_connected_address(connection, reached)) {
@@ -211,18 +212,18 @@ static int find_and_check(void)
     }
     port.hang_up(port.state, connection);
     int code = check_preconditions(&peer);
-    return code == CLI_EXIT_PASS ? check_node(reached) : code;
+    return code == CLI_EXIT_PASS ? run_conformance_suite(reached) : code;
 }
 
 /* ---- The command ------------------------------------------------------------------------------- */
 
-static bool take_sha256(const char *value)
+static bool parse_sha256_option(const char *value)
 {
     return (strlen(value) == RP_SHA256_HEX && strspn(value, "0123456789abcdef") == RP_SHA256_HEX) ||
            cli_refuse("--sha256 %s: is no hash of 64 lowercase hex digits", value);
 }
 
-static bool take_size(const char *value)
+static bool parse_size_option(const char *value)
 {
     uint64_t size_bytes = 0;
     bool is_valid = cli_take_number("--size", value, 0, INT64_MAX, &size_bytes);
@@ -230,7 +231,7 @@ static bool take_size(const char *value)
     return is_valid;
 }
 
-static bool take_peer(const char *word)
+static bool parse_peer_argument(const char *word)
 {
     bool is_first = given.address == NULL;
     given.address = word;
@@ -238,7 +239,7 @@ static bool take_peer(const char *word)
 }
 
 /* A secret from --secret-file overrides the environment. */
-static bool find_secret(void)
+static bool load_cluster_secret(void)
 {
     struct rp_config *config = &given.config;
     char note[160];
@@ -294,7 +295,7 @@ static int conform_command(void)
         print_catalogue();
         return CLI_EXIT_PASS;
     }
-    return check_options() && find_secret() ? find_and_check() : CLI_EXIT_WRONG;
+    return check_options() && load_cluster_secret() ? connect_and_run_suite() : CLI_EXIT_WRONG;
 }
 
 static const struct cli_option option_rows[] = {
@@ -313,8 +314,9 @@ static const struct cli_option option_rows[] = {
     {"--file", "PATH", .text = &given.spec.file.path,
      .help = "a file that the node has, as `replisim flush` tells it. Without one,\n"
              "items about bodies and offsets are skipped"},
-    {"--sha256", "HEX", .text = &given.spec.file.sha256, .take = take_sha256},
-    {"--size", "BYTES", .take = take_size, .help = "\nof that file; default: what the node says"},
+    {"--sha256", "HEX", .text = &given.spec.file.sha256, .take = parse_sha256_option},
+    {"--size", "BYTES", .take = parse_size_option,
+     .help = "\nof that file; default: what the node says"},
     {"--quick", .flag = &given.spec.is_quick,
      .help = "leaves out what waits for a time limit (11 s; with --listen 65 s)"},
     {"--junit", "FILE", .file = &given.junit, .help = "writes the results as JUnit's XML, too"},
@@ -358,7 +360,7 @@ const struct cli_command cli_conform_command = {
         "wrong, the node wants TLS, or a join could cost its cluster the majority; "
         "3 the node cannot be\n"
         "reached, has no leader (--listen), or the program failed; 130 interrupted (--listen)\n",
-    .take_word = take_peer,
+    .take_word = parse_peer_argument,
     .complete = cli_complete_files,
     .run = conform_command,
 };

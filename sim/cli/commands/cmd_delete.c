@@ -5,9 +5,9 @@
 #define RETRY_S      3 /* the node itself waits for an election, too */
 #define EMPTY_SHA256 "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
-static int delete_all(void)
+static int run_delete_command(void)
 {
-    if (!cli_signed_begin("path")) {
+    if (!cli_signed_load_options("path")) {
         return CLI_EXIT_WRONG;
     }
     int code = CLI_EXIT_PASS;
@@ -63,5 +63,5 @@ const struct cli_command cli_delete_command = {
         "2 an argument is wrong, and nothing was sent; 3 the node refused, or did not answer\n",
     .words = &cli_signed.words,
     .complete = cli_complete_files,
-    .run = delete_all,
+    .run = run_delete_command,
 };

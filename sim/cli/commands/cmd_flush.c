@@ -11,7 +11,7 @@
 static const char *database = "default", *measurement = "files";
 
 /* Returns true if `reason` is NULL. Otherwise prints it as the file's error and returns false. */
-static bool is_usable(const struct live_file *file, const char *reason)
+static bool accept_or_print_file_error(const struct live_file *file, const char *reason)
 {
     return reason == NULL || cli_refuse("%s: %s", file->name, reason);
 }
@@ -71,23 +71,25 @@ static bool check_files(void)
     bool is_valid = true;
     for (size_t i = 0; i < cli_signed.words.count; i++) {
         struct live_file file = {.name = cli_signed.words.items[i]};
-        is_valid &= is_usable(&file, live_file_open(&file, database, measurement)) &&
-                    has_unique_name(owners, &file);
+        is_valid &=
+            accept_or_print_file_error(&file, live_file_open(&file, database, measurement)) &&
+            has_unique_name(owners, &file);
         live_file_close(&file);
     }
     json_decref(owners);
     return is_valid;
 }
 
-static int flush_all(void)
+static int run_flush_command(void)
 {
-    bool is_valid = cli_signed_begin("file") && is_folder_name("--database", database) &&
+    bool is_valid = cli_signed_load_options("file") && is_folder_name("--database", database) &&
                     is_folder_name("--measurement", measurement) && check_files();
     int code = is_valid ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
     for (size_t i = 0; i < cli_signed.words.count && code == CLI_EXIT_PASS; i++) {
         struct live_file file = {.name = cli_signed.words.items[i]};
-        bool is_ready = is_usable(&file, live_file_open(&file, database, measurement)) &&
-                        is_usable(&file, live_file_hash(&file));
+        bool is_ready =
+            accept_or_print_file_error(&file, live_file_open(&file, database, measurement)) &&
+            accept_or_print_file_error(&file, live_file_hash(&file));
         code = is_ready ? send_file(&file, i == 0) : CLI_EXIT_WRONG;
         live_file_close(&file);
     }
@@ -123,5 +125,5 @@ const struct cli_command cli_flush_command = {
                 "did not answer\n",
     .words = &cli_signed.words,
     .complete = cli_complete_files,
-    .run = flush_all,
+    .run = run_flush_command,
 };

@@ -8,7 +8,7 @@
 #include "sim/import/directory.h"
 #include "sim/import/import.h"
 
-struct request {
+struct import_request {
     struct import_options options;
     const char *events, *pods, *out; /* NULL if not given */
     struct cli_words manifests, selections, roles, replicas;
@@ -17,55 +17,57 @@ struct request {
     struct import_file *files; /* owned; one for each path */
 };
 
-static struct request given;
+static struct import_request given;
 
-static bool expect(bool is_valid, const char *option, const char *value, const char *expected)
+static bool require_valid_option(bool is_valid, const char *option, const char *value,
+                                 const char *expected)
 {
     return is_valid || cli_refuse("%s %s: expected %s", option, value, expected);
 }
 
-static bool take_time(const char *option, const char *value, int64_t *unix_s_out)
+static bool parse_time_option(const char *option, const char *value, int64_t *unix_s_out)
 {
-    return expect(import_parse_time(value, unix_s_out) && *unix_s_out > 0, option, value,
-                  "a time such as 2026-03-14T09:30:00Z");
+    return require_valid_option(import_parse_time(value, unix_s_out) && *unix_s_out > 0, option,
+                                value, "a time such as 2026-03-14T09:30:00Z");
 }
 
-static bool take_since(const char *value)
+static bool parse_since_option(const char *value)
 {
-    return take_time("--since", value, &given.options.since_unix_s);
+    return parse_time_option("--since", value, &given.options.since_unix_s);
 }
 
-static bool take_until(const char *value)
+static bool parse_until_option(const char *value)
 {
-    return take_time("--until", value, &given.options.until_unix_s);
+    return parse_time_option("--until", value, &given.options.until_unix_s);
 }
 
-static bool take_now(const char *value)
+static bool parse_now_option(const char *value)
 {
-    return take_time("--now", value, &given.options.now_unix_s);
+    return parse_time_option("--now", value, &given.options.now_unix_s);
 }
 
-static bool take_role(const char *value)
+static bool parse_role_option(const char *value)
 {
-    return expect(import_is_role_rule(value), "--role", value,
-                  "NAME=writer, NAME=reader or NAME=compactor");
+    return require_valid_option(import_is_role_rule(value), "--role", value,
+                                "NAME=writer, NAME=reader or NAME=compactor");
 }
 
-static bool take_replicas(const char *value)
+static bool parse_replicas_option(const char *value)
 {
-    return expect(import_is_replicas_rule(value), "--replicas", value,
-                  "N or NAME=N, with N from 1 to 1000");
+    return require_valid_option(import_is_replicas_rule(value), "--replicas", value,
+                                "N or NAME=N, with N from 1 to 1000");
 }
 
-static bool take_volume(const char *value)
+static bool parse_volume_option(const char *value)
 {
     bool is_kept = strcmp(value, "keep") == 0;
     given.options.volume = is_kept ? IMPORT_VOLUME_KEPT : IMPORT_VOLUME_LOST;
-    return expect(is_kept || strcmp(value, "lost") == 0, "--volume", value, "keep or lost");
+    return require_valid_option(is_kept || strcmp(value, "lost") == 0, "--volume", value,
+                                "keep or lost");
 }
 
 /* Prints no warning about an approximate release, because the import itself does. */
-static bool take_release(const char *value)
+static bool parse_release_option(const char *value)
 {
     enum rp_release release;
     char note[RP_RELEASE_NOTE_BYTES];
@@ -74,7 +76,7 @@ static bool take_release(const char *value)
 }
 
 /* Returns NULL if the arguments can be combined. */
-static const char *find_conflict(const struct request *request)
+static const char *find_option_conflict(const struct import_request *request)
 {
     if (request->events != NULL) {
         return request->manifests.count > 0 ? "it takes either manifests or --events" : NULL;
@@ -86,10 +88,10 @@ static const char *find_conflict(const struct request *request)
 }
 
 /* Returns false after printing an error. */
-static bool complete_request(struct request *request)
+static bool validate_and_fill_request(struct import_request *request)
 {
-    if (find_conflict(request) != NULL) {
-        return cli_refuse("%s; see replisim import-k8s --help", find_conflict(request));
+    if (find_option_conflict(request) != NULL) {
+        return cli_refuse("%s; see replisim import-k8s --help", find_option_conflict(request));
     }
     if (request->out != NULL && strcmp(request->out, "-") == 0) {
         request->out = NULL;
@@ -106,7 +108,7 @@ static bool complete_request(struct request *request)
 /* ---- Files ----------------------------------------------------------------------------------- */
 
 /* Collects the paths, with the files of each directory in its place. Returns false after printing an error. */
-static bool find_paths(struct request *request)
+static bool collect_input_paths(struct import_request *request)
 {
     const char *const incident[] = {request->events, request->pods, NULL};
     const char *error = NULL, *directory = NULL;
@@ -155,7 +157,7 @@ static const char *open_file(struct import_file *file, const char *out, bool *ha
 }
 
 /* Returns false after printing an error. */
-static bool open_files(struct request *request)
+static bool open_files(struct import_request *request)
 {
     bool has_input = false;
     request->files = sim_calloc(request->paths.count, sizeof *request->files);
@@ -170,7 +172,7 @@ static bool open_files(struct request *request)
     return true;
 }
 
-static void close_files(const struct request *request)
+static void close_files(const struct import_request *request)
 {
     for (size_t index = 0; request->files != NULL && index < request->paths.count; index += 1) {
         FILE *stream = request->files[index].stream;
@@ -197,7 +199,7 @@ static bool write_scenario(const char *scenario, const char *path)
 }
 
 /* Prints the path quoted for a shell. */
-static void print_path(const char *path)
+static void print_shell_quoted_path(const char *path)
 {
     static const char plain[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_+=:,./-";
@@ -209,7 +211,7 @@ static void print_path(const char *path)
     (void)fprintf(stderr, "%s\n", quote);
 }
 
-static int import(const struct request *request)
+static int import_and_write_scenario(const struct import_request *request)
 {
     const struct import_file *files = request->files;
     const char *out = request->out;
@@ -226,7 +228,7 @@ static int import(const struct request *request)
     if (is_written) {
         (void)fprintf(stderr, "%s\nNext%s:\n  replisim run ", result.summary,
                       out == NULL ? ", with the scenario saved (--out scenario.lua)" : "");
-        print_path(out == NULL ? "scenario.lua" : out);
+        print_shell_quoted_path(out == NULL ? "scenario.lua" : out);
     }
     import_result_clear(&result);
     return is_written ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
@@ -234,8 +236,9 @@ static int import(const struct request *request)
 
 static int import_command(void)
 {
-    bool is_ready = complete_request(&given) && find_paths(&given) && open_files(&given);
-    int code = is_ready ? import(&given) : CLI_EXIT_WRONG;
+    bool is_ready =
+        validate_and_fill_request(&given) && collect_input_paths(&given) && open_files(&given);
+    int code = is_ready ? import_and_write_scenario(&given) : CLI_EXIT_WRONG;
     close_files(&given);
     return code;
 }
@@ -256,24 +259,25 @@ static const struct cli_option option_rows[] = {
      .help = "only controllers of this namespace"},
     {"--container", "NAME", .text = &given.options.container,
      .help = "the container that is the node; default: the one that is no sidecar"},
-    {"--role", "NAME=ROLE", .list = &given.roles, .take = take_role,
+    {"--role", "NAME=ROLE", .list = &given.roles, .take = parse_role_option,
      .help = "gives a controller or a pod, or all that match a pattern, the role writer,\n"
              "reader or compactor; may be given again"},
-    {"--release", "RELEASE", .text = &given.options.release, .take = take_release,
+    {"--release", "RELEASE", .text = &given.options.release, .take = parse_release_option,
      .complete = cli_complete_releases,
      .help = "overrides the image tag: a release, or a version of Arc such as 26.09.4"},
     CLI_HEADING("with --events:"),
-    {"--replicas", "N", .list = &given.replicas, .take = take_replicas, .flag = &given.needs_events,
+    {"--replicas", "N", .list = &given.replicas, .take = parse_replicas_option,
+     .flag = &given.needs_events,
      .help = "how many pods a StatefulSet has, where there is no --pods; NAME=N for one\n"
              "of several. Default: up to the highest ordinal that has events"},
-    {"--volume", "WHAT", .take = take_volume, .flag = &given.needs_events,
+    {"--volume", "WHAT", .take = parse_volume_option, .flag = &given.needs_events,
      .suggestions = "keep lost",
      .help = "keep or lost; what becomes of the files of a pod that is replaced"},
-    {"--since", "TIME", .take = take_since, .flag = &given.needs_events,
+    {"--since", "TIME", .take = parse_since_option, .flag = &given.needs_events,
      .help = "ignores what is earlier, such as 2026-03-14T09:30:00Z"},
-    {"--until", "TIME", .take = take_until, .flag = &given.needs_events,
+    {"--until", "TIME", .take = parse_until_option, .flag = &given.needs_events,
      .help = "ignores what is later"},
-    {"--now", "TIME", .take = take_now, .flag = &given.needs_events,
+    {"--now", "TIME", .take = parse_now_option, .flag = &given.needs_events,
      .help = "when a table of events was printed; its ages count back from this time"},
     CLI_HEADING("results:"),
     {"--out", "FILE", .alias = "-o", .file = &given.out,

@@ -23,7 +23,7 @@ static struct {
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
-static bool take_data(const char *folder)
+static bool parse_data_option(const char *folder)
 {
     if (strlen(folder) > DATA_BYTES_MAX) {
         return cli_refuse("--data: the name is too long");
@@ -35,7 +35,7 @@ static bool take_data(const char *folder)
 }
 
 /* Derives the consensus and control ports from the peer port. Port 0 selects any free port for all three. */
-static bool take_listen(const char *address)
+static bool parse_listen_option(const char *address)
 {
     const char *colon = strrchr(address, ':');
     uint64_t port = 0;
@@ -53,7 +53,7 @@ static bool take_listen(const char *address)
            cli_take_setting(&given.settings, "control_addr", control);
 }
 
-static bool take_log(const char *name)
+static bool parse_log_level_option(const char *name)
 {
     static const char *const LEVELS[] = {"debug", "info", "warn", "error"};
     for (int i = 0; i < 4; i++) {
@@ -68,7 +68,7 @@ static bool take_log(const char *name)
 /* ---- Running ----------------------------------------------------------------------------------- */
 
 /* Enables clustering and replication, which a configuration may still disable. */
-static bool set_defaults(struct rp_config *config)
+static bool enable_cluster_by_default(struct rp_config *config)
 {
     char note[160];
     return rp_config_set_text(config, rp_view_text("enabled"), rp_view_text("true"), note) == 0 &&
@@ -84,7 +84,7 @@ static uint32_t random_seed(void)
     return seed;
 }
 
-static int run(struct rp_config *config)
+static int run_real_node(struct rp_config *config)
 {
     struct script_drill drill = {0};
     struct live_node_spec spec = {
@@ -122,8 +122,9 @@ static int node_command(void)
         return cli_error("replisim node: --generation goes with --force-new-cluster");
     }
     sim_must_succeed(rp_config_init(&config, sim_libc_alloc()));
-    bool is_ready = set_defaults(&config) && cli_settings_apply(&given.settings, &config);
-    int code = is_ready ? run(&config) : CLI_EXIT_WRONG;
+    bool is_ready =
+        enable_cluster_by_default(&config) && cli_settings_apply(&given.settings, &config);
+    int code = is_ready ? run_real_node(&config) : CLI_EXIT_WRONG;
     rp_config_clear(&config);
     return code;
 }
@@ -133,9 +134,9 @@ static const struct cli_option option_rows[] = {
      .help = "a configuration file of Arc, such as arc.toml; may be given again"},
     {"--config", "KEY=VALUE",
      .help = "one key, over files and environment. `replisim list config` lists them"},
-    {"--data", "DIR", .take = take_data, .complete = cli_complete_folders,
+    {"--data", "DIR", .take = parse_data_option, .complete = cli_complete_folders,
      .help = "the files are in DIR/files, the log of consensus in DIR/raft"},
-    {"--listen", "HOST:PORT", .take = take_listen,
+    {"--listen", "HOST:PORT", .take = parse_listen_option,
      .help = "where peers connect. Consensus listens at PORT+100, and the control\n"
              "address (/readyz, /metrics, replisim status) at PORT+200 of loopback"},
     {"--seeds", "HOST:PORT,..", .settings = &given.settings, .key = "seeds",
@@ -154,7 +155,7 @@ static const struct cli_option option_rows[] = {
      .help = "writer, reader, compactor or standalone"},
     {"--release", "NAME", .release = &given.release,
      .help = "behaves as an older release (`replisim list releases`)"},
-    {"--log", "LEVEL", .take = take_log, .suggestions = "debug info warn error",
+    {"--log", "LEVEL", .take = parse_log_level_option, .suggestions = "debug info warn error",
      .help = "debug, info, warn or error; default: info"},
     {"--trace", "FILE", .file = &given.trace_path,
      .help = "appends what the node observes, one JSON object a line"},

@@ -11,9 +11,9 @@
 
 static struct {
     struct cli_words paths, against;
-    struct many_gate gates[GATES_MAX];
+    struct many_regression_gate gates[GATES_MAX];
     size_t gate_count;
-    struct many_gate limits[GATES_MAX]; /* the values of --at-most */
+    struct many_regression_gate limits[GATES_MAX]; /* the values of --at-most */
     size_t limit_count;
     struct many_query query;
     const char *out; /* may be NULL */
@@ -23,8 +23,8 @@ static struct {
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
-static bool add_gate(const char *value, struct many_gate *gates, size_t *count,
-                     bool (*read)(const char *text, struct many_gate *gate_out,
+static bool add_gate(const char *value, struct many_regression_gate *gates, size_t *count,
+                     bool (*read)(const char *text, struct many_regression_gate *gate_out,
                                   char note_out[REPORT_NOTE_BYTES]))
 {
     char note[REPORT_NOTE_BYTES];
@@ -39,7 +39,7 @@ static bool add_gate(const char *value, struct many_gate *gates, size_t *count,
 }
 
 /* "lag.p99=5" means 5 seconds, but most who write it mean 5 %. Such a gate would never fail. */
-static bool warn_of_unit(const char *value, const struct many_gate *gate)
+static bool warn_if_gate_lacks_unit(const char *value, const struct many_regression_gate *gate)
 {
     bool has_unit = strspn(strchr(value, '=') + 1, "0123456789.") < strlen(strchr(value, '=') + 1);
     if (!has_unit && gate->amount > 0 && sim_measure_unit(gate->measure) != SIM_UNIT_COUNT) {
@@ -52,18 +52,18 @@ static bool warn_of_unit(const char *value, const struct many_gate *gate)
     return true;
 }
 
-static bool take_gate(const char *value)
+static bool parse_gate_option(const char *value)
 {
-    return add_gate(value, given.gates, &given.gate_count, many_gate_read) &&
-           warn_of_unit(value, &given.gates[given.gate_count - 1]);
+    return add_gate(value, given.gates, &given.gate_count, many_gate_parse) &&
+           warn_if_gate_lacks_unit(value, &given.gates[given.gate_count - 1]);
 }
 
-static bool take_limit(const char *value)
+static bool parse_at_most_option(const char *value)
 {
-    return add_gate(value, given.limits, &given.limit_count, many_limit_read);
+    return add_gate(value, given.limits, &given.limit_count, many_limit_parse);
 }
 
-static bool take_form(const char *option)
+static bool parse_output_format_option(const char *option)
 {
     static const char *const options[] = {"", "--markdown", "--csv", "--openmetrics", "--json"};
     enum many_form form = MANY_MARKDOWN;
@@ -116,7 +116,7 @@ static int print_error(int status, const char *note)
 }
 
 /* Reads all named results into `set`, which the caller clears even after an error. */
-static int read_results(const struct cli_words *paths, struct many_set *set,
+static int read_results(const struct cli_words *paths, struct many_result_set *set,
                         char note_out[REPORT_NOTE_BYTES])
 {
     static const struct sim_traces_progress progress = {NULL, show_progress};
@@ -127,15 +127,15 @@ static int read_results(const struct cli_words *paths, struct many_set *set,
         const char *path = paths->items[i];
         const int error = sweep_load(path, cli_has_terminal() ? &progress : NULL, &db, note_out);
         if (error == SWEEP_OK) {
-            const struct many_source source = {sweep_db_handle(db), path,
-                                               sweep_load_is_traces(path)};
-            status = many_read(set, &source, &given.query, note_out);
+            const struct many_results_database source = {sweep_db_handle(db), path,
+                                                         sweep_load_is_traces(path)};
+            status = many_read_database(set, &source, &given.query, note_out);
         } else {
             status = error == SWEEP_ERR_READ ? REPORT_ERR_READ : REPORT_ERR_WRITE;
         }
         (void)sweep_db_close(db, ignored);
     }
-    return status == REPORT_OK ? many_arrange(set, &given.query, note_out) : status;
+    return status == REPORT_OK ? many_sort_and_validate(set, &given.query, note_out) : status;
 }
 
 /* Returns false after printing an error. */
@@ -162,7 +162,7 @@ static bool write_pages(const struct many_report *report, const struct search_re
 }
 
 /* Writes the report's pages and plots to the --out folder. Returns an exit code. */
-static int write_folder(const struct many_report *report)
+static int write_report_folder(const struct many_report *report)
 {
     struct search_reruns reruns = {cli_data_path("reports/plots"), cli_default_jobs(64),
                                    .now = cli_watch_now, .run = cli_run_for_staleness};
@@ -180,7 +180,7 @@ static int write_folder(const struct many_report *report)
 }
 
 /* Prints the report, writes its pages if asked, and returns the exit code. */
-static int write_report(const struct many_set *set, const struct many_comparison *comparison)
+static int write_report(const struct many_result_set *set, const struct many_comparison *comparison)
 {
     struct many_report report;
     struct many_limits limits = {.list = NULL};
@@ -193,13 +193,13 @@ static int write_report(const struct many_set *set, const struct many_comparison
         report.limits = &limits;
     }
     if (status == REPORT_OK) {
-        const struct many_colours colours = {
+        const struct many_terminal_colours colours = {
             cli_colour(stdout, CLI_PLAIN), cli_colour(stdout, CLI_GREEN),
             cli_colour(stdout, CLI_RED), cli_colour(stdout, CLI_YELLOW)};
         many_report_print(&report, given.form, &colours, stdout);
     }
     int code = status != REPORT_OK ? print_error(status, note)
-               : given.out != NULL ? write_folder(&report)
+               : given.out != NULL ? write_report_folder(&report)
                                    : CLI_EXIT_PASS;
     bool has_failed = limits.exceeded > 0 || (comparison != NULL && comparison->failed_gates > 0);
     many_report_clear(&report);
@@ -207,9 +207,9 @@ static int write_report(const struct many_set *set, const struct many_comparison
     return code == CLI_EXIT_PASS && has_failed ? CLI_EXIT_FAIL : code;
 }
 
-static int compare_and_report(const struct many_set *set)
+static int compare_and_report(const struct many_result_set *set)
 {
-    struct many_set old = {0};
+    struct many_result_set old = {0};
     struct many_comparison comparison = {.changes = NULL};
     char note[REPORT_NOTE_BYTES] = "";
     int status = read_results(&given.against, &old, note);
@@ -217,8 +217,9 @@ static int compare_and_report(const struct many_set *set)
         status = many_compare(&old, set, given.gates, given.gate_count, given.is_unpaired,
                               &comparison, note);
     }
-    size_t needed =
-        status == REPORT_OK && given.gate_count > 0 ? many_comparison_lacks_seeds(&comparison) : 0;
+    size_t needed = status == REPORT_OK && given.gate_count > 0
+                        ? many_comparison_seeds_required(&comparison)
+                        : 0;
     if (needed > 0) {
         cli_refuse(
             "warning: with so few seeds only missing copies can close a gate; run at least %zu",
@@ -232,7 +233,7 @@ static int compare_and_report(const struct many_set *set)
 
 static int report_command(void)
 {
-    struct many_set set = {0};
+    struct many_result_set set = {0};
     char note[REPORT_NOTE_BYTES] = "";
     began_s = cli_watch_now();
     if (given.query.window != NULL && given.query.window[0] == '\0') {
@@ -262,10 +263,10 @@ static const struct cli_option option_rows[] = {
     CLI_HEADING("did it change, and may it:"),
     {"--against", "FILE", .list = &given.against, .complete = cli_complete_files,
      .help = "compares with these results, seed by seed; may be given again"},
-    {"--gate", "WHAT=LIMIT", .take = take_gate, .complete = cli_complete_limits,
+    {"--gate", "WHAT=LIMIT", .take = parse_gate_option, .complete = cli_complete_limits,
      .help = "fails when WHAT got worse by more than LIMIT, as in lag.p99=5%,\n"
              "stale.max=200ms, missing=0; may be given again"},
-    {"--at-most", "WHAT=LIMIT", .take = take_limit, .complete = cli_complete_limits,
+    {"--at-most", "WHAT=LIMIT", .take = parse_at_most_option, .complete = cli_complete_limits,
      .help = "fails when WHAT is above LIMIT in any run, as in lag.p99=10s; needs no\n"
              "other results; may be given again"},
     {"--unpaired", .flag = &given.is_unpaired, .help = "the two sides have other seeds on purpose"},
@@ -286,10 +287,12 @@ static const struct cli_option option_rows[] = {
      .help = "pages, plots and tables; DIR/index.html opens offline. The worst run of each\n"
              "scenario is repeated for its curves, so call it where the sweep ran"},
     CLI_HEADING("on standard output, instead of the summary:"),
-    {"--markdown", .take = take_form, .help = "for a pull request; fits into a comment"},
-    {"--csv", .take = take_form, .help = "a row a scenario, node and statistic"},
-    {"--openmetrics", .take = take_form, .help = "for Prometheus and its dashboards"},
-    {"--json", .take = take_form, .help = "everything"},
+    {"--markdown", .take = parse_output_format_option,
+     .help = "for a pull request; fits into a comment"},
+    {"--csv", .take = parse_output_format_option, .help = "a row a scenario, node and statistic"},
+    {"--openmetrics", .take = parse_output_format_option,
+     .help = "for Prometheus and its dashboards"},
+    {"--json", .take = parse_output_format_option, .help = "everything"},
     {.prose = "\n"},
     {0},
 };

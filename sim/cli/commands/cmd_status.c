@@ -13,7 +13,7 @@ static int status_command(void)
     struct live_response response;
     const struct live_request request = {
         .node = node, .method = "GET", .target = "/status", .body_fd = -1, .timeout_s = 10};
-    if (!live_control_ask(&request, &response, reason)) {
+    if (!live_control_send_request(&request, &response, reason)) {
         cli_refuse("%s", reason);
         return CLI_EXIT_BROKEN;
     }

@@ -11,7 +11,7 @@
 #include "sim/script/script.h"
 
 /* Prints a candidate with the first line of its description, which may be NULL. */
-static void put(const char *word, const char *about)
+static void print_candidate(const char *word, const char *about)
 {
     about = about == NULL ? "" : about;
     printf("%s\t%.*s\n", word, (int)strcspn(about, "\n"), about);
@@ -19,10 +19,10 @@ static void put(const char *word, const char *about)
 
 /* ---- Names that the program knows -------------------------------------------------------------------------- */
 
-static void put_commands(void)
+static void print_command_candidates(void)
 {
     for (size_t i = 0; cli_commands[i] != NULL; i++) {
-        put(cli_commands[i]->name, cli_commands[i]->summary);
+        print_candidate(cli_commands[i]->name, cli_commands[i]->summary);
     }
 }
 
@@ -41,7 +41,7 @@ void cli_complete_lua_files(void)
     puts(":lua");
 }
 
-static void put_terms(const char *prefix, enum cli_topic topic, const char *suffix)
+static void print_topic_candidates(const char *prefix, enum cli_topic topic, const char *suffix)
 {
     for (size_t i = 0; i < cli_term_count(topic); i++) {
         const struct cli_term term = cli_term_at(topic, i);
@@ -52,27 +52,27 @@ static void put_terms(const char *prefix, enum cli_topic topic, const char *suff
 
 void cli_complete_releases(void)
 {
-    put_terms("", CLI_RELEASES, "");
+    print_topic_candidates("", CLI_RELEASES, "");
 }
 
 void cli_complete_properties(void)
 {
-    put_terms("", CLI_PROPERTIES, "");
+    print_topic_candidates("", CLI_PROPERTIES, "");
 }
 
 void cli_complete_limits(void)
 {
-    put_terms("", CLI_METRICS, "=");
+    print_topic_candidates("", CLI_METRICS, "=");
 }
 
-static void put_scenarios(void)
+static void print_scenario_candidates(void)
 {
     struct search_scenarios scenarios = {0};
     bool is_found = cli_scenarios_find(&scenarios, cli_find_folder("scenarios"));
     for (size_t i = 0; is_found && i < scenarios.count; i++) {
         struct script_about about;
         if (script_read_about(scenarios.paths[i], &about) == 0) {
-            put(about.name, about.about);
+            print_candidate(about.name, about.about);
         }
         script_about_clear(&about);
     }
@@ -81,20 +81,20 @@ static void put_scenarios(void)
 
 void cli_complete_scenarios(void)
 {
-    put_scenarios();
+    print_scenario_candidates();
     cli_complete_lua_files();
 }
 
 void cli_complete_described(void)
 {
     for (enum cli_topic topic = 0; topic < CLI_SWEEP_PROPERTIES; topic++) {
-        put_terms("", topic, "");
+        print_topic_candidates("", topic, "");
     }
-    put_scenarios();
+    print_scenario_candidates();
 }
 
 /* Prints the parameters of the scenario on the command line, with their defaults. */
-static void put_parameters(int word_count, char **words)
+static void print_parameter_candidates(int word_count, char **words)
 {
     for (int i = 1; i < word_count; i++) {
         struct script_about about;
@@ -123,14 +123,15 @@ static void put_parameters(int word_count, char **words)
 
 /* ---- Candidates from the tables ---------------------------------------------------------------------- */
 
-static void put_values(const struct cli_option *row, int word_count, char **words)
+static void print_option_value_candidates(const struct cli_option *row, int word_count,
+                                          char **words)
 {
     bool is_config = row->config != NULL || (row->settings != NULL && row->key == NULL);
     if (row->parameters != NULL) {
-        put_terms("release=", CLI_RELEASES, "");
-        put_parameters(word_count, words);
+        print_topic_candidates("release=", CLI_RELEASES, "");
+        print_parameter_candidates(word_count, words);
     } else if (is_config) {
-        put_terms("", CLI_CONFIG_KEYS, "=");
+        print_topic_candidates("", CLI_CONFIG_KEYS, "=");
     } else if (row->release != NULL) {
         cli_complete_releases();
     } else if (row->properties != NULL) {
@@ -153,34 +154,36 @@ static void put_values(const struct cli_option *row, int word_count, char **word
 }
 
 /* Prints the command's options if `are_options`, else its possible first arguments. Returns false if it has none. */
-static bool put_rows(const struct cli_command *command, bool are_options)
+static bool print_option_name_candidates(const struct cli_command *command, bool are_options)
 {
     bool has_rows = false;
     for (const struct cli_option *row = command->options; !cli_option_is_end(row); row++) {
         if (row->name != NULL &&
             cli_option_find(command, rp_view_text(row->name)) == (are_options ? row : NULL)) {
-            put(row->name, row->help);
+            print_candidate(row->name, row->help);
             has_rows = true;
             if (row->alias != NULL) {
-                put(row->alias, row->help);
+                print_candidate(row->alias, row->help);
             }
         }
     }
     return has_rows;
 }
 
-static void put_arguments(const struct cli_command *command, int word_count, char **words)
+static void print_argument_candidates(const struct cli_command *command, int word_count,
+                                      char **words)
 {
     const struct cli_option *row = cli_option_find(command, rp_view_text(words[word_count - 2]));
     bool is_first = word_count == 2;
     if (row != NULL && row->value_name != NULL) {
-        put_values(row, word_count, words);
+        print_option_value_candidates(row, word_count, words);
     } else if (words[word_count - 1][0] == '-') {
-        put_rows(command, true);
-        put("--help", NULL);
+        print_option_name_candidates(command, true);
+        print_candidate("--help", NULL);
     } else if (is_first && command->complete_first != NULL) {
         command->complete_first();
-    } else if (!(is_first && put_rows(command, false)) && command->complete != NULL) {
+    } else if (!(is_first && print_option_name_candidates(command, false)) &&
+               command->complete != NULL) {
         command->complete();
     }
 }
@@ -188,11 +191,11 @@ static void put_arguments(const struct cli_command *command, int word_count, cha
 void cli_complete(int word_count, char **words)
 {
     if (word_count <= 1) {
-        put_commands();
+        print_command_candidates();
         puts("--help\t\n--version\t");
     } else if (strcmp(words[0], "help") == 0) {
-        put_commands();
+        print_command_candidates();
     } else if (cli_command_find(words[0]) != NULL) {
-        put_arguments(cli_command_find(words[0]), word_count, words);
+        print_argument_candidates(cli_command_find(words[0]), word_count, words);
     }
 }

@@ -14,7 +14,7 @@
 
 #pragma GCC diagnostic ignored "-Woverlength-strings"
 /* Each section is followed by its table rows and list items. */
-static const struct passage {
+static const struct manual_passage {
     const char *title; /* NULL for a row or an item */
     const char *keys;  /* words in lower case, each between spaces */
     const char *text;
@@ -31,11 +31,11 @@ bool cli_describe_docs(const char *name)
     for (char *letter = key; *letter != '\0'; letter++) {
         *letter = (char)tolower((unsigned char)*letter);
     }
-    const struct passage *section = passages, *printed_section = NULL;
+    const struct manual_passage *section = passages, *printed_section = NULL;
     size_t count = 0;
     for (size_t index = 0; index < sizeof passages / sizeof passages[0] && count < PASSAGES_MAX;
          index++) {
-        const struct passage *passage = &passages[index];
+        const struct manual_passage *passage = &passages[index];
         section = passage->title != NULL ? passage : section;
         const bool is_already_printed = passage != section && strstr(section->keys, key) != NULL;
         if (is_already_printed || strstr(passage->keys, key) == NULL) {

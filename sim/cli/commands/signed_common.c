@@ -2,7 +2,7 @@
 
 struct cli_signed_options cli_signed = {.node = LIVE_CONTROL_ADDRESS};
 
-bool cli_signed_begin(const char *noun)
+bool cli_signed_load_options(const char *noun)
 {
     if (cli_signed.words.count == 0) {
         return cli_refuse("name at least one %s; see replisim %s --help", noun, cli_command_name());

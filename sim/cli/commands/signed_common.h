@@ -9,7 +9,7 @@ struct cli_signed_options {
     const char *node;
     struct live_settings settings;
     struct cli_words words;
-    struct rp_config config; /* Set by cli_signed_begin. */
+    struct rp_config config; /* Set by cli_signed_load_options. */
 };
 extern struct cli_signed_options cli_signed;
 
@@ -25,7 +25,7 @@ extern struct cli_signed_options cli_signed;
 /* clang-format on */
 
 /* Checks the options and reads the secret. `noun` names one argument. Returns false after printing an error. */
-bool cli_signed_begin(const char *noun);
+bool cli_signed_load_options(const char *noun);
 
 /* Sends the request to the route of the running command, and prints an error if it fails. */
 enum live_signed_result cli_signed_send(struct live_signed_request request);

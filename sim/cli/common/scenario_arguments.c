@@ -9,7 +9,7 @@
 #define RESULT_USE "; replisim report reads the result of a run that is in it"
 
 /* The caller clears the result. */
-static struct search_scenarios match(const char *word)
+static struct search_scenarios find_matching_scenarios(const char *word)
 {
     struct search_scenarios matches = {0};
     search_scenarios_match(word, cli_data_path("scenarios"), &matches);
@@ -22,21 +22,22 @@ const char *cli_scenario_nearest(const char *word)
 }
 
 /* Returns true for a folder that `run --out` wrote. */
-static bool has_result(const char *folder)
+static bool is_run_output_folder(const char *folder)
 {
     return !search_is_missing(cli_keep(sim_format("%s/result.json", folder)));
 }
 
 /* Suggests the command that was probably meant for a folder. */
-static const char *folder_use(const char *path)
+static const char *command_hint_for_folder(const char *path)
 {
-    return has_result(path) ? RESULT_USE : "; replisim sweep runs the scenarios of a folder";
+    return is_run_output_folder(path) ? RESULT_USE
+                                      : "; replisim sweep runs the scenarios of a folder";
 }
 
 /* Returns the one match of `word`, or else `word`. */
-static const char *only_match(const char *word)
+static const char *resolve_unique_scenario(const char *word)
 {
-    struct search_scenarios matches = match(word);
+    struct search_scenarios matches = find_matching_scenarios(word);
     if (matches.count == 1) {
         word = cli_keep(sim_copy_text(matches.paths[0]));
     }
@@ -50,18 +51,18 @@ const char *cli_scenario_locate(const char *word)
         return cli_scenarios_locate(word);
     }
     /* `run NAME --out NAME` leaves a folder of that name, which the next run must not take for the scenario. */
-    const char *path = only_match(word);
+    const char *path = resolve_unique_scenario(word);
     return search_is_folder(path) ? word : path;
 }
 
 const char *cli_scenarios_locate(const char *word)
 {
-    return search_is_missing(word) ? only_match(word) : word;
+    return search_is_missing(word) ? resolve_unique_scenario(word) : word;
 }
 
 bool cli_scenario_is_ambiguous(const char *word)
 {
-    struct search_scenarios matches = match(word);
+    struct search_scenarios matches = find_matching_scenarios(word);
     bool is_ambiguous = matches.count > 1;
     search_scenarios_clear(&matches);
     return is_ambiguous;
@@ -72,7 +73,7 @@ bool cli_scenario_check(const char *path)
     if (!search_is_missing(path)) {
         return true;
     }
-    struct search_scenarios matches = match(path);
+    struct search_scenarios matches = find_matching_scenarios(path);
     const char *meant = cli_scenario_nearest(path);
     if (matches.count > 1) {
         cli_error("%s: %zu scenarios have this name; give the path of one:", path, matches.count);
@@ -91,7 +92,7 @@ bool cli_scenario_check(const char *path)
 void cli_scenario_error(const char *path, const char *error)
 {
     if (cli_scenario_check(path)) {
-        cli_error("%s%s", error, search_is_folder(path) ? folder_use(path) : "");
+        cli_error("%s%s", error, search_is_folder(path) ? command_hint_for_folder(path) : "");
     }
 }
 
@@ -125,7 +126,8 @@ bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
             search_scenarios_add(scenarios, path);
             return true;
         }
-        cli_error("%s: no scenario (*.lua) in it%s", path, has_result(path) ? RESULT_USE : "");
+        cli_error("%s: no scenario (*.lua) in it%s", path,
+                  is_run_output_folder(path) ? RESULT_USE : "");
         return false;
     }
     return true;

@@ -36,7 +36,7 @@ static const char *copy_or_null(const char *text)
 }
 
 /* Copies the texts of `set`. */
-static void add_set(struct cli_sets *sets, struct cli_set set)
+static void append_setting(struct cli_sets *sets, struct cli_set set)
 {
     set.text = copy_or_null(set.text);
     set.arc_text = copy_or_null(set.arc_text);
@@ -77,7 +77,7 @@ static bool read_file(const char *option, const char *path, const char *example,
 /* ---- --set --------------------------------------------------------------------------------------- */
 
 /* Adds one entry of a TOML file as if it were given as --set KEY=VALUE. */
-static int add_entry(void *context, const struct rp_toml_entry *entry, char note_out[160])
+static int add_toml_parameter(void *context, const struct rp_toml_entry *entry, char note_out[160])
 {
     char text[PAIR_BYTES_MAX];
     int length = snprintf(text, sizeof text, "%.*s=%.*s", (int)entry->key.length_bytes,
@@ -90,7 +90,7 @@ static int add_entry(void *context, const struct rp_toml_entry *entry, char note
                            : "is too long");
         return RP_ERR_TYPE;
     }
-    add_set(context, (struct cli_set){.text = text});
+    append_setting(context, (struct cli_set){.text = text});
     return 0;
 }
 
@@ -98,7 +98,7 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
 {
     struct sim_text text;
     if (cli_is_pair(value)) {
-        add_set(sets, (struct cli_set){.text = value});
+        append_setting(sets, (struct cli_set){.text = value});
         return true;
     }
     if (!read_file("--set", value, "release=arc", &text)) {
@@ -106,7 +106,7 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
     }
     char note[RP_TOML_NOTE_BYTES];
     int error = rp_toml_read(rp_view_make(text.bytes, text.length_bytes), sim_libc_alloc(),
-                             add_entry, sets, note);
+                             add_toml_parameter, sets, note);
     sim_text_clear(&text);
     return error == 0 || cli_refuse("--set %s:%s", value, note);
 }
@@ -114,20 +114,21 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
 /* ---- --config ---------------------------------------------------------------------------------- */
 
 /* The state of reading a --config file for the nodes of a simulation. */
-struct reading {
+struct config_file_reader {
     const char *path;
     struct cli_sets *sets;
     struct rp_config scratch; /* checks each value while its line is known */
 };
 
-static bool format_set(char text_out[PAIR_BYTES_MAX], const char *key, struct rp_view value)
+static bool format_config_setting(char text_out[PAIR_BYTES_MAX], const char *key,
+                                  struct rp_view value)
 {
     return snprintf(text_out, PAIR_BYTES_MAX, SCRIPT_SET_CONFIG "%s=%.*s", key,
                     (int)value.length_bytes, (const char *)value.bytes) < PAIR_BYTES_MAX;
 }
 
-static void format_remark(const struct reading *reading, uint32_t line, const char *remark,
-                          char text_out[PAIR_BYTES_MAX])
+static void format_config_file_message(const struct config_file_reader *reading, uint32_t line,
+                                       const char *remark, char text_out[PAIR_BYTES_MAX])
 {
     text_out[0] = '\0';
     if (remark[0] != '\0') {
@@ -137,24 +138,24 @@ static void format_remark(const struct reading *reading, uint32_t line, const ch
 }
 
 /* Stores the value as replisim and as Arc parse it, since the release is unknown until the scenario is read. */
-static int take_key(void *context, const char *key, const struct rp_toml_entry *entry,
-                    char note_out[160])
+static int add_config_file_key(void *context, const char *key, const struct rp_toml_entry *entry,
+                               char note_out[160])
 {
-    struct reading *reading = context;
+    struct config_file_reader *reading = context;
     struct rp_arc_setting arc;
     char text[PAIR_BYTES_MAX] = "", arc_text[PAIR_BYTES_MAX] = "", arc_note[160];
     char warning[PAIR_BYTES_MAX], refusal[PAIR_BYTES_MAX];
-    bool is_arc_key = rp_arc_read_entry(entry, &arc) && arc.key != NULL;
-    int error = rp_config_file_set(&reading->scratch, key, entry, note_out);
+    bool is_arc_key = rp_arc_read_toml_entry(entry, &arc) && arc.key != NULL;
+    int error = rp_config_file_set_key(&reading->scratch, key, entry, note_out);
     if (error != 0 && (!is_arc_key || rp_config_set_text(&reading->scratch, rp_view_text(arc.key),
                                                          arc.value, arc_note) != 0)) {
         return error;
     }
-    format_remark(reading, entry->line, arc.warning, warning);
-    format_remark(reading, entry->line, error == 0 ? "" : note_out, refusal);
+    format_config_file_message(reading, entry->line, arc.warning, warning);
+    format_config_file_message(reading, entry->line, error == 0 ? "" : note_out, refusal);
     if (!rp_config_is_of_one_node(rp_view_text(key)) &&
-        (!format_set(text, key, entry->value) ||
-         (is_arc_key && !format_set(arc_text, key, arc.value)))) {
+        (!format_config_setting(text, key, entry->value) ||
+         (is_arc_key && !format_config_setting(arc_text, key, arc.value)))) {
         (void)snprintf(note_out, 160, "%s: is too long", key);
         return RP_ERR_TOO_LARGE;
     }
@@ -166,30 +167,30 @@ static int take_key(void *context, const char *key, const struct rp_toml_entry *
         .is_from_file = true,
         .is_warning_for_all = strstr(arc.warning, RP_SCHEDULE_ZONE_WARNING) != NULL,
     };
-    add_set(reading->sets, set);
+    append_setting(reading->sets, set);
     return 0;
 }
 
-static void take_storage(void *context, const struct rp_arc_setting *arc)
+static void flag_shared_storage_setting(void *context, const struct rp_arc_setting *arc)
 {
-    struct reading *reading = context;
+    struct config_file_reader *reading = context;
     char warning[PAIR_BYTES_MAX];
     const char *key = arc->key == NULL ? "" : arc->key;
     bool is_local = arc->value.length_bytes == 5 &&
                     strncasecmp((const char *)arc->value.bytes, "local", 5) == 0;
     if ((strcmp(key, "storage.backend") == 0 && !is_local) ||
         (strcmp(key, "shared_storage_mode") == 0 && arc->value.bytes[0] == 't')) {
-        format_remark(
+        format_config_file_message(
             reading, arc->line,
             "with shared storage Arc's peers copy no files, so there is no replication to simulate",
             warning);
-        add_set(
+        append_setting(
             reading->sets,
             (struct cli_set){.warning = warning, .is_from_file = true, .is_fatal_for_arc = true});
     }
 }
 
-static bool take_file(const char *path, struct cli_sets *sets)
+static bool load_config_file(const char *path, struct cli_sets *sets)
 {
     struct sim_text file;
     if (!read_file("--config", path,
@@ -197,13 +198,14 @@ static bool take_file(const char *path, struct cli_sets *sets)
         return false;
     }
     const struct rp_view text = rp_view_make(file.bytes, file.length_bytes);
-    struct reading reading = {.path = path, .sets = sets};
+    struct config_file_reader reading = {.path = path, .sets = sets};
     char note[RP_CONFIG_FILE_NOTE_BYTES];
     sim_must_succeed(rp_config_init(&reading.scratch, sim_libc_alloc()));
-    int error = rp_config_file_read(text, sim_libc_alloc(), take_key, &reading, note);
+    int error = rp_config_file_read(text, sim_libc_alloc(), add_config_file_key, &reading, note);
     rp_config_clear(&reading.scratch);
     if (error == 0) {
-        error = rp_arc_read_file(text, sim_libc_alloc(), take_storage, &reading, note);
+        error = rp_arc_read_config_file(text, sim_libc_alloc(), flag_shared_storage_setting,
+                                        &reading, note);
     }
     sim_text_clear(&file);
     return error == 0 || cli_refuse("--config %s:%s", path, note);
@@ -217,7 +219,7 @@ static void warn_of_time_zone(const char *value)
     }
 }
 
-static bool take_key_value(const char *value, struct cli_sets *sets)
+static bool parse_config_assignment(const char *value, struct cli_sets *sets)
 {
     char text[PAIR_BYTES_MAX], error[SCRIPT_TEXT_MAX];
     if (snprintf(text, sizeof text, SCRIPT_SET_CONFIG "%s", value) >= (int)sizeof text) {
@@ -227,13 +229,14 @@ static bool take_key_value(const char *value, struct cli_sets *sets)
         return cli_refuse("%s", error);
     }
     warn_of_time_zone(strchr(value, '=') + 1);
-    add_set(sets, (struct cli_set){.text = text});
+    append_setting(sets, (struct cli_set){.text = text});
     return true;
 }
 
 bool cli_take_config(const char *value, struct cli_sets *sets)
 {
-    return cli_is_pair(value) ? take_key_value(value, sets) : take_file(value, sets);
+    return cli_is_pair(value) ? parse_config_assignment(value, sets)
+                              : load_config_file(value, sets);
 }
 
 bool cli_settings_apply(const struct live_settings *settings, struct rp_config *config)
@@ -249,17 +252,17 @@ bool cli_settings_apply(const struct live_settings *settings, struct rp_config *
 /* ---- Choosing replisim's or Arc's parsed value ------------------------------------------------- */
 
 /* A summary of what the scenarios of a command declare. */
-struct survey {
+struct scenario_summary {
     bool has_arc, has_current, has_pipe;
     size_t scenario_count;
     size_t env_counts[SIM_CONFIG_KEYS_MAX]; /* by key: how many scenarios have it in cluster.env */
 };
 
 /* Ignores a scenario that cannot be read; its run reports the error. */
-static struct survey read_declarations(struct cli_sets *sets, const char *const *paths,
-                                       size_t path_count)
+static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const char *const *paths,
+                                                   size_t path_count)
 {
-    struct survey survey = {.has_arc = false};
+    struct scenario_summary survey = {.has_arc = false};
     struct script_options options = {.sets = sets->list, .seed = 1};
     for (size_t i = 0; i < sets->entry_count; i++) {
         if (!sets->entries[i].is_from_file) {
@@ -292,7 +295,7 @@ static struct survey read_declarations(struct cli_sets *sets, const char *const 
 }
 
 /* Returns how many scenarios override this key of a file with a variable. */
-static size_t count_overrides(const struct cli_set *set, const struct survey *survey)
+static size_t count_env_overrides(const struct cli_set *set, const struct scenario_summary *survey)
 {
     if (!set->is_from_file || set->text == NULL) {
         return 0;
@@ -307,7 +310,7 @@ static size_t count_overrides(const struct cli_set *set, const struct survey *su
     return 0;
 }
 
-static void print_warning(const struct cli_set *set, struct survey survey)
+static void print_warning(const struct cli_set *set, struct scenario_summary survey)
 {
     bool is_replaced =
         set->text != NULL && (set->arc_text == NULL || strcmp(set->arc_text, set->text) != 0);
@@ -329,7 +332,7 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
     if (!has_file) {
         return true;
     }
-    const struct survey survey = read_declarations(sets, paths, path_count);
+    const struct scenario_summary survey = summarize_scenarios(sets, paths, path_count);
     if (survey.has_pipe) {
         cli_refuse("warning: the scenario is a pipe, so --config FILE also overrides "
                    "its cluster.env");
@@ -337,7 +340,7 @@ bool cli_sets_resolve(struct cli_sets *sets, const char *const *paths, size_t pa
     sets->count = 0;
     for (size_t i = 0; i < sets->entry_count; i++) {
         const struct cli_set *set = &sets->entries[i];
-        const size_t override_count = count_overrides(set, &survey);
+        const size_t override_count = count_env_overrides(set, &survey);
         if (override_count > 0 && override_count < survey.scenario_count) {
             return cli_refuse("%s comes from a file, and only some of the scenarios override "
                               "it in cluster.env; run them separately",
@@ -371,6 +374,6 @@ bool cli_take_limit(const char *value, struct cli_sets *sets)
         return cli_refuse("--at-most %.100s: %s", value, note);
     }
     (void)snprintf(text, sizeof text, SCRIPT_SET_LIMIT "%s", value);
-    add_set(sets, (struct cli_set){.text = text});
+    append_setting(sets, (struct cli_set){.text = text});
     return true;
 }

@@ -62,7 +62,7 @@ local function type_of(option, nested)
 end
 
 --- Returns the parameters of a call, followed by its table of options with the annotation `class`.
-local function parameters_of(call, class)
+local function parameter_annotations(call, class)
   local parameters = table.move(call.parameters, 1, #call.parameters, 1, {})
   if #call.options > 0 then
     parameters[#parameters + 1] = {
@@ -112,7 +112,7 @@ kind tells `replisim shrink` what a call does. Calls marked "drill" also work on
       if call.object == object[1] then
         local name = call.object .. ":" .. call.method
         lines[#lines + 1] = ("\n### %s\n\n`%s(%s)`%s\n\n%s (%s%s)%s"):format(name, name,
-          table.concat(parameters_of(call, "table"), ", "),
+          table.concat(parameter_annotations(call, "table"), ", "),
           call.result and " returns `" .. call.result .. "`" or "", call.summary, call.kind,
           call.works_in_drills and ", drill" or "", #call.options > 0 and "\n" or "")
         add_option_items(lines, call.options, "")
@@ -147,7 +147,7 @@ function calls.definitions(out, document)
     for index = 3, #object do lines[#lines + 1] = "---@field " .. object[index] end
     for _, call in ipairs(document.calls) do
       if call.object == object[1] then
-        local parameters = parameters_of(call, class .. "." .. call.method)
+        local parameters = parameter_annotations(call, class .. "." .. call.method)
         add_option_class(classes, class .. "." .. call.method, call.options)
         table.insert(parameters, 1, "self: " .. class)
         -- Results are declared without nil, or the editor would demand a check after each c:leader().

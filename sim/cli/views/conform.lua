@@ -5,7 +5,7 @@ local conform = {}
 
 local COLOURS = { held = "green", failed = "red", weak = "yellow", skipped = "dim" }
 
-local function claim(item)
+local function format_item_claim(item)
   return ("%-16s  %s (wire.md %s)"):format(item.name, item.claim, item.section)
 end
 
@@ -13,7 +13,7 @@ end
 ---@param rows { item: table, weak_releases: string[], weakness: string? }[]
 function conform.catalogue(out, rows)
   for _, row in ipairs(rows) do
-    out.raw("%3d  %s", row.item.number, claim(row.item))
+    out.raw("%3d  %s", row.item.number, format_item_claim(row.item))
     if #row.weak_releases > 0 then
       out.raw("%23snot in %s: %s", "", table.concat(row.weak_releases, ", "), row.weakness)
     end
@@ -24,7 +24,7 @@ end
 ---@param item table one of the `items` of a report
 function conform.item(out, item)
   out.raw("%3d  %s  %s", item.number,
-    out.paint(COLOURS[item.verdict], ("%-7s"):format(item.verdict)), claim(item))
+    out.paint(COLOURS[item.verdict], ("%-7s"):format(item.verdict)), format_item_claim(item))
   if item.note ~= "" then out.raw("%32s%s", "", item.note) end
 end
 

@@ -5,7 +5,7 @@ local coverage = {}
 local COLUMNS_MAX = 98
 
 --- Returns a row for each fault kind: the number of protocol states that it met, and the names of the others.
-local function tally(cells)
+local function count_states_per_fault(cells)
   local faults = {}
   for name, states in pairs(cells) do
     local fault = { name = name, met = 0, never = {} }
@@ -35,7 +35,7 @@ end
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 function coverage.explored(out, sweep)
-  local faults, state_count = tally(sweep.novelty.cells)
+  local faults, state_count = count_states_per_fault(sweep.novelty.cells)
   local met = terminal.map(faults, function(fault)
     return fault.name ~= "none" and fault.met > 0 and fault.name .. " " .. fault.met
   end)
@@ -50,7 +50,7 @@ end
 ---@param out terminal.Output
 ---@param novelty { states: integer, cells: table<string, table<string, integer>> }
 function coverage.cells(out, novelty)
-  local faults, state_count = tally(novelty.cells)
+  local faults, state_count = count_states_per_fault(novelty.cells)
   local cell_count, inactive = 0, {}
   for _, fault in ipairs(faults) do cell_count = cell_count + fault.met end
   out.raw("  states: %d abstract ones; faults by protocol state, %d cells:",

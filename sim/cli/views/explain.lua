@@ -10,11 +10,11 @@ local explain = {}
 ---@field out? string the value of --out
 ---@field template string the text of reports/page.html.in
 
-local function on_node(run)
+local function node_suffix(run)
   return run.node ~= "" and " on " .. run.node or ""
 end
 
-local function print_next(out, small, command, arguments, rest)
+local function print_next_command(out, small, command, arguments, rest)
   local property = small.property and command ~= "run" and " --property " .. small.property or ""
   out.line("next: replisim %s %s%s %s", command, arguments.text, property, rest)
 end
@@ -24,7 +24,7 @@ local function print_failure(out, failure, first)
     out.raw("the program crashes: %s", first.error)
   else
     out.raw("%s at %s", out.paint("red", failure.property), failure.place)
-    out.line("  at %.3f s%s: %s", first.time_s, on_node(first), first.detail)
+    out.line("  at %.3f s%s: %s", first.time_s, node_suffix(first), first.detail)
   end
   verdict.remarks(out, first)
   if first.lost_count > 0 and not failure.is_loss then
@@ -55,7 +55,7 @@ local function print_reduced_run(out, explanation)
     local faults = count == 0 and "without faults" or count == 1 and "with only this fault"
       or "with only these faults"
     out.write("\n")
-    out.line("in a run %s it fails at %.3f s%s: %s", faults, reduced.time_s, on_node(reduced),
+    out.line("in a run %s it fails at %.3f s%s: %s", faults, reduced.time_s, node_suffix(reduced),
       reduced.message)
   end
   for _, section in ipairs(explanation.sections) do
@@ -98,7 +98,7 @@ function explain.summary(out, explanation)
     command = is_small and "run" or "shrink"
     rest = is_small and "--trace run.json" or "--out small.lua"
   end
-  print_next(out, explanation, command, explanation.arguments, rest)
+  print_next_command(out, explanation, command, explanation.arguments, rest)
 end
 
 ---@param out terminal.Output
@@ -138,7 +138,7 @@ function explain.shrunk(out, small)
     small.is_cut_short and "; the search was cut short" or "")
   if small.out then
     out.line("repeat: replisim run %s", small.own_arguments.text)
-    print_next(out, small, "explain", small.own_arguments, "--out cause")
+    print_next_command(out, small, "explain", small.own_arguments, "--out cause")
   end
 end
 

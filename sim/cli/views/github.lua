@@ -7,18 +7,18 @@ local github = {}
 -- GitHub shows ten annotations of each level for a step, and accepts a page of 1 MiB.
 local ANNOTATIONS_MAX, GROUPS_ON_PAGE = 10, 500
 
-local function percent(character) return ("%%%02X"):format(character:byte()) end
+local function percent_encode(character) return ("%%%02X"):format(character:byte()) end
 
 --- Prints a workflow command, escaping the characters that would end one of its parts.
 local function annotate(out, level, title, message, path, line)
-  local function property(text) return (text:gsub("[%%\r\n:,]", percent)) end
+  local function escape_property(text) return (text:gsub("[%%\r\n:,]", percent_encode)) end
   out.raw("::%s %stitle=%s::%s", level,
-    path and ("file=%s,line=%d,"):format(property(path), line) or "",
-    property(title), (message:gsub("[%%\r\n]", percent)))
+    path and ("file=%s,line=%d,"):format(escape_property(path), line) or "",
+    escape_property(title), (message:gsub("[%%\r\n]", percent_encode)))
 end
 
 --- Returns the line that a Lua error such as "file.lua:12: ..." names, or 1 for the file as a whole.
-local function line_of(group)
+local function error_line_number(group)
   local _, name_end = group.detail:find(group.path:match("[^/]*$"), 1, true)
   local digits = name_end and group.detail:match("^:(%d+)", name_end + 1) or "1"
   return math.max(tonumber(digits:sub(1, 9), 10), 1)
@@ -33,7 +33,7 @@ function github.annotations(out, sweep)
     local message = ("%s: %s\n%s\n%s"):format(group.place, group.detail, count(group.runs, "run"),
       group["repeat"])
     annotate(out, "error", group.property ~= "" and group.property or group["end"], message,
-      group.path, line_of(group))
+      group.path, error_line_number(group))
   end
   if rest > 0 then
     annotate(out, "error", "replisim", rest .. " more causes are in the summary of this job")

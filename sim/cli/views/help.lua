@@ -105,7 +105,7 @@ function help.command(out, command)
   out.write(command_help(command))
 end
 
-local function description(commands)
+local function format_overview(commands)
   local lines = {}
   for index, command in ipairs(commands) do
     lines[index] = ("  %-10s %s\n"):format(command.name, command.summary)
@@ -116,11 +116,11 @@ end
 ---@param out terminal.Output
 ---@param program cli.Program
 function help.overview(out, program)
-  out.write("replisim " .. program.version .. "\n" .. description(program.commands))
+  out.write("replisim " .. program.version .. "\n" .. format_overview(program.commands))
 end
 
 --- Escapes text so that roff prints it unchanged.
-local function verbatim(text)
+local function escape_for_roff(text)
   local escaped = ("\n" .. text):gsub("\\", "\\e"):gsub("%-", "\\-"):gsub("\n([.'])", "\n\\&%1")
   return ".nf" .. escaped .. ".fi\n"
 end
@@ -129,10 +129,10 @@ end
 ---@param out terminal.Output
 ---@param program cli.Program
 function help.manual(out, program)
-  local sections = { verbatim(description(program.commands)) }
+  local sections = { escape_for_roff(format_overview(program.commands)) }
   for _, command in ipairs(program.commands) do
     local heading = ('.SH "REPLISIM %s"\n'):format(command.name:upper())
-    sections[#sections + 1] = heading .. verbatim(command_help(command))
+    sections[#sections + 1] = heading .. escape_for_roff(command_help(command))
   end
   out.write(MANUAL:format(table.concat(sections)))
 end

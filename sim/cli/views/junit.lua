@@ -72,7 +72,7 @@ local function describe_loss(run)
 end
 
 --- Returns <error> if a run had no verdict, else <failure>. Some CI systems show only the message.
-local function problem(case)
+local function failure_or_error_element(case)
   local element, bad_runs = case.errors > 0 and "error" or "failure", case.runs - case.passed
   local message = ("%s%s%d of %d runs failed%s"):format(join_warnings(case, true, "%s "),
     case.reason == "" and "" or case.reason .. "; ", bad_runs, case.runs,
@@ -108,7 +108,7 @@ function junit.sweep(out, sweep)
   for index, case in ipairs(sweep.cases) do
     local outcome, total = "", nil
     if case.passed < case.runs then
-      outcome, total = problem(case), case.errors > 0 and "errors" or "failures"
+      outcome, total = failure_or_error_element(case), case.errors > 0 and "errors" or "failures"
     elseif case.runs == 0 then
       outcome = tag('      <skipped message="none of %s runs was begun"/>\n', case.unreached)
       total = "skipped"

@@ -16,7 +16,7 @@ local STAGES = {
   { "failed", "retrying" }, { "transfer", "transfer" }, { "verify", "verifying and storing" },
 }
 
-local function print_copies(out, copies)
+local function print_lag_quantiles(out, copies)
   local text = ("%s of %d copies arrived"):format(out.paint("red", "none"), copies.count)
   if copies.arrived + copies.after_story > 0 then
     local quantiles = terminal.map({ "p50", "p90", "p99", "max" }, function(key)
@@ -48,7 +48,7 @@ local function print_stages(out, stages)
 end
 
 --- Prints how long ready nodes served stale data.
-local function print_behind(out, staleness)
+local function print_stale_ready_nodes(out, staleness)
   local count, behind_count, worst = 0, 0, nil
   for name, node in pairs(staleness) do
     count = count + 1
@@ -70,9 +70,9 @@ function lag.of_run(out, result)
     out.raw("  lag          no file %s copied to another node", verb)
     return
   end
-  print_copies(out, result.lag_seconds)
+  print_lag_quantiles(out, result.lag_seconds)
   print_stages(out, result.stages)
-  print_behind(out, result.staleness)
+  print_stale_ready_nodes(out, result.staleness)
 end
 
 --- Prints the slowest scenarios. Ties keep their order.

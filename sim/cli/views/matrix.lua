@@ -22,7 +22,7 @@ local ENDS = {
 local COLOURS = { pass = "green", error = "yellow" }
 
 --- Returns a function that pads a name to the width of the first column.
-local function name_column(rows)
+local function make_name_padder(rows)
   local width = #"scenario"
   for _, row in ipairs(rows) do width = math.max(width, #row.scenario) end
   return function(name) return name .. (" "):rep(width - #name + 2) end
@@ -37,7 +37,7 @@ local function print_violations(out, row)
   out.raw("%s", table.concat(parts, ", "))
 end
 
-local function print_repeats(out, rows)
+local function print_reproduce_commands(out, rows)
   for _, row in ipairs(rows) do
     if row.arguments then
       out.raw("repeat: replisim run %s", row.arguments.text)
@@ -49,7 +49,7 @@ end
 ---@param out terminal.Output
 ---@param document matrix.Table
 function matrix.declared(out, document)
-  local rows, column, wrong = document.rows, name_column(document.rows), 0
+  local rows, column, wrong = document.rows, make_name_padder(document.rows), 0
   local header = "release  must violate           result   violated"
   out.raw("%s", out.paint("bold", column("scenario") .. header))
   for _, row in ipairs(rows) do
@@ -61,13 +61,13 @@ function matrix.declared(out, document)
   end
   out.raw("\n%d runs with seed %s: %d ended as their scenarios declare, %d did not",
     #rows, document.seed, #rows - wrong, wrong)
-  print_repeats(out, rows)
+  print_reproduce_commands(out, rows)
 end
 
 ---@param out terminal.Output
 ---@param document matrix.Table
 function matrix.release(out, document)
-  local rows, column, totals = document.rows, name_column(document.rows), {}
+  local rows, column, totals = document.rows, make_name_padder(document.rows), {}
   local header = "result   violated, or why there is no verdict"
   out.raw("%s", out.paint("bold", column("scenario") .. header))
   for _, row in ipairs(rows) do
@@ -82,7 +82,7 @@ function matrix.release(out, document)
   for _, total in ipairs(document.properties) do
     out.raw("%6d  %s", total.scenarios, total.property)
   end
-  print_repeats(out, rows)
+  print_reproduce_commands(out, rows)
 end
 
 return matrix

@@ -10,9 +10,9 @@ local run = {}
 
 local GROUPS_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 12, 3, 12, 5
 
-local function prefix(name) return name and name .. ": " or "" end
+local function label_prefix(name) return name and name .. ": " or "" end
 
-local function print_head(out, result)
+local function print_run_header(out, result)
   out.raw("%s  %s  seed %s",
     out.paint(result.verdict == "pass" and "green" or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed)
@@ -27,7 +27,7 @@ local function print_head(out, result)
     count(result.files, "registered file"), format.bytes(result.bytes_replicated))
 end
 
-local function print_lost(out, result)
+local function print_lost_files(out, result)
   local lost = result.lost
   if lost.count == 0 then return end
   -- A file whose registration was undone may still be on a disk.
@@ -36,7 +36,7 @@ local function print_lost(out, result)
     count(lost.count, "file"), format.bytes(lost.bytes), lost.count == 1 and "is" or "are",
     #undone > 0 and "in no manifest or " or "")
   for _, file in ipairs((head(lost.files, SAMPLES_SHOWN))) do
-    out.line("    %10.3f s  %s%s", file.time_s, prefix(file.cluster), file.path)
+    out.line("    %10.3f s  %s%s", file.time_s, label_prefix(file.cluster), file.path)
     out.line("%18s%s", "", file.reason)
   end
   if lost.count > SAMPLES_SHOWN then
@@ -57,7 +57,7 @@ end
 
 --- Prints what cannot be recovered, except the files that are listed as lost.
 local function print_unrecoverable(out, result)
-  local function name(file) return prefix(file.cluster) .. prefix(file.path) end
+  local function name(file) return label_prefix(file.cluster) .. label_prefix(file.path) end
   local is_lost = {}
   for _, file in ipairs(result.lost.files) do is_lost[name(file)] = true end
   local shown, rest = head(map(result.unrecoverable, function(item)
@@ -102,7 +102,7 @@ local function print_coverage(out, result)
 end
 
 --- Prints violations of one property at one place.
-local function print_group(out, group, is_rule_shown)
+local function print_violation_group(out, group, is_rule_shown)
   local first = group[1]
   local label = first.tolerated and out.paint("yellow", "accepted") or out.paint("red", "violated")
   out.write(("\n  %s %s"):format(label,
@@ -125,7 +125,7 @@ local function print_violations(out, violations)
   end), GROUPS_SHOWN)
   local has_rule = {}
   for _, group in ipairs(groups) do
-    print_group(out, group, not has_rule[group[1].property])
+    print_violation_group(out, group, not has_rule[group[1].property])
     has_rule[group[1].property] = true
   end
   if rest > 0 then
@@ -147,9 +147,9 @@ end
 ---@param out terminal.Output
 ---@param result run.Result
 function run.summary(out, result)
-  print_head(out, result)
+  print_run_header(out, result)
   lag.of_run(out, result)
-  print_lost(out, result)
+  print_lost_files(out, result)
   print_cut_offs(out, result.cut_off_sentences)
   print_unrecoverable(out, result)
   print_coverage(out, result)

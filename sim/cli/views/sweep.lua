@@ -36,7 +36,7 @@ local function verdict_word(out, sweep)
   return out.paint(code == EXIT_PASS and "green" or "red", word)
 end
 
-local function print_head(out, sweep)
+local function print_sweep_header(out, sweep)
   local first, last = table.unpack(sweep.seeds)
   local seeds = first == last and "seed " .. first or ("seeds %s..%s"):format(first, last)
   if first == last and sweep.is_seed_alone and first ~= 0 and first ~= 1 then
@@ -84,7 +84,7 @@ local function list_names(names, limit, noun)
 end
 
 --- Prints the failures that have one cause.
-local function print_group(out, group)
+local function print_failure_group(out, group)
   local label, detail = out.paint("red", group["end"]), group.detail:match("[^\n]*")
   local runs = ("    %s of %s"):format(count(group.runs, "run"),
     list_names(group.scenarios[1] and group.scenarios or { group.scenario }, ROWS_SHOWN, ""))
@@ -150,7 +150,7 @@ function view.summary(out, sweep, group_limit)
   if sweep.exit_code == EXIT_FAIL and sweep.ends.fail == 0 then
     sweep.reason = "The runs reached some checks, faults or states too seldom (--reach)."
   end
-  if not sweep.is_quiet then print_head(out, sweep) end
+  if not sweep.is_quiet then print_sweep_header(out, sweep) end
   if not sweep.is_quiet or sweep.reason or #sweep.warnings > 0 then verdict.remarks(out, sweep) end
   if not sweep.is_quiet then
     print_runs(out, sweep)
@@ -160,7 +160,7 @@ function view.summary(out, sweep, group_limit)
   end
   if sweep.is_reach_listed then coverage.reach(out, sweep) end
   local groups, rest = head(sweep.groups, group_limit or GROUPS_SHOWN)
-  for _, group in ipairs(groups) do print_group(out, group) end
+  for _, group in ipairs(groups) do print_failure_group(out, group) end
   if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db have all", rest) end
   print_losses(out, sweep.lost)
   if not sweep.explored then print_not_reached(out, sweep) end -- An exploration has no fixed list of seeds.

@@ -7,7 +7,7 @@
 #define RESTART_S   1   /* the time to restart after a first crash, which has no back-off */
 
 /* The state of one member's node at the current step. */
-struct tracker {
+struct node_state_tracker {
     struct incident *incident;
     struct incident_member *member;
     size_t index, count;                  /* the current step, among those from events */
@@ -20,22 +20,24 @@ struct tracker {
     bool is_node, is_running, is_stopping, is_new_pod;
 };
 
-static void act(struct tracker *tracker, struct incident_step *step, enum incident_action action)
+static void set_step_action(struct node_state_tracker *tracker, struct incident_step *step,
+                            enum incident_action action)
 {
     step->action = action;
     step->delay_ms = import_max(0, tracker->last_ms + ORDER_MS - step->time_s * 1000);
     tracker->last_ms = incident_step_ms(step);
 }
 
-static struct incident_step *add_implied(struct tracker *tracker, enum incident_type type,
-                                         const char *reason, int64_t time_s)
+static struct incident_step *add_inferred_step(struct node_state_tracker *tracker,
+                                               enum incident_type type, const char *reason,
+                                               int64_t time_s)
 {
     const struct incident_step step = {import_max(time_s, tracker->last_ms / 1000), type, reason,
                                        tracker->pod, .is_estimated = true};
     return incident_add_step(tracker->incident, step);
 }
 
-static void end_isolation(struct tracker *tracker, int64_t time_s)
+static void end_isolation(struct node_state_tracker *tracker, int64_t time_s)
 {
     if (tracker->isolation != NULL) {
         tracker->isolation->span_s = import_max(1, time_s - tracker->isolation->time_s);
@@ -44,7 +46,7 @@ static void end_isolation(struct tracker *tracker, int64_t time_s)
 }
 
 /* Returns NULL if no later step starts or ends the container. */
-static struct incident_step *next_start_or_exit(const struct tracker *tracker)
+static struct incident_step *next_start_or_exit(const struct node_state_tracker *tracker)
 {
     for (size_t index = tracker->index + 1; index < tracker->count; index += 1) {
         struct incident_step *step = tracker->member->steps.items[index];
@@ -58,8 +60,8 @@ static struct incident_step *next_start_or_exit(const struct tracker *tracker)
 /* ---- Ends ------------------------------------------------------------------------------------ */
 
 /* Returns when the preStop hook that begins with the step ends, or -1 if the next process starts before that. */
-static int64_t hook_end_of(const struct tracker *tracker, const struct incident_step *step,
-                           int64_t hook_s)
+static int64_t pre_stop_hook_end_s(const struct node_state_tracker *tracker,
+                                   const struct incident_step *step, int64_t hook_s)
 {
     for (size_t index = tracker->index + 1; index < tracker->count; index += 1) {
         const struct incident_step *next = tracker->member->steps.items[index];
@@ -79,11 +81,12 @@ static int64_t hook_end_of(const struct tracker *tracker, const struct incident_
 
 /* `Killing` begins the preStop hook. SIGTERM follows it, with the rest of the grace. Returns the step that stops the
  * node. */
-static struct incident_step *stop(struct tracker *tracker, struct incident_step *step)
+static struct incident_step *stop_node_gracefully(struct node_state_tracker *tracker,
+                                                  struct incident_step *step)
 {
     struct import_job *job = tracker->incident->job;
     const struct incident_workload *workload = tracker->member->workload;
-    const struct incident_facts *facts =
+    const struct incident_pod_facts *facts =
         step->object->facts != NULL ? step->object->facts : workload->facts;
     int64_t grace_s = facts == NULL ? INCIDENT_GRACE_S : facts->grace_s;
     grace_s = step->type == INCIDENT_EVICTED ? 0 : grace_s;
@@ -94,34 +97,36 @@ static struct incident_step *stop(struct tracker *tracker, struct incident_step 
     tracker->is_running = false;
     tracker->is_stopping = true;
     if (has_hook && facts->pre_stop_s < 0) {
-        import_note_about(job, IMPORT_ASSUMED, workload->base.name,
-                          "the preStop hook takes no time; it does something other than sleep");
+        import_note_with_subject(
+            job, IMPORT_ASSUMED, workload->base.name,
+            "the preStop hook takes no time; it does something other than sleep");
     }
-    const int64_t signal_s = hook_s > 0 ? hook_end_of(tracker, step, hook_s) : step->time_s;
+    const int64_t signal_s = hook_s > 0 ? pre_stop_hook_end_s(tracker, step, hook_s) : step->time_s;
     if (signal_s < 0) {
         step->remark = import_format(
             job,
             ", no SIGTERM: it would follow preStop at %.8s with %s of grace, after the next start",
             strchr(import_time_text(job, step->time_s + hook_s), 'T') + 1,
             import_lua_duration(job, import_max(GRACE_MIN_S, grace_s - hook_s) * 1000));
-        import_note_about(job, IMPORT_ASSUMED, tracker->member->node.name,
-                          "a process is killed without SIGTERM, since the next one starts before "
-                          "its preStop hook ends");
+        import_note_with_subject(
+            job, IMPORT_ASSUMED, tracker->member->node.name,
+            "a process is killed without SIGTERM, since the next one starts before "
+            "its preStop hook ends");
         return step;
     }
     if (signal_s > step->time_s) {
         const bool is_estimated = step->is_estimated;
         grace_s = import_max(GRACE_MIN_S, grace_s - (signal_s - step->time_s));
-        step = add_implied(tracker, step->type, "SIGTERM after preStop", signal_s);
+        step = add_inferred_step(tracker, step->type, "SIGTERM after preStop", signal_s);
         step->is_estimated = is_estimated;
     }
     step->span_s = grace_s;
     tracker->stopped_s = signal_s + grace_s;
-    act(tracker, step, INCIDENT_DO_STOP);
+    set_step_action(tracker, step, INCIDENT_DO_STOP);
     return step;
 }
 
-static void delete_pod(struct tracker *tracker, struct incident_step *step)
+static void delete_pod(struct node_state_tracker *tracker, struct incident_step *step)
 {
     if (tracker->deletion != NULL || !tracker->is_node || tracker->is_new_pod) {
         return;
@@ -130,32 +135,34 @@ static void delete_pod(struct tracker *tracker, struct incident_step *step)
     bool is_permanent =
         tracker->member->ordinal < 0 && tracker->member->workload->storage != INCIDENT_CLAIM;
     if (tracker->is_running || is_permanent) {
-        tracker->deletion = stop(tracker, step);
+        tracker->deletion = stop_node_gracefully(tracker, step);
     }
 }
 
 /* Two steps report one exit. Returns true if the second is the one to replay. A BackOff does not give the cause. */
-static bool is_known_better(const struct incident_step *step, const struct incident_step *next)
+static bool is_next_exit_more_exact(const struct incident_step *step,
+                                    const struct incident_step *next)
 {
     return next != NULL && incident_is_exit(next->type) && !next->is_estimated && !next->is_late &&
            (step->type != INCIDENT_PROBE_KILLED || next->type != INCIDENT_BACK_OFF);
 }
 
-static void exit_container(struct tracker *tracker, struct incident_step *step)
+static void exit_container(struct node_state_tracker *tracker, struct incident_step *step)
 {
     const struct incident_step *next = next_start_or_exit(tracker);
     next = next != NULL && next->object == step->object ? next : NULL;
     bool is_killing_overdue = step->type == INCIDENT_BACK_OFF && next != NULL &&
                               next->is_estimated && next->type == INCIDENT_PROBE_KILLED;
-    if (step->is_estimated && (!tracker->is_running || is_known_better(step, next))) {
+    if (step->is_estimated && (!tracker->is_running || is_next_exit_more_exact(step, next))) {
         step->action = INCIDENT_DO_OMIT;
     } else if (tracker->is_running && is_killing_overdue) {
-        (void)stop(tracker, add_implied(tracker, next->type, next->reason, step->time_s));
+        (void)stop_node_gracefully(
+            tracker, add_inferred_step(tracker, next->type, next->reason, step->time_s));
     } else if (tracker->is_running && step->type == INCIDENT_PROBE_KILLED) {
-        (void)stop(tracker, step);
+        (void)stop_node_gracefully(tracker, step);
     } else if (tracker->is_running) {
         step->is_estimated = step->is_estimated || step->is_late;
-        act(tracker, step, INCIDENT_DO_CRASH);
+        set_step_action(tracker, step, INCIDENT_DO_CRASH);
         tracker->is_running = false;
     }
 }
@@ -163,17 +170,18 @@ static void exit_container(struct tracker *tracker, struct incident_step *step)
 /* ---- Starts ---------------------------------------------------------------------------------- */
 
 /* An isolated pod keeps running until its successor starts. */
-static void begin_pod(struct tracker *tracker, const struct incident_step *step)
+static void switch_to_new_pod(struct node_state_tracker *tracker, const struct incident_step *step)
 {
     if (tracker->is_running && tracker->isolation == NULL) {
-        (void)stop(tracker, add_implied(tracker, INCIDENT_STOPPED, "deleted", step->time_s));
+        (void)stop_node_gracefully(
+            tracker, add_inferred_step(tracker, INCIDENT_STOPPED, "deleted", step->time_s));
     }
     tracker->pod = step->object;
     tracker->deletion = NULL;
     tracker->is_new_pod = true;
 }
 
-static bool is_volume_lost(const struct tracker *tracker)
+static bool is_volume_lost(const struct node_state_tracker *tracker)
 {
     enum incident_storage storage = tracker->member->workload->storage;
     const char *from = tracker->ran_in->host, *to = tracker->pod->host;
@@ -181,15 +189,16 @@ static bool is_volume_lost(const struct tracker *tracker)
            (storage == INCIDENT_HOST_PATH && from != NULL && to != NULL && from != to);
 }
 
-static void run_again(struct tracker *tracker, struct incident_step *step)
+static void start_or_replace_node(struct node_state_tracker *tracker, struct incident_step *step)
 {
     if (!tracker->is_node) {
-        act(tracker, step, INCIDENT_DO_ADD);
+        set_step_action(tracker, step, INCIDENT_DO_ADD);
     } else if (tracker->is_new_pod) {
-        act(tracker, step,
-            is_volume_lost(tracker) ? INCIDENT_DO_REPLACE_EMPTY : INCIDENT_DO_REPLACE);
+        set_step_action(tracker, step,
+                        is_volume_lost(tracker) ? INCIDENT_DO_REPLACE_EMPTY : INCIDENT_DO_REPLACE);
     } else {
-        act(tracker, step, tracker->is_stopping ? INCIDENT_DO_RESTART : INCIDENT_DO_START);
+        set_step_action(tracker, step,
+                        tracker->is_stopping ? INCIDENT_DO_RESTART : INCIDENT_DO_START);
     }
     end_isolation(tracker, step->time_s);
     tracker->is_node = tracker->is_running = true;
@@ -198,36 +207,38 @@ static void run_again(struct tracker *tracker, struct incident_step *step)
     tracker->ran_in = tracker->pod;
 }
 
-static void start(struct tracker *tracker, struct incident_step *step)
+static void handle_container_start(struct node_state_tracker *tracker, struct incident_step *step)
 {
     bool is_other =
         step->object != tracker->pod || (tracker->deletion != NULL && step->object->is_ambiguous);
     if (is_other) {
-        begin_pod(tracker, step);
+        switch_to_new_pod(tracker, step);
     }
     if (tracker->is_running && !tracker->is_new_pod) {
-        act(tracker, add_implied(tracker, INCIDENT_EXITED, "exited", step->time_s - RESTART_S),
+        set_step_action(
+            tracker,
+            add_inferred_step(tracker, INCIDENT_EXITED, "exited", step->time_s - RESTART_S),
             INCIDENT_DO_CRASH);
     }
-    run_again(tracker, step);
+    start_or_replace_node(tracker, step);
 }
 
 /* ---- Hosts ----------------------------------------------------------------------------------- */
 
 /* A reboot shows in hindsight that an unreachable host was powered off. */
-static void reboot(struct tracker *tracker, struct incident_step *step)
+static void handle_host_reboot(struct node_state_tracker *tracker, struct incident_step *step)
 {
     if (tracker->isolation != NULL) {
         tracker->isolation->action = INCIDENT_DO_POWER_OFF;
         tracker->isolation = NULL;
     } else {
         step->is_estimated = true;
-        act(tracker, step, INCIDENT_DO_POWER_OFF);
+        set_step_action(tracker, step, INCIDENT_DO_POWER_OFF);
     }
     tracker->is_running = false;
 }
 
-static void follow_host(struct tracker *tracker, struct incident_step *step)
+static void handle_host_step(struct node_state_tracker *tracker, struct incident_step *step)
 {
     step->action = INCIDENT_DO_OMIT; /* The host has a step of its own. */
     if (step->object != tracker->pod || tracker->is_new_pod) {
@@ -236,16 +247,16 @@ static void follow_host(struct tracker *tracker, struct incident_step *step)
     if (step->type == INCIDENT_HOST_BACK) {
         end_isolation(tracker, step->time_s);
     } else if (tracker->is_running && step->type == INCIDENT_REBOOTED) {
-        reboot(tracker, step);
+        handle_host_reboot(tracker, step);
     } else if (tracker->is_running && tracker->isolation == NULL) {
-        act(tracker, step, INCIDENT_DO_ISOLATE);
+        set_step_action(tracker, step, INCIDENT_DO_ISOLATE);
         tracker->isolation = step;
     }
 }
 
 /* ---- Members --------------------------------------------------------------------------------- */
 
-static void follow_own(struct tracker *tracker, struct incident_step *step)
+static void handle_current_pod_step(struct node_state_tracker *tracker, struct incident_step *step)
 {
     if (incident_is_exit(step->type)) {
         exit_container(tracker, step);
@@ -259,23 +270,23 @@ static void follow_own(struct tracker *tracker, struct incident_step *step)
     }
 }
 
-static void follow(struct tracker *tracker, struct incident_step *step)
+static void decide_step_action(struct node_state_tracker *tracker, struct incident_step *step)
 {
     bool is_old_pod = step->object->rank < tracker->pod->rank;
     if (step->type == INCIDENT_HOST_LOST || step->type == INCIDENT_REBOOTED ||
         step->type == INCIDENT_HOST_BACK) {
-        follow_host(tracker, step);
+        handle_host_step(tracker, step);
     } else if (step->type == INCIDENT_SCHEDULED && !is_old_pod) {
-        begin_pod(tracker, step);
+        switch_to_new_pod(tracker, step);
     } else if (step->type == INCIDENT_STARTED && !is_old_pod) {
-        start(tracker, step);
+        handle_container_start(tracker, step);
     } else if (step->object == tracker->pod) {
-        follow_own(tracker, step);
+        handle_current_pod_step(tracker, step);
     }
 }
 
 /* Within one second a container's exit sorts before its start. Swaps them if the container was not running. */
-static void put_start_first(const struct tracker *tracker)
+static void move_start_before_exit(const struct node_state_tracker *tracker)
 {
     struct incident_step **steps = tracker->member->steps.items + tracker->index;
     const struct incident_step *step = steps[0];
@@ -295,7 +306,7 @@ static void put_start_first(const struct tracker *tracker)
 
 /* A pod that is down when the events end comes back, so that the run shows whether the cluster recovers. One that was
  * deleted stays away, unless its StatefulSet still has its ordinal. Returns true if the node exists in the end. */
-static bool finish(struct tracker *tracker, bool has_higher)
+static bool decide_final_node_state(struct node_state_tracker *tracker, bool has_higher)
 {
     const struct incident_member *member = tracker->member;
     bool has_successor = tracker->pod->rank + 1 < member->pods.count;
@@ -310,18 +321,19 @@ static bool finish(struct tracker *tracker, bool has_higher)
         /* Restart only after the stop's whole grace period, so that the scenario does not invent a kill. */
         int64_t back_s = tracker->incident->end_s + INCIDENT_BACK_OFF_S;
         back_s = tracker->is_stopping ? import_max(back_s, tracker->stopped_s) : back_s;
-        run_again(tracker, add_implied(tracker, INCIDENT_RECOVERED, "comes back", back_s));
+        start_or_replace_node(tracker,
+                              add_inferred_step(tracker, INCIDENT_RECOVERED, "comes back", back_s));
     }
     return tracker->is_node && is_wanted;
 }
 
-static bool follow_member(struct incident *incident, struct incident_member *member,
-                          bool has_higher)
+static bool decide_member_actions(struct incident *incident, struct incident_member *member,
+                                  bool has_higher)
 {
     if (member->pods.count == 0) {
         return true;
     }
-    struct tracker tracker = {
+    struct node_state_tracker tracker = {
         .incident = incident,
         .member = member,
         .count = member->steps.count,
@@ -336,10 +348,10 @@ static bool follow_member(struct incident *incident, struct incident_member *mem
     }
     tracker.ran_in = tracker.pod;
     for (; tracker.index < tracker.count; tracker.index += 1) {
-        put_start_first(&tracker);
-        follow(&tracker, member->steps.items[tracker.index]);
+        move_start_before_exit(&tracker);
+        decide_step_action(&tracker, member->steps.items[tracker.index]);
     }
-    return finish(&tracker, has_higher);
+    return decide_final_node_state(&tracker, has_higher);
 }
 
 /* ---- All steps ------------------------------------------------------------------------------- */
@@ -357,7 +369,7 @@ static bool has_started_since(const struct incident_member *member,
 }
 
 /* If a Deployment has a PersistentVolumeClaim, each new pod takes it over from a deleted pod. */
-static void pass_on_claims(struct incident *incident)
+static void hand_over_volume_claims(struct incident *incident)
 {
     for (size_t index = 0; index < incident->steps.count; index += 1) {
         struct incident_step *step = incident->steps.items[index];
@@ -385,7 +397,7 @@ static void assign_ids(struct incident *incident)
     for (size_t index = 0; index < incident->members.count; index += 1) {
         struct incident_member *member = incident->members.items[index];
         if (member->node.is_initial) {
-            import_assign_id(job, &member->node, incident->cluster.node_counts);
+            import_assign_node_id(job, &member->node, incident->cluster.node_counts);
             *IMPORT_APPEND(job, incident->nodes) = member;
             *IMPORT_APPEND(job, member->workload->setup->nodes) = &member->node;
         }
@@ -395,7 +407,7 @@ static void assign_ids(struct incident *incident)
     for (size_t index = 0; index < incident->steps.count; index += 1) {
         const struct incident_step *step = incident->steps.items[index];
         if (step->action == INCIDENT_DO_ADD || step->action == INCIDENT_DO_SUCCEED) {
-            import_assign_id(job, &step->object->member->node, counts);
+            import_assign_node_id(job, &step->object->member->node, counts);
             *IMPORT_APPEND(job, incident->nodes) = step->object->member;
         }
     }
@@ -414,10 +426,10 @@ void incident_decide_actions(struct incident *incident)
         const incident_members *members = &incident->workloads.items[index - 1]->members;
         bool has_higher = false; /* a member with a higher ordinal exists in the end */
         for (size_t row = members->count; row > 0; row -= 1) {
-            has_higher |= follow_member(incident, members->items[row - 1], has_higher);
+            has_higher |= decide_member_actions(incident, members->items[row - 1], has_higher);
         }
     }
     incident_sort_steps(&incident->steps);
-    pass_on_claims(incident);
+    hand_over_volume_claims(incident);
     assign_ids(incident);
 }

@@ -4,19 +4,20 @@
 #define REASONS_SHOWN_MAX 50
 
 /* The events that have one unknown reason and concern one kind of object. */
-struct unknown {
+struct unknown_reason_events {
     const struct incident_object *object; /* the first of them */
     const struct incident_record *record;
     size_t count;
 };
 
-struct tally {
+struct ignored_event_counts {
     struct rp_table unknowns;
     size_t routine_count, sidecar_count, outside_count, foreign_count;
 };
 
-static void count_object(const struct incident *incident, struct tally *tally,
-                         const struct incident_object *object)
+static void count_ignored_events(const struct incident *incident,
+                                 struct ignored_event_counts *tally,
+                                 const struct incident_object *object)
 {
     const bool is_foreign = object->member != NULL
                                 ? !object->member->workload->base.is_selected
@@ -31,9 +32,10 @@ static void count_object(const struct incident *incident, struct tally *tally,
             tally->foreign_count += 1;
         } else if (record->type == INCIDENT_UNKNOWN) {
             const char *const key[] = {object->kind, record->reason};
-            struct unknown *unknown = import_record(incident->job, &tally->unknowns,
-                                                    rp_view_make(key, sizeof key), sizeof *unknown);
-            *unknown = unknown->count == 0 ? (struct unknown){object, record, 0} : *unknown;
+            struct unknown_reason_events *unknown = import_table_get_or_create(
+                incident->job, &tally->unknowns, rp_view_make(key, sizeof key), sizeof *unknown);
+            *unknown =
+                unknown->count == 0 ? (struct unknown_reason_events){object, record, 0} : *unknown;
             unknown->count += 1;
         } else if (object->member != NULL && !incident_concerns_node(object, record)) {
             tally->sidecar_count += 1;
@@ -43,18 +45,18 @@ static void count_object(const struct incident *incident, struct tally *tally,
     }
 }
 
-static void note_count(struct import_job *job, size_t count, const char *which)
+static void report_ignored_count(struct import_job *job, size_t count, const char *which)
 {
     if (count > 0) {
-        import_note(job, IMPORT_IGNORED, "%s %s", import_count(job, count, "event"), which);
+        import_note(job, IMPORT_IGNORED, "%s %s", import_format_count(job, count, "event"), which);
     }
 }
 
-static void note_unknowns(struct import_job *job, const struct rp_table *unknowns)
+static void report_unknown_reasons(struct import_job *job, const struct rp_table *unknowns)
 {
     const size_t count = rp_table_count(unknowns);
     for (size_t index = 0, cursor = 0; index < count && index < REASONS_SHOWN_MAX; index += 1) {
-        const struct unknown *unknown = rp_table_next(unknowns, &cursor);
+        const struct unknown_reason_events *unknown = rp_table_next(unknowns, &cursor);
         const char *reason = unknown->record->reason;
         import_note(job, IMPORT_UNKNOWN, "%s (%zu), such as of %s %s at %s, line %zu",
                     *reason == '\0' ? "without a reason" : reason, unknown->count,
@@ -66,25 +68,25 @@ static void note_unknowns(struct import_job *job, const struct rp_table *unknown
     }
 }
 
-void incident_note_ignored(struct incident *incident)
+void incident_report_ignored_events(struct incident *incident)
 {
     struct import_job *job = incident->job;
-    struct tally tally = {.unknowns = import_new_table(job)};
+    struct ignored_event_counts tally = {.unknowns = import_new_table(job)};
     const struct incident_object *object = NULL;
     for (size_t cursor = 0; (object = rp_table_next(&incident->objects, &cursor)) != NULL;) {
-        count_object(incident, &tally, object);
+        count_ignored_events(incident, &tally, object);
     }
-    note_count(job, tally.foreign_count, "of other applications and machines");
-    note_count(job, tally.sidecar_count, "of sidecars and init containers");
-    note_count(job, tally.outside_count, "outside --since and --until");
-    note_count(job, tally.routine_count,
-               "without effect on a node, such as Pulled or SuccessfulCreate");
-    const struct import_source *source = &incident->source;
+    report_ignored_count(job, tally.foreign_count, "of other applications and machines");
+    report_ignored_count(job, tally.sidecar_count, "of sidecars and init containers");
+    report_ignored_count(job, tally.outside_count, "outside --since and --until");
+    report_ignored_count(job, tally.routine_count,
+                         "without effect on a node, such as Pulled or SuccessfulCreate");
+    const struct import_event_file_info *source = &incident->source;
     if (source->skipped_count > 0) {
         import_note(job, IMPORT_IGNORED, "%zu %s, the first in line %zu", source->skipped_count,
                     source->skipped_count == 1 ? "line or object that is not an event"
                                                : "lines or objects that are not events",
                     source->first_skipped_line);
     }
-    note_unknowns(job, &tally.unknowns);
+    report_unknown_reasons(job, &tally.unknowns);
 }

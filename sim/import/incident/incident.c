@@ -24,12 +24,13 @@ static int compare_steps(const void *left_item, const void *right_item)
     const struct incident_step *left = *(struct incident_step *const *)left_item;
     const struct incident_step *right = *(struct incident_step *const *)right_item;
     const struct incident_object *first = left->object, *second = right->object;
-    int order = import_order(incident_step_ms(left), incident_step_ms(right));
-    order = order != 0 ? order : import_order(first->member != NULL, second->member != NULL);
+    int order = import_compare_int64(incident_step_ms(left), incident_step_ms(right));
+    order =
+        order != 0 ? order : import_compare_int64(first->member != NULL, second->member != NULL);
     order = order != 0 ? order : strcmp(first->name, second->name);
-    order = order != 0 ? order : import_order((int64_t)first->rank, (int64_t)second->rank);
-    order = order != 0 ? order : import_order(left->type, right->type);
-    return order != 0 ? order : import_order((int64_t)left->number, (int64_t)right->number);
+    order = order != 0 ? order : import_compare_int64((int64_t)first->rank, (int64_t)second->rank);
+    order = order != 0 ? order : import_compare_int64(left->type, right->type);
+    return order != 0 ? order : import_compare_int64((int64_t)left->number, (int64_t)right->number);
 }
 
 void incident_sort_steps(incident_steps *steps)
@@ -42,14 +43,14 @@ bool import_incident(const struct import_file *events, const struct import_file 
 {
     struct import_job job;
     import_job_begin(&job, options, result_out);
-    job.input_name = import_name(&job, events->name);
+    job.input_name = import_intern_printable(&job, events->name);
     struct incident incident = {.job = &job, .objects = import_new_table(&job)};
     if (incident_read(&incident, events, pods) && incident_find_members(&incident) &&
-        incident_read_setups(&incident) && incident_unfold(&incident) &&
+        incident_read_workload_configs(&incident) && incident_expand_to_steps(&incident) &&
         incident_assign_roles(&incident)) {
         incident_decide_actions(&incident);
-        incident_note_ignored(&incident);
-        incident_write(&incident);
+        incident_report_ignored_events(&incident);
+        incident_write_scenario(&incident);
     }
     return import_job_end(&job);
 }

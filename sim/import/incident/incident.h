@@ -48,11 +48,11 @@ enum incident_type {
 enum incident_storage { INCIDENT_CLAIM, INCIDENT_HOST_PATH, INCIDENT_EPHEMERAL };
 
 /* The facts that a Pod object gives and events do not. */
-struct incident_facts {
+struct incident_pod_facts {
     const char *container; /* the node's container; NULL if the pod lacks that of --container */
     enum import_role role;
     const char *json; /* the pod without its status */
-    struct import_place place;
+    struct import_file_location place;
     int64_t created_s, grace_s, restart_count;
     int64_t pre_stop_s; /* -1 unless the pod has a hook that only sleeps */
     int64_t readiness_period_s, liveness_period_s; /* 0 stands for the default */
@@ -82,7 +82,7 @@ typedef SIM_ARRAY(struct incident_record *) incident_records;
 struct incident_object {
     const char *kind, *namespace_name, *name, *uid; /* the key in `objects`; must come first */
     const char *host;                               /* where a pod runs; NULL if unknown */
-    struct incident_facts *facts;                   /* NULL if the input has no Pod object for it */
+    struct incident_pod_facts *facts;               /* NULL if the input has no Pod object for it */
     struct incident_member *member;
     incident_records records;
     SIM_ARRAY(struct incident_image *) images;
@@ -145,9 +145,10 @@ typedef SIM_ARRAY(struct incident_member *) incident_members;
 struct incident_workload {
     struct import_workload base;
     incident_members members;
-    incident_objects pods;              /* the pods of all members, if the workload is selected */
-    const struct incident_facts *facts; /* the facts of its newest pod; NULL if no pod has any */
-    struct import_setup *setup;
+    incident_objects pods; /* the pods of all members, if the workload is selected */
+    const struct incident_pod_facts
+        *facts; /* the facts of its newest pod; NULL if no pod has any */
+    struct import_workload_setup *setup;
     const char *probe_path; /* the path of its readiness probe, as n:ready takes it */
     const char *container;  /* the node's container; NULL if only sidecars were seen */
     enum incident_storage storage;
@@ -156,8 +157,8 @@ struct incident_workload {
 
 struct incident {
     struct import_job *job;
-    const char *pods_file;       /* the file that has Pod objects, or NULL */
-    struct import_source source; /* describes the file of events */
+    const char *pods_file;                /* the file that has Pod objects, or NULL */
+    struct import_event_file_info source; /* describes the file of events */
     struct rp_table objects;
     /* Workloads and pods of the database cluster; other applications are excluded. */
     SIM_ARRAY(struct incident_workload *) workloads;
@@ -176,12 +177,12 @@ struct incident {
 bool incident_read(struct incident *incident, const struct import_file *events,
                    const struct import_file *pods);
 bool incident_find_members(struct incident *incident);
-bool incident_read_setups(struct incident *incident);
-bool incident_unfold(struct incident *incident);
+bool incident_read_workload_configs(struct incident *incident);
+bool incident_expand_to_steps(struct incident *incident);
 bool incident_assign_roles(struct incident *incident);
 void incident_decide_actions(struct incident *incident);
-void incident_note_ignored(struct incident *incident);
-void incident_write(struct incident *incident);
+void incident_report_ignored_events(struct incident *incident);
+void incident_write_scenario(struct incident *incident);
 
 /* Returns true if the record concerns the whole pod or the node's container. */
 bool incident_concerns_node(const struct incident_object *pod,
@@ -199,7 +200,7 @@ struct incident_owner {
 struct incident_owner incident_owner_of(struct import_job *job, const char *pod_name);
 
 /* Lowers `first_s` to this time, unless the time is 0. */
-static inline void incident_note_existence(struct incident_object *object, int64_t time_s)
+static inline void incident_update_first_seen(struct incident_object *object, int64_t time_s)
 {
     if (time_s != 0 && (object->first_s == 0 || time_s < object->first_s)) {
         object->first_s = time_s;

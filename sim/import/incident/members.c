@@ -13,7 +13,7 @@
 
 /* Returns the length of the last word of name[0, length) if it consists of these characters and follows another word.
  * Returns 0 otherwise. */
-static size_t last_word(const char *name, size_t length, const char *characters)
+static size_t name_suffix_length(const char *name, size_t length, const char *characters)
 {
     size_t count = 0;
     while (count < length && strchr(characters, name[length - count - 1]) != NULL) {
@@ -23,7 +23,7 @@ static size_t last_word(const char *name, size_t length, const char *characters)
 }
 
 /* The hash of a ReplicaSet has no vowels, and mostly a digit. */
-static bool is_hash(const char *word, size_t length)
+static bool is_replica_set_hash(const char *word, size_t length)
 {
     return length >= HASH_LENGTH_MIN && length <= HASH_LENGTH_MAX &&
            (strcspn(word, IMPORT_DIGITS) < length || strspn(word, "bcdf") == length);
@@ -31,23 +31,23 @@ static bool is_hash(const char *word, size_t length)
 
 /* Kubernetes cuts "DEPLOYMENT-HASH-" to 58 characters before it appends the random suffix. Returns the length of what
  * is left of the Deployment's name, or 0 if the name was not cut. */
-static size_t cut_name_length(const char *pod_name)
+static size_t truncated_owner_name_length(const char *pod_name)
 {
     size_t length = NAME_LENGTH_MAX - SUFFIX_LENGTH;
     if (strlen(pod_name) != NAME_LENGTH_MAX ||
         strspn(pod_name + length, "bcdfghjklmnpqrstvwxz2456789") != SUFFIX_LENGTH) {
         return 0;
     }
-    size_t hash = last_word(pod_name, length, "456789bcdf");
+    size_t hash = name_suffix_length(pod_name, length, "456789bcdf");
     return hash > 0 || pod_name[length - 1] == '-' ? length - hash - 1 : length;
 }
 
 /* If the Deployment's name itself was cut, only --select can supply the rest. */
-static const char *complete_name(const struct import_job *job, const char *name)
+static const char *complete_truncated_name(const struct import_job *job, const char *name)
 {
     for (size_t index = 0; index < job->options->selection_count; index += 1) {
         const char *selection = job->options->selections[index];
-        if (import_begins(selection, name) && strpbrk(selection, "*?[=") == NULL &&
+        if (import_starts_with(selection, name) && strpbrk(selection, "*?[=") == NULL &&
             strlen(selection) >= NAME_LENGTH_MAX - SUFFIX_LENGTH) {
             return selection;
         }
@@ -59,25 +59,26 @@ struct incident_owner incident_owner_of(struct import_job *job, const char *pod_
 {
     static const char alphanumerics[] = IMPORT_DIGITS "abcdefghijklmnopqrstuvwxyz";
     struct incident_owner owner = {.kind = IMPORT_OTHER_KIND, .ordinal = -1};
-    size_t length = strlen(pod_name), digits = last_word(pod_name, length, IMPORT_DIGITS);
+    size_t length = strlen(pod_name), digits = name_suffix_length(pod_name, length, IMPORT_DIGITS);
     if (digits > 0 && digits <= ORDINAL_DIGITS_MAX) {
         owner.kind = IMPORT_STATEFULSET;
         owner.ordinal = strtol(pod_name + length - digits, NULL, 10);
         length -= digits + 1;
-    } else if (last_word(pod_name, length, alphanumerics) == SUFFIX_LENGTH) {
+    } else if (name_suffix_length(pod_name, length, alphanumerics) == SUFFIX_LENGTH) {
         length -= SUFFIX_LENGTH + 1;
-        size_t hash = last_word(pod_name, length, alphanumerics);
-        if (is_hash(pod_name + length - hash, hash)) {
+        size_t hash = name_suffix_length(pod_name, length, alphanumerics);
+        if (is_replica_set_hash(pod_name + length - hash, hash)) {
             owner.kind = IMPORT_DEPLOYMENT;
             length -= hash + 1;
         }
     }
-    const char *name = import_prefix(job, pod_name, length);
-    if (owner.kind == IMPORT_OTHER_KIND && cut_name_length(pod_name) > 0) {
+    const char *name = import_copy_prefix(job, pod_name, length);
+    if (owner.kind == IMPORT_OTHER_KIND && truncated_owner_name_length(pod_name) > 0) {
         owner.kind = IMPORT_DEPLOYMENT;
-        name = complete_name(job, import_prefix(job, pod_name, cut_name_length(pod_name)));
+        name = complete_truncated_name(
+            job, import_copy_prefix(job, pod_name, truncated_owner_name_length(pod_name)));
     }
-    owner.name = import_name(job, name);
+    owner.name = import_intern_printable(job, name);
     return owner;
 }
 
@@ -98,14 +99,14 @@ static void add_pod(struct import_job *job, struct incident_member *member,
     }
     for (size_t index = 0; index < pod->images.count; index += 1) {
         workload->base.has_node_image |=
-            import_program_of(pod->images.items[index]->name) != IMPORT_OTHER_PROGRAM;
+            import_program_of_image(pod->images.items[index]->name) != IMPORT_OTHER_PROGRAM;
     }
 }
 
 /* Returns the pod that had the name at the time of the record, or `unknown` if that was before all others. */
-static struct incident_object *pod_at(const struct incident_record *record,
-                                      struct incident_object **pods, size_t count,
-                                      struct incident_object *unknown)
+static struct incident_object *pod_at_time_of_record(const struct incident_record *record,
+                                                     struct incident_object **pods, size_t count,
+                                                     struct incident_object *unknown)
 {
     /* In the second in which a pod appears, an exit still belongs to the pod before it. */
     const bool is_beginning =
@@ -122,8 +123,8 @@ static struct incident_object *pod_at(const struct incident_record *record,
 }
 
 /* `unknown` holds the events without a uid. Gives each to the pod of its time. The rest belong to earlier pods. */
-static void distribute(struct import_job *job, struct incident_object *unknown,
-                       struct incident_object **pods, size_t count)
+static void assign_events_without_uid(struct import_job *job, struct incident_object *unknown,
+                                      struct incident_object **pods, size_t count)
 {
     struct incident_object *first = pods[0] == unknown ? pods[1] : pods[0];
     struct incident_object *last = pods[count - 1] == unknown ? pods[count - 2] : pods[count - 1];
@@ -131,7 +132,7 @@ static void distribute(struct import_job *job, struct incident_object *unknown,
     unknown->records = (incident_records){0};
     for (size_t index = 0; index < records.count; index += 1) {
         struct incident_record *record = records.items[index];
-        struct incident_object *owner = pod_at(record, pods, count, unknown);
+        struct incident_object *owner = pod_at_time_of_record(record, pods, count, unknown);
         *IMPORT_APPEND(job, owner->records) = record;
         owner->host = owner->host == NULL ? unknown->host : owner->host;
         /* Later events without a uid may belong to the deleted pod's successor; only their order shows that. */
@@ -143,7 +144,7 @@ static void distribute(struct import_job *job, struct incident_object *unknown,
     last->facts = last->facts == NULL ? unknown->facts : last->facts;
     if (unknown->records.count == 0) {
         first->born_s = first->born_s == 0 && first == last ? unknown->born_s : first->born_s;
-        incident_note_existence(first, unknown->first_s);
+        incident_update_first_seen(first, unknown->first_s);
         first->routine_event_count += unknown->routine_event_count;
         unknown->routine_event_count = 0;
     } else if (unknown->born_s >= first->born_s) {
@@ -168,7 +169,7 @@ static void group_pods(struct import_job *job, struct incident_object **pods, si
     const struct incident_owner owner = incident_owner_of(job, pods[0]->name);
     const uintptr_t key[] = {owner.kind, (uintptr_t)pods[0]->namespace_name, (uintptr_t)owner.name};
     struct incident_workload *workload =
-        import_record(job, table, rp_view_make(key, sizeof key), sizeof *workload);
+        import_table_get_or_create(job, table, rp_view_make(key, sizeof key), sizeof *workload);
     if (workload->members.count == 0) {
         workload->base =
             (struct import_workload){owner.name, pods[0]->namespace_name, .kind = owner.kind};
@@ -180,7 +181,7 @@ static void group_pods(struct import_job *job, struct incident_object **pods, si
         unknown = pods[index]->uid[0] == '\0' ? pods[index] : unknown;
     }
     if (unknown != NULL) {
-        distribute(job, unknown, pods, count);
+        assign_events_without_uid(job, unknown, pods, count);
     }
     if (unknown != NULL && unknown->records.count > 0) {
         add_pod(job, member, unknown);
@@ -198,10 +199,10 @@ static int compare_pods(const void *left_item, const void *right_item)
     const struct incident_object *right = *(struct incident_object *const *)right_item;
     int order = strcmp(left->namespace_name, right->namespace_name);
     order = order != 0 ? order : strcmp(left->name, right->name);
-    order = order != 0 ? order : import_order(left->first_s == 0, right->first_s == 0);
-    order = order != 0 ? order : import_order(left->first_s, right->first_s);
-    order = order != 0 ? order : import_order(left->born_s, right->born_s);
-    return order != 0 ? order : import_order((int64_t)left->number, (int64_t)right->number);
+    order = order != 0 ? order : import_compare_int64(left->first_s == 0, right->first_s == 0);
+    order = order != 0 ? order : import_compare_int64(left->first_s, right->first_s);
+    order = order != 0 ? order : import_compare_int64(left->born_s, right->born_s);
+    return order != 0 ? order : import_compare_int64((int64_t)left->number, (int64_t)right->number);
 }
 
 /* Each result is the `base` of a struct incident_workload. */
@@ -228,14 +229,14 @@ static import_workloads find_workloads(const struct incident *incident)
 }
 
 /* Events name no image for pods that were not restarted, so `arc` and `arc-reader` share has_node_image. */
-static void share_node_image(struct import_job *job, const import_workloads *workloads)
+static void propagate_has_node_image(struct import_job *job, const import_workloads *workloads)
 {
     struct rp_table applications = import_new_table(job);
     for (size_t pass = 0; pass < 2; pass += 1) {
         for (size_t index = 0; index < workloads->count; index += 1) {
             struct incident_workload *workload =
                 (struct incident_workload *)workloads->items[index];
-            struct rp_view key = rp_view_text(import_application(job, workload->base.name));
+            struct rp_view key = rp_view_text(import_application_name(job, workload->base.name));
             if (workload->base.has_node_image) {
                 sim_table_put(&applications, key, workload);
             } else if (workload->facts == NULL) {
@@ -248,8 +249,9 @@ static void share_node_image(struct import_job *job, const import_workloads *wor
 /* ---- The selected workloads ------------------------------------------------------------------ */
 
 /* Returns the container in the events that is the most likely to be the node, or NULL. Lists the first few in `names`. */
-static const char *best_container(struct import_job *job, const struct incident_workload *workload,
-                                  import_texts *names)
+static const char *likeliest_node_container(struct import_job *job,
+                                            const struct incident_workload *workload,
+                                            import_texts *names)
 {
     const char *best = NULL;
     int best_score = 0;
@@ -275,7 +277,8 @@ static const char *best_container(struct import_job *job, const struct incident_
 static void choose_container(struct import_job *job, struct incident_workload *workload)
 {
     import_texts names = {0};
-    const char *best = best_container(job, workload, &names), *wanted = job->options->container;
+    const char *best = likeliest_node_container(job, workload, &names),
+               *wanted = job->options->container;
     if (workload->facts != NULL && workload->facts->container != NULL) {
         workload->container = workload->facts->container;
     } else if (best != NULL && import_container_score(job, best, workload->base.name) > 0) {
@@ -284,7 +287,8 @@ static void choose_container(struct import_job *job, struct incident_workload *w
     if (wanted != NULL && workload->container == NULL && best != NULL) {
         (void)IMPORT_REFUSE(
             job, "--container %s: the pods of %s have no such container; their events name: %s",
-            import_name(job, wanted), workload->base.name, import_join(job, &names, SIZE_MAX));
+            import_intern_printable(job, wanted), workload->base.name,
+            import_join(job, &names, SIZE_MAX));
     } else if (wanted == NULL && workload->container != NULL &&
                (names.count > 1 || best != workload->container)) {
         import_note(job, IMPORT_ASSUMED, "%s: the node is the container %s (--container)",
@@ -296,13 +300,13 @@ static int compare_members(const void *left_item, const void *right_item)
 {
     const struct incident_member *left = *(struct incident_member *const *)left_item;
     const struct incident_member *right = *(struct incident_member *const *)right_item;
-    int order = import_order(left->ordinal, right->ordinal);
+    int order = import_compare_int64(left->ordinal, right->ordinal);
     return order != 0 ? order : strcmp(left->node.name, right->node.name);
 }
 
 /* A StatefulSet has all ordinals below its highest and below `replicas`, including those without events. */
-static void add_silent_members(struct import_job *job, struct incident_workload *workload,
-                               int64_t replicas)
+static void add_members_without_events(struct import_job *job, struct incident_workload *workload,
+                                       int64_t replicas)
 {
     import_texts names = {0};
     int64_t ordinal = 0;
@@ -322,32 +326,32 @@ static void add_silent_members(struct import_job *job, struct incident_workload 
 }
 
 /* Returns 0 if the rule of --replicas does not apply to the workload. */
-static int64_t replicas_by(const char *rule, const struct import_workload *workload)
+static int64_t replicas_from_rule(const char *rule, const struct import_workload *workload)
 {
     const bool is_stateful = workload->is_selected && workload->kind == IMPORT_STATEFULSET;
     return is_stateful ? import_replicas_by_rule(rule, workload->name) : 0;
 }
 
 /* Adds the members that have no events. Fails the job if --replicas is too low. */
-static void complete_members(struct import_job *job, struct incident_workload *workload)
+static void add_missing_members(struct import_job *job, struct incident_workload *workload)
 {
     const char *name = workload->base.name;
     import_sort(workload->members.items, workload->members.count, compare_members);
     const struct incident_member *highest = workload->members.items[workload->members.count - 1];
     int64_t replicas = 0;
     for (size_t index = job->options->replicas_count; index > 0 && replicas == 0; index -= 1) {
-        replicas = replicas_by(job->options->replicas[index - 1], &workload->base);
+        replicas = replicas_from_rule(job->options->replicas[index - 1], &workload->base);
     }
     if (replicas > 0 && highest->ordinal >= replicas) {
         (void)IMPORT_REFUSE(job, "--replicas %d: there is a pod %s; give the most pods that %s had",
                             (int)replicas, highest->node.name, name);
     } else if (replicas > 0) {
-        add_silent_members(job, workload, replicas);
+        add_members_without_events(job, workload, replicas);
     } else if (workload->facts == NULL && workload->base.kind == IMPORT_STATEFULSET) {
-        add_silent_members(job, workload, 0);
+        add_members_without_events(job, workload, 0);
         import_note(job, IMPORT_ASSUMED,
                     "%s has %s: no higher ordinal has events (--replicas, --pods)", name,
-                    import_count(job, workload->members.count, "pod"));
+                    import_format_count(job, workload->members.count, "pod"));
     } else if (workload->facts == NULL) {
         import_note(job, IMPORT_ASSUMED, "%s has only the pods that have events (--pods)", name);
     }
@@ -356,7 +360,7 @@ static void complete_members(struct import_job *job, struct incident_workload *w
 static void add_workload(struct incident *incident, struct incident_workload *workload)
 {
     struct import_job *job = incident->job;
-    complete_members(job, workload);
+    add_missing_members(job, workload);
     *IMPORT_APPEND(job, incident->workloads) = workload;
     for (size_t index = 0; index < workload->members.count; index += 1) {
         struct incident_member *member = workload->members.items[index];
@@ -377,13 +381,13 @@ static void check_replicas(struct import_job *job, const import_workloads *workl
     for (size_t rule = 0; rule < job->options->replicas_count; rule += 1) {
         bool is_used = false;
         for (size_t index = 0; index < workloads->count && !is_used; index += 1) {
-            is_used = replicas_by(job->options->replicas[rule], workloads->items[index]) > 0;
+            is_used = replicas_from_rule(job->options->replicas[rule], workloads->items[index]) > 0;
         }
         if (!is_used) {
             (void)IMPORT_REFUSE(job,
                                 "--replicas %s matches no StatefulSet of the cluster; the pods of "
                                 "other controllers need --pods",
-                                import_name(job, job->options->replicas[rule]));
+                                import_intern_printable(job, job->options->replicas[rule]));
         }
     }
 }
@@ -419,11 +423,11 @@ bool incident_find_members(struct incident *incident)
         if (incident->pods_file == NULL && strchr(selection, '=') != NULL) {
             return IMPORT_REFUSE(
                 job, "--select %s: events have no labels, so this needs --pods; or select by name",
-                import_name(job, selection));
+                import_intern_printable(job, selection));
         }
     }
-    share_node_image(job, &workloads);
-    (void)import_select(job, &workloads);
+    propagate_has_node_image(job, &workloads);
+    (void)import_select_workloads(job, &workloads);
     check_replicas(job, &workloads);
     for (size_t index = 0; index < workloads.count && !import_has_failed(job); index += 1) {
         if (workloads.items[index]->is_selected) {

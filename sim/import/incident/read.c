@@ -8,7 +8,7 @@
 #define IMAGES_MAX         50   /* for one pod */
 
 /* The first rule that matches an event applies. */
-static const struct rule {
+static const struct event_classification_rule {
     const char *kind;    /* NULL matches any kind */
     const char *reasons; /* separated by spaces */
     const char *phrase;  /* must occur in the message */
@@ -47,29 +47,31 @@ static const struct rule {
     {NULL, "SuccessfulCreate SuccessfulDelete ScalingReplicaSet", "", INCIDENT_ROUTINE, NULL},
 };
 
-struct reader {
+struct event_file_reader {
     struct incident *incident;
     struct import_job *job;
-    struct import_source *source;
+    struct import_event_file_info *source;
     const char *wanted_kind; /* "Event" or "Pod" */
     size_t wanted_count;
     const char *other_kind; /* the kind of the first object that is not wanted, or NULL */
-    struct import_place other_place;
-    struct import_place place; /* where the current event or pod begins */
-    const json_t *value;       /* the current event or pod */
+    struct import_file_location other_place;
+    struct import_file_location place; /* where the current event or pod begins */
+    const json_t *value;               /* the current event or pod */
 };
 
-static struct incident_object *find_object(const struct reader *reader, const char *kind,
-                                           const json_t *reference)
+static struct incident_object *find_or_add_object(const struct event_file_reader *reader,
+                                                  const char *kind, const json_t *reference)
 {
     struct import_job *job = reader->job;
     struct rp_table *objects = &reader->incident->objects;
     /* Only pods are keyed by uid, because the uid of a Node depends on which component reports the event. */
     const char *const key[] = {
-        import_name(job, kind),
-        import_name(job, strcmp(kind, "Node") == 0 ? "" : import_text(reference, "namespace")),
-        import_name_at(job, reference, "name"),
-        import_name(job, strcmp(kind, "Pod") == 0 ? import_text(reference, "uid") : ""),
+        import_intern_printable(job, kind),
+        import_intern_printable(
+            job, strcmp(kind, "Node") == 0 ? "" : import_json_string(reference, "namespace")),
+        import_json_printable(job, reference, "name"),
+        import_intern_printable(job, strcmp(kind, "Pod") == 0 ? import_json_string(reference, "uid")
+                                                              : ""),
     };
     struct incident_object *object = rp_table_get(objects, rp_view_make(key, sizeof key));
     if (object == NULL) {
@@ -88,20 +90,22 @@ static struct incident_object *find_object(const struct reader *reader, const ch
 /* ---- Fields ---------------------------------------------------------------------------------- */
 
 /* Returns 0 if the time is absent, or is the zero time of Go. */
-static int64_t read_time(const struct reader *reader, const json_t *object, const char *path)
+static int64_t read_time(const struct event_file_reader *reader, const json_t *object,
+                         const char *path)
 {
     int64_t unix_s = 0;
-    if (import_has(object, path) && !import_parse_time(import_text(object, path), &unix_s)) {
+    if (import_json_has_path(object, path) &&
+        !import_parse_time(import_json_string(object, path), &unix_s)) {
         (void)import_fail(reader->job, reader->place, "%s is no time such as 2026-03-14T09:30:00Z",
                           path);
     }
     return import_max(unix_s, 0);
 }
 
-static int64_t read_number(const struct reader *reader, const json_t *object, const char *path,
-                           int64_t absent)
+static int64_t read_number(const struct event_file_reader *reader, const json_t *object,
+                           const char *path, int64_t absent)
 {
-    const json_t *value = import_get(object, path);
+    const json_t *value = import_json_at_path(object, path);
     json_int_t number = json_integer_value(value);
     if (value != NULL && (!json_is_integer(value) || number < 0 || number > INT32_MAX)) {
         (void)import_fail(reader->job, reader->place, "%s is no whole number from 0 to %d", path,
@@ -114,7 +118,7 @@ static int64_t read_number(const struct reader *reader, const json_t *object, co
 /* The two versions of the API, and their reporters, have different fields for the same fact. */
 #define PATHS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-static int64_t first_time_of(const struct reader *reader, const char *const *paths)
+static int64_t first_present_time(const struct event_file_reader *reader, const char *const *paths)
 {
     int64_t time_s = 0;
     for (; *paths != NULL && time_s == 0; paths += 1) {
@@ -123,23 +127,25 @@ static int64_t first_time_of(const struct reader *reader, const char *const *pat
     return time_s;
 }
 
-static const char *first_text_of(const struct reader *reader, const char *const *paths)
+static const char *first_present_text(const struct event_file_reader *reader,
+                                      const char *const *paths)
 {
-    while (paths[1] != NULL && import_text_is(reader->value, *paths, "")) {
+    while (paths[1] != NULL && import_json_string_equals(reader->value, *paths, "")) {
         paths += 1;
     }
-    return import_text(reader->value, *paths);
+    return import_json_string(reader->value, *paths);
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
 
-static void read_series(const struct reader *reader, struct incident_record *record)
+static void read_series(const struct event_file_reader *reader, struct incident_record *record)
 {
-    record->series = rp_table_hash(rp_view_text(import_text(reader->value, "metadata.name")));
-    record->first_s = first_time_of(
+    record->series =
+        rp_table_hash(rp_view_text(import_json_string(reader->value, "metadata.name")));
+    record->first_s = first_present_time(
         reader, PATHS("firstTimestamp", "deprecatedFirstTimestamp", "eventTime", "lastTimestamp",
                       "deprecatedLastTimestamp", "metadata.creationTimestamp"));
-    record->last_s = first_time_of(
+    record->last_s = first_present_time(
         reader, PATHS("series.lastObservedTime", "lastTimestamp", "deprecatedLastTimestamp"));
     record->last_s = record->last_s == 0 ? record->first_s : record->last_s;
     record->count = record->last_s > record->first_s ? 2 : 1;
@@ -153,19 +159,21 @@ static void read_series(const struct reader *reader, struct incident_record *rec
     }
 }
 
-static void classify(struct import_job *job, const char *kind, const char *reason,
-                     const char *message, struct incident_record *record)
+static void classify_event(struct import_job *job, const char *kind, const char *reason,
+                           const char *message, struct incident_record *record)
 {
     record->type = INCIDENT_UNKNOWN;
-    for (const struct rule *rule = RULES; rule < RULES + IMPORT_ROWS(RULES); rule += 1) {
+    for (const struct event_classification_rule *rule = RULES; rule < RULES + IMPORT_ROWS(RULES);
+         rule += 1) {
         if ((rule->kind == NULL || strcmp(rule->kind, kind) == 0) &&
-            import_is_among(reason, rule->reasons) && strstr(message, rule->phrase) != NULL) {
+            import_is_in_word_list(reason, rule->reasons) &&
+            strstr(message, rule->phrase) != NULL) {
             record->type = rule->type;
             reason = rule->shown != NULL ? rule->shown : reason;
             break;
         }
     }
-    record->reason = import_name(job, reason);
+    record->reason = import_intern_printable(job, reason);
 }
 
 /* Returns what follows `before` in the text, up to one of the `delimiters`. Returns NULL if nothing does. */
@@ -178,7 +186,7 @@ static const char *word_after(struct import_job *job, const char *text, const ch
         at += strlen(before);
         (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(at, delimiters), at);
     }
-    return word[0] == '\0' ? NULL : import_name(job, word);
+    return word[0] == '\0' ? NULL : import_intern_printable(job, word);
 }
 
 static void find_container(struct import_job *job, const char *field, const char *message,
@@ -187,8 +195,8 @@ static void find_container(struct import_job *job, const char *field, const char
     static const char *const phrases[] = {"Started container ",
                                           "Started container: ", "Stopping container ",
                                           "restarting failed container "};
-    record->is_init_container = import_begins(field, "spec.initContainers") ||
-                                import_begins(field, "spec.ephemeralContainers");
+    record->is_init_container = import_starts_with(field, "spec.initContainers") ||
+                                import_starts_with(field, "spec.ephemeralContainers");
     record->container = word_after(job, field, "{", "}");
     for (size_t index = 0; index < IMPORT_ROWS(phrases) && record->container == NULL; index += 1) {
         record->container = word_after(job, message, phrases[index], " ");
@@ -199,19 +207,20 @@ static void find_container(struct import_job *job, const char *field, const char
 }
 
 /* Returns NULL if the event does not show where its pod runs. */
-static const char *find_host(const struct reader *reader, enum incident_type type,
+static const char *find_host(const struct event_file_reader *reader, enum incident_type type,
                              const char *message)
 {
     const char *reporter =
-        first_text_of(reader, PATHS("source.component", "deprecatedSource.component",
-                                    "reportingComponent", "reportingController"));
-    const char *host =
-        first_text_of(reader, PATHS("source.host", "deprecatedSource.host", "reportingInstance"));
+        first_present_text(reader, PATHS("source.component", "deprecatedSource.component",
+                                         "reportingComponent", "reportingController"));
+    const char *host = first_present_text(
+        reader, PATHS("source.host", "deprecatedSource.host", "reportingInstance"));
     if (type == INCIDENT_SCHEDULED) {
         return word_after(reader->job, message, " to ", " ");
     }
-    return strcmp(reporter, "kubelet") == 0 && *host != '\0' ? import_name(reader->job, host)
-                                                             : NULL;
+    return strcmp(reporter, "kubelet") == 0 && *host != '\0'
+               ? import_intern_printable(reader->job, host)
+               : NULL;
 }
 
 static void add_image(struct import_job *job, struct incident_object *pod,
@@ -229,26 +238,26 @@ static void add_image(struct import_job *job, struct incident_object *pod,
     }
 }
 
-static void read_event(const struct reader *reader)
+static void read_event(const struct event_file_reader *reader)
 {
     struct import_job *job = reader->job;
     const json_t *event = reader->value;
-    const json_t *reference =
-        import_get(event, import_has(event, "involvedObject") ? "involvedObject" : "regarding");
+    const json_t *reference = import_json_at_path(
+        event, import_json_has_path(event, "involvedObject") ? "involvedObject" : "regarding");
     if (!json_is_object(reference)) {
         (void)import_fail(job, reader->place,
                           "this is no event: it has neither involvedObject nor regarding");
         return;
     }
-    const char *kind = import_text(reference, "kind");
-    const char *message = first_text_of(reader, PATHS("message", "note"));
-    struct incident_object *object = find_object(reader, kind, reference);
+    const char *kind = import_json_string(reference, "kind");
+    const char *message = first_present_text(reader, PATHS("message", "note"));
+    struct incident_object *object = find_or_add_object(reader, kind, reference);
     struct incident_record record = {.line = reader->place.line};
     read_series(reader, &record);
-    classify(job, kind, import_text(event, "reason"), message, &record);
-    find_container(job, import_text(reference, "fieldPath"), message, &record);
+    classify_event(job, kind, import_json_string(event, "reason"), message, &record);
+    find_container(job, import_json_string(reference, "fieldPath"), message, &record);
     reader->incident->event_count += 1;
-    incident_note_existence(object, record.first_s);
+    incident_update_first_seen(object, record.first_s);
     object->host = object->host != NULL ? object->host : find_host(reader, record.type, message);
     if (strcmp(record.reason, "Pulled") == 0 && !record.is_init_container) {
         const char *image = word_after(job, message, "image \"", "\"");
@@ -282,12 +291,12 @@ static bool has_status_record(const struct incident_object *pod, enum incident_t
 }
 
 /* Does nothing for a table of events. Exact times do not match its rounded ones, so a start would count twice. */
-static void add_status_record(const struct reader *reader, struct incident_object *pod,
+static void add_status_record(const struct event_file_reader *reader, struct incident_object *pod,
                               enum incident_type type, const char *reason, int64_t time_s)
 {
     const struct incident_record record = {type,
                                            .is_from_status = true,
-                                           .reason = import_name(reader->job, reason),
+                                           .reason = import_intern_printable(reader->job, reason),
                                            .first_s = time_s,
                                            .last_s = time_s,
                                            .count = 1};
@@ -297,15 +306,15 @@ static void add_status_record(const struct reader *reader, struct incident_objec
     } else if (time_s > 0 && reader->incident->source.printed_s == 0 &&
                !has_status_record(pod, type, time_s)) {
         pod->status_record_count += 1;
-        incident_note_existence(pod, time_s);
+        incident_update_first_seen(pod, time_s);
         *IMPORT_APPEND(reader->job, pod->records) = IMPORT_COPY(reader->job, record);
     }
 }
 
-static void read_container_state(const struct reader *reader, struct incident_object *pod,
-                                 const json_t *state)
+static void read_container_state(const struct event_file_reader *reader,
+                                 struct incident_object *pod, const json_t *state)
 {
-    const bool is_oom = import_text_is(state, "terminated.reason", "OOMKilled");
+    const bool is_oom = import_json_string_equals(state, "terminated.reason", "OOMKilled");
     add_status_record(reader, pod, INCIDENT_STARTED, "Started",
                       read_time(reader, state, "running.startedAt"));
     add_status_record(reader, pod, INCIDENT_STARTED, "Started",
@@ -314,23 +323,23 @@ static void read_container_state(const struct reader *reader, struct incident_ob
                       read_time(reader, state, "terminated.finishedAt"));
 }
 
-static void read_status(const struct reader *reader, struct incident_object *pod,
+static void read_status(const struct event_file_reader *reader, struct incident_object *pod,
                         const char *container)
 {
-    const json_t *status =
-        import_find(import_get(reader->value, "status.containerStatuses"), "name", container);
-    const json_t *conditions = import_get(reader->value, "status.conditions");
+    const json_t *status = import_json_find_element(
+        import_json_at_path(reader->value, "status.containerStatuses"), "name", container);
+    const json_t *conditions = import_json_at_path(reader->value, "status.conditions");
     pod->facts->restart_count = read_number(reader, status, "restartCount", 0);
-    read_container_state(reader, pod, import_get(status, "lastState"));
-    read_container_state(reader, pod, import_get(status, "state"));
+    read_container_state(reader, pod, import_json_at_path(status, "lastState"));
+    read_container_state(reader, pod, import_json_at_path(status, "state"));
     for (size_t index = 0; index < json_array_size(conditions); index += 1) {
         const json_t *condition = json_array_get(conditions, index);
-        const bool is_true = import_text_is(condition, "status", "True");
+        const bool is_true = import_json_string_equals(condition, "status", "True");
         const int64_t time_s = read_time(reader, condition, "lastTransitionTime");
-        if (import_text_is(condition, "type", "Ready")) {
+        if (import_json_string_equals(condition, "type", "Ready")) {
             add_status_record(reader, pod, is_true ? INCIDENT_READY : INCIDENT_NOT_READY,
                               is_true ? "Ready" : "not Ready", time_s);
-        } else if (import_text_is(condition, "type", "PodScheduled") && is_true) {
+        } else if (import_json_string_equals(condition, "type", "PodScheduled") && is_true) {
             add_status_record(reader, pod, INCIDENT_SCHEDULED, "Scheduled", time_s);
         }
     }
@@ -339,9 +348,10 @@ static void read_status(const struct reader *reader, struct incident_object *pod
 /* Text takes far less memory than Jansson's values, and few of the pods will be needed. */
 static const char *serialize_pod(struct import_job *job, const json_t *pod)
 {
-    json_t *kept = json_pack(
-        "{s:{s:O?, s:O?}, s:O?}", "metadata", "labels", import_get(pod, "metadata.labels"),
-        "annotations", import_get(pod, "metadata.annotations"), "spec", import_get(pod, "spec"));
+    json_t *kept = json_pack("{s:{s:O?, s:O?}, s:O?}", "metadata", "labels",
+                             import_json_at_path(pod, "metadata.labels"), "annotations",
+                             import_json_at_path(pod, "metadata.annotations"), "spec",
+                             import_json_at_path(pod, "spec"));
     char *text = json_dumps(kept, JSON_COMPACT);
     const char *copy = import_format(job, "%s", text == NULL ? "{}" : text);
     free(text);
@@ -349,27 +359,29 @@ static const char *serialize_pod(struct import_job *job, const json_t *pod)
     return copy;
 }
 
-static void read_pod(const struct reader *reader)
+static void read_pod(const struct event_file_reader *reader)
 {
     struct import_job *job = reader->job;
     const json_t *value = reader->value;
-    if (import_text_is(value, "metadata.name", "")) {
+    if (import_json_string_equals(value, "metadata.name", "")) {
         (void)import_fail(job, reader->place, "the pod has no metadata.name");
         return;
     }
-    struct incident_object *pod = find_object(reader, "Pod", import_get(value, "metadata"));
+    struct incident_object *pod =
+        find_or_add_object(reader, "Pod", import_json_at_path(value, "metadata"));
     const json_t *container =
         import_main_container(job, value, incident_owner_of(job, pod->name).name);
-    struct incident_facts facts = {
-        .container = container == NULL ? NULL : import_name_at(job, container, "name"),
+    struct incident_pod_facts facts = {
+        .container = container == NULL ? NULL : import_json_printable(job, container, "name"),
         .role = import_role_by_pod(value, container),
         .json = serialize_pod(job, value),
         .place = reader->place,
         .created_s = read_time(reader, value, "metadata.creationTimestamp"),
         .pre_stop_s = import_pre_stop_s(job, container),
-        .has_pre_stop = import_has(container, "lifecycle.preStop"),
+        .has_pre_stop = import_json_has_path(container, "lifecycle.preStop"),
         .has_selected_label = import_has_selected_label(job, value),
-        .is_finished = import_is_among(import_text(value, "status.phase"), "Failed Succeeded"),
+        .is_finished =
+            import_is_in_word_list(import_json_string(value, "status.phase"), "Failed Succeeded"),
     };
     facts.grace_s =
         read_number(reader, value, "spec.terminationGracePeriodSeconds", INCIDENT_GRACE_S);
@@ -378,35 +390,36 @@ static void read_pod(const struct reader *reader)
     pod->facts = IMPORT_COPY(job, facts);
     if (facts.created_s != 0 && reader->incident->source.printed_s == 0) {
         pod->born_s = facts.created_s;
-        incident_note_existence(pod, facts.created_s);
+        incident_update_first_seen(pod, facts.created_s);
     }
-    if (!import_text_is(value, "spec.nodeName", "")) {
-        pod->host = import_name_at(job, value, "spec.nodeName");
+    if (!import_json_string_equals(value, "spec.nodeName", "")) {
+        pod->host = import_json_printable(job, value, "spec.nodeName");
     }
     add_image(job, pod,
-              (struct incident_image){import_name_at(job, container, "image"), facts.container,
-                                      facts.created_s, 0});
-    read_status(reader, pod, import_text(container, "name"));
+              (struct incident_image){import_json_printable(job, container, "image"),
+                                      facts.container, facts.created_s, 0});
+    read_status(reader, pod, import_json_string(container, "name"));
 }
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
 static bool is_event(const json_t *value)
 {
-    return import_has(value, "involvedObject") || import_has(value, "regarding");
+    return import_json_has_path(value, "involvedObject") ||
+           import_json_has_path(value, "regarding");
 }
 
 /* --output-watch-events and log shippers wrap each object. Returns `value` itself if nothing is wrapped. */
-static json_t *unwrap(json_t *value, size_t depth_max)
+static json_t *unwrap_watch_or_log_object(json_t *value, size_t depth_max)
 {
-    if (json_is_object(import_get(value, "object"))) {
-        return import_get(value, "object");
+    if (json_is_object(import_json_at_path(value, "object"))) {
+        return import_json_at_path(value, "object");
     }
-    if (is_event(value) || !import_text_is(value, "kind", "") || depth_max == 0) {
+    if (is_event(value) || !import_json_string_equals(value, "kind", "") || depth_max == 0) {
         return value;
     }
     for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
-        json_t *inner = unwrap(json_object_iter_value(at), depth_max - 1);
+        json_t *inner = unwrap_watch_or_log_object(json_object_iter_value(at), depth_max - 1);
         if (is_event(inner)) {
             return inner;
         }
@@ -415,19 +428,19 @@ static json_t *unwrap(json_t *value, size_t depth_max)
 }
 
 /* The file of events may also hold the pods, as a dump does. Both files may hold ConfigMaps and Secrets. */
-static void read_item(void *context, const struct import_item *item)
+static void read_item(void *context, const struct import_parsed_object *item)
 {
-    struct reader *reader = context;
+    struct event_file_reader *reader = context;
     struct incident *incident = reader->incident;
     const bool wants_events = strcmp(reader->wanted_kind, "Event") == 0;
     reader->place = item->place;
-    reader->value = unwrap(item->value, 3);
-    const char *kind = import_text(reader->value, "kind");
+    reader->value = unwrap_watch_or_log_object(item->value, 3);
+    const char *kind = import_json_string(reader->value, "kind");
     kind = *kind != '\0' ? kind : is_event(reader->value) ? "Event" : wants_events ? "" : "Pod";
     if (strcmp(kind, reader->wanted_kind) == 0) {
         reader->wanted_count += 1;
     } else if (reader->other_kind == NULL && *kind != '\0') {
-        reader->other_kind = import_name(reader->job, kind);
+        reader->other_kind = import_intern_printable(reader->job, kind);
         reader->other_place = item->place;
     }
     if (wants_events && strcmp(kind, "Event") == 0) {
@@ -435,36 +448,37 @@ static void read_item(void *context, const struct import_item *item)
     } else if (strcmp(kind, "Pod") == 0) {
         incident->pods_file = incident->pods_file != NULL ? incident->pods_file : item->place.file;
         read_pod(reader);
-    } else if (!import_keep_source(reader->job, item->value)) {
-        import_skip(reader->source, item->place.line);
+    } else if (!import_keep_configmap_or_secret(reader->job, item->value)) {
+        import_count_skipped_line(reader->source, item->place.line);
     }
 }
 
 static bool read_file(struct incident *incident, const struct import_file *file, const char *kind,
-                      struct import_source *source)
+                      struct import_event_file_info *source)
 {
     static const char advice[] = "--events takes what `kubectl get events -o json` prints, and "
                                  "--pods what `kubectl get pods -o json` prints";
     struct import_job *job = incident->job;
-    struct reader reader = {incident, job, source, .wanted_kind = kind};
-    if (!import_read_items(job, file, (struct import_consumer){&reader, read_item, source})) {
+    struct event_file_reader reader = {incident, job, source, .wanted_kind = kind};
+    if (!import_read_items(job, file, (struct import_item_consumer){&reader, read_item, source})) {
         return false;
     }
     if (reader.wanted_count == 0 && reader.other_kind != NULL) {
         return import_fail(job, reader.other_place, "this object is of the kind %s; %s",
                            reader.other_kind, advice);
     }
-    const struct import_place skipped = {import_name(job, file->name), source->first_skipped_line};
+    const struct import_file_location skipped = {import_intern_printable(job, file->name),
+                                                 source->first_skipped_line};
     return reader.wanted_count > 0 || source->skipped_count == 0 ||
            import_fail(job, skipped, "neither this nor a later line is of the kind %s; %s", kind,
                        advice);
 }
 
 /* Returns false if --since or --until cannot be applied. */
-static bool note_table(const struct incident *incident)
+static bool warn_of_event_table_input(const struct incident *incident)
 {
     struct import_job *job = incident->job;
-    const struct import_source *table = &incident->source;
+    const struct import_event_file_info *table = &incident->source;
     if (!table->is_dated && (job->options->since_unix_s != 0 || job->options->until_unix_s != 0)) {
         return IMPORT_REFUSE(
             job, "a table has ages instead of times, so --since and --until need --now");
@@ -487,9 +501,9 @@ static bool note_table(const struct incident *incident)
 bool incident_read(struct incident *incident, const struct import_file *events,
                    const struct import_file *pods)
 {
-    struct import_source pods_source = {.skipped_count = 0};
-    incident->pods_file = pods == NULL ? NULL : import_name(incident->job, pods->name);
+    struct import_event_file_info pods_source = {.skipped_count = 0};
+    incident->pods_file = pods == NULL ? NULL : import_intern_printable(incident->job, pods->name);
     return read_file(incident, events, "Event", &incident->source) &&
            (pods == NULL || read_file(incident, pods, "Pod", &pods_source)) &&
-           (incident->source.printed_s == 0 || note_table(incident));
+           (incident->source.printed_s == 0 || warn_of_event_table_input(incident));
 }

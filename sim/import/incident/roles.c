@@ -12,7 +12,8 @@ static bool has_step(const struct incident_member *member, enum incident_type ty
 }
 
 /* Returns true if the steps show a pod that had been running before the incident. */
-static bool shows_old_pod(const struct incident *incident, const struct incident_member *member)
+static bool has_pod_before_incident(const struct incident *incident,
+                                    const struct incident_member *member)
 {
     for (size_t index = 0; index < member->steps.count; index += 1) {
         const struct incident_step *step = member->steps.items[index];
@@ -29,7 +30,8 @@ static bool shows_old_pod(const struct incident *incident, const struct incident
 }
 
 /* Returns true if the member's Pod object, or events before the incident, show that it has been running all along. */
-static bool is_bystander(const struct incident *incident, const struct incident_member *member)
+static bool was_running_all_along(const struct incident *incident,
+                                  const struct incident_member *member)
 {
     if (member->pods.count == 0) {
         return true;
@@ -45,15 +47,16 @@ static bool is_bystander(const struct incident *incident, const struct incident_
 }
 
 /* Marks the members that run at the start. Goes down from the highest ordinal, because a StatefulSet has no gaps. */
-static void find_initial(const struct incident *incident, const struct incident_workload *workload)
+static void mark_initial_members(const struct incident *incident,
+                                 const struct incident_workload *workload)
 {
     bool has_higher = false;
     for (size_t index = workload->members.count; index > 0; index -= 1) {
         struct incident_member *member = workload->members.items[index - 1];
         struct import_node *node = &member->node;
         incident_sort_steps(&member->steps);
-        node->is_initial =
-            has_higher || shows_old_pod(incident, member) || is_bystander(incident, member);
+        node->is_initial = has_higher || has_pod_before_incident(incident, member) ||
+                           was_running_all_along(incident, member);
         node->is_simulated = node->is_initial || has_step(member, INCIDENT_STARTED);
         has_higher = node->is_initial && member->ordinal >= 0;
     }
@@ -72,10 +75,10 @@ static void choose_storage(struct import_job *job, struct incident_workload *wor
             job->options->volume == IMPORT_VOLUME_KEPT ? INCIDENT_CLAIM : INCIDENT_EPHEMERAL;
     } else if (workload->setup->pod != NULL) {
         json_t *mount = NULL;
-        const json_t *volume = setup_files_volume(workload->setup, NULL, &mount);
-        workload->storage = import_has(volume, "persistentVolumeClaim") ? INCIDENT_CLAIM
-                            : import_has(volume, "hostPath")            ? INCIDENT_HOST_PATH
-                                                                        : INCIDENT_EPHEMERAL;
+        const json_t *volume = setup_find_data_volume(workload->setup, NULL, &mount);
+        workload->storage = import_json_has_path(volume, "persistentVolumeClaim") ? INCIDENT_CLAIM
+                            : import_json_has_path(volume, "hostPath") ? INCIDENT_HOST_PATH
+                                                                       : INCIDENT_EPHEMERAL;
         import_note(job, IMPORT_ASSUMED, "pods of %s %s (--volume)", workload->base.name,
                     effects[workload->storage]);
     } else {
@@ -91,7 +94,7 @@ static enum import_role stated_role(const struct import_job *job,
                                     const struct incident_member *member)
 {
     const struct incident_workload *workload = member->workload;
-    const struct incident_facts *facts =
+    const struct incident_pod_facts *facts =
         member->pods.count == 0 ? NULL : member->pods.items[member->pods.count - 1]->facts;
     facts = facts != NULL ? facts : workload->facts;
     return import_choose_role(job, member->node.name, workload->base.name,
@@ -105,7 +108,7 @@ bool incident_assign_roles(struct incident *incident)
     import_texts names = {0};
     for (size_t index = 0; index < incident->workloads.count; index += 1) {
         struct incident_workload *workload = incident->workloads.items[index];
-        find_initial(incident, workload);
+        mark_initial_members(incident, workload);
         choose_storage(job, workload);
         *IMPORT_APPEND(job, names) = workload->base.name;
         for (size_t row = 0; row < workload->members.count; row += 1) {
@@ -115,11 +118,11 @@ bool incident_assign_roles(struct incident *incident)
             *IMPORT_APPEND(job, names) = member->node.name;
         }
     }
-    if (!import_complete_roles(job, &nodes)) {
+    if (!import_assign_default_roles(job, &nodes)) {
         incident->cluster.node_counts[IMPORT_WRITER] = 1;
         import_note(job, IMPORT_ASSUMED,
                     "no pod is a writer when the events begin, so writer-1 is added, and nothing "
                     "happens to it (--role)");
     }
-    return import_check_roles(job, &names);
+    return import_check_role_options(job, &names);
 }

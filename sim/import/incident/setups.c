@@ -4,7 +4,7 @@
 
 #define IMAGES_SHOWN_MAX 5
 
-struct images {
+struct workload_images {
     const struct incident_image *newest;
     import_texts names;
 };
@@ -15,12 +15,13 @@ static bool is_node_image(const struct incident_workload *workload,
 {
     return image->container != NULL && workload->container != NULL
                ? image->container == workload->container
-               : import_program_of(image->name) != IMPORT_OTHER_PROGRAM;
+               : import_program_of_image(image->name) != IMPORT_OTHER_PROGRAM;
 }
 
-static struct images find_images(struct import_job *job, const struct incident_workload *workload)
+static struct workload_images find_images(struct import_job *job,
+                                          const struct incident_workload *workload)
 {
-    struct images images = {.newest = NULL};
+    struct workload_images images = {.newest = NULL};
     for (size_t index = 0; index < workload->pods.count; index += 1) {
         const struct incident_object *pod = workload->pods.items[index];
         for (size_t row = 0; row < pod->images.count; row += 1) {
@@ -36,43 +37,44 @@ static struct images find_images(struct import_job *job, const struct incident_w
     return images;
 }
 
-static void read_setup(struct import_job *job, struct incident_workload *workload)
+static void read_workload_setup(struct import_job *job, struct incident_workload *workload)
 {
-    const struct images images = find_images(job, workload);
-    struct import_place place = {job->input_name, 0};
+    const struct workload_images images = find_images(job, workload);
+    struct import_file_location place = {job->input_name, 0};
     json_t *pod = NULL, *container = NULL;
     if (workload->facts != NULL && workload->facts->container != NULL) {
         place = workload->facts->place;
-        pod = import_keep(job, json_loads(workload->facts->json, JSON_ALLOW_NUL, NULL));
+        pod = import_own_json(job, json_loads(workload->facts->json, JSON_ALLOW_NUL, NULL));
         container = import_main_container(job, pod, workload->base.name);
         if (pod == NULL) {
             (void)import_fail(job, place, "the pod is nested too deeply");
         }
     } else if (images.newest != NULL) {
         place.line = images.newest->line;
-        container =
-            import_keep(job, json_pack("{s:o}", "image", json_string_nocheck(images.newest->name)));
+        container = import_own_json(
+            job, json_pack("{s:o}", "image", json_string_nocheck(images.newest->name)));
     }
-    workload->setup = setup_read(job, &workload->base, pod, container, place);
+    workload->setup = setup_read_workload(job, &workload->base, pod, container, place);
     if (images.names.count > 1) {
-        setup_note(
+        setup_add_summary_note(
             workload->setup, IMPORT_WARNING,
             "the pods ran several images (%s), but all are replayed as one release (--release).",
             import_join(job, &images.names, IMAGES_SHOWN_MAX));
     }
     if (pod == NULL && workload->setup->release != RP_RELEASE_CURRENT) {
-        setup_note(workload->setup, IMPORT_WARNING,
-                   "events do not show the configuration. Replication is assumed to be "
-                   "on, and storage local (--pods).");
+        setup_add_summary_note(workload->setup, IMPORT_WARNING,
+                               "events do not show the configuration. Replication is assumed to be "
+                               "on, and storage local (--pods).");
     }
     /* A pod without a readiness probe is ready while it runs. */
-    workload->probe_path = pod != NULL && !import_has(container, "readinessProbe")
+    workload->probe_path = pod != NULL && !import_json_has_path(container, "readinessProbe")
                                ? "/health"
                                : setup_probe_path(workload->setup, "readinessProbe");
 }
 
 /* The events of a workload that was not restarted name no image. Assume the image of another workload. */
-static void share_image(const struct incident *incident, const struct incident_workload *workload)
+static void assume_image_of_others(const struct incident *incident,
+                                   const struct incident_workload *workload)
 {
     struct import_job *job = incident->job;
     for (size_t index = 0; index < incident->workloads.count; index += 1) {
@@ -82,21 +84,21 @@ static void share_image(const struct incident *incident, const struct incident_w
             struct incident_image *shared = IMPORT_COPY(job, *image);
             shared->container = workload->container;
             *IMPORT_APPEND(job, workload->pods.items[0]->images) = shared;
-            import_note_about(job, IMPORT_ASSUMED, workload->base.name,
-                              "the image is that of the other workloads (--pods)");
+            import_note_with_subject(job, IMPORT_ASSUMED, workload->base.name,
+                                     "the image is that of the other workloads (--pods)");
             return;
         }
     }
 }
 
-bool incident_read_setups(struct incident *incident)
+bool incident_read_workload_configs(struct incident *incident)
 {
     for (size_t index = 0; index < incident->workloads.count; index += 1) {
         struct incident_workload *workload = incident->workloads.items[index];
         if (workload->facts == NULL && find_images(incident->job, workload).newest == NULL) {
-            share_image(incident, workload);
+            assume_image_of_others(incident, workload);
         }
-        read_setup(incident->job, workload);
+        read_workload_setup(incident->job, workload);
         *IMPORT_APPEND(incident->job, incident->cluster.setups) = workload->setup;
     }
     return !import_has_failed(incident->job);

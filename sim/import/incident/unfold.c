@@ -10,14 +10,14 @@
 #define SAME_MOMENT_S                                                                              \
     2 /* the most by which an event's time and the time in its pod's status differ */
 
-static struct import_place place_of(const struct incident *incident,
-                                    const struct incident_record *record)
+static struct import_file_location record_input_location(const struct incident *incident,
+                                                         const struct incident_record *record)
 {
-    return (struct import_place){
+    return (struct import_file_location){
         record->is_from_status ? incident->pods_file : incident->job->input_name, record->line};
 }
 
-static bool fail_too_long(struct incident *incident)
+static bool fail_too_many_steps(struct incident *incident)
 {
     return IMPORT_REFUSE(incident->job,
                          "the scenario would have more than %d events; take a part with --since, "
@@ -25,26 +25,27 @@ static bool fail_too_long(struct incident *incident)
                          STEPS_MAX);
 }
 
-void incident_add_if_within(struct incident *incident, struct incident_step step)
+void incident_add_step_in_window(struct incident *incident, struct incident_step step)
 {
     if (step.time_s >= incident->since_s && step.time_s <= incident->until_s &&
-        (incident->steps.count < STEPS_MAX || fail_too_long(incident))) {
+        (incident->steps.count < STEPS_MAX || fail_too_many_steps(incident))) {
         (void)incident_add_step(incident, step);
     }
 }
 
-bool incident_charge(struct incident *incident, const struct incident_record *record, int64_t count)
+bool incident_count_repetitions(struct incident *incident, const struct incident_record *record,
+                                int64_t count)
 {
     incident->unfolded_count += count;
     return incident->unfolded_count <= UNFOLDED_MAX ||
-           import_fail(incident->job, place_of(incident, record),
+           import_fail(incident->job, record_input_location(incident, record),
                        "%s has the count %" PRId64 "; all events together may have %d",
                        record->reason, record->count, UNFOLDED_MAX);
 }
 
 /* ---- The time that the incident takes -------------------------------------------------------- */
 
-struct span {
+struct incident_time_span {
     const struct incident_record *earliest; /* the earliest event, or NULL */
     int64_t last_s;
 };
@@ -56,8 +57,9 @@ static bool is_replayed(const struct incident_object *object, const struct incid
 }
 
 /* Extends the span to the records of the object. */
-static void widen(const struct incident *incident, const struct incident_object *object,
-                  struct span *span)
+static void extend_span_to_records(const struct incident *incident,
+                                   const struct incident_object *object,
+                                   struct incident_time_span *span)
 {
     for (size_t index = 0; index < object->records.count; index += 1) {
         const struct incident_record *record = object->records.items[index];
@@ -65,7 +67,7 @@ static void widen(const struct incident *incident, const struct incident_object 
             continue;
         }
         if (record->last_s < record->first_s) {
-            (void)import_fail(incident->job, place_of(incident, record),
+            (void)import_fail(incident->job, record_input_location(incident, record),
                               "the last time of %s is before its first", record->reason);
         }
         if (record->last_s < incident->since_s || record->first_s > incident->until_s) {
@@ -79,17 +81,17 @@ static void widen(const struct incident *incident, const struct incident_object 
     }
 }
 
-static bool set_window(struct incident *incident)
+static bool set_incident_time_window(struct incident *incident)
 {
     struct import_job *job = incident->job;
     incident->since_s = job->options->since_unix_s;
     incident->until_s = job->options->until_unix_s == 0 ? INT64_MAX : job->options->until_unix_s;
-    struct span span = {NULL, 0};
+    struct incident_time_span span = {NULL, 0};
     for (size_t index = 0; index < incident->pods.count; index += 1) {
-        widen(incident, incident->pods.items[index], &span);
+        extend_span_to_records(incident, incident->pods.items[index], &span);
     }
     for (size_t index = 0; index < incident->hosts.count; index += 1) {
-        widen(incident, incident->hosts.items[index], &span);
+        extend_span_to_records(incident, incident->hosts.items[index], &span);
     }
     if (span.earliest == NULL) {
         bool is_narrowed = incident->since_s != 0 || incident->until_s != INT64_MAX;
@@ -103,7 +105,7 @@ static bool set_window(struct incident *incident)
     incident->since_s = import_max(incident->since_s, first_s - INCIDENT_BACK_OFF_MAX_S);
     incident->until_s = import_min(incident->until_s, span.last_s);
     if (incident->until_s - import_max(first_s, incident->since_s) > INT64_C(3600) * SPAN_MAX_H) {
-        return import_fail(job, place_of(incident, span.earliest),
+        return import_fail(job, record_input_location(incident, span.earliest),
                            "%s at %s is more than %d hours before the last event; the last hour is "
                            "--since %s",
                            span.earliest->reason, import_time_text(job, first_s), SPAN_MAX_H,
@@ -118,52 +120,53 @@ static int compare_records(const void *left_item, const void *right_item)
 {
     const struct incident_record *left = *(struct incident_record *const *)left_item;
     const struct incident_record *right = *(struct incident_record *const *)right_item;
-    int order = import_order(left->first_s, right->first_s);
-    order = order != 0 ? order : import_order(left->type, right->type);
-    order = order != 0 ? order : import_order(left->is_from_status, right->is_from_status);
+    int order = import_compare_int64(left->first_s, right->first_s);
+    order = order != 0 ? order : import_compare_int64(left->type, right->type);
+    order = order != 0 ? order : import_compare_int64(left->is_from_status, right->is_from_status);
     order = order != 0 ? order : (left->series > right->series) - (left->series < right->series);
-    order = order != 0 ? order : import_order(left->count, right->count);
-    return order != 0 ? order : import_order((int64_t)left->line, (int64_t)right->line);
+    order = order != 0 ? order : import_compare_int64(left->count, right->count);
+    return order != 0 ? order : import_compare_int64((int64_t)left->line, (int64_t)right->line);
 }
 
-static bool is_version_of(const struct incident_record *record,
-                          const struct incident_record *before)
+static bool is_update_of_same_event(const struct incident_record *record,
+                                    const struct incident_record *before)
 {
     return before != NULL && before->first_s == record->first_s && before->type == record->type &&
            before->is_from_status == record->is_from_status && before->series == record->series;
 }
 
-static struct incident_step step_of(const struct incident_object *object,
-                                    const struct incident_record *record, int64_t time_s)
+static struct incident_step step_from_record(const struct incident_object *object,
+                                             const struct incident_record *record, int64_t time_s)
 {
     return (struct incident_step){time_s, record->type, record->reason, object,
                                   .is_from_status = record->is_from_status};
 }
 
 /* Adds an occurrence whose time is known. Starts get their steps later, from incident_add_restarts. */
-static void add_known(struct incident *incident, struct incident_history *history,
-                      struct incident_point point)
+static void add_timed_occurrence(struct incident *incident,
+                                 struct incident_container_history *history,
+                                 struct incident_start_or_exit point)
 {
     const enum incident_type type = point.record->type;
     incident_points *points = type == INCIDENT_STARTED ? &history->starts : &history->exits;
     if ((type == INCIDENT_STARTED || incident_is_exit(type)) &&
-        (points->count < STEPS_MAX || fail_too_long(incident))) {
+        (points->count < STEPS_MAX || fail_too_many_steps(incident))) {
         *IMPORT_APPEND(incident->job, *points) = IMPORT_COPY(incident->job, point);
     }
     if (type != INCIDENT_STARTED) {
-        struct incident_step step = step_of(history->pod, point.record, point.time_s);
-        step.is_late = incident_is_late(&point);
-        incident_add_if_within(incident, step);
+        struct incident_step step = step_from_record(history->pod, point.record, point.time_s);
+        step.is_late = incident_is_repeated_back_off(&point);
+        incident_add_step_in_window(incident, step);
     }
 }
 
 /* Returns the period of the probe that causes events of this type, or 1 if no probe does. */
-static int64_t period_of(const struct incident_object *object, enum incident_type type)
+static int64_t probe_period_s(const struct incident_object *object, enum incident_type type)
 {
     if (type != INCIDENT_NOT_READY && type != INCIDENT_NOT_ALIVE) {
         return 1;
     }
-    const struct incident_facts *facts = object->member->workload->facts;
+    const struct incident_pod_facts *facts = object->member->workload->facts;
     int64_t period_s = facts == NULL                ? 0
                        : type == INCIDENT_NOT_READY ? facts->readiness_period_s
                                                     : facts->liveness_period_s;
@@ -172,7 +175,7 @@ static int64_t period_of(const struct incident_object *object, enum incident_typ
 
 /* Adds the `count` occurrences that lie after `from_s`, up to the record's last time. All but the last are spread evenly,
  * and at multiples of the probe's period if there is room for that. */
-static void add_repetitions(struct incident *incident, struct incident_history *history,
+static void add_repetitions(struct incident *incident, struct incident_container_history *history,
                             const struct incident_record *record, int64_t from_s, int64_t count)
 {
     const int64_t span_s = record->last_s - from_s;
@@ -184,17 +187,19 @@ static void add_repetitions(struct incident *incident, struct incident_history *
                            !incident_is_exit(record->type) &&
                            (record->type != INCIDENT_STOPPED || history->pod->is_ambiguous);
     if (is_spread && record->last_s >= incident->since_s &&
-        incident_charge(incident, record, count)) {
-        int64_t period_s = period_of(history->pod, record->type);
+        incident_count_repetitions(incident, record, count)) {
+        int64_t period_s = probe_period_s(history->pod, record->type);
         period_s = span_s / period_s >= count ? period_s : 1;
         for (int64_t index = 1; index < count; index += 1) {
             const int64_t periods = span_s / period_s * index / count;
-            struct incident_step step = step_of(history->pod, record, from_s + periods * period_s);
+            struct incident_step step =
+                step_from_record(history->pod, record, from_s + periods * period_s);
             step.is_estimated = true;
-            incident_add_if_within(incident, step);
+            incident_add_step_in_window(incident, step);
         }
     }
-    add_known(incident, history, (struct incident_point){record->last_s, count - 1, record});
+    add_timed_occurrence(incident, history,
+                         (struct incident_start_or_exit){record->last_s, count - 1, record});
 }
 
 /* Returns true if a record from the pod's status only repeats one of its events. */
@@ -217,26 +222,26 @@ static bool is_reported_by_event(const struct incident_object *pod,
 }
 
 /* Records a repeated container exit. A later version of the same event replaces the earlier one. */
-static void note_loop(struct incident *incident, struct incident_history *history,
-                      struct incident_record *record, bool is_version)
+static void record_crash_loop(struct incident *incident, struct incident_container_history *history,
+                              struct incident_record *record, bool is_version)
 {
     incident_records *loops = &history->loops;
     if (incident_is_exit(record->type) && record->count > 1) {
-        loops->count -=
-            is_version && loops->count > 0 && is_version_of(record, loops->items[loops->count - 1]);
+        loops->count -= is_version && loops->count > 0 &&
+                        is_update_of_same_event(record, loops->items[loops->count - 1]);
         *IMPORT_APPEND(incident->job, *loops) = record;
     }
 }
 
-static void unfold_object(struct incident *incident, struct incident_object *object)
+static void expand_records_to_steps(struct incident *incident, struct incident_object *object)
 {
-    struct incident_history history = {.pod = object};
+    struct incident_container_history history = {.pod = object};
     const struct incident_record *before = NULL;
     import_sort(object->records.items, object->records.count, compare_records);
     for (size_t index = 0; index < object->records.count && !import_has_failed(incident->job);
          index += 1) {
         struct incident_record *record = object->records.items[index];
-        bool is_version = is_version_of(record, before);
+        bool is_version = is_update_of_same_event(record, before);
         if (!is_replayed(object, record) || (!is_version && is_reported_by_event(object, record))) {
             continue;
         }
@@ -244,10 +249,11 @@ static void unfold_object(struct incident *incident, struct incident_object *obj
             add_repetitions(incident, &history, record, before->last_s,
                             record->count - before->count);
         } else {
-            add_known(incident, &history, (struct incident_point){record->first_s, -1, record});
+            add_timed_occurrence(incident, &history,
+                                 (struct incident_start_or_exit){record->first_s, -1, record});
             add_repetitions(incident, &history, record, record->first_s, record->count - 1);
         }
-        note_loop(incident, &history, record, is_version);
+        record_crash_loop(incident, &history, record, is_version);
         before = record;
     }
     incident_add_restarts(incident, &history);
@@ -262,23 +268,23 @@ static void copy_host_steps(struct incident *incident, const struct incident_obj
         if (step.object->name == pod->host && step.type != INCIDENT_CONTEXT &&
             step.time_s >= pod->born_s) {
             step.object = pod;
-            incident_add_if_within(incident, step);
+            incident_add_step_in_window(incident, step);
         }
     }
 }
 
-bool incident_unfold(struct incident *incident)
+bool incident_expand_to_steps(struct incident *incident)
 {
-    if (!set_window(incident)) {
+    if (!set_incident_time_window(incident)) {
         return false;
     }
     for (size_t index = 0; index < incident->hosts.count; index += 1) {
-        unfold_object(incident, incident->hosts.items[index]);
+        expand_records_to_steps(incident, incident->hosts.items[index]);
     }
     const size_t host_step_count = incident->steps.count;
     for (size_t index = 0; index < incident->pods.count && !import_has_failed(incident->job);
          index += 1) {
-        unfold_object(incident, incident->pods.items[index]);
+        expand_records_to_steps(incident, incident->pods.items[index]);
         copy_host_steps(incident, incident->pods.items[index], host_step_count);
     }
     return !import_has_failed(incident->job);

@@ -6,33 +6,33 @@
 #include "sim/import/incident/incident.h"
 
 /* A container start or exit whose time is known. */
-struct incident_point {
+struct incident_start_or_exit {
     int64_t time_s;
     int64_t
         hidden_count; /* the occurrences between the previous point and this one; -1 if unknown */
     const struct incident_record *record;
 };
-typedef SIM_ARRAY(struct incident_point *) incident_points;
+typedef SIM_ARRAY(struct incident_start_or_exit *) incident_points;
 
 /* Returns true for a repeated BackOff, which may come long after the crash. */
-static inline bool incident_is_late(const struct incident_point *point)
+static inline bool incident_is_repeated_back_off(const struct incident_start_or_exit *point)
 {
     return point->record->type == INCIDENT_BACK_OFF && point->hidden_count > 0;
 }
 
 /* What is known about the node's container in one pod. */
-struct incident_history {
+struct incident_container_history {
     const struct incident_object *pod;
     incident_points starts, exits;
     incident_records loops; /* the records of exits that were repeated */
 };
 
 /* Adds the step if its time lies within the incident. Fails the job if there are too many steps. */
-void incident_add_if_within(struct incident *incident, struct incident_step step);
+void incident_add_step_in_window(struct incident *incident, struct incident_step step);
 /* Counts repetitions of the record against the limit of one import. Returns false after failing the job. */
-bool incident_charge(struct incident *incident, const struct incident_record *record,
-                     int64_t count);
+bool incident_count_repetitions(struct incident *incident, const struct incident_record *record,
+                                int64_t count);
 /* Adds steps for all starts, and for the exits that are estimated. */
-void incident_add_restarts(struct incident *incident, struct incident_history *history);
+void incident_add_restarts(struct incident *incident, struct incident_container_history *history);
 
 #endif

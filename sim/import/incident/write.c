@@ -45,7 +45,7 @@ static const struct {
      "new_container = { identity = \"stable\", volume = \"keep\", address = \"keep\", grace = 0 }"},
 };
 
-struct tally {
+struct step_counts {
     size_t actions[INCIDENT_ACTION_COUNT];
     size_t call_count, estimated_count;
     bool has_open_isolation, has_eviction, has_recovery;
@@ -56,9 +56,9 @@ static bool is_estimated(const struct incident *incident, const struct incident_
     return step->is_estimated || incident->source.printed_s != 0;
 }
 
-static struct tally count_steps(const struct incident *incident)
+static struct step_counts count_steps(const struct incident *incident)
 {
-    struct tally tally = {.call_count = 0};
+    struct step_counts tally = {.call_count = 0};
     for (size_t index = 0; index < incident->steps.count; index += 1) {
         const struct incident_step *step = incident->steps.items[index];
         bool is_call = step->action != INCIDENT_DO_COMMENT && step->action != INCIDENT_DO_OMIT;
@@ -72,7 +72,7 @@ static struct tally count_steps(const struct incident *incident)
     return tally;
 }
 
-static void note_assumptions(struct import_job *job, const struct tally *tally)
+static void note_assumptions(struct import_job *job, const struct step_counts *tally)
 {
     if (tally->actions[INCIDENT_DO_ISOLATE] > 0) {
         import_note(job, IMPORT_ASSUMED,
@@ -96,7 +96,8 @@ static void note_assumptions(struct import_job *job, const struct tally *tally)
 /* ---- Steps ----------------------------------------------------------------------------------- */
 
 /* Returns the options of c:add for a pod whose workload differs from the cluster. */
-static const char *own_options(const struct incident *incident, const struct import_setup *setup)
+static const char *lua_add_node_options(const struct incident *incident,
+                                        const struct import_workload_setup *setup)
 {
     const char *options = setup->lua_config == NULL
                               ? ""
@@ -107,7 +108,8 @@ static const char *own_options(const struct incident *incident, const struct imp
                                rp_release_name(setup->release));
 }
 
-static const char *call_of(const struct incident *incident, const struct incident_step *step)
+static const char *lua_call_for_step(const struct incident *incident,
+                                     const struct incident_step *step)
 {
     static const char *const methods[INCIDENT_ACTION_COUNT] = {
         [INCIDENT_DO_REPLACE] = "replace(new_pod)",
@@ -125,7 +127,7 @@ static const char *call_of(const struct incident *incident, const struct inciden
     case INCIDENT_DO_ADD:
         return import_format(job, "c:add{ role = \"%s\", id = nodes[%s]%s }",
                              import_role_name(member->node.role), name,
-                             own_options(incident, member->workload->setup));
+                             lua_add_node_options(incident, member->workload->setup));
     case INCIDENT_DO_SUCCEED:
         return import_format(job, "nodes[%s] = pod(%s):replace(new_name).id", name,
                              import_lua_string(job, step->predecessor->node.name));
@@ -152,11 +154,11 @@ static void write_step(const struct incident *incident, const struct incident_st
     struct import_job *job = incident->job;
     const struct incident_object *object = step->object;
     const char *at = import_lua_duration(job, incident_step_ms(step) - incident->begin_s * 1000);
-    const char *call =
-        step->action == INCIDENT_DO_COMMENT
-            ? import_format(job, "--    %s: %s%s", at, object->member == NULL ? "machine " : "",
-                            object->name)
-            : import_format(job, "c:at(\"%s\", function() %s end)", at, call_of(incident, step));
+    const char *call = step->action == INCIDENT_DO_COMMENT
+                           ? import_format(job, "--    %s: %s%s", at,
+                                           object->member == NULL ? "machine " : "", object->name)
+                           : import_format(job, "c:at(\"%s\", function() %s end)", at,
+                                           lua_call_for_step(incident, step));
     const bool shows_host = step->type == INCIDENT_SCHEDULED && object->host != NULL;
     sim_builder_format(&job->scenario, "    %-*s -- %.8s %s%s%s%s%s\n", CALL_COLUMNS, call,
                        strchr(import_time_text(job, step->time_s), 'T') + 1, step->reason,
@@ -169,18 +171,18 @@ static void write_step(const struct incident *incident, const struct incident_st
 
 /* ---- The scenario ---------------------------------------------------------------------------- */
 
-static void write_summary(const struct incident *incident, const struct tally *tally)
+static void write_summary(const struct incident *incident, const struct step_counts *tally)
 {
     struct import_job *job = incident->job;
     const int64_t first_s = incident->begin_s + INCIDENT_LEAD_S;
     sim_builder_format(
         &job->summary,
         "%s: %s; the incident takes %s from %s\n%s replayed, %s compared, %s estimated\n\nNodes:\n",
-        job->input_name, import_count(job, incident->event_count, "event"),
+        job->input_name, import_format_count(job, incident->event_count, "event"),
         import_lua_duration(job, (incident->end_s - first_s) * 1000),
-        import_time_text(job, first_s), import_count(job, tally->call_count, "step"),
-        import_count(job, tally->actions[INCIDENT_DO_COMPARE], "probe"),
-        import_count(job, tally->estimated_count, "time"));
+        import_time_text(job, first_s), import_format_count(job, tally->call_count, "step"),
+        import_format_count(job, tally->actions[INCIDENT_DO_COMPARE], "probe"),
+        import_format_count(job, tally->estimated_count, "time"));
     for (size_t index = 0; index < incident->nodes.count; index += 1) {
         const struct import_node *node = &incident->nodes.items[index]->node;
         sim_builder_format(&job->summary, "  %-12s %s%s\n", node->id, node->name,
@@ -190,7 +192,7 @@ static void write_summary(const struct incident *incident, const struct tally *t
 }
 
 /* Writes the comments and local variables that precede the scenario's table. */
-static void write_preamble(const struct incident *incident, const struct tally *tally)
+static void write_preamble(const struct incident *incident, const struct step_counts *tally)
 {
     struct import_job *job = incident->job;
     struct sim_builder *lua = &job->scenario;
@@ -228,7 +230,7 @@ static void write_preamble(const struct incident *incident, const struct tally *
     }
 }
 
-static void write_run(const struct incident *incident, const struct tally *tally)
+static void write_run_function(const struct incident *incident, const struct step_counts *tally)
 {
     struct sim_builder *lua = &incident->job->scenario;
     const bool has_probes = tally->actions[INCIDENT_DO_COMPARE] > 0;
@@ -254,12 +256,12 @@ static void write_run(const struct incident *incident, const struct tally *tally
         VERDICT, IMPORT_SCENARIO_END);
 }
 
-void incident_write(struct incident *incident)
+void incident_write_scenario(struct incident *incident)
 {
     struct import_job *job = incident->job;
-    const struct tally tally = count_steps(incident);
+    const struct step_counts tally = count_steps(incident);
     const char *workload = incident->workloads.items[0]->base.name;
-    const char *application = import_application(job, workload);
+    const char *application = import_application_name(job, workload);
     if (tally.call_count == 0) {
         (void)IMPORT_REFUSE(
             job,
@@ -268,7 +270,7 @@ void incident_write(struct incident *incident)
             workload);
         return;
     }
-    const struct import_heading heading = {
+    const struct import_scenario_header heading = {
         .application = application,
         .purpose = "incident",
         .about = import_format(job, "What happened to %s from %s on.", application,
@@ -281,5 +283,5 @@ void incident_write(struct incident *incident)
     write_summary(incident, &tally);
     write_preamble(incident, &tally);
     import_begin_scenario(job, &incident->cluster, &heading);
-    write_run(incident, &tally);
+    write_run_function(incident, &tally);
 }

@@ -23,17 +23,18 @@ static bool is_empty(const json_t *value)
            (json_is_string(value) && json_string_length(value) == 0);
 }
 
-static enum import_section section_of(const struct manifest_field *field)
+static enum import_section summary_section_of_field(const struct manifest_field *field)
 {
-    while (field != NULL && (field->key == NULL || !import_is_among(field->key, HARMLESS_KEYS))) {
+    while (field != NULL &&
+           (field->key == NULL || !import_is_in_word_list(field->key, HARMLESS_KEYS))) {
         field = field->parent;
     }
     return field != NULL ? IMPORT_DETAIL : IMPORT_IGNORED;
 }
 
 /* Lists the field's unused children on one summary line, and then descends into the partly used children. */
-static void list_fields(const struct manifest_field *field, enum import_section section,
-                        bool *has_title)
+static void list_unused_fields(const struct manifest_field *field, enum import_section section,
+                               bool *has_title)
 {
     const struct manifest_document *document = field->document;
     struct import_job *job = document->job;
@@ -44,13 +45,13 @@ static void list_fields(const struct manifest_field *field, enum import_section 
     for (size_t index = 0; index < count && import_check_memory(job, document->item.place);
          index += 1) {
         const struct manifest_field *child =
-            pair != NULL ? manifest_member(field, json_object_iter_key(pair))
-                         : manifest_element(field, index);
-        const enum manifest_mark mark = manifest_mark_of(child);
+            pair != NULL ? manifest_child_field(field, json_object_iter_key(pair))
+                         : manifest_list_element(field, index);
+        const enum manifest_mark mark = manifest_field_usage(child);
         if (mark == MANIFEST_PARTLY_USED) {
             *IMPORT_APPEND(job, partly_used) = child;
         } else if (mark == MANIFEST_UNUSED && !is_empty(child->value) &&
-                   section_of(child) == section) {
+                   summary_section_of_field(child) == section) {
             *IMPORT_APPEND(job, unused) =
                 pair != NULL ? child->key : child->path + strlen(field->path);
         }
@@ -65,7 +66,7 @@ static void list_fields(const struct manifest_field *field, enum import_section 
                     import_join(job, &unused, SIZE_MAX));
     }
     for (size_t index = 0; index < partly_used.count; index += 1) {
-        list_fields(partly_used.items[index], section, has_title);
+        list_unused_fields(partly_used.items[index], section, has_title);
     }
 }
 
@@ -80,11 +81,12 @@ void manifest_list_ignored(const struct manifests *manifests, enum import_sectio
         if (rp_table_count(&document->marks) > 0) {
             const struct manifest_field *root = manifest_root(document);
             for (size_t row = 0; row < IMPORT_ROWS(identity); row += 1) {
-                manifest_use(manifest_at(root, identity[row]));
+                manifest_mark_used(manifest_field_at_path(root, identity[row]));
             }
-            list_fields(root, section, &(bool){false});
-        } else if (!import_is_source_used(job, document->kind, document->name) &&
-                   import_is_among(document->kind, HARMLESS_KINDS) == (section == IMPORT_DETAIL)) {
+            list_unused_fields(root, section, &(bool){false});
+        } else if (!import_is_config_source_used(job, document->kind, document->name) &&
+                   import_is_in_word_list(document->kind, HARMLESS_KINDS) ==
+                       (section == IMPORT_DETAIL)) {
             const char *remark = document->is_replaced ? " (a later one replaces it)" : "";
             *IMPORT_APPEND(job, objects) =
                 import_format(job, "%s/%s%s", document->kind, document->name, remark);

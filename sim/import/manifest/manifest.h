@@ -1,4 +1,4 @@
-/* The model of a cluster that Kubernetes manifests describe. manifest_read and manifest_complete build it, and
+/* The model of a cluster that Kubernetes manifests describe. manifest_read and manifest_finish_cluster_model build it, and
  * rollout.c writes a scenario from it. Writing does not change the model.
  *
  * Each field that is read is marked as used, and all others are listed as ignored. That list therefore includes fields
@@ -13,9 +13,9 @@
 struct manifest_document {
     struct import_job *job;
     const char *kind, *name, *namespace_name;
-    struct import_item item; /* holds only the file and line if the kind is not imported */
-    struct rp_table marks;   /* maps the path of a field to its enum manifest_mark */
-    bool is_replaced;        /* a later object has the same kind, namespace and name */
+    struct import_parsed_object item; /* holds only the file and line if the kind is not imported */
+    struct rp_table marks;            /* maps the path of a field to its enum manifest_mark */
+    bool is_replaced;                 /* a later object has the same kind, namespace and name */
 };
 
 /* A position in a document, with or without a value. */
@@ -33,7 +33,7 @@ struct manifest_controller {
     struct import_job *job;
     struct manifest_document *document;
     const struct manifest_field *spec, *pod_spec, *container;
-    struct import_setup *setup;
+    struct import_workload_setup *setup;
     struct import_node new_pod; /* has the role of pods that are added later */
     import_texts node_ids;
     int64_t replicas;
@@ -54,33 +54,36 @@ struct manifests {
 /* Reads the files and the cluster's controllers. Both functions return false if the job has failed. */
 bool manifest_read(struct manifests *manifests, const struct import_file *files, size_t count);
 /* Gives roles and ids to the pods, combines the setups, and notes what was ignored. */
-bool manifest_complete(struct manifests *manifests);
+bool manifest_finish_cluster_model(struct manifests *manifests);
 
 /* ---- field.c: an invalid field fails the job, and then counts as missing --------------------- */
 
 const struct manifest_field *manifest_root(struct manifest_document *document);
 /* The path is a list of keys joined by dots. */
-const struct manifest_field *manifest_at(const struct manifest_field *from, const char *path);
-const struct manifest_field *manifest_member(const struct manifest_field *object, const char *key);
-const struct manifest_field *manifest_element(const struct manifest_field *list, size_t index);
+const struct manifest_field *manifest_field_at_path(const struct manifest_field *from,
+                                                    const char *path);
+const struct manifest_field *manifest_child_field(const struct manifest_field *object,
+                                                  const char *key);
+const struct manifest_field *manifest_list_element(const struct manifest_field *list, size_t index);
 /* Returns the list element whose JSON value is `value`, or else a field without a value. */
-const struct manifest_field *manifest_find(const struct manifest_field *list, const json_t *value);
-size_t manifest_length(const struct manifest_field *list);
-void manifest_refuse(const struct manifest_field *field, const char *cause);
+const struct manifest_field *manifest_find_element(const struct manifest_field *list,
+                                                   const json_t *value);
+size_t manifest_list_length(const struct manifest_field *list);
+void manifest_reject_field(const struct manifest_field *field, const char *cause);
 
 enum manifest_mark { MANIFEST_UNUSED, MANIFEST_PARTLY_USED, MANIFEST_USED };
-enum manifest_mark manifest_mark_of(const struct manifest_field *field);
-void manifest_use(const struct manifest_field *field);
+enum manifest_mark manifest_field_usage(const struct manifest_field *field);
+void manifest_mark_used(const struct manifest_field *field);
 
 /* These readers mark the field as used and return its value. If present, it is added to `pairs` (may be NULL). */
 int64_t manifest_number(const struct manifest_field *field, int64_t missing, import_texts *pairs);
 /* Reads a number of pods, or a percentage such as "25%". Returns the count or percent, or -1 if it is missing. */
-int64_t manifest_amount(const struct manifest_field *field, import_texts *pairs);
+int64_t manifest_read_int_or_percent(const struct manifest_field *field, import_texts *pairs);
 /* Reads one of two words, and returns true for the second. */
-bool manifest_choice(const struct manifest_field *field, const char *first, const char *second,
-                     import_texts *pairs);
+bool manifest_read_choice(const struct manifest_field *field, const char *first, const char *second,
+                          import_texts *pairs);
 /* Marks a quantity such as 10Gi as used and returns it as a Lua string, or NULL if it is missing or zero. */
-const char *manifest_size(const struct manifest_field *field);
+const char *manifest_read_size(const struct manifest_field *field);
 
 /* ---- Readers, each in the source file named after it --- -------------------------------------- */
 
@@ -89,13 +92,14 @@ void manifest_read_volume(const struct manifests *manifests,
                           struct manifest_controller *controller);
 void manifest_read_pod(struct manifest_controller *controller);
 /* Reads the disruption budgets and the Services that select the controller's pods. */
-void manifest_read_related(const struct manifests *manifests,
-                           struct manifest_controller *controller);
+void manifest_read_pdbs_and_services(const struct manifests *manifests,
+                                     struct manifest_controller *controller);
 void manifest_list_ignored(const struct manifests *manifests, enum import_section section);
 /* Returns true if a selector with matchLabels and matchExpressions selects the controller's pods. */
-bool manifest_selects(const json_t *selector, const struct manifest_controller *controller);
+bool manifest_selector_matches(const json_t *selector,
+                               const struct manifest_controller *controller);
 /* Returns true if the document has this kind and is in the controller's namespace. */
-bool manifest_is_near(const struct manifest_document *document, const char *kind,
-                      const struct manifest_controller *controller);
+bool manifest_is_kind_in_namespace(const struct manifest_document *document, const char *kind,
+                                   const struct manifest_controller *controller);
 
 #endif

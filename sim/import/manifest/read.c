@@ -7,15 +7,15 @@
 
 /* ---- Documents ------------------------------------------------------------------------------- */
 
-static void add_document(void *context, const struct import_item *item)
+static void add_document(void *context, const struct import_parsed_object *item)
 {
     struct manifests *manifests = context;
     struct import_job *job = manifests->job;
     const struct manifest_document read = {
         .job = job,
-        .kind = import_name_at(job, item->value, "kind"),
-        .name = import_name_at(job, item->value, "metadata.name"),
-        .namespace_name = import_name_at(job, item->value, "metadata.namespace"),
+        .kind = import_json_printable(job, item->value, "kind"),
+        .name = import_json_printable(job, item->value, "metadata.name"),
+        .namespace_name = import_json_printable(job, item->value, "metadata.namespace"),
         .item = {.place = item->place},
         .marks = import_new_table(job),
     };
@@ -25,11 +25,11 @@ static void add_document(void *context, const struct import_item *item)
         (void)import_fail(job, item->place,
                           "this is no manifest: it has no `kind`. Of a chart and its values, "
                           "`helm template` prints the manifests");
-    } else if (import_is_among(
+    } else if (import_is_in_word_list(
                    read.kind,
                    "StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim")) {
-        document->item.value = import_keep(job, json_incref(item->value));
-        document->item.lines = import_keep(job, json_incref(item->lines));
+        document->item.value = import_own_json(job, json_incref(item->value));
+        document->item.lines = import_own_json(job, json_incref(item->lines));
         job->kept_bytes += item->memory_bytes;
         const struct rp_view key = rp_view_text(
             import_format(job, "%s\n%s\n%s", read.kind, read.namespace_name, read.name));
@@ -38,14 +38,14 @@ static void add_document(void *context, const struct import_item *item)
             earlier->is_replaced = true;
         }
         sim_table_put(&manifests->by_name, key, document);
-    } else if (!import_is_among(read.kind, "ReplicaSet Job") &&
-               import_has_node_image(import_get(item->value, "spec.template"))) {
+    } else if (!import_is_in_word_list(read.kind, "ReplicaSet Job") &&
+               import_has_node_image(import_json_at_path(item->value, "spec.template"))) {
         /* A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster. */
         import_note(job, IMPORT_WARNING,
                     "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
                     read.kind, read.name);
     }
-    (void)import_keep_source(job, item->value);
+    (void)import_keep_configmap_or_secret(job, item->value);
 }
 
 /* ---- Controllers ----------------------------------------------------------------------------- */
@@ -53,7 +53,7 @@ static void add_document(void *context, const struct import_item *item)
 static struct import_workload *new_controller(struct manifest_document *document)
 {
     struct import_job *job = document->job;
-    const json_t *value = document->item.value, *pod = import_get(value, "spec.template");
+    const json_t *value = document->item.value, *pod = import_json_at_path(value, "spec.template");
     const struct manifest_controller controller = {
         .base.name = document->name,
         .base.namespace_name = document->namespace_name,
@@ -77,7 +77,8 @@ static import_workloads find_controllers(const struct manifests *manifests)
         struct manifest_document *document = manifests->documents.items[index];
         has_events = has_events || strcmp(document->kind, "Event") == 0;
         has_pods = has_pods || strcmp(document->kind, "Pod") == 0;
-        if (!document->is_replaced && import_is_among(document->kind, "StatefulSet Deployment")) {
+        if (!document->is_replaced &&
+            import_is_in_word_list(document->kind, "StatefulSet Deployment")) {
             *IMPORT_APPEND(manifests->job, workloads) = new_controller(document);
         }
     }
@@ -91,63 +92,67 @@ static import_workloads find_controllers(const struct manifests *manifests)
     return workloads;
 }
 
-static void check_name(const struct manifests *manifests,
-                       const struct manifest_controller *controller)
+static void check_controller_name(const struct manifests *manifests,
+                                  const struct manifest_controller *controller)
 {
     static const char valid[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
-    const struct manifest_field *field = manifest_at(controller->spec->parent, "metadata.name");
+    const struct manifest_field *field =
+        manifest_field_at_path(controller->spec->parent, "metadata.name");
     size_t length = strspn(controller->base.name, valid);
     if (length == 0 || length > NAME_BYTES_MAX || controller->base.name[length] != '\0') {
-        manifest_refuse(field, "is no name of 1 to 63 letters, digits, - and .");
+        manifest_reject_field(field, "is no name of 1 to 63 letters, digits, - and .");
     }
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         if (manifests->controllers.items[index]->base.name == controller->base.name) {
-            manifest_refuse(field, "is that of another controller, too");
+            manifest_reject_field(field, "is that of another controller, too");
         }
     }
 }
 
-static void refuse_containers(struct import_job *job, const struct manifest_field *containers)
+static void fail_container_not_found(struct import_job *job,
+                                     const struct manifest_field *containers)
 {
     import_texts names = {0};
-    for (size_t index = 0; index < manifest_length(containers); index += 1) {
+    for (size_t index = 0; index < manifest_list_length(containers); index += 1) {
         const json_t *container = json_array_get(containers->value, index);
-        *IMPORT_APPEND(job, names) = import_name_at(job, container, "name");
+        *IMPORT_APPEND(job, names) = import_json_printable(job, container, "name");
     }
-    manifest_refuse(containers,
-                    job->options->container == NULL || names.count == 0
-                        ? "has no container"
-                        : import_format(job, "has not the container of --container, but: %s",
-                                        import_join(job, &names, IMPORT_NAMES_SHOWN_MAX)));
+    manifest_reject_field(containers,
+                          job->options->container == NULL || names.count == 0
+                              ? "has no container"
+                              : import_format(job, "has not the container of --container, but: %s",
+                                              import_join(job, &names, IMPORT_NAMES_SHOWN_MAX)));
 }
 
 static void add_controller(struct manifests *manifests, struct manifest_controller *controller,
                            int64_t *pod_count)
 {
     struct import_job *job = manifests->job;
-    const struct import_place place = controller->document->item.place;
-    controller->spec = manifest_at(manifest_root(controller->document), "spec");
-    const struct manifest_field *replicas = manifest_at(controller->spec, "replicas");
-    controller->pod_spec = manifest_at(controller->spec, "template.spec");
-    const struct manifest_field *containers = manifest_at(controller->pod_spec, "containers");
+    const struct import_file_location place = controller->document->item.place;
+    controller->spec = manifest_field_at_path(manifest_root(controller->document), "spec");
+    const struct manifest_field *replicas = manifest_field_at_path(controller->spec, "replicas");
+    controller->pod_spec = manifest_field_at_path(controller->spec, "template.spec");
+    const struct manifest_field *containers =
+        manifest_field_at_path(controller->pod_spec, "containers");
     const json_t *pod = controller->pod_spec->parent->value;
     const json_t *container = import_main_container(job, pod, controller->base.name);
-    check_name(manifests, controller);
+    check_controller_name(manifests, controller);
     controller->replicas = manifest_number(replicas, 1, NULL);
     *pod_count += controller->replicas;
     if (*pod_count > IMPORT_NODES_MAX || manifests->controllers.count >= IMPORT_NODES_MAX) {
-        manifest_refuse(replicas, import_format(job, "makes more than %d pods", IMPORT_NODES_MAX));
+        manifest_reject_field(replicas,
+                              import_format(job, "makes more than %d pods", IMPORT_NODES_MAX));
     }
     if (container == NULL) {
-        refuse_containers(job, containers);
+        fail_container_not_found(job, containers);
     }
     if (!import_has_failed(job)) {
-        controller->container = manifest_find(containers, container);
-        controller->setup = setup_read(job, &controller->base, pod, container, place);
+        controller->container = manifest_find_element(containers, container);
+        controller->setup = setup_read_workload(job, &controller->base, pod, container, place);
         manifest_read_controller(controller);
         manifest_read_volume(manifests, controller);
         manifest_read_pod(controller);
-        manifest_read_related(manifests, controller);
+        manifest_read_pdbs_and_services(manifests, controller);
         *IMPORT_APPEND(job, manifests->controllers) = controller;
         (void)import_check_memory(job, place);
     }
@@ -159,16 +164,16 @@ bool manifest_read(struct manifests *manifests, const struct import_file *files,
     import_texts names = {0};
     manifests->by_name = import_new_table(job);
     for (size_t index = 0; index < count; index += 1) {
-        *IMPORT_APPEND(job, names) = import_name(job, files[index].name);
+        *IMPORT_APPEND(job, names) = import_intern_printable(job, files[index].name);
         if (!import_read_items(job, &files[index],
-                               (struct import_consumer){manifests, add_document, NULL})) {
+                               (struct import_item_consumer){manifests, add_document, NULL})) {
             return false;
         }
     }
     job->input_name = import_join(job, &names, FILES_SHOWN_MAX);
     const import_workloads workloads = find_controllers(manifests);
     int64_t pod_count = 0;
-    (void)import_select(job, &workloads);
+    (void)import_select_workloads(job, &workloads);
     for (size_t index = 0; index < workloads.count && !import_has_failed(job); index += 1) {
         if (workloads.items[index]->is_selected) {
             add_controller(manifests, (struct manifest_controller *)workloads.items[index],
@@ -186,7 +191,7 @@ static void add_nodes(struct manifest_controller *controller, import_nodes *node
                       import_texts *names)
 {
     struct import_job *job = controller->job;
-    struct import_setup *setup = controller->setup;
+    struct import_workload_setup *setup = controller->setup;
     const char *name = controller->base.name;
     const enum import_role role = import_choose_role(
         job, name, name, setup->role, import_role_by_pod(setup->pod, setup->container));
@@ -206,32 +211,33 @@ static void add_nodes(struct manifest_controller *controller, import_nodes *node
     }
 }
 
-static void assign_ids(struct manifest_controller *controller, size_t *counts)
+static void assign_node_ids(struct manifest_controller *controller, size_t *counts)
 {
     struct import_job *job = controller->job;
-    const struct import_setup *setup = controller->setup;
+    const struct import_workload_setup *setup = controller->setup;
     import_texts *ids = &controller->node_ids;
     for (size_t index = 0; index < setup->nodes.count; index += 1) {
-        import_assign_id(job, setup->nodes.items[index], counts);
+        import_assign_node_id(job, setup->nodes.items[index], counts);
         *IMPORT_APPEND(job, *ids) = setup->nodes.items[index]->id;
     }
     import_note(job, IMPORT_SIMULATED, "%s %s, %s%s%s", controller->document->kind,
-                controller->base.name, import_count(job, ids->count, "pod"),
+                controller->base.name, import_format_count(job, ids->count, "pod"),
                 ids->count > 0 ? ": " : "", import_join(job, ids, NODES_SHOWN_MAX));
     if (controller->is_held && ids->count > 0) {
-        setup_note(setup, IMPORT_WARNING,
-                   "the rollout replaces no pod, because of `partition` or `paused`.");
+        setup_add_summary_note(setup, IMPORT_WARNING,
+                               "the rollout replaces no pod, because of `partition` or `paused`.");
     }
     /* All pods have one template, so a node id that does not contain the pod's name is not unique. */
     if (ids->count > 1 && !setup->is_standalone &&
-        setup_text(setup, "ARC_CLUSTER_NODE_ID", NULL) != NULL) {
-        setup_note(setup, IMPORT_SEVERE,
-                   "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would take "
-                   "them for one node. The simulation gives each its own id.");
+        setup_setting_value(setup, "ARC_CLUSTER_NODE_ID", NULL) != NULL) {
+        setup_add_summary_note(
+            setup, IMPORT_SEVERE,
+            "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would take "
+            "them for one node. The simulation gives each its own id.");
     }
 }
 
-bool manifest_complete(struct manifests *manifests)
+bool manifest_finish_cluster_model(struct manifests *manifests)
 {
     struct import_job *job = manifests->job;
     struct import_cluster *cluster = &manifests->cluster;
@@ -240,16 +246,16 @@ bool manifest_complete(struct manifests *manifests)
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         add_nodes(manifests->controllers.items[index], &nodes, &names);
     }
-    if (!import_complete_roles(job, &nodes)) {
+    if (!import_assign_default_roles(job, &nodes)) {
         cluster->node_counts[IMPORT_WRITER] = 1;
         import_note(job, IMPORT_ASSUMED,
                     "no pod is a writer, so writer-1 is added, without a controller (--role)");
     }
-    (void)import_check_roles(job, &names);
+    (void)import_check_role_options(job, &names);
     manifest_list_ignored(manifests, IMPORT_IGNORED);
     manifest_list_ignored(manifests, IMPORT_DETAIL);
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
-        assign_ids(manifests->controllers.items[index], cluster->node_counts);
+        assign_node_ids(manifests->controllers.items[index], cluster->node_counts);
         *IMPORT_APPEND(job, cluster->setups) = manifests->controllers.items[index]->setup;
     }
     import_combine_setups(job, cluster);

@@ -1,8 +1,8 @@
 /* Reads the objects that belong to a controller because they select its pods. */
 #include "sim/import/manifest/manifest.h"
 
-bool manifest_is_near(const struct manifest_document *document, const char *kind,
-                      const struct manifest_controller *controller)
+bool manifest_is_kind_in_namespace(const struct manifest_document *document, const char *kind,
+                                   const struct manifest_controller *controller)
 {
     return !document->is_replaced && strcmp(document->kind, kind) == 0 &&
            import_share_namespace(controller->base.namespace_name, document->namespace_name);
@@ -10,7 +10,7 @@ bool manifest_is_near(const struct manifest_document *document, const char *kind
 
 static bool has_labels(const struct manifest_controller *controller, json_t *wanted)
 {
-    const json_t *labels = import_get(controller->setup->pod, "metadata.labels");
+    const json_t *labels = import_json_at_path(controller->setup->pod, "metadata.labels");
     void *pair = json_object_iter(wanted);
     while (pair != NULL && json_equal(json_object_get(labels, json_object_iter_key(pair)),
                                       json_object_iter_value(pair))) {
@@ -22,22 +22,23 @@ static bool has_labels(const struct manifest_controller *controller, json_t *wan
 static bool matches_expression(const struct manifest_controller *controller,
                                const json_t *expression)
 {
-    const json_t *labels = import_get(controller->setup->pod, "metadata.labels");
-    const json_t *label = json_object_get(labels, import_text(expression, "key"));
-    const json_t *values = import_get(expression, "values");
+    const json_t *labels = import_json_at_path(controller->setup->pod, "metadata.labels");
+    const json_t *label = json_object_get(labels, import_json_string(expression, "key"));
+    const json_t *values = import_json_at_path(expression, "values");
     bool is_in = false;
     for (size_t index = 0; index < json_array_size(values); index += 1) {
         is_in = is_in || json_equal(label, json_array_get(values, index));
     }
-    return import_text_is(expression, "operator", is_in ? "In" : "NotIn") ||
-           import_text_is(expression, "operator", label != NULL ? "Exists" : "DoesNotExist");
+    return import_json_string_equals(expression, "operator", is_in ? "In" : "NotIn") ||
+           import_json_string_equals(expression, "operator",
+                                     label != NULL ? "Exists" : "DoesNotExist");
 }
 
-bool manifest_selects(const json_t *selector, const struct manifest_controller *controller)
+bool manifest_selector_matches(const json_t *selector, const struct manifest_controller *controller)
 {
-    const json_t *expressions = import_get(selector, "matchExpressions");
-    bool is_selected =
-        json_is_object(selector) && has_labels(controller, import_get(selector, "matchLabels"));
+    const json_t *expressions = import_json_at_path(selector, "matchExpressions");
+    bool is_selected = json_is_object(selector) &&
+                       has_labels(controller, import_json_at_path(selector, "matchLabels"));
     for (size_t index = 0; is_selected && index < json_array_size(expressions); index += 1) {
         is_selected = matches_expression(controller, json_array_get(expressions, index));
     }
@@ -45,53 +46,54 @@ bool manifest_selects(const json_t *selector, const struct manifest_controller *
 }
 
 /* Appends the budget as a Lua table, unless it sets no limit. */
-static void read_budget(const struct manifest_controller *controller,
-                        struct manifest_document *document, import_texts *budgets)
+static void read_disruption_budget(const struct manifest_controller *controller,
+                                   struct manifest_document *document, import_texts *budgets)
 {
     struct import_job *job = document->job;
-    const struct manifest_field *spec = manifest_at(manifest_root(document), "spec");
-    const struct manifest_field *selector = manifest_at(spec, "selector");
+    const struct manifest_field *spec = manifest_field_at_path(manifest_root(document), "spec");
+    const struct manifest_field *selector = manifest_field_at_path(spec, "selector");
     import_texts pairs = {0};
-    (void)manifest_amount(manifest_at(spec, "minAvailable"), &pairs);
-    (void)manifest_amount(manifest_at(spec, "maxUnavailable"), &pairs);
+    (void)manifest_read_int_or_percent(manifest_field_at_path(spec, "minAvailable"), &pairs);
+    (void)manifest_read_int_or_percent(manifest_field_at_path(spec, "maxUnavailable"), &pairs);
     if (pairs.count > 1) {
-        manifest_refuse(spec, "has both minAvailable and maxUnavailable");
+        manifest_reject_field(spec, "has both minAvailable and maxUnavailable");
     }
     if (pairs.count == 0) {
         return;
     }
-    if (manifest_mark_of(selector) == MANIFEST_USED) {
+    if (manifest_field_usage(selector) == MANIFEST_USED) {
         import_note(
             job, IMPORT_ASSUMED,
             "%s: it shares the budget %s with another controller; here each has one of its own",
             controller->base.name, document->name);
     }
-    manifest_use(selector);
-    (void)manifest_choice(manifest_at(spec, "unhealthyPodEvictionPolicy"), "IfHealthyBudget",
-                          "AlwaysAllow", &pairs);
+    manifest_mark_used(selector);
+    (void)manifest_read_choice(manifest_field_at_path(spec, "unhealthyPodEvictionPolicy"),
+                               "IfHealthyBudget", "AlwaysAllow", &pairs);
     *IMPORT_APPEND(job, *budgets) = import_lua_table(job, &pairs, NULL);
 }
 
 static void read_headless_service(struct manifest_controller *controller,
                                   struct manifest_document *document)
 {
-    const struct manifest_field *spec = manifest_at(manifest_root(document), "spec");
-    const struct manifest_field *publishes = manifest_at(spec, "publishNotReadyAddresses");
+    const struct manifest_field *spec = manifest_field_at_path(manifest_root(document), "spec");
+    const struct manifest_field *publishes =
+        manifest_field_at_path(spec, "publishNotReadyAddresses");
     if (publishes->value != NULL && !json_is_boolean(publishes->value)) {
-        manifest_refuse(publishes, "is neither true nor false");
+        manifest_reject_field(publishes, "is neither true nor false");
     }
-    manifest_use(publishes);
-    manifest_use(manifest_at(spec, "clusterIP"));
-    manifest_use(manifest_at(spec, "selector"));
-    import_lua_put(document->job, &controller->pairs, publishes->key,
-                   json_is_true(publishes->value) ? "true" : "false");
+    manifest_mark_used(publishes);
+    manifest_mark_used(manifest_field_at_path(spec, "clusterIP"));
+    manifest_mark_used(manifest_field_at_path(spec, "selector"));
+    import_lua_add_pair(document->job, &controller->pairs, publishes->key,
+                        json_is_true(publishes->value) ? "true" : "false");
 }
 
-void manifest_read_related(const struct manifests *manifests,
-                           struct manifest_controller *controller)
+void manifest_read_pdbs_and_services(const struct manifests *manifests,
+                                     struct manifest_controller *controller)
 {
     struct import_job *job = manifests->job;
-    const char *service_name = import_name_at(job, controller->spec->value, "serviceName");
+    const char *service_name = import_json_printable(job, controller->spec->value, "serviceName");
     struct manifest_document *headless = NULL;
     import_texts budgets = {0};
     if (*service_name != '\0') {
@@ -99,31 +101,32 @@ void manifest_read_related(const struct manifests *manifests,
     }
     for (size_t index = 0; index < manifests->documents.count; index += 1) {
         struct manifest_document *document = manifests->documents.items[index];
-        json_t *selector = import_get(document->item.value, "spec.selector");
-        if (manifest_is_near(document, "PodDisruptionBudget", controller) &&
-            manifest_selects(selector, controller)) {
-            read_budget(controller, document, &budgets);
-        } else if (manifest_is_near(document, "Service", controller) &&
+        json_t *selector = import_json_at_path(document->item.value, "spec.selector");
+        if (manifest_is_kind_in_namespace(document, "PodDisruptionBudget", controller) &&
+            manifest_selector_matches(selector, controller)) {
+            read_disruption_budget(controller, document, &budgets);
+        } else if (manifest_is_kind_in_namespace(document, "Service", controller) &&
                    json_object_size(selector) > 0 && has_labels(controller, selector)) {
             *IMPORT_APPEND(job, controller->setup->services) = document->name;
             if ((headless == NULL || document->name == service_name) &&
-                import_text_is(document->item.value, "spec.clusterIP", "None")) {
+                import_json_string_equals(document->item.value, "spec.clusterIP", "None")) {
                 headless = document;
             }
         }
     }
     if (budgets.count > 1) {
-        setup_note(
+        setup_add_summary_note(
             controller->setup, IMPORT_WARNING,
             "%zu PodDisruptionBudgets select the pods, so Kubernetes refuses every eviction.",
             budgets.count);
     }
-    import_lua_put(job, &controller->pairs, "podDisruptionBudget",
-                   budgets.count == 1 ? budgets.items[0] : import_lua_table(job, &budgets, NULL));
+    import_lua_add_pair(job, &controller->pairs, "podDisruptionBudget",
+                        budgets.count == 1 ? budgets.items[0]
+                                           : import_lua_table(job, &budgets, NULL));
     if (headless != NULL) {
         read_headless_service(controller, headless);
     }
     if (headless != NULL && headless->name == service_name) {
-        manifest_use(manifest_at(controller->spec, "serviceName"));
+        manifest_mark_used(manifest_field_at_path(controller->spec, "serviceName"));
     }
 }

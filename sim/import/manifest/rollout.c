@@ -32,7 +32,7 @@ static const char IS_UPDATED[] =
     "    end\n";
 
 /* Returns how long it may take to replace all pods one after another, rounded up to whole minutes. */
-static int64_t timeout_of(const struct manifest_controller *controller)
+static int64_t rollout_timeout_s(const struct manifest_controller *controller)
 {
     const int64_t timeout_s = (controller->replicas * controller->replacement_s + 59) / 60 * 60;
     return import_min(import_max(timeout_s, TIMEOUT_MIN_S), TIMEOUT_MAX_S);
@@ -64,7 +64,8 @@ static void write_rollout(const struct manifest_controller *controller, struct s
 {
     struct sim_builder *lua = &controller->job->scenario;
     const char *name = controller->base.name;
-    const char *timeout = import_lua_duration(controller->job, timeout_of(controller) * 1000);
+    const char *timeout =
+        import_lua_duration(controller->job, rollout_timeout_s(controller) * 1000);
     sim_builder_format(lua, "    c:controller(\"%s\"):rollout{ wait = false }\n", name);
     if (!controller->is_on_delete) {
         sim_builder_format(waits, "    c:controller(\"%s\"):wait(\"%s\")\n", name, timeout);
@@ -116,7 +117,7 @@ static void write_final_checks(const struct manifests *manifests)
     import_texts names = {0};
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         const struct manifest_controller *controller = manifests->controllers.items[index];
-        if (setup_is_off(controller->setup, "ARC_CLUSTER_REPLICATION_ENABLED") &&
+        if (setup_flag_is_off(controller->setup, "ARC_CLUSTER_REPLICATION_ENABLED") &&
             controller->new_pod.role != IMPORT_COMPACTOR) {
             *IMPORT_APPEND(job, names) = controller->base.name;
         }
@@ -143,18 +144,19 @@ static void write_final_checks(const struct manifests *manifests)
 static void write_scenario(const struct manifests *manifests)
 {
     struct import_job *job = manifests->job;
-    const char *application = import_application(job, manifests->controllers.items[0]->base.name);
-    struct import_heading heading = {
+    const char *application =
+        import_application_name(job, manifests->controllers.items[0]->base.name);
+    struct import_scenario_header heading = {
         .application = application,
         .purpose = "rollout",
         .about = import_format(job, "The pods of %s are replaced under load.", application),
         .more_params = "",
     };
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
-        heading.span_s += timeout_of(manifests->controllers.items[index]);
+        heading.span_s += rollout_timeout_s(manifests->controllers.items[index]);
     }
     sim_builder_format(&job->summary, "%s: %s\n", job->input_name,
-                       import_count(job, manifests->documents.count, "object"));
+                       import_format_count(job, manifests->documents.count, "object"));
     import_write_notes(job, &job->summary);
     sim_builder_format(&job->scenario, "-- Written by `replisim import-k8s` from %s.\n",
                        job->input_name);
@@ -165,7 +167,7 @@ static void write_scenario(const struct manifests *manifests)
     sim_builder_text(&job->scenario, IMPORT_SCENARIO_END);
 }
 
-static bool check_rollout(const struct manifests *manifests)
+static bool check_rollout_replaces_pods(const struct manifests *manifests)
 {
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         const struct manifest_controller *controller = manifests->controllers.items[index];
@@ -183,8 +185,8 @@ bool import_manifests(const struct import_file *files, size_t file_count,
     struct import_job job;
     import_job_begin(&job, options, result_out);
     struct manifests manifests = {.job = &job};
-    if (manifest_read(&manifests, files, file_count) && check_rollout(&manifests) &&
-        manifest_complete(&manifests)) {
+    if (manifest_read(&manifests, files, file_count) && check_rollout_replaces_pods(&manifests) &&
+        manifest_finish_cluster_model(&manifests)) {
         write_scenario(&manifests);
     }
     return import_job_end(&job);

@@ -12,7 +12,7 @@ static void read_chunk(struct import_input *input)
     char chunk[IMPORT_CHUNK_BYTES];
     struct rp_view view = rp_view_make(chunk, fread(chunk, 1, sizeof chunk, input->stream));
     if (ferror(input->stream)) {
-        (void)import_fail(input->job, (struct import_place){input->place.file, 0},
+        (void)import_fail(input->job, (struct import_file_location){input->place.file, 0},
                           "cannot be read: %s", strerror(errno));
     }
     input->is_drained = view.length_bytes < sizeof chunk;
@@ -28,7 +28,7 @@ static void read_chunk(struct import_input *input)
 }
 
 /* Refills the buffer, and skips byte-order marks, which concatenated files also have in the middle. */
-static void fill(struct import_input *input)
+static void refill_buffer(struct import_input *input)
 {
     for (;; input->at += 3) {
         if (input->end - input->at < AHEAD_BYTES && !input->is_drained) {
@@ -43,7 +43,7 @@ static void fill(struct import_input *input)
 
 int import_input_peek(struct import_input *input)
 {
-    fill(input);
+    refill_buffer(input);
     if (input->at == input->end) {
         return IMPORT_END;
     }
@@ -55,7 +55,7 @@ int import_input_peek(struct import_input *input)
     return *at == '\r' ? '\n' : *at;
 }
 
-static int take_byte(struct import_input *input)
+static int consume_byte(struct import_input *input)
 {
     int byte = import_input_peek(input);
     if (byte == IMPORT_END) {
@@ -74,36 +74,36 @@ static int take_byte(struct import_input *input)
 static void skip_dumped_logs(struct import_input *input)
 {
     while (import_input_peek(input) == '=' &&
-           import_begins(import_input_ahead(input), "==== START logs for ")) {
+           import_starts_with(import_input_peek_text(input), "==== START logs for ")) {
         input->has_dumped_logs = true;
-        while (!import_begins(import_input_ahead(input), "==== END logs for ") &&
-               take_byte(input) != IMPORT_END) {
+        while (!import_starts_with(import_input_peek_text(input), "==== END logs for ") &&
+               consume_byte(input) != IMPORT_END) {
         }
         for (int byte = 0; byte != '\n' && byte != IMPORT_END;) {
-            byte = take_byte(input);
+            byte = consume_byte(input);
         }
     }
 }
 
-int import_input_take(struct import_input *input)
+int import_input_next_byte(struct import_input *input)
 {
-    int byte = take_byte(input);
+    int byte = consume_byte(input);
     if (byte == '\n') {
         skip_dumped_logs(input);
     }
     return byte;
 }
 
-const char *import_input_ahead(struct import_input *input)
+const char *import_input_peek_text(struct import_input *input)
 {
-    fill(input);
+    refill_buffer(input);
     return input->bytes + input->at;
 }
 
 bool import_input_is_json(struct import_input *input)
 {
     static const char blanks[] = " \t\r\n";
-    const char *first = import_input_ahead(input);
+    const char *first = import_input_peek_text(input);
     first += strspn(first, blanks);
     if (*first != '{') {
         return *first == '[';

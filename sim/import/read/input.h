@@ -12,9 +12,9 @@
 
 /* Set `job`, `stream` and `place`, and leave the rest zero. */
 struct import_input {
-    struct import_job *job;    /* borrowed; fails when the file cannot be read */
-    FILE *stream;              /* borrowed */
-    struct import_place place; /* the position of the next byte */
+    struct import_job *job;            /* borrowed; fails when the file cannot be read */
+    FILE *stream;                      /* borrowed */
+    struct import_file_location place; /* the position of the next byte */
     struct sim_text_decoder decoder;
     bool is_begun, is_drained;
     bool has_dumped_logs; /* the logs of `kubectl cluster-info dump` were dropped */
@@ -25,11 +25,11 @@ struct import_input {
 
 /* Both functions return the next byte, or IMPORT_END. Only the second consumes the byte. */
 int import_input_peek(struct import_input *input);
-int import_input_take(struct import_input *input);
+int import_input_next_byte(struct import_input *input);
 /* Returns true if the file begins like JSON. Consumes nothing. */
 bool import_input_is_json(struct import_input *input);
 /* Returns the next 4,000 bytes or more, or the rest of the file, without consuming them. The text is valid until the
  * next call. */
-const char *import_input_ahead(struct import_input *input);
+const char *import_input_peek_text(struct import_input *input);
 
 #endif

@@ -10,14 +10,14 @@
     "or `kubectl get events -o json` with --events and `kubectl get pods -o json` with --pods "    \
     "for an incident"
 
-static bool is_message(const char *line)
+static bool is_kubectl_diagnostic(const char *line)
 {
     static const char *const beginnings[] = {"Warning: ",         "WARNING: ",
                                              "error: ",           "Error: ",
                                              "Error from server", "No resources found",
                                              "Unable to connect", "The connection to the server"};
     for (size_t index = 0; index < IMPORT_ROWS(beginnings); index += 1) {
-        if (import_begins(line, beginnings[index])) {
+        if (import_starts_with(line, beginnings[index])) {
             return true;
         }
     }
@@ -26,12 +26,12 @@ static bool is_message(const char *line)
 }
 
 /* Returns advice if the text begins with terminal output that was saved along with the objects, or else NULL. */
-static const char *find_stray_line(const char *text, size_t *line_out)
+static const char *diagnose_stray_output(const char *text, size_t *line_out)
 {
     for (*line_out = 1; *text == ' ' || *text == '\r' || *text == '\n'; text += 1) {
         *line_out += *text == '\n';
     }
-    if (is_message(text)) {
+    if (is_kubectl_diagnostic(text)) {
         return "this is a message of kubectl or Helm, and no object; remove it, or save the output "
                "without 2>&1";
     }
@@ -41,10 +41,10 @@ static const char *find_stray_line(const char *text, size_t *line_out)
     return is_stray ? "this text stands before the JSON; remove it" : NULL;
 }
 
-static bool has_line(const char *text, const char *beginning)
+static bool has_line_starting_with(const char *text, const char *beginning)
 {
     for (; *text != '\0'; text += strspn(text, "\r\n")) {
-        if (import_begins(text, beginning)) {
+        if (import_starts_with(text, beginning)) {
             return true;
         }
         text += strcspn(text, "\r\n");
@@ -54,24 +54,25 @@ static bool has_line(const char *text, const char *beginning)
 
 static bool is_yaml(const char *text)
 {
-    return has_line(text, "apiVersion:") || has_line(text, "kind:") || has_line(text, "items:") ||
-           has_line(text, "- ") || has_line(text, "involvedObject:") ||
-           has_line(text, "regarding:");
+    return has_line_starting_with(text, "apiVersion:") || has_line_starting_with(text, "kind:") ||
+           has_line_starting_with(text, "items:") || has_line_starting_with(text, "- ") ||
+           has_line_starting_with(text, "involvedObject:") ||
+           has_line_starting_with(text, "regarding:");
 }
 
 /* Recognizes the output of kubectl that is meant for people. Returns advice, or NULL for any other text. */
-static const char *find_other_format(const char *text, bool is_incident)
+static const char *diagnose_unsupported_format(const char *text, bool is_incident)
 {
-    if (has_line(text, "Name:  ") &&
-        (has_line(text, "Namespace:  ") || has_line(text, "Labels:  "))) {
+    if (has_line_starting_with(text, "Name:  ") && (has_line_starting_with(text, "Namespace:  ") ||
+                                                    has_line_starting_with(text, "Labels:  "))) {
         return "this is the output of `kubectl describe`, which lacks exact times and "
                "fields; " OBJECT_COMMANDS;
     }
     if (import_has_table_row(text)) {
         return is_incident ? NULL : "this is a table of events; read it with --events";
     }
-    if (has_line(text, "NAME  ") || has_line(text, "NAMESPACE  ") ||
-        has_line(text, "LAST SEEN  ")) {
+    if (has_line_starting_with(text, "NAME  ") || has_line_starting_with(text, "NAMESPACE  ") ||
+        has_line_starting_with(text, "LAST SEEN  ")) {
         return "this is a table of `kubectl get` that cannot be read; " OBJECT_COMMANDS;
     }
     return NULL;
@@ -80,8 +81,8 @@ static const char *find_other_format(const char *text, bool is_incident)
 /* Reads YAML. A kubectl message above it is reported only if reading fails, since it may parse as a harmless key. */
 static void read_yaml(struct import_reader *reader)
 {
-    struct import_place place = reader->place;
-    const char *stray = find_stray_line(import_input_ahead(reader->input), &place.line);
+    struct import_file_location place = reader->place;
+    const char *stray = diagnose_stray_output(import_input_peek_text(reader->input), &place.line);
     import_read_yaml(reader);
     if (stray != NULL && import_has_failed(reader->job)) {
         reader->job->result->error[0] = '\0';
@@ -91,18 +92,18 @@ static void read_yaml(struct import_reader *reader)
 }
 
 bool import_read_items(struct import_job *job, const struct import_file *file,
-                       struct import_consumer consumer)
+                       struct import_item_consumer consumer)
 {
-    const struct import_place whole = {import_name(job, file->name), 0};
+    const struct import_file_location whole = {import_intern_printable(job, file->name), 0};
     struct import_input input = {.job = job, .stream = file->stream, .place = {whole.file, 1}};
     struct import_reader reader = {
         .job = job, .consumer = consumer, .input = &input, .place = input.place};
     const bool is_json = import_input_is_json(&input), is_incident = consumer.source != NULL;
-    const char *text = import_input_ahead(&input);
+    const char *text = import_input_peek_text(&input);
     const bool is_other = !is_json && !is_yaml(text);
-    const char *advice = is_other ? find_other_format(text, is_incident) : NULL;
-    const bool is_log =
-        is_other && is_incident && (has_line(text, "{") || strstr(text, "{\"") != NULL);
+    const char *advice = is_other ? diagnose_unsupported_format(text, is_incident) : NULL;
+    const bool is_log = is_other && is_incident &&
+                        (has_line_starting_with(text, "{") || strstr(text, "{\"") != NULL);
     if (advice != NULL) {
         (void)import_fail(job, whole, "%s", advice);
     } else if (is_other && import_has_table_row(text)) {
@@ -121,7 +122,7 @@ bool import_read_items(struct import_job *job, const struct import_file *file,
     return !import_has_failed(job);
 }
 
-void import_skip(struct import_source *source, size_t line)
+void import_count_skipped_line(struct import_event_file_info *source, size_t line)
 {
     if (source->skipped_count++ == 0) {
         source->first_skipped_line = line;
@@ -138,57 +139,58 @@ static bool is_list_kind(const char *kind)
 
 /* Gives the kind of a typed list to an item without one. Returns false if the item must wait for that. Events and pods
  * are known by their fields, since their lists may be too long to be held back. */
-static bool find_kind(json_t *item, const json_t *list)
+static bool inherit_kind_from_list(json_t *item, const json_t *list)
 {
-    const char *kind = import_text(list, "kind");
+    const char *kind = import_json_string(list, "kind");
     size_t length = is_list_kind(kind) ? strlen(kind) - 4 : 0;
-    if (!json_is_object(item) || !import_text_is(item, "kind", "")) {
+    if (!json_is_object(item) || !import_json_string_equals(item, "kind", "")) {
         return true;
     }
     if (length == 0) {
-        return import_has(item, "involvedObject") || import_has(item, "regarding") ||
-               import_has(item, "spec.containers");
+        return import_json_has_path(item, "involvedObject") ||
+               import_json_has_path(item, "regarding") ||
+               import_json_has_path(item, "spec.containers");
     }
     (void)json_object_set_new(item, "kind", json_stringn_nocheck(kind, length));
-    if (!import_has(item, "apiVersion") && import_has(list, "apiVersion")) {
-        (void)json_object_set(item, "apiVersion", import_get(list, "apiVersion"));
+    if (!import_json_has_path(item, "apiVersion") && import_json_has_path(list, "apiVersion")) {
+        (void)json_object_set(item, "apiVersion", import_json_at_path(list, "apiVersion"));
     }
     return true;
 }
 
-static void consume(struct import_reader *reader, const struct import_item *item,
-                    const json_t *list)
+static void pass_item_to_consumer(struct import_reader *reader,
+                                  const struct import_parsed_object *item, const json_t *list)
 {
     const json_t *elements = json_object_get(item->value, "items");
     if (import_has_failed(reader->job)) {
         return;
     }
-    (void)find_kind(item->value, list);
+    (void)inherit_kind_from_list(item->value, list);
     if (!json_is_object(item->value)) {
         (void)import_fail(reader->job, item->place,
                           "this is not a Kubernetes object; kubectl prints those with -o json or "
                           "-o yaml");
-    } else if (elements == NULL || !is_list_kind(import_text(item->value, "kind"))) {
+    } else if (elements == NULL || !is_list_kind(import_json_string(item->value, "kind"))) {
         reader->consumer.consume(reader->consumer.context, item);
         (void)import_check_memory(reader->job, item->place);
     } else {
         /* The parsers split the top-level list themselves, so this list is empty, a YAML alias, or nested. */
         for (size_t index = 0; index < json_array_size(elements); index += 1) {
-            struct import_item element = *item;
+            struct import_parsed_object element = *item;
             element.value = json_array_get(elements, index);
             element.memory_bytes /= json_array_size(elements);
-            consume(reader, &element, item->value);
+            pass_item_to_consumer(reader, &element, item->value);
         }
     }
 }
 
-bool import_deliver(struct import_reader *reader, json_t *value)
+bool import_deliver_item(struct import_reader *reader, json_t *value)
 {
-    const struct import_item item = {value, reader->lines, reader->place,
-                                     reader->size.text_bytes +
-                                         reader->size.value_count * VALUE_BYTES};
-    if (reader->list == NULL || find_kind(value, reader->list)) {
-        consume(reader, &item, NULL);
+    const struct import_parsed_object item = {value, reader->lines, reader->place,
+                                              reader->size.text_bytes +
+                                                  reader->size.value_count * VALUE_BYTES};
+    if (reader->list == NULL || inherit_kind_from_list(value, reader->list)) {
+        pass_item_to_consumer(reader, &item, NULL);
     } else {
         *SIM_APPEND(reader->held) = item;
         json_incref(item.value);
@@ -201,9 +203,9 @@ bool import_deliver(struct import_reader *reader, json_t *value)
 bool import_end_list(struct import_reader *reader)
 {
     for (size_t index = 0; index < reader->held.count; index += 1) {
-        const struct import_item *item = &reader->held.items[index];
+        const struct import_parsed_object *item = &reader->held.items[index];
         reader->job->kept_bytes -= item->memory_bytes;
-        consume(reader, item, reader->list);
+        pass_item_to_consumer(reader, item, reader->list);
         json_decref(item->value);
         json_decref(item->lines);
     }
@@ -215,14 +217,15 @@ bool import_end_list(struct import_reader *reader)
 
 /* ---- Values ---------------------------------------------------------------------------------- */
 
-json_t *import_number(double number)
+json_t *import_new_json_number(double number)
 {
     bool is_whole = number > -9e18 && number < 9e18 && number == (double)(json_int_t)number;
     return is_whole ? json_integer((json_int_t)number) : json_real(number);
 }
 
 /* Jansson's values have no room for a line number, so it is looked up by address. No order depends on addresses. */
-static size_t line_key(const json_t *object, const char *key, char key_out[LINE_KEY_BYTES])
+static size_t make_line_lookup_key(const json_t *object, const char *key,
+                                   char key_out[LINE_KEY_BYTES])
 {
     const uintptr_t address = (uintptr_t)object;
     const size_t length = strnlen(key, LINE_KEY_BYTES - sizeof address);
@@ -231,18 +234,20 @@ static size_t line_key(const json_t *object, const char *key, char key_out[LINE_
     return sizeof address + length;
 }
 
-void import_note_line(json_t *lines, const json_t *object, const char *key, size_t line)
+void import_record_key_line(json_t *lines, const json_t *object, const char *key, size_t line)
 {
     char name[LINE_KEY_BYTES];
-    const size_t length = line_key(object, key, name);
+    const size_t length = make_line_lookup_key(object, key, name);
     (void)json_object_setn_new_nocheck(lines, name, length, json_integer((json_int_t)line));
 }
 
-struct import_place import_item_place(const struct import_item *item, const json_t *object,
-                                      const char *key)
+struct import_file_location import_key_location(const struct import_parsed_object *item,
+                                                const json_t *object, const char *key)
 {
     char name[LINE_KEY_BYTES];
-    const json_t *line = json_object_getn(item->lines, name, line_key(object, key, name));
-    return line == NULL ? item->place
-                        : (struct import_place){item->place.file, (size_t)json_integer_value(line)};
+    const json_t *line =
+        json_object_getn(item->lines, name, make_line_lookup_key(object, key, name));
+    return line == NULL
+               ? item->place
+               : (struct import_file_location){item->place.file, (size_t)json_integer_value(line)};
 }

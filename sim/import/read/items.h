@@ -10,36 +10,36 @@
     "this is a template of Helm; render the chart first: helm template NAME CHART | replisim "     \
     "import-k8s -"
 
-struct import_item {
+struct import_parsed_object {
     json_t *value; /* an object; borrowed for the call */
-    json_t *lines; /* for import_item_place; borrowed for the call; may be NULL */
-    struct import_place place;
+    json_t *lines; /* for import_key_location; borrowed for the call; may be NULL */
+    struct import_file_location place;
     size_t memory_bytes; /* an estimate for `value` and `lines` */
 };
 
 /* What the reader finds in an incident's file other than objects. */
-struct import_source {
+struct import_event_file_info {
     size_t skipped_count, first_skipped_line;
     int64_t printed_s;     /* when the table of events was printed; 0 if the file is not a table */
     bool is_dated;         /* `printed_s` is the real time, not a placeholder */
     bool has_coarse_times; /* some times of the table are known only to the minute or less */
 };
 
-struct import_consumer {
+struct import_item_consumer {
     void *context;
-    void (*consume)(void *context, const struct import_item *item);
+    void (*consume)(void *context, const struct import_parsed_object *item);
     /* NULL for manifests. If set, event tables, logs and the output of `kubectl cluster-info dump` are read too. */
-    struct import_source *source;
+    struct import_event_file_info *source;
 };
 
 /* Returns false if the job has failed. A file without any value is an error, but an empty list is not. */
 bool import_read_items(struct import_job *job, const struct import_file *file,
-                       struct import_consumer consumer);
+                       struct import_item_consumer consumer);
 /* Returns the file and line of a key in an object of the item. For JSON input, returns the item's first line. */
-struct import_place import_item_place(const struct import_item *item, const json_t *object,
-                                      const char *key);
+struct import_file_location import_key_location(const struct import_parsed_object *item,
+                                                const json_t *object, const char *key);
 /* Counts a line or an object that is not of the wanted kind. */
-void import_skip(struct import_source *source, size_t line);
+void import_count_skipped_line(struct import_event_file_info *source, size_t line);
 
 /* ---- Shared by the readers of the three formats ---------------------------------------------- */
 
@@ -48,22 +48,22 @@ void import_skip(struct import_source *source, size_t line);
 #define IMPORT_ITEM_VALUES_MAX ((size_t)200000)
 #define IMPORT_ITEM_TOO_LARGE  "the object that begins here has more than 8 MiB or 200000 values"
 
-struct import_size {
+struct import_item_size {
     size_t text_bytes, value_count;
 };
 
 struct import_reader {
     struct import_job *job;
-    struct import_consumer consumer;
+    struct import_item_consumer consumer;
     struct import_input *input;
-    struct import_place place; /* where the current item begins */
-    struct import_size size;   /* how much of the current item has been read */
-    json_t *lines;             /* owned; the line numbers of the current item, or NULL */
+    struct import_file_location place; /* where the current item begins */
+    struct import_item_size size;      /* how much of the current item has been read */
+    json_t *lines;                     /* owned; the line numbers of the current item, or NULL */
     /* The items of a typed list, such as a StatefulSetList, take their kind from the list, whose `kind` may follow
      * them. They are held back until then. */
     const json_t
         *list; /* the list's other members so far; NULL outside a list and for a bare array */
-    SIM_ARRAY(struct import_item) held;
+    SIM_ARRAY(struct import_parsed_object) held;
 };
 
 void import_read_json(struct import_reader *items);
@@ -73,14 +73,14 @@ bool import_has_table_row(const char *text);
 
 /* Passes the value to the consumer as the current item, or holds it back if its kind is not known yet. Returns false
  * if the job has failed. */
-bool import_deliver(struct import_reader *reader, json_t *value);
+bool import_deliver_item(struct import_reader *reader, json_t *value);
 /* Delivers the items that were held back. Must also be called after an error, to free them. */
 bool import_end_list(struct import_reader *reader);
-void import_note_line(json_t *lines, const json_t *object, const char *key, size_t line);
+void import_record_key_line(json_t *lines, const json_t *object, const char *key, size_t line);
 /* Returns a number as kubectl passes it on: 3.0 is the integer 3. The caller owns the result. */
-json_t *import_number(double number);
+json_t *import_new_json_number(double number);
 
-static inline bool import_is_too_large(struct import_size size)
+static inline bool import_is_too_large(struct import_item_size size)
 {
     return size.text_bytes > IMPORT_ITEM_BYTES_MAX || size.value_count > IMPORT_ITEM_VALUES_MAX;
 }

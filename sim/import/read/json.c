@@ -4,17 +4,17 @@
 
 #include "sim/import/read/items.h"
 
-struct reader {
+struct json_reader {
     struct import_reader *items;
     struct import_input *input;
     bool is_word;      /* the current value is a number, true, false or null */
     bool is_truncated; /* the file ended within the current value */
 };
 
-static void begin_item(struct reader *reader)
+static void begin_item(struct json_reader *reader)
 {
     reader->items->place = reader->input->place;
-    reader->items->size = (struct import_size){0, 0};
+    reader->items->size = (struct import_item_size){0, 0};
 }
 
 static bool is_blank(int byte)
@@ -22,20 +22,20 @@ static bool is_blank(int byte)
     return byte == ' ' || byte == '\n' || byte == '\t';
 }
 
-static int peek_token(struct reader *reader)
+static int peek_token(struct json_reader *reader)
 {
     while (is_blank(import_input_peek(reader->input))) {
-        (void)import_input_take(reader->input);
+        (void)import_input_next_byte(reader->input);
     }
     return import_input_peek(reader->input);
 }
 
-static bool accept(struct reader *reader, int token)
+static bool consume_token_if(struct json_reader *reader, int token)
 {
-    return peek_token(reader) == token && import_input_take(reader->input) == token;
+    return peek_token(reader) == token && import_input_next_byte(reader->input) == token;
 }
 
-static bool fail_syntax(struct reader *reader, const char *cause)
+static bool fail_syntax(struct json_reader *reader, const char *cause)
 {
     struct import_job *job = reader->items->job;
     if (import_is_too_large(reader->items->size)) {
@@ -48,7 +48,7 @@ static bool fail_syntax(struct reader *reader, const char *cause)
     return import_fail(job, reader->input->place, "not valid JSON: %s", cause);
 }
 
-static bool fail_expected(struct reader *reader, const char *cause)
+static bool fail_expected(struct json_reader *reader, const char *cause)
 {
     reader->is_truncated = peek_token(reader) == IMPORT_END;
     return fail_syntax(reader, cause);
@@ -56,9 +56,9 @@ static bool fail_expected(struct reader *reader, const char *cause)
 
 /* Feeds Jansson one byte per call, because it does not return what it has read ahead. It reads past a number or keyword
  * to find the end, so end of input is reported there. */
-static size_t feed(void *buffer, size_t room_bytes, void *context)
+static size_t feed_json_parser(void *buffer, size_t room_bytes, void *context)
 {
-    struct reader *reader = context;
+    struct json_reader *reader = context;
     (void)room_bytes;
     if (reader->is_word) {
         int next = import_input_peek(reader->input);
@@ -66,7 +66,7 @@ static size_t feed(void *buffer, size_t room_bytes, void *context)
             return 0;
         }
     }
-    int byte = import_input_take(reader->input);
+    int byte = import_input_next_byte(reader->input);
     reader->is_truncated = byte == IMPORT_END;
     reader->items->size.text_bytes += 1;
     reader->items->size.value_count += byte == ',' || byte == '{' || byte == '[';
@@ -81,26 +81,28 @@ static void restore_integers(json_t *value)
         json_t *element = json_array_get(value, index);
         restore_integers(element);
         if (json_is_real(element)) {
-            (void)json_array_set_new(value, index, import_number(json_real_value(element)));
+            (void)json_array_set_new(value, index,
+                                     import_new_json_number(json_real_value(element)));
         }
     }
     for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
         json_t *member = json_object_iter_value(at);
         restore_integers(member);
         if (json_is_real(member)) {
-            (void)json_object_iter_set_new(value, at, import_number(json_real_value(member)));
+            (void)json_object_iter_set_new(value, at,
+                                           import_new_json_number(json_real_value(member)));
         }
     }
 }
 
 /* Returns a value that the caller owns, or NULL after failing the job. */
-static json_t *read_value(struct reader *reader)
+static json_t *read_value(struct json_reader *reader)
 {
     int first = peek_token(reader);
     reader->is_word = first != '{' && first != '[' && first != '"';
     reader->items->size.value_count += 1;
     json_error_t error;
-    json_t *value = json_load_callback(feed, reader,
+    json_t *value = json_load_callback(feed_json_parser, reader,
                                        JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK | JSON_ALLOW_NUL |
                                            JSON_DECODE_INT_AS_REAL,
                                        &error);
@@ -113,40 +115,40 @@ static json_t *read_value(struct reader *reader)
     return value;
 }
 
-static bool deliver(struct reader *reader, json_t *value)
+static bool deliver_json_item(struct json_reader *reader, json_t *value)
 {
     restore_integers(value);
-    return import_deliver(reader->items, value);
+    return import_deliver_item(reader->items, value);
 }
 
 /* Reads a list whose opening bracket has been consumed. */
-static bool read_list(struct reader *reader)
+static bool read_list(struct json_reader *reader)
 {
-    if (accept(reader, ']')) {
+    if (consume_token_if(reader, ']')) {
         return true;
     }
     do {
         (void)peek_token(reader);
         begin_item(reader);
         json_t *value = read_value(reader);
-        bool is_delivered = value != NULL && deliver(reader, value);
+        bool is_delivered = value != NULL && deliver_json_item(reader, value);
         json_decref(value);
         if (!is_delivered) {
             return false;
         }
-    } while (accept(reader, ','));
-    return accept(reader, ']') || fail_expected(reader, "',' or ']' expected");
+    } while (consume_token_if(reader, ','));
+    return consume_token_if(reader, ']') || fail_expected(reader, "',' or ']' expected");
 }
 
-static bool read_member_value(struct reader *reader, json_t *object, const char *key,
+static bool read_member_value(struct json_reader *reader, json_t *object, const char *key,
                               bool *is_list_out)
 {
-    if (!accept(reader, ':')) {
+    if (!consume_token_if(reader, ':')) {
         return fail_expected(reader, "':' expected");
     }
     if (strcmp(key, "items") == 0) {
         *is_list_out = true;
-        if (accept(reader, '[')) {
+        if (consume_token_if(reader, '[')) {
             reader->items->list = object;
             return read_list(reader);
         }
@@ -159,9 +161,9 @@ static bool read_member_value(struct reader *reader, json_t *object, const char 
 }
 
 /* Reads an object whose opening brace has been consumed. */
-static bool read_members(struct reader *reader, json_t *object, bool *is_list_out)
+static bool read_members(struct json_reader *reader, json_t *object, bool *is_list_out)
 {
-    if (accept(reader, '}')) {
+    if (consume_token_if(reader, '}')) {
         return true;
     }
     do {
@@ -175,33 +177,34 @@ static bool read_members(struct reader *reader, json_t *object, bool *is_list_ou
         if (!is_read) {
             return false;
         }
-    } while (accept(reader, ','));
-    return accept(reader, '}') || fail_expected(reader, "',' or '}' expected");
+    } while (consume_token_if(reader, ','));
+    return consume_token_if(reader, '}') || fail_expected(reader, "',' or '}' expected");
 }
 
-static bool read_outermost(struct reader *reader)
+static bool read_top_level_value(struct json_reader *reader)
 {
     begin_item(reader);
-    if (accept(reader, '[')) {
+    if (consume_token_if(reader, '[')) {
         return read_list(reader);
     }
-    if (!accept(reader, '{')) {
+    if (!consume_token_if(reader, '{')) {
         return fail_expected(reader, "'{' or the end of the file expected");
     }
     json_t *object = json_object();
     bool is_list = false;
-    bool is_read = read_members(reader, object, &is_list) && (is_list || deliver(reader, object));
+    bool is_read =
+        read_members(reader, object, &is_list) && (is_list || deliver_json_item(reader, object));
     is_read = import_end_list(reader->items) && is_read;
     json_decref(object);
     return is_read;
 }
 
 /* In a log, skips a line of text, or the prefix of a line with an event. Returns false at the beginning of JSON. */
-static bool skip_log_text(struct reader *reader)
+static bool skip_log_text(struct json_reader *reader)
 {
     static const char blanks[] = " \t\r\n";
     struct import_input *input = reader->input;
-    const char *text = import_input_ahead(input);
+    const char *text = import_input_peek_text(input);
     if (*text == '{' || *text == '[') {
         char second = text[1 + strspn(text + 1, blanks)];
         if (second == '\0' || strchr(*text == '{' ? "\"}" : "{]", second) != NULL) {
@@ -215,16 +218,16 @@ static bool skip_log_text(struct reader *reader)
     const size_t prefix_bytes = brace == NULL ? 0 : (size_t)(brace - line);
     /* Do not skip a JSON fragment or a kubectl error: either means that events are missing. */
     const bool is_fatal = (has_event && brace == NULL) || strchr("\",]}", *line) != NULL ||
-                          import_begins(line, "Error from server");
+                          import_starts_with(line, "Error from server");
     free(line);
     if (is_fatal) {
         return false;
     }
     if (!has_event) {
-        import_skip(reader->items->consumer.source, input->place.line);
+        import_count_skipped_line(reader->items->consumer.source, input->place.line);
     }
     for (size_t count = 0; !has_event || count < prefix_bytes; count += 1) {
-        int byte = import_input_take(input);
+        int byte = import_input_next_byte(input);
         if (byte == '\n' || byte == IMPORT_END) {
             break;
         }
@@ -234,9 +237,9 @@ static bool skip_log_text(struct reader *reader)
 
 void import_read_json(struct import_reader *items)
 {
-    struct reader reader = {.items = items, .input = items->input};
+    struct json_reader reader = {.items = items, .input = items->input};
     for (bool is_valid = true; is_valid && peek_token(&reader) != IMPORT_END;) {
-        is_valid =
-            (items->consumer.source != NULL && skip_log_text(&reader)) || read_outermost(&reader);
+        is_valid = (items->consumer.source != NULL && skip_log_text(&reader)) ||
+                   read_top_level_value(&reader);
     }
 }

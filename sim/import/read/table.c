@@ -16,27 +16,27 @@
 #define LATENCY_S                                                                                  \
     2 /* the longest delay allowed for generating an event's name or printing a table */
 
-struct age {
+struct event_age {
     int64_t rounded_s; /* -1 if unknown */
     int64_t unit_s;
 };
 
-struct row {
+struct event_row {
     size_t line;
     const char *namespace_name, *reason, *object, *rest;
-    struct age first, last;
+    struct event_age first, last;
     int64_t count;
     int64_t created_s; /* from the event's name in `-o wide`; 0 if unknown */
     int64_t tie_index,
         *tie_count; /* the position among the rows that have the same age, and their number */
 };
 
-typedef SIM_ARRAY(struct row *) row_array;
+typedef SIM_ARRAY(struct event_row *) row_array;
 
 /* ---- Rows ------------------------------------------------------------------------------------ */
 
 /* Cuts the next word off the text. */
-static char *take_word(char **text)
+static char *cut_next_word(char **text)
 {
     char *word = *text + strspn(*text, BLANKS), *end = word + strcspn(word, BLANKS);
     *text = end + (*end != '\0');
@@ -44,12 +44,12 @@ static char *take_word(char **text)
     return word;
 }
 
-static bool parse_age(const char *text, struct age *age_out)
+static bool parse_age(const char *text, struct event_age *age_out)
 {
     static const char units[] = "smhdy";
     static const int64_t units_s[] = {1, 60, 3600, 86400, INT64_C(365) * 86400};
     bool is_unknown = strcmp(text, "<unknown>") == 0;
-    *age_out = (struct age){is_unknown ? -1 : 0, 1};
+    *age_out = (struct event_age){is_unknown ? -1 : 0, 1};
     if (is_unknown || strcmp(text, "<invalid>") == 0) { /* "<invalid>" is a time in the future. */
         return true;
     }
@@ -75,16 +75,16 @@ static bool parse_count(const char *text, int64_t *count_out)
 }
 
 /* Takes FIRST SEEN, COUNT and NAME of `-o wide` off the end of the text, if they are there. */
-static void parse_wide_columns(char *text, struct row *row)
+static void parse_wide_columns(char *text, struct event_row *row)
 {
     char copy[LINE_BYTES], *words[3] = {NULL, NULL, NULL}, *rest = copy;
     (void)snprintf(copy, sizeof copy, "%s", text);
-    for (char *word = take_word(&rest); *word != '\0'; word = take_word(&rest)) {
+    for (char *word = cut_next_word(&rest); *word != '\0'; word = cut_next_word(&rest)) {
         words[0] = words[1];
         words[1] = words[2];
         words[2] = word;
     }
-    struct age first;
+    struct event_age first;
     int64_t count = 0;
     if (words[0] == NULL || !parse_age(words[0], &first) || !parse_count(words[1], &count)) {
         return;
@@ -100,34 +100,34 @@ static void parse_wide_columns(char *text, struct row *row)
 }
 
 /* The row borrows its texts from `line`, which is cut into words. */
-static bool parse_row(char *line, struct row *row)
+static bool parse_row(char *line, struct event_row *row)
 {
-    *row = (struct row){.namespace_name = "", .count = 1};
-    char *word = take_word(&line);
+    *row = (struct event_row){.namespace_name = "", .count = 1};
+    char *word = cut_next_word(&line);
     if (!parse_age(word, &row->last)) {
         row->namespace_name = word;
-        if (!parse_age(take_word(&line), &row->last)) {
+        if (!parse_age(cut_next_word(&line), &row->last)) {
             return false;
         }
     }
     row->first = row->last;
-    word = take_word(&line);
-    if (import_begins(word, "(x")) {
+    word = cut_next_word(&line);
+    if (import_starts_with(word, "(x")) {
         bool is_series =
-            parse_count(word + 2, &row->count) && strcmp(take_word(&line), "over") == 0;
-        word = take_word(&line);
+            parse_count(word + 2, &row->count) && strcmp(cut_next_word(&line), "over") == 0;
+        word = cut_next_word(&line);
         word[strcspn(word, ")")] = '\0';
         if (!is_series || !parse_age(word, &row->first)) {
             return false;
         }
         row->first = row->first.rounded_s < 0 ? row->last : row->first;
-        word = take_word(&line);
+        word = cut_next_word(&line);
     }
     if (strcmp(word, "Normal") != 0 && strcmp(word, "Warning") != 0) {
         return false;
     }
-    row->reason = take_word(&line);
-    row->object = take_word(&line);
+    row->reason = cut_next_word(&line);
+    row->object = cut_next_word(&line);
     row->rest = line + strspn(line, BLANKS);
     parse_wide_columns(line, row);
     const char *slash = strchr(row->object, '/');
@@ -138,7 +138,7 @@ bool import_has_table_row(const char *text)
 {
     for (; *text != '\0'; text += strspn(text, "\r\n")) {
         char line[LINE_BYTES];
-        struct row row;
+        struct event_row row;
         size_t length = strcspn(text, "\r\n");
         (void)snprintf(line, sizeof line, "%.*s", (int)length, text);
         if (parse_row(line, &row)) {
@@ -154,7 +154,7 @@ static void read_line(struct import_input *input, char line[LINE_BYTES])
 {
     const size_t half = LINE_BYTES / 2, quarter = LINE_BYTES / 4;
     size_t length = 0;
-    for (int byte = 0; (byte = import_input_take(input)) != IMPORT_END && byte != '\n';) {
+    for (int byte = 0; (byte = import_input_next_byte(input)) != IMPORT_END && byte != '\n';) {
         if (length == LINE_BYTES - 1) {
             length -= quarter;
             memmove(line + half, line + half + quarter, length - half);
@@ -171,19 +171,19 @@ static row_array read_rows(struct import_reader *reader)
     while (import_check_memory(job, reader->place) &&
            import_input_peek(reader->input) != IMPORT_END) {
         char line[LINE_BYTES];
-        struct row row;
+        struct event_row row;
         reader->place = reader->input->place;
         read_line(reader->input, line);
         bool is_data = line[strspn(line, BLANKS)] != '\0' && strstr(line, "LAST SEEN") == NULL;
         if (parse_row(line, &row) && row.last.rounded_s >= 0) {
             row.line = reader->place.line;
-            row.namespace_name = import_name(job, row.namespace_name);
-            row.reason = import_name(job, row.reason);
-            row.object = import_name(job, row.object);
+            row.namespace_name = import_intern_printable(job, row.namespace_name);
+            row.reason = import_intern_printable(job, row.reason);
+            row.object = import_intern_printable(job, row.object);
             row.rest = import_format(job, "%s", row.rest);
             *IMPORT_APPEND(job, rows) = IMPORT_COPY(job, row);
         } else if (is_data) {
-            import_skip(reader->consumer.source, reader->place.line);
+            import_count_skipped_line(reader->consumer.source, reader->place.line);
         }
     }
     return rows;
@@ -192,26 +192,28 @@ static row_array read_rows(struct import_reader *reader)
 /* ---- Times ----------------------------------------------------------------------------------- */
 
 /* --watch prints each new event with the age 0s, so a whole restart seems to take no time. */
-static void refuse_watch(struct import_reader *reader, const row_array *rows)
+static void reject_watch_output(struct import_reader *reader, const row_array *rows)
 {
     bool has_end = false;
     for (size_t index = 0; index < rows->count; index += 1) {
-        const struct row *row = rows->items[index];
+        const struct event_row *row = rows->items[index];
         if (row->last.rounded_s == 0 && has_end && strcmp(row->reason, "Started") == 0) {
-            (void)import_fail(reader->job, (struct import_place){reader->place.file, row->line},
+            (void)import_fail(reader->job,
+                              (struct import_file_location){reader->place.file, row->line},
                               "this table was printed with --watch, which gives each new event "
                               "the age 0s; use kubectl get events --watch -o json");
         }
-        has_end |= row->last.rounded_s == 0 && import_is_among(row->reason, "Killing Scheduled");
+        has_end |=
+            row->last.rounded_s == 0 && import_is_in_word_list(row->reason, "Killing Scheduled");
     }
 }
 
 /* Returns when the table was printed, if the names of the events agree on that with their ages. Returns 0 otherwise. */
-static int64_t now_by_names(const row_array *rows)
+static int64_t print_time_from_event_names(const row_array *rows)
 {
     int64_t earliest_s = 0, latest_s = INT64_MAX;
     for (size_t index = 0; index < rows->count; index += 1) {
-        const struct row *row = rows->items[index];
+        const struct event_row *row = rows->items[index];
         const int64_t now_s = row->created_s + row->first.rounded_s;
         if (row->created_s != 0) {
             earliest_s = import_max(earliest_s, now_s);
@@ -223,36 +225,38 @@ static int64_t now_by_names(const row_array *rows)
 
 /* Numbers the rows that have the same age. A table that is sorted by time orders all of them; any other table orders
  * only those of one object. */
-static void number_ties(struct import_job *job, const row_array *rows)
+static void number_rows_of_equal_age(struct import_job *job, const row_array *rows)
 {
     bool is_sorted = true, is_grouped = true;
     struct rp_table counts = import_new_table(job);
     for (size_t index = 1; index < rows->count; index += 1) {
-        const struct row *before = rows->items[index - 1], *row = rows->items[index];
+        const struct event_row *before = rows->items[index - 1], *row = rows->items[index];
         is_sorted = is_sorted && row->last.rounded_s <= before->last.rounded_s;
         is_grouped = is_grouped && strcmp(before->object, row->object) <= 0;
     }
     for (size_t index = 0; index < rows->count; index += 1) {
-        struct row *row = rows->items[index];
+        struct event_row *row = rows->items[index];
         const char *key = import_format(job, "%lld %s", (long long)row->last.rounded_s,
                                         is_sorted && !is_grouped ? "" : row->object);
-        row->tie_count = import_record(job, &counts, rp_view_text(key), sizeof *row->tie_count);
+        row->tie_count =
+            import_table_get_or_create(job, &counts, rp_view_text(key), sizeof *row->tie_count);
         row->tie_index = (*row->tie_count)++;
     }
 }
 
 /* ---- Events ---------------------------------------------------------------------------------- */
 
-static const char *kind_of(struct import_job *job, const char *object)
+static const char *object_kind(struct import_job *job, const char *object)
 {
     return strncasecmp(object, "pod/", 4) == 0 ? "Pod"
            : strncasecmp(object, "node/", 5) == 0
                ? "Node"
-               : import_prefix(job, object, strcspn(object, "/"));
+               : import_copy_prefix(job, object, strcspn(object, "/"));
 }
 
 /* Rows of one age are spread evenly over the interval that the age stands for. Returns NULL for invalid UTF-8. */
-static json_t *event_of(struct import_job *job, const struct row *row, int64_t now_s, bool is_named)
+static json_t *event_from_row(struct import_job *job, const struct event_row *row, int64_t now_s,
+                              bool is_named)
 {
     const int64_t parts = *row->tie_count + 1;
     int64_t last_s =
@@ -266,11 +270,11 @@ static json_t *event_of(struct import_job *job, const struct row *row, int64_t n
     }
     const char *kubelet = strstr(row->rest, "kubelet, ");
     const char *host = kubelet == NULL ? "" : kubelet + strlen("kubelet, ");
-    size_t field_length = import_begins(row->rest, "spec.") ? strcspn(row->rest, BLANKS) : 0;
+    size_t field_length = import_starts_with(row->rest, "spec.") ? strcspn(row->rest, BLANKS) : 0;
     return json_pack(
         "{s:s, s:{s:s}, s:{s:s, s:s, s:s, s:s%}, s:{s:s, s:s%}, s:s, s:o, s:I, s:s, s:s}", "kind",
         "Event", "metadata", "name", import_format(job, "%zu", row->line), "involvedObject", "kind",
-        kind_of(job, row->object), "namespace", row->namespace_name, "name",
+        object_kind(job, row->object), "namespace", row->namespace_name, "name",
         strchr(row->object, '/') + 1, "fieldPath", row->rest, field_length, "source", "component",
         "kubelet", "host", host, strcspn(host, BLANKS), "reason", row->reason, "message",
         json_string_nocheck(row->rest), "count", (json_int_t)row->count, "firstTimestamp",
@@ -280,22 +284,22 @@ static json_t *event_of(struct import_job *job, const struct row *row, int64_t n
 void import_read_table(struct import_reader *reader)
 {
     struct import_job *job = reader->job;
-    struct import_source *source = reader->consumer.source;
+    struct import_event_file_info *source = reader->consumer.source;
     const row_array rows = read_rows(reader);
-    const int64_t named_s = now_by_names(&rows), given_s = job->options->now_unix_s;
+    const int64_t named_s = print_time_from_event_names(&rows), given_s = job->options->now_unix_s;
     source->printed_s = named_s != 0 ? named_s : given_s != 0 ? given_s : DEFAULT_NOW_S;
     source->is_dated = named_s != 0 || given_s != 0;
-    refuse_watch(reader, &rows);
-    number_ties(job, &rows);
+    reject_watch_output(reader, &rows);
+    number_rows_of_equal_age(job, &rows);
     for (size_t index = 0; index < rows.count && !import_has_failed(job); index += 1) {
-        const struct row *row = rows.items[index];
-        json_t *event = event_of(job, row, source->printed_s, named_s != 0);
+        const struct event_row *row = rows.items[index];
+        json_t *event = event_from_row(job, row, source->printed_s, named_s != 0);
         source->has_coarse_times |= named_s == 0 && row->last.unit_s > 1;
         reader->place.line = row->line;
         if (event == NULL) {
             (void)import_fail(job, reader->place, "the row is not UTF-8");
         }
-        (void)import_deliver(reader, event);
+        (void)import_deliver_item(reader, event);
         json_decref(event);
     }
 }

@@ -9,30 +9,32 @@
 #define DEPTH_MAX     100
 #define RESOLVED_TAGS YAML_INT_TAG " " YAML_FLOAT_TAG " " YAML_BOOL_TAG " " YAML_NULL_TAG
 
-struct reader {
+struct yaml_reader {
     struct import_reader *items;
     struct import_input *input;
     yaml_parser_t parser;
-    yaml_event_t event;          /* owned; the current event */
-    json_t *anchors;             /* owned; maps a name to [value, bytes, values, height] */
-    struct import_size anchored; /* the size of all anchored values of the document */
-    size_t fed_line;             /* the line that the parser gets next */
-    size_t fed_bytes;            /* the bytes fed since the item began */
-    size_t deepest;              /* the deepest level within the current value */
-    size_t braces_line;          /* the last line with "{{", or 0 */
+    yaml_event_t event;               /* owned; the current event */
+    json_t *anchors;                  /* owned; maps a name to [value, bytes, values, height] */
+    struct import_item_size anchored; /* the size of all anchored values of the document */
+    size_t fed_line;                  /* the line that the parser gets next */
+    size_t fed_bytes;                 /* the bytes fed since the item began */
+    size_t deepest;                   /* the deepest level within the current value */
+    size_t braces_line;               /* the last line with "{{", or 0 */
     int last_byte;
     bool is_list, has_content, has_comment;
 };
 
-static struct import_place here(const struct reader *reader)
+static struct import_file_location current_event_location(const struct yaml_reader *reader)
 {
-    return (struct import_place){reader->input->place.file, reader->event.start_mark.line + 1};
+    return (struct import_file_location){reader->input->place.file,
+                                         reader->event.start_mark.line + 1};
 }
 
 /* Gives libyaml one line per call, so that `braces_line` is not far ahead of the parser. */
-static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t *length_out)
+static int feed_yaml_parser(void *context, unsigned char *buffer, size_t room_bytes,
+                            size_t *length_out)
 {
-    struct reader *reader = context;
+    struct yaml_reader *reader = context;
     size_t length = 0;
     /* Empty lines stand in for dropped logs, so that the parser's line numbers stay right. */
     for (; reader->fed_line < reader->input->place.line && length < room_bytes; length += 1) {
@@ -40,7 +42,7 @@ static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t 
         reader->fed_line += 1;
     }
     for (int byte = 0; length < room_bytes && byte != '\n';) {
-        byte = import_input_take(reader->input);
+        byte = import_input_next_byte(reader->input);
         if (byte == IMPORT_END) {
             break;
         }
@@ -58,7 +60,8 @@ static int feed(void *context, unsigned char *buffer, size_t room_bytes, size_t 
            import_fail(reader->items->job, reader->items->place, IMPORT_ITEM_TOO_LARGE);
 }
 
-static bool fail_syntax(struct reader *reader, struct import_place place, const char *cause)
+static bool fail_syntax(struct yaml_reader *reader, struct import_file_location place,
+                        const char *cause)
 {
     if (reader->braces_line != 0 && reader->braces_line + 1 >= place.line) {
         place.line = reader->braces_line < place.line ? reader->braces_line : place.line;
@@ -67,7 +70,7 @@ static bool fail_syntax(struct reader *reader, struct import_place place, const 
     return import_fail(reader->items->job, place, "not valid YAML: %s", cause);
 }
 
-static bool advance(struct reader *reader)
+static bool parse_next_event(struct yaml_reader *reader)
 {
     yaml_event_delete(&reader->event);
     if (yaml_parser_parse(&reader->parser, &reader->event)) {
@@ -76,7 +79,7 @@ static bool advance(struct reader *reader)
     if (reader->parser.error == YAML_MEMORY_ERROR) {
         sim_out_of_memory();
     }
-    struct import_place place = reader->input->place;
+    struct import_file_location place = reader->input->place;
     if (reader->parser.error == YAML_READER_ERROR) {
         place.line -= reader->last_byte == '\n';
         return import_fail(reader->items->job, place, "no text of JSON or YAML: %s",
@@ -86,17 +89,18 @@ static bool advance(struct reader *reader)
     return fail_syntax(reader, place, reader->parser.problem);
 }
 
-static void begin_item(struct reader *reader)
+static void begin_item(struct yaml_reader *reader)
 {
     json_decref(reader->items->lines);
     reader->items->lines = json_object();
-    reader->items->size = (struct import_size){0, 0};
+    reader->items->size = (struct import_item_size){0, 0};
     reader->fed_bytes = 0;
-    reader->items->place = here(reader);
+    reader->items->place = current_event_location(reader);
 }
 
 /* Adds to a size, and fails the job if it exceeds the limits of an item. */
-static bool grow(struct reader *reader, struct import_size *size, size_t bytes, size_t values)
+static bool add_size_within_limit(struct yaml_reader *reader, struct import_item_size *size,
+                                  size_t bytes, size_t values)
 {
     size->text_bytes += bytes;
     size->value_count += values;
@@ -106,17 +110,17 @@ static bool grow(struct reader *reader, struct import_size *size, size_t bytes, 
 }
 
 /* Records the depth of nesting, and fails the job if it exceeds the limit. */
-static bool reach(struct reader *reader, size_t depth)
+static bool check_nesting_depth(struct yaml_reader *reader, size_t depth)
 {
     reader->deepest = depth > reader->deepest ? depth : reader->deepest;
-    return depth <= DEPTH_MAX || import_fail(reader->items->job, here(reader),
+    return depth <= DEPTH_MAX || import_fail(reader->items->job, current_event_location(reader),
                                              "nested more than %d levels deep", DEPTH_MAX);
 }
 
 /* ---- Values: the caller owns each result, which is NULL if the job has failed ---------------- */
 
 /* Returns NULL if the text is not a number. Underscores are ignored after the first character. */
-static json_t *plain_number(const char *text)
+static json_t *parse_plain_number(const char *text)
 {
     char digits[128] = "", *end = NULL;
     size_t length = 0;
@@ -129,74 +133,75 @@ static json_t *plain_number(const char *text)
     }
     digits[length] = '\0';
     int64_t integer = 0;
-    if (rp_quantity_go_integer(rp_view_text(digits), &integer) == 0) {
+    if (rp_quantity_parse_go_integer(rp_view_text(digits), &integer) == 0) {
         return json_integer(integer);
     }
     double number = strtod(digits, &end);
     bool is_decimal = *end == '\0' && strspn(digits, "+-.0123456789eE") == length;
-    return is_decimal ? import_number(number) : NULL; /* Infinity gives NULL too. */
+    return is_decimal ? import_new_json_number(number) : NULL; /* Infinity gives NULL too. */
 }
 
 /* Follows YAML 1.1 as far as kubectl does: dates and numbers such as 1:30 stay strings. */
-static json_t *plain_scalar(const char *text)
+static json_t *parse_plain_scalar(const char *text)
 {
-    if (*text == '\0' || import_is_among(text, "~ null Null NULL")) {
+    if (*text == '\0' || import_is_in_word_list(text, "~ null Null NULL")) {
         return json_null();
     }
-    if (import_is_among(text, "y Y yes Yes YES on On ON true True TRUE")) {
+    if (import_is_in_word_list(text, "y Y yes Yes YES on On ON true True TRUE")) {
         return json_true();
     }
-    if (import_is_among(text, "n N no No NO off Off OFF false False FALSE")) {
+    if (import_is_in_word_list(text, "n N no No NO off Off OFF false False FALSE")) {
         return json_false();
     }
-    json_t *number = plain_number(text);
+    json_t *number = parse_plain_number(text);
     return number != NULL ? number : json_string_nocheck(text);
 }
 
-static json_t *read_scalar(struct reader *reader)
+static json_t *read_scalar(struct yaml_reader *reader)
 {
     const char *text = (const char *)reader->event.data.scalar.value;
     const char *tag = (const char *)reader->event.data.scalar.tag;
-    if (!grow(reader, &reader->items->size, reader->event.data.scalar.length, 0)) {
+    if (!add_size_within_limit(reader, &reader->items->size, reader->event.data.scalar.length, 0)) {
         return NULL;
     }
     bool is_plain = tag == NULL ? reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE
-                                : import_is_among(tag, RESOLVED_TAGS);
-    return is_plain ? plain_scalar(text) : json_string_nocheck(text);
+                                : import_is_in_word_list(tag, RESOLVED_TAGS);
+    return is_plain ? parse_plain_scalar(text) : json_string_nocheck(text);
 }
 
-static size_t anchor_number(const json_t *anchor, size_t index)
+static size_t anchor_size_field(const json_t *anchor, size_t index)
 {
     return (size_t)json_integer_value(json_array_get(anchor, index));
 }
 
-static json_t *read_alias(struct reader *reader, size_t depth)
+static json_t *read_alias(struct yaml_reader *reader, size_t depth)
 {
     const char *name = (const char *)reader->event.data.alias.anchor;
     const json_t *anchor = json_object_get(reader->anchors, name);
     if (anchor == NULL) {
-        (void)fail_syntax(reader, here(reader), "an alias without a finished anchor before it");
+        (void)fail_syntax(reader, current_event_location(reader),
+                          "an alias without a finished anchor before it");
         return NULL;
     }
-    bool fits =
-        grow(reader, &reader->items->size, anchor_number(anchor, 1), anchor_number(anchor, 2)) &&
-        reach(reader, depth + anchor_number(anchor, 3));
+    bool fits = add_size_within_limit(reader, &reader->items->size, anchor_size_field(anchor, 1),
+                                      anchor_size_field(anchor, 2)) &&
+                check_nesting_depth(reader, depth + anchor_size_field(anchor, 3));
     return fits ? json_incref(json_array_get(anchor, 0)) : NULL;
 }
 
-static json_t *read_value(struct reader *reader, size_t depth);
+static json_t *read_value(struct yaml_reader *reader, size_t depth);
 
 /* Reads the elements of a sequence into `array`. If that is NULL, it delivers each element as an item instead. */
-static bool read_elements(struct reader *reader, json_t *array, size_t depth)
+static bool read_elements(struct yaml_reader *reader, json_t *array, size_t depth)
 {
     bool is_read = true;
     reader->is_list |= array == NULL;
-    while (is_read && advance(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
+    while (is_read && parse_next_event(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
         if (array == NULL) {
             begin_item(reader);
         }
         json_t *element = read_value(reader, depth + 1);
-        is_read = element != NULL && (array == NULL ? import_deliver(reader->items, element)
+        is_read = element != NULL && (array == NULL ? import_deliver_item(reader->items, element)
                                                     : json_array_append(array, element) == 0);
         json_decref(element);
     }
@@ -205,25 +210,26 @@ static bool read_elements(struct reader *reader, json_t *array, size_t depth)
 
 /* In kubectl, `<<` overrides the keys that precede it, though YAML says otherwise. Among several merged mappings, the
  * first one wins. */
-static bool merge(struct reader *reader, json_t *object, json_t *source)
+static bool apply_merge_key(struct yaml_reader *reader, json_t *object, json_t *source)
 {
     size_t count = json_is_array(source) ? json_array_size(source) : 1;
     for (size_t index = count; index > 0; index -= 1) {
         json_t *mapping = json_is_array(source) ? json_array_get(source, index - 1) : source;
         if (!json_is_object(mapping)) {
-            return fail_syntax(reader, here(reader), "`<<` merges mappings only");
+            return fail_syntax(reader, current_event_location(reader), "`<<` merges mappings only");
         }
         (void)json_object_update(object, mapping);
     }
     return true;
 }
 
-static bool read_member(struct reader *reader, json_t *object, const char *key, size_t depth)
+static bool read_member(struct yaml_reader *reader, json_t *object, const char *key, size_t depth)
 {
     const bool is_merge = reader->event.type == YAML_SCALAR_EVENT && strcmp(key, "<<") == 0 &&
                           reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
-    import_note_line(reader->items->lines, object, key, here(reader).line);
-    if (!grow(reader, &reader->items->size, strlen(key), 0) || !advance(reader)) {
+    import_record_key_line(reader->items->lines, object, key, current_event_location(reader).line);
+    if (!add_size_within_limit(reader, &reader->items->size, strlen(key), 0) ||
+        !parse_next_event(reader)) {
         return false;
     }
     if (depth == 0 && strcmp(key, "items") == 0 &&
@@ -233,14 +239,14 @@ static bool read_member(struct reader *reader, json_t *object, const char *key, 
     }
     json_t *value = read_value(reader, depth + 1);
     const bool is_read =
-        value != NULL && (is_merge ? merge(reader, object, value)
+        value != NULL && (is_merge ? apply_merge_key(reader, object, value)
                                    : json_object_set_nocheck(object, key, value) == 0);
     json_decref(value);
     return is_read;
 }
 
 /* A key may have an anchor, or be an alias of a string. Returns NULL for any other key. */
-static const char *key_text(struct reader *reader)
+static const char *key_text(struct yaml_reader *reader)
 {
     if (reader->event.type == YAML_ALIAS_EVENT) {
         const char *name = (const char *)reader->event.data.alias.anchor;
@@ -255,12 +261,12 @@ static const char *key_text(struct reader *reader)
     return (const char *)reader->event.data.scalar.value;
 }
 
-static bool read_members(struct reader *reader, json_t *object, size_t depth)
+static bool read_members(struct yaml_reader *reader, json_t *object, size_t depth)
 {
-    while (advance(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
+    while (parse_next_event(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
         const char *text = key_text(reader);
         if (text == NULL) {
-            return fail_syntax(reader, here(reader), "a key that is no text");
+            return fail_syntax(reader, current_event_location(reader), "a key that is no text");
         }
         char *key = sim_copy_text(text);
         bool is_read = read_member(reader, object, key, depth);
@@ -272,7 +278,7 @@ static bool read_members(struct reader *reader, json_t *object, size_t depth)
     return reader->event.type == YAML_MAPPING_END_EVENT;
 }
 
-static json_t *read_content(struct reader *reader, size_t depth)
+static json_t *read_value_content(struct yaml_reader *reader, size_t depth)
 {
     if (reader->event.type == YAML_ALIAS_EVENT) {
         return read_alias(reader, depth);
@@ -304,17 +310,17 @@ static const char *anchor_name(const yaml_event_t *event)
     }
 }
 
-static json_t *read_anchored(struct reader *reader, size_t depth)
+static json_t *read_anchored_value(struct yaml_reader *reader, size_t depth)
 {
     char *name = sim_copy_text(anchor_name(&reader->event));
-    const struct import_size before = reader->items->size;
+    const struct import_item_size before = reader->items->size;
     size_t deepest = reader->deepest;
     reader->deepest = depth;
-    json_t *value = read_content(reader, depth);
+    json_t *value = read_value_content(reader, depth);
     const size_t bytes = reader->items->size.text_bytes - before.text_bytes + strlen(name);
     const size_t values = reader->items->size.value_count - before.value_count + 1;
     const json_int_t height = (json_int_t)(reader->deepest - depth);
-    if (value != NULL && grow(reader, &reader->anchored, bytes, values)) {
+    if (value != NULL && add_size_within_limit(reader, &reader->anchored, bytes, values)) {
         json_t *anchor = json_pack("[OIII]", value, (json_int_t)bytes, (json_int_t)values, height);
         (void)json_object_set_new_nocheck(reader->anchors, name, anchor);
     } else {
@@ -326,24 +332,25 @@ static json_t *read_anchored(struct reader *reader, size_t depth)
     return value;
 }
 
-static json_t *read_value(struct reader *reader, size_t depth)
+static json_t *read_value(struct yaml_reader *reader, size_t depth)
 {
-    if (!reach(reader, depth) || !grow(reader, &reader->items->size, 0, 1)) {
+    if (!check_nesting_depth(reader, depth) ||
+        !add_size_within_limit(reader, &reader->items->size, 0, 1)) {
         return NULL;
     }
     /* No alias can refer to the outermost value, so its anchor is ignored. */
     bool is_anchored = depth > 0 && anchor_name(&reader->event) != NULL;
-    return is_anchored ? read_anchored(reader, depth) : read_content(reader, depth);
+    return is_anchored ? read_anchored_value(reader, depth) : read_value_content(reader, depth);
 }
 
 /* ---- Documents ------------------------------------------------------------------------------- */
 
-static bool read_document(struct reader *reader)
+static bool read_document(struct yaml_reader *reader)
 {
     (void)json_object_clear(reader->anchors);
-    reader->anchored = (struct import_size){0, 0};
+    reader->anchored = (struct import_item_size){0, 0};
     reader->is_list = false;
-    if (!advance(reader)) {
+    if (!parse_next_event(reader)) {
         return false;
     }
     begin_item(reader);
@@ -354,7 +361,7 @@ static bool read_document(struct reader *reader)
     json_t *value = read_value(reader, 0);
     bool is_empty = json_is_null(value); /* Helm prints empty documents. */
     bool is_read =
-        value != NULL && (is_empty || reader->is_list || import_deliver(reader->items, value));
+        value != NULL && (is_empty || reader->is_list || import_deliver_item(reader->items, value));
     reader->has_content = reader->has_content || !is_empty;
     json_decref(value);
     return is_read;
@@ -362,21 +369,21 @@ static bool read_document(struct reader *reader)
 
 void import_read_yaml(struct import_reader *items)
 {
-    struct reader reader = {
+    struct yaml_reader reader = {
         .items = items, .input = items->input, .anchors = json_object(), .fed_line = 1};
     if (!yaml_parser_initialize(&reader.parser)) {
         sim_out_of_memory();
     }
-    yaml_parser_set_input(&reader.parser, feed, &reader);
+    yaml_parser_set_input(&reader.parser, feed_yaml_parser, &reader);
     yaml_parser_set_encoding(&reader.parser, YAML_UTF8_ENCODING);
-    while (advance(&reader) && reader.event.type != YAML_STREAM_END_EVENT) {
+    while (parse_next_event(&reader) && reader.event.type != YAML_STREAM_END_EVENT) {
         if (reader.event.type == YAML_DOCUMENT_START_EVENT && !read_document(&reader)) {
             break;
         }
     }
     /* kubectl accepts a manifest that is commented out. */
     if (!reader.has_content && !(items->consumer.source == NULL && reader.has_comment)) {
-        (void)import_fail(items->job, (struct import_place){items->place.file, 0},
+        (void)import_fail(items->job, (struct import_file_location){items->place.file, 0},
                           "the file is empty");
     }
     yaml_event_delete(&reader.event);

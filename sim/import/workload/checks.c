@@ -24,14 +24,14 @@ static const struct {
     {"ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_TLS_KEY_FILE", "a private key", STAYS_ALONE},
 };
 
-static void refuse_shared_storage(const struct import_setup *setup)
+static void refuse_shared_storage(const struct import_workload_setup *setup)
 {
-    const char *backend = setup_text(setup, "ARC_STORAGE_BACKEND", "local");
+    const char *backend = setup_setting_value(setup, "ARC_STORAGE_BACKEND", "local");
     backend += strspn(backend, " \t\n");
     const size_t length = strlen("local");
     const bool is_local = strncasecmp(backend, "local", length) == 0 &&
                           backend[length + strspn(backend + length, " \t\n")] == '\0';
-    if (!is_local || setup_is_on(setup, "ARC_CLUSTER_SHARED_STORAGE_MODE")) {
+    if (!is_local || setup_flag_is_on(setup, "ARC_CLUSTER_SHARED_STORAGE_MODE")) {
         (void)import_fail(setup->job, setup->place,
                           "%s: %s. With shared object storage such as S3, peers copy no files, so "
                           "there is no replication to simulate",
@@ -46,71 +46,77 @@ static bool is_memory_limit(const char *text)
 {
     const size_t digits = strspn(text, "0123456789.");
     const char *unit = text + digits + strspn(text + digits, " ");
-    return digits > 0 && (*unit == '\0' || import_is_among(unit, "B KB MB GB TB %"));
+    return digits > 0 && (*unit == '\0' || import_is_in_word_list(unit, "B KB MB GB TB %"));
 }
 
 /* The path must come from import_clean_path, which writes the root as "". */
 static bool is_system_path(struct import_job *job, const char *path)
 {
-    return *path == '\0' || import_is_among(import_prefix(job, path, 1 + strcspn(path + 1, "/")),
-                                            "/etc /usr /bin /sbin /boot /proc /sys /dev /root");
+    return *path == '\0' ||
+           import_is_in_word_list(import_copy_prefix(job, path, 1 + strcspn(path + 1, "/")),
+                                  "/etc /usr /bin /sbin /boot /proc /sys /dev /root");
 }
 
-static bool has_bad_raft_timeouts(const struct import_setup *setup)
+static bool has_bad_raft_timeouts(const struct import_workload_setup *setup)
 {
     long heartbeat_ms =
-        strtol(setup_text(setup, "ARC_CLUSTER_RAFT_HEARTBEAT_TIMEOUT", ""), NULL, 10);
-    long election_ms = strtol(setup_text(setup, "ARC_CLUSTER_RAFT_ELECTION_TIMEOUT", ""), NULL, 10);
+        strtol(setup_setting_value(setup, "ARC_CLUSTER_RAFT_HEARTBEAT_TIMEOUT", ""), NULL, 10);
+    long election_ms =
+        strtol(setup_setting_value(setup, "ARC_CLUSTER_RAFT_ELECTION_TIMEOUT", ""), NULL, 10);
     heartbeat_ms = heartbeat_ms > 0 ? heartbeat_ms : 500;
     return heartbeat_ms < LEADER_LEASE_MS || (election_ms > 0 ? election_ms : 1000) < heartbeat_ms;
 }
 
-static bool is_in_init_container(const struct import_setup *setup, const char *volume)
+static bool is_mounted_by_init_container(const struct import_workload_setup *setup,
+                                         const char *volume)
 {
-    const json_t *containers = import_get(setup->pod, "spec.initContainers");
+    const json_t *containers = import_json_at_path(setup->pod, "spec.initContainers");
     for (size_t index = 0; *volume != '\0' && index < json_array_size(containers); index += 1) {
-        if (import_find(import_get(json_array_get(containers, index), "volumeMounts"), "name",
-                        volume) != NULL) {
+        if (import_json_find_element(
+                import_json_at_path(json_array_get(containers, index), "volumeMounts"), "name",
+                volume) != NULL) {
             return true;
         }
     }
     return false;
 }
 
-static void warn_if(const struct import_setup *setup, bool has_problem, enum import_section section,
-                    const char *text)
+static void warn_if(const struct import_workload_setup *setup, bool has_problem,
+                    enum import_section section, const char *text)
 {
     if (has_problem) {
-        setup_note(setup, section, "%s", text);
+        setup_add_summary_note(setup, section, "%s", text);
     }
 }
 
-static void check_start(const struct import_setup *setup)
+static void check_arc_would_start(const struct import_workload_setup *setup)
 {
     const bool is_clustered = !setup->is_standalone;
     const bool checks_roles = is_clustered && setup->release == RP_RELEASE_ARC_26_09;
-    const char *role = setup_text(setup, "ARC_CLUSTER_ROLE", "standalone");
+    const char *role = setup_setting_value(setup, "ARC_CLUSTER_ROLE", "standalone");
     for (size_t row = 0; row < IMPORT_ROWS(REQUIREMENTS); row += 1) {
-        if (setup_is_on(setup, REQUIREMENTS[row].if_on) &&
-            setup_lacks(setup, REQUIREMENTS[row].needs)) {
-            setup_note(setup, IMPORT_SEVERE, "%s without %s: %s is on, and %s is missing." ANYWAY,
-                       REQUIREMENTS[row].effect, REQUIREMENTS[row].what, REQUIREMENTS[row].if_on,
-                       REQUIREMENTS[row].needs);
+        if (setup_flag_is_on(setup, REQUIREMENTS[row].if_on) &&
+            setup_is_known_unset(setup, REQUIREMENTS[row].needs)) {
+            setup_add_summary_note(setup, IMPORT_SEVERE,
+                                   "%s without %s: %s is on, and %s is missing." ANYWAY,
+                                   REQUIREMENTS[row].effect, REQUIREMENTS[row].what,
+                                   REQUIREMENTS[row].if_on, REQUIREMENTS[row].needs);
         }
     }
-    warn_if(setup, !is_memory_limit(setup_text(setup, "ARC_DATABASE_MEMORY_LIMIT", "1")),
+    warn_if(setup, !is_memory_limit(setup_setting_value(setup, "ARC_DATABASE_MEMORY_LIMIT", "1")),
             IMPORT_SEVERE,
             WOULD_EXIT ", because database.memory_limit is not a size such as 4GB." ANYWAY);
-    warn_if(setup, is_system_path(setup->job, setup_files_path(setup)), IMPORT_SEVERE,
+    warn_if(setup, is_system_path(setup->job, setup_data_directory(setup)), IMPORT_SEVERE,
             WOULD_EXIT ", because storage.local_path is in a system directory." ANYWAY);
-    warn_if(
-        setup,
-        checks_roles && setup->role == IMPORT_WRITER && !import_is_among(role, "writer standalone"),
-        IMPORT_SEVERE,
-        WOULD_EXIT ", because cluster.role is not writer, reader, compactor or standalone." ANYWAY);
+    warn_if(setup,
+            checks_roles && setup->role == IMPORT_WRITER &&
+                !import_is_in_word_list(role, "writer standalone"),
+            IMPORT_SEVERE,
+            WOULD_EXIT
+            ", because cluster.role is not writer, reader, compactor or standalone." ANYWAY);
     warn_if(setup,
             checks_roles && setup->role > IMPORT_WRITER &&
-                setup_is_on(setup, "ARC_CLUSTER_RAFT_BOOTSTRAP"),
+                setup_flag_is_on(setup, "ARC_CLUSTER_RAFT_BOOTSTRAP"),
             IMPORT_SEVERE,
             WOULD_EXIT ", because raft_bootstrap is set for a role that does not vote." ANYWAY);
     warn_if(setup, is_clustered && has_bad_raft_timeouts(setup), IMPORT_SEVERE,
@@ -118,12 +124,13 @@ static void check_start(const struct import_setup *setup)
             ", because raft_heartbeat_timeout is below 500 or above raft_election_timeout.");
 }
 
-static void check_volumes(const struct import_setup *setup)
+static void check_volumes(const struct import_workload_setup *setup)
 {
-    const json_t *mount = setup_mount(setup, setup_files_path(setup));
-    const char *volume = import_text(mount, "name");
-    const char *raft_path = setup_text(setup, "ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft");
-    const json_t *raft_mount = setup_mount(setup, setup_path(setup, raft_path));
+    const json_t *mount = setup_find_volume_mount(setup, setup_data_directory(setup));
+    const char *volume = import_json_string(mount, "name");
+    const char *raft_path = setup_setting_value(setup, "ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft");
+    const json_t *raft_mount =
+        setup_find_volume_mount(setup, setup_absolute_path(setup, raft_path));
     warn_if(setup, mount == NULL, IMPORT_WARNING,
             "no volume is mounted at storage.local_path (default: /app/data/arc), so the files are "
             "deleted with the pod.");
@@ -132,26 +139,28 @@ static void check_volumes(const struct import_setup *setup)
     warn_if(setup, json_object_get(mount, "subPathExpr") != NULL, IMPORT_WARNING,
             "the volume of the files has a subPathExpr. The simulation assumes that a new pod gets "
             "the same directory.");
-    warn_if(setup, is_in_init_container(setup, volume), IMPORT_WARNING,
+    warn_if(setup, is_mounted_by_init_container(setup, volume), IMPORT_WARNING,
             "an init container mounts the volume of the files. The simulation assumes that it "
             "deletes nothing.");
-    warn_if(setup, !setup->is_standalone && !import_text_is(raft_mount, "name", volume),
+    warn_if(setup, !setup->is_standalone && !import_json_string_equals(raft_mount, "name", volume),
             IMPORT_WARNING,
             "cluster.raft_data_dir is not on the volume of the files. The simulation keeps or "
             "loses both together.");
 }
 
-static void check_membership(const struct import_setup *setup)
+static void check_membership_settings(const struct import_workload_setup *setup)
 {
-    const struct import_setting *id = setup_get(setup, "ARC_CLUSTER_NODE_ID");
+    const struct import_setting *id = setup_nonempty_setting(setup, "ARC_CLUSTER_NODE_ID");
     const bool has_unknown_id =
         id != NULL && !id->is_in_command && strstr(id->text, IMPORT_MARK_UNKNOWN) != NULL;
-    const bool names_writer = strcmp(setup_text(setup, "ARC_CLUSTER_ROLE", ""), "writer") == 0;
-    const bool lacks_address = setup_lacks(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
+    const bool names_writer =
+        strcmp(setup_setting_value(setup, "ARC_CLUSTER_ROLE", ""), "writer") == 0;
+    const bool lacks_address = setup_is_known_unset(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
     /* Without an advertised Raft address, Arc advertises the address on which it listens. */
-    const bool lacks_raft_host = setup_lacks(setup, "ARC_CLUSTER_RAFT_ADVERTISE_ADDR") &&
-                                 (setup_lacks(setup, "ARC_CLUSTER_RAFT_BIND_ADDR") ||
-                                  *setup_text(setup, "ARC_CLUSTER_RAFT_BIND_ADDR", "") == ':');
+    const bool lacks_raft_host =
+        setup_is_known_unset(setup, "ARC_CLUSTER_RAFT_ADVERTISE_ADDR") &&
+        (setup_is_known_unset(setup, "ARC_CLUSTER_RAFT_BIND_ADDR") ||
+         *setup_setting_value(setup, "ARC_CLUSTER_RAFT_BIND_ADDR", "") == ':');
     warn_if(setup, setup->role == IMPORT_WRITER && !names_writer, IMPORT_WARNING,
             "ARC_CLUSTER_ROLE names no writer, reader or compactor. Arc's default role, "
             "standalone, is simulated as writer (--role).");
@@ -164,34 +173,37 @@ static void check_membership(const struct import_setup *setup)
     warn_if(setup, lacks_address, IMPORT_ASSUMED,
             "peers can reach the pods, although ARC_CLUSTER_ADVERTISE_ADDR is unset");
     warn_if(setup,
-            setup_lacks(setup, "ARC_LICENSE_KEY") && setup_lacks(setup, "ARC_LICENSE_FILE_PATH"),
+            setup_is_known_unset(setup, "ARC_LICENSE_KEY") &&
+                setup_is_known_unset(setup, "ARC_LICENSE_FILE_PATH"),
             IMPORT_ASSUMED,
             "Arc has a license for clustering, although ARC_LICENSE_KEY is unset; without one it "
             "runs standalone");
 }
 
-void setup_check(const struct import_setup *setup)
+void setup_check_configuration(const struct import_workload_setup *setup)
 {
     refuse_shared_storage(setup);
     if (setup->program == IMPORT_ARC) {
-        check_start(setup);
+        check_arc_would_start(setup);
     }
     warn_if(setup, setup->is_standalone, IMPORT_SEVERE,
             "clustering is off (ARC_CLUSTER_ENABLED), so each pod runs standalone and has only its "
             "own files. To count lost files, the pods are simulated as a cluster without "
             "replication.");
-    warn_if(setup, !setup->is_standalone && setup_is_off(setup, "ARC_CLUSTER_REPLICATION_ENABLED"),
+    warn_if(setup,
+            !setup->is_standalone && setup_flag_is_off(setup, "ARC_CLUSTER_REPLICATION_ENABLED"),
             IMPORT_SEVERE,
             "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.");
-    if (setup_knows_files_path(setup)) {
+    if (setup_knows_data_directory(setup)) {
         check_volumes(setup);
     }
     if (setup->program == IMPORT_ARC && !setup->is_standalone) {
-        check_membership(setup);
+        check_membership_settings(setup);
     }
     for (size_t index = 0; index < setup->settings.count; index += 1) {
         if (setup->settings.items[index].warning != NULL) {
-            setup_note(setup, IMPORT_WARNING, "%s.", setup->settings.items[index].warning);
+            setup_add_summary_note(setup, IMPORT_WARNING, "%s.",
+                                   setup->settings.items[index].warning);
         }
     }
 }

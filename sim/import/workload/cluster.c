@@ -6,25 +6,26 @@
 #define IDS_SHOWN_MAX 6
 #define SEPARATORS    ", \t\n" /* between the addresses of ARC_CLUSTER_SEEDS */
 
-static bool is_clustered_arc(const struct import_setup *setup)
+static bool is_clustered_arc(const struct import_workload_setup *setup)
 {
     return setup->program == IMPORT_ARC && !setup->is_standalone && setup->pod != NULL;
 }
 
 /* Adds `["id"] = lua` for each node of the setup. */
-static void put_exceptions(const struct import_setup *setup, import_texts *pairs, const char *lua)
+static void add_per_node_overrides(const struct import_workload_setup *setup, import_texts *pairs,
+                                   const char *lua)
 {
     for (size_t index = 0; index < setup->nodes.count; index += 1) {
         const char *key = import_format(setup->job, "[\"%s\"]", setup->nodes.items[index]->id);
-        import_lua_put(setup->job, pairs, key, lua);
+        import_lua_add_pair(setup->job, pairs, key, lua);
     }
 }
 
 /* ---- Configuration --------------------------------------------------------------------------- */
 
-static const char *lua_pair(struct import_job *job, const struct import_setting *setting)
+static const char *setting_as_lua_pair(struct import_job *job, const struct import_setting *setting)
 {
-    const char *value = import_lua_string(job, import_name(job, setting->text));
+    const char *value = import_lua_string(job, import_intern_printable(job, setting->text));
     bool is_on = false;
     if (rp_config_key_find(rp_view_text(setting->key))->kind == RP_CONFIG_BOOL &&
         rp_quantity_flag(rp_view_text(setting->text), &is_on) == 0) {
@@ -34,10 +35,12 @@ static const char *lua_pair(struct import_job *job, const struct import_setting 
                          setting->key, value);
 }
 
-static bool is_common(const import_setups *setups, const struct import_setting *setting)
+static bool is_setting_in_all_setups(const import_setups *setups,
+                                     const struct import_setting *setting)
 {
     for (size_t index = 0; index < setups->count; index += 1) {
-        const struct import_setting *other = setup_get(setups->items[index], setting->variable);
+        const struct import_setting *other =
+            setup_nonempty_setting(setups->items[index], setting->variable);
         if (other == NULL || other->key == NULL || other->is_variable != setting->is_variable ||
             strcmp(other->text, setting->text) != 0) {
             return false;
@@ -46,51 +49,52 @@ static bool is_common(const import_setups *setups, const struct import_setting *
     return true;
 }
 
-static void put_configs(struct import_job *job, struct import_cluster *cluster)
+static void add_cluster_config_keys(struct import_job *job, struct import_cluster *cluster)
 {
     import_texts file = {0}, variables = {0}, exceptions = {0};
     for (size_t index = 0; index < cluster->setups.count; index += 1) {
-        struct import_setup *setup = cluster->setups.items[index];
+        struct import_workload_setup *setup = cluster->setups.items[index];
         import_texts own = {0}, all = {0};
         for (size_t row = 0; row < setup->settings.count; row += 1) {
             const struct import_setting *setting = &setup->settings.items[row];
             if (setting->key == NULL || setting->text[0] == '\0') {
                 continue;
             }
-            const char *pair = lua_pair(job, setting);
+            const char *pair = setting_as_lua_pair(job, setting);
             import_texts *common = setting->is_variable ? &variables : &file;
             *IMPORT_APPEND(job, all) = pair;
-            if (!is_common(&cluster->setups, setting)) {
+            if (!is_setting_in_all_setups(&cluster->setups, setting)) {
                 *IMPORT_APPEND(job, own) = pair;
             } else if (index == 0) {
                 *IMPORT_APPEND(job, *common) = pair;
             }
         }
         if (all.count > 0) {
-            setup_note(setup, IMPORT_SIMULATED, "%s", import_join(job, &all, SIZE_MAX));
+            setup_add_summary_note(setup, IMPORT_SIMULATED, "%s", import_join(job, &all, SIZE_MAX));
         }
         if (own.count > 0) {
             setup->lua_config =
                 import_format(job, "configs[%s]", import_lua_string(job, setup->workload->name));
-            import_lua_put(job, &cluster->configs, setup->lua_config,
-                           import_lua_table(job, &own, NULL));
-            put_exceptions(setup, &exceptions, setup->lua_config);
+            import_lua_add_pair(job, &cluster->configs, setup->lua_config,
+                                import_lua_table(job, &own, NULL));
+            add_per_node_overrides(setup, &exceptions, setup->lua_config);
         }
     }
-    import_lua_put(job, &cluster->keys, "config", import_lua_table(job, &file, NULL));
-    import_lua_put(job, &cluster->keys, "env", import_lua_table(job, &variables, NULL));
-    import_lua_put(job, &cluster->keys, "configs", import_lua_table(job, &exceptions, NULL));
+    import_lua_add_pair(job, &cluster->keys, "config", import_lua_table(job, &file, NULL));
+    import_lua_add_pair(job, &cluster->keys, "env", import_lua_table(job, &variables, NULL));
+    import_lua_add_pair(job, &cluster->keys, "configs", import_lua_table(job, &exceptions, NULL));
 }
 
 /* Fails the job if workloads differ in `variable`, since their pods would reject each other. `unset` is the default
  * value; if it is NULL, workloads without the variable are not compared. */
-static void refuse_disagreement(const import_setups *setups, const char *variable,
-                                const char *unset)
+static void reject_mismatched_setting(const import_setups *setups, const char *variable,
+                                      const char *unset)
 {
     const char *other_name = NULL, *other_text = NULL;
     for (size_t index = 0; index < setups->count; index += 1) {
-        const struct import_setup *setup = setups->items[index];
-        const char *text = setup_text(setup, variable, setup_lacks(setup, variable) ? unset : NULL);
+        const struct import_workload_setup *setup = setups->items[index];
+        const char *text = setup_setting_value(
+            setup, variable, setup_is_known_unset(setup, variable) ? unset : NULL);
         if (text == NULL || !is_clustered_arc(setup)) {
             continue;
         }
@@ -105,76 +109,80 @@ static void refuse_disagreement(const import_setups *setups, const char *variabl
     }
 }
 
-static void put_releases(struct import_job *job, struct import_cluster *cluster)
+static void add_cluster_release_keys(struct import_job *job, struct import_cluster *cluster)
 {
     const enum rp_release release = cluster->setups.items[0]->release;
     import_texts exceptions = {0};
-    import_lua_put(job, &cluster->keys, "release",
-                   import_lua_string(job, rp_release_name(release)));
+    import_lua_add_pair(job, &cluster->keys, "release",
+                        import_lua_string(job, rp_release_name(release)));
     import_note(job, IMPORT_SIMULATED, "release %s%s", rp_release_name(release),
                 release == RP_RELEASE_CURRENT ? " (replisim's own implementation)" : "");
     for (size_t index = 0; index < cluster->setups.count; index += 1) {
-        const struct import_setup *setup = cluster->setups.items[index];
+        const struct import_workload_setup *setup = cluster->setups.items[index];
         const char *name = rp_release_name(setup->release);
         if (setup->release != release) {
-            put_exceptions(setup, &exceptions, import_lua_string(job, name));
-            setup_note(setup, IMPORT_WARNING, "the pods run the release %s, unlike the others.",
-                       name);
+            add_per_node_overrides(setup, &exceptions, import_lua_string(job, name));
+            setup_add_summary_note(setup, IMPORT_WARNING,
+                                   "the pods run the release %s, unlike the others.", name);
         }
     }
-    import_lua_put(job, &cluster->keys, "releases", import_lua_table(job, &exceptions, NULL));
+    import_lua_add_pair(job, &cluster->keys, "releases", import_lua_table(job, &exceptions, NULL));
 }
 
 /* ---- Seed addresses and bootstrap ------------------------------------------------------------ */
 
-struct choice {
+struct node_selection {
     import_texts ids;
     bool has_replaceable; /* one node is a pod of a Deployment, whose successor has another id */
 };
 
-static void choose(struct import_job *job, struct choice *choice, const struct import_node *node)
+static void add_node_to_selection(struct import_job *job, struct node_selection *choice,
+                                  const struct import_node *node)
 {
     *IMPORT_APPEND(job, choice->ids) = node->id;
     choice->has_replaceable |= node->workload->kind != IMPORT_STATEFULSET;
 }
 
 /* Returns true if the first DNS label of the address is `name`. */
-static bool has_label(const char *address, const char *name)
+static bool has_first_dns_label(const char *address, const char *name)
 {
-    return strcspn(address, ".:" SEPARATORS) == strlen(name) && import_begins(address, name);
+    return strcspn(address, ".:" SEPARATORS) == strlen(name) && import_starts_with(address, name);
 }
 
-static bool names_service(const char *address, const struct import_setup *setup)
+static bool address_names_service(const char *address, const struct import_workload_setup *setup)
 {
     bool is_named = false;
     for (size_t index = 0; index < setup->services.count; index += 1) {
-        is_named = is_named || has_label(address, setup->services.items[index]);
+        is_named = is_named || has_first_dns_label(address, setup->services.items[index]);
     }
     return is_named;
 }
 
 /* Returns true if the address, which names a pod of the setup, has a different Service or port than that pod. */
-static bool is_misaddressed(const char *address, const struct import_setup *setup)
+static bool has_wrong_service_or_port(const char *address,
+                                      const struct import_workload_setup *setup)
 {
     const char *domain = address + strcspn(address, ".:" SEPARATORS),
                *port = address + strcspn(address, ":,");
-    const char *own_port = strrchr(setup_text(setup, "ARC_CLUSTER_COORDINATOR_ADDR", ":9100"), ':');
+    const char *own_port =
+        strrchr(setup_setting_value(setup, "ARC_CLUSTER_COORDINATOR_ADDR", ":9100"), ':');
     const bool has_service =
-        setup->services.count == 0 || (*domain == '.' && names_service(domain + 1, setup));
+        setup->services.count == 0 || (*domain == '.' && address_names_service(domain + 1, setup));
     const bool has_port = own_port == NULL || (strcspn(port, SEPARATORS) == strlen(own_port) &&
-                                               import_begins(port, own_port));
+                                               import_starts_with(port, own_port));
     const bool is_known = strcspn(address, IMPORT_MARK_UNKNOWN) >= strcspn(address, ",");
     return is_known && !(has_service && has_port);
 }
 
 /* Returns true if an address in the list names the pod, or a Service that selects it. Warns about a wrong address. */
-static bool is_seed(const char *seeds, const struct import_setup *setup,
+static bool is_seed(const char *seeds, const struct import_workload_setup *setup,
                     const struct import_node *node)
 {
     bool is_listed = false;
     for (; *(seeds += strspn(seeds, SEPARATORS)) != '\0'; seeds += strcspn(seeds, ",")) {
-        is_listed = is_listed || has_label(seeds, node->name) || names_service(seeds, setup);
-        if (has_label(seeds, node->name) && is_misaddressed(seeds, setup)) {
+        is_listed = is_listed || has_first_dns_label(seeds, node->name) ||
+                    address_names_service(seeds, setup);
+        if (has_first_dns_label(seeds, node->name) && has_wrong_service_or_port(seeds, setup)) {
             import_note(setup->job, IMPORT_SEVERE,
                         "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a "
                         "pod that restarts cannot join through it. The simulation assumes "
@@ -186,38 +194,39 @@ static bool is_seed(const char *seeds, const struct import_setup *setup,
 }
 
 /* Returns the nodes that the seed addresses name, or all writers if `seeds` is NULL. */
-static struct choice choose_seeds(const import_setups *setups, const char *seeds)
+static struct node_selection choose_seeds(const import_setups *setups, const char *seeds)
 {
-    struct choice choice = {0};
+    struct node_selection choice = {0};
     for (size_t index = 0; index < setups->count; index += 1) {
-        const struct import_setup *setup = setups->items[index];
+        const struct import_workload_setup *setup = setups->items[index];
         for (size_t row = 0; row < setup->nodes.count; row += 1) {
             const struct import_node *node = setup->nodes.items[row];
             if (seeds == NULL ? node->role == IMPORT_WRITER : is_seed(seeds, setup, node)) {
-                choose(setup->job, &choice, node);
+                add_node_to_selection(setup->job, &choice, node);
             }
         }
     }
     return choice;
 }
 
-static void put_seeds(struct import_job *job, struct import_cluster *cluster)
+static void add_cluster_seeds_key(struct import_job *job, struct import_cluster *cluster)
 {
     import_texts lists = {0};
     bool has_arc = false, has_toml_list = false;
     for (size_t index = 0; index < cluster->setups.count; index += 1) {
-        const struct import_setup *setup = cluster->setups.items[index];
-        const struct import_setting *seeds = setup_find(setup, "ARC_CLUSTER_SEEDS");
+        const struct import_workload_setup *setup = cluster->setups.items[index];
+        const struct import_setting *seeds = setup_find_setting(setup, "ARC_CLUSTER_SEEDS");
         has_arc |= is_clustered_arc(setup);
         has_toml_list |=
             seeds != NULL && seeds->warning != NULL; /* Arc reads a TOML list as empty. */
         if (seeds != NULL && *seeds->text != '\0' && !seeds->is_in_command &&
-            !import_begins(seeds->text, IMPORT_MARK_UNKNOWN) &&
+            !import_starts_with(seeds->text, IMPORT_MARK_UNKNOWN) &&
             (lists.count == 0 || strcmp(lists.items[lists.count - 1], seeds->text) != 0)) {
             *IMPORT_APPEND(job, lists) = seeds->text;
         }
     }
-    struct choice choice = choose_seeds(&cluster->setups, import_join(job, &lists, SIZE_MAX));
+    struct node_selection choice =
+        choose_seeds(&cluster->setups, import_join(job, &lists, SIZE_MAX));
     const char *ids = import_join(job, &choice.ids, IDS_SHOWN_MAX);
     if (choice.ids.count > 0 && lists.count > 1) {
         import_note(job, IMPORT_ASSUMED, "every pod has the seed addresses of all workloads: %s",
@@ -230,7 +239,7 @@ static void put_seeds(struct import_job *job, struct import_cluster *cluster)
                     "assumed to be the seeds.");
         choice = choose_seeds(&cluster->setups, NULL);
     } else if (has_toml_list) {
-        import_lua_put(job, &cluster->keys, "seeds", "{}");
+        import_lua_add_pair(job, &cluster->keys, "seeds", "{}");
     } else if (has_arc) {
         import_note(job, IMPORT_ASSUMED,
                     "all writers are the seeds, since ARC_CLUSTER_SEEDS is unset, or set where it "
@@ -242,23 +251,23 @@ static void put_seeds(struct import_job *job, struct import_cluster *cluster)
                     "a starting pod may ask any pod to let it join, since the seeds belong to a "
                     "Deployment");
     } else {
-        import_lua_put(job, &cluster->keys, "seeds", import_lua_strings(job, &choice.ids));
+        import_lua_add_pair(job, &cluster->keys, "seeds", import_lua_strings(job, &choice.ids));
     }
 }
 
-static void put_bootstrap(struct import_job *job, struct import_cluster *cluster)
+static void add_cluster_bootstrap_key(struct import_job *job, struct import_cluster *cluster)
 {
     static const char variable[] = "ARC_CLUSTER_RAFT_BOOTSTRAP";
-    struct choice choice = {0};
+    struct node_selection choice = {0};
     const struct import_node *founder = NULL;
     for (size_t index = 0; index < cluster->setups.count; index += 1) {
-        const struct import_setup *setup = cluster->setups.items[index];
-        const bool is_known =
-            setup_text(setup, variable, NULL) != NULL && !setup_get(setup, variable)->is_in_command;
+        const struct import_workload_setup *setup = cluster->setups.items[index];
+        const bool is_known = setup_setting_value(setup, variable, NULL) != NULL &&
+                              !setup_nonempty_setting(setup, variable)->is_in_command;
         for (size_t row = 0; row < setup->nodes.count; row += 1) {
             const struct import_node *node = setup->nodes.items[row];
-            if (is_known && setup_is_on(setup, variable)) {
-                choose(job, &choice, node);
+            if (is_known && setup_flag_is_on(setup, variable)) {
+                add_node_to_selection(job, &choice, node);
             } else if (!is_known && founder == NULL && node->role == IMPORT_WRITER &&
                        is_clustered_arc(setup) && setup->workload->kind == IMPORT_STATEFULSET) {
                 founder = node;
@@ -269,7 +278,7 @@ static void put_bootstrap(struct import_job *job, struct import_cluster *cluster
         import_note(job, IMPORT_SIMULATED, "raft_bootstrap at every start: %s",
                     import_join(job, &choice.ids, IDS_SHOWN_MAX));
     } else if (founder != NULL) {
-        choose(job, &choice, founder);
+        add_node_to_selection(job, &choice, founder);
         import_note(job, IMPORT_ASSUMED,
                     "%s (ordinal 0) is the founder and has raft_bootstrap at every start, since %s "
                     "is unset, or set where it cannot be read, such as in a shell command",
@@ -280,16 +289,17 @@ static void put_bootstrap(struct import_job *job, struct import_cluster *cluster
                     "Every new pod of a Deployment has raft_bootstrap, and may form a cluster of "
                     "its own. The simulation lets it join instead.");
     }
-    import_lua_put(job, &cluster->keys, "bootstrap", import_lua_strings(job, &choice.ids));
+    import_lua_add_pair(job, &cluster->keys, "bootstrap", import_lua_strings(job, &choice.ids));
 }
 
 /* The DNS name of a StatefulSet's pod outlives the pod, unlike its IP address. Returns true if all pods advertise such
  * a name, as in "arc-0.arc:9100" or "$(POD_NAME):9100". */
-static bool advertises_names(const import_setups *setups)
+static bool all_advertise_dns_names(const import_setups *setups)
 {
     for (size_t index = 0; index < setups->count; index += 1) {
-        const struct import_setup *setup = setups->items[index];
-        const struct import_setting *address = setup_get(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
+        const struct import_workload_setup *setup = setups->items[index];
+        const struct import_setting *address =
+            setup_nonempty_setting(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
         if (setup->workload->kind != IMPORT_STATEFULSET || address == NULL ||
             strpbrk(address->text, IMPORT_MARK_POD "abcdefghijklmnopqrstuvwxyz") == NULL) {
             return false;
@@ -301,13 +311,13 @@ static bool advertises_names(const import_setups *setups)
 void import_combine_setups(struct import_job *job, struct import_cluster *cluster)
 {
     RP_ASSERT(cluster->setups.count > 0);
-    refuse_disagreement(&cluster->setups, "ARC_CLUSTER_CLUSTER_NAME", "arc-cluster");
-    refuse_disagreement(&cluster->setups, "ARC_CLUSTER_TLS_ENABLED", "false");
-    refuse_disagreement(&cluster->setups, "ARC_CLUSTER_SHARED_SECRET", NULL);
-    put_releases(job, cluster);
-    put_configs(job, cluster);
-    put_seeds(job, cluster);
-    put_bootstrap(job, cluster);
-    import_lua_put(job, &cluster->keys, "advertise",
-                   advertises_names(&cluster->setups) ? "\"name\"" : NULL);
+    reject_mismatched_setting(&cluster->setups, "ARC_CLUSTER_CLUSTER_NAME", "arc-cluster");
+    reject_mismatched_setting(&cluster->setups, "ARC_CLUSTER_TLS_ENABLED", "false");
+    reject_mismatched_setting(&cluster->setups, "ARC_CLUSTER_SHARED_SECRET", NULL);
+    add_cluster_release_keys(job, cluster);
+    add_cluster_config_keys(job, cluster);
+    add_cluster_seeds_key(job, cluster);
+    add_cluster_bootstrap_key(job, cluster);
+    import_lua_add_pair(job, &cluster->keys, "advertise",
+                        all_advertise_dns_names(&cluster->setups) ? "\"name\"" : NULL);
 }

@@ -7,18 +7,19 @@
 #define NAME_BYTES 128
 
 /* An image is [REGISTRY[:PORT]/][PATH/]NAME[:TAG][@DIGEST]. Returns NAME and what follows it. */
-static const char *name_of(const char *image)
+static const char *image_basename(const char *image)
 {
     const char *slash = strrchr(image, '/');
     return slash == NULL ? image : slash + 1;
 }
 
-enum import_program import_program_of(const char *image)
+enum import_program import_program_of_image(const char *image)
 {
     char name[NAME_BYTES];
-    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(name_of(image), ":@"), name_of(image));
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(image_basename(image), ":@"),
+                   image_basename(image));
     /* Mirrors change the registry and the path, and some fold the path into the name. */
-    if (import_is_among(name, "arc arc-enterprise arc-fips") ||
+    if (import_is_in_word_list(name, "arc arc-enterprise arc-fips") ||
         fnmatch("*basekick*[-_.]arc", name, 0) == 0) {
         return IMPORT_ARC;
     }
@@ -29,17 +30,17 @@ enum import_program import_program_of(const char *image)
 
 bool import_has_node_image(const json_t *pod)
 {
-    const json_t *containers = import_get(pod, "spec.containers");
+    const json_t *containers = import_json_at_path(pod, "spec.containers");
     for (size_t index = 0; index < json_array_size(containers); index += 1) {
-        const char *image = import_text(json_array_get(containers, index), "image");
-        if (import_program_of(image) != IMPORT_OTHER_PROGRAM) {
+        const char *image = import_json_string(json_array_get(containers, index), "image");
+        if (import_program_of_image(image) != IMPORT_OTHER_PROGRAM) {
             return true;
         }
     }
     return false;
 }
 
-static void read_option(struct import_setup *setup, bool has_arc_settings)
+static void apply_release_option(struct import_workload_setup *setup, bool has_arc_settings)
 {
     char note[RP_RELEASE_NOTE_BYTES];
     if (!rp_release_resolve(rp_view_text(setup->job->options->release), &setup->release, note)) {
@@ -53,14 +54,14 @@ static void read_option(struct import_setup *setup, bool has_arc_settings)
     if (has_arc_settings && setup->release != RP_RELEASE_CURRENT) {
         setup->program = IMPORT_ARC;
     }
-    setup_note(setup, IMPORT_ASSUMED, "%s",
-               setup->program == IMPORT_ARC
-                   ? "the image is a build of Arc"
-                   : "the image is not Arc, so the workload lends only its shape");
+    setup_add_summary_note(setup, IMPORT_ASSUMED, "%s",
+                           setup->program == IMPORT_ARC
+                               ? "the image is a build of Arc"
+                               : "the image is not Arc, so the workload lends only its shape");
 }
 
 /* Sets the release from the tag of an Arc image. `image` has no registry and no path. */
-static void read_arc_tag(struct import_setup *setup, const char *image)
+static void read_arc_tag(struct import_workload_setup *setup, const char *image)
 {
     const char *end = image + strcspn(image, ":@");
     const struct rp_view tag = rp_view_make(end + 1, *end == ':' ? strcspn(end + 1, "@") : 0);
@@ -82,13 +83,14 @@ static void read_arc_tag(struct import_setup *setup, const char *image)
     }
 }
 
-void setup_read_image(struct import_setup *setup, bool has_arc_settings)
+void setup_read_image(struct import_workload_setup *setup, bool has_arc_settings)
 {
-    const char *image = import_name(setup->job, name_of(import_text(setup->container, "image")));
-    setup->program = import_program_of(image);
+    const char *image = import_intern_printable(
+        setup->job, image_basename(import_json_string(setup->container, "image")));
+    setup->program = import_program_of_image(image);
     setup->release = RP_RELEASE_CURRENT;
     if (setup->job->options->release != NULL) {
-        read_option(setup, has_arc_settings);
+        apply_release_option(setup, has_arc_settings);
     } else if (setup->program == IMPORT_ARC) {
         read_arc_tag(setup, image);
     } else if (setup->program == IMPORT_OTHER_PROGRAM) {

@@ -17,7 +17,7 @@ static const struct {
      "requests a route of Arc's API, which may need a token or refuse queries"},
 };
 
-static const char *word_at(struct import_job *job, const json_t *command, size_t index)
+static const char *command_argument_at(struct import_job *job, const json_t *command, size_t index)
 {
     const json_t *word = json_array_get(command, index);
     if (json_is_integer(word)) {
@@ -27,88 +27,94 @@ static const char *word_at(struct import_job *job, const json_t *command, size_t
 }
 
 /* Returns the path of `httpGet`, or that of the first URL in `exec`, without its query. Returns NULL if there is none. */
-static const char *requested_path(struct import_job *job, const json_t *probe)
+static const char *probe_request_path(struct import_job *job, const json_t *probe)
 {
-    const json_t *command = import_get(probe, "exec.command");
-    const char *path = import_has(probe, "httpGet") ? import_text(probe, "httpGet.path") : NULL;
+    const json_t *command = import_json_at_path(probe, "exec.command");
+    const char *path =
+        import_json_has_path(probe, "httpGet") ? import_json_string(probe, "httpGet.path") : NULL;
     for (size_t index = 0; path == NULL && index < json_array_size(command); index += 1) {
-        const char *word = word_at(job, command, index);
+        const char *word = command_argument_at(job, command, index);
         const char *host = strstr(word, "://");
         host = host != NULL ? host + strlen("://") : strstr(word, "localhost:");
         host = host != NULL ? host : strstr(word, "127.0.0.1:");
         path = host == NULL ? NULL : host + strcspn(host, "/ ");
     }
-    return path == NULL
-               ? NULL
-               : import_clean_path(job, "", import_prefix(job, path, strcspn(path, "? \n\"';|&)")));
+    return path == NULL ? NULL
+                        : import_clean_path(
+                              job, "", import_copy_prefix(job, path, strcspn(path, "? \n\"';|&)")));
 }
 
 /* None of Arc's routes waits for catch-up, so no probe of Arc becomes /readyz. */
-static const char *arc_path(const struct import_setup *setup, const char *name, const json_t *probe,
-                            const char *path)
+static const char *simulated_arc_probe_path(const struct import_workload_setup *setup,
+                                            const char *name, const json_t *probe, const char *path)
 {
-    if (path == NULL && !import_has(probe, "grpc")) {
-        setup_note(setup, IMPORT_ASSUMED, "the %s succeeds while the process runs, like /health",
-                   name);
+    if (path == NULL && !import_json_has_path(probe, "grpc")) {
+        setup_add_summary_note(setup, IMPORT_ASSUMED,
+                               "the %s succeeds while the process runs, like /health", name);
         return "/health";
     }
-    const json_t *given = import_get(probe, "httpGet.port");
-    const json_t *named = import_find(import_get(setup->container, "ports"), "name",
-                                      import_text(probe, "httpGet.port"));
-    const json_int_t port =
-        json_integer_value(json_is_string(given) ? import_get(named, "containerPort") : given);
-    const long own_port = setup_lacks(setup, "ARC_SERVER_PORT")
-                              ? 8000
-                              : strtol(setup_text(setup, "ARC_SERVER_PORT", "0"), NULL, 10);
+    const json_t *given = import_json_at_path(probe, "httpGet.port");
+    const json_t *named =
+        import_json_find_element(import_json_at_path(setup->container, "ports"), "name",
+                                 import_json_string(probe, "httpGet.port"));
+    const json_int_t port = json_integer_value(
+        json_is_string(given) ? import_json_at_path(named, "containerPort") : given);
+    const long own_port =
+        setup_is_known_unset(setup, "ARC_SERVER_PORT")
+            ? 8000
+            : strtol(setup_setting_value(setup, "ARC_SERVER_PORT", "0"), NULL, 10);
     if (port != 0 && own_port != 0 && port != own_port && !setup->has_unread_source) {
-        setup_note(setup, IMPORT_WARNING,
-                   "the %s does not use Arc's HTTP port. The simulation assumes that it "
-                   "reaches Arc.",
-                   name);
+        setup_add_summary_note(
+            setup, IMPORT_WARNING,
+            "the %s does not use Arc's HTTP port. The simulation assumes that it "
+            "reaches Arc.",
+            name);
     }
     for (size_t row = 0; path != NULL && row < IMPORT_ROWS(ARC_ROUTES); row += 1) {
         if (fnmatch(ARC_ROUTES[row].pattern, path, 0) != 0) {
             continue;
         }
         if (ARC_ROUTES[row].warning != NULL) {
-            setup_note(setup, IMPORT_WARNING, "the %s %s. It is simulated as %s.", name,
-                       ARC_ROUTES[row].warning, ARC_ROUTES[row].path);
+            setup_add_summary_note(setup, IMPORT_WARNING, "the %s %s. It is simulated as %s.", name,
+                                   ARC_ROUTES[row].warning, ARC_ROUTES[row].path);
         }
         return ARC_ROUTES[row].path;
     }
     const char *meant = strcmp(name, "readinessProbe") == 0 ? "/ready" : "/health";
-    setup_note(setup, IMPORT_SEVERE,
-               "the %s would always fail, because Arc does not serve what it requests. It "
-               "is simulated as %s.",
-               name, meant);
+    setup_add_summary_note(
+        setup, IMPORT_SEVERE,
+        "the %s would always fail, because Arc does not serve what it requests. It "
+        "is simulated as %s.",
+        name, meant);
     return meant;
 }
 
-const char *setup_probe_path(const struct import_setup *setup, const char *probe_name)
+const char *setup_probe_path(const struct import_workload_setup *setup, const char *probe_name)
 {
-    const json_t *probe = import_get(setup->container, probe_name);
-    const char *path = requested_path(setup->job, probe);
+    const json_t *probe = import_json_at_path(setup->container, probe_name);
+    const char *path = probe_request_path(setup->job, probe);
     if (setup->pod == NULL) {
         return setup->release == RP_RELEASE_CURRENT ? "/readyz" : "/ready";
     }
     if (setup->program == IMPORT_ARC) {
-        return arc_path(setup, probe_name, probe, path);
+        return simulated_arc_probe_path(setup, probe_name, probe, path);
     }
     const bool is_readiness = strcmp(probe_name, "readinessProbe") == 0;
-    const bool has_query = strchr(import_text(probe, "httpGet.path"), '?') != NULL;
-    if (path != NULL && !has_query && import_is_among(path, "/readyz /healthz /ready /health")) {
+    const bool has_query = strchr(import_json_string(probe, "httpGet.path"), '?') != NULL;
+    if (path != NULL && !has_query &&
+        import_is_in_word_list(path, "/readyz /healthz /ready /health")) {
         return !is_readiness && strcmp(path, "/health") == 0 ? "/healthz" : path;
     }
-    const bool needs_ready = !import_has(probe, "tcpSocket") &&
+    const bool needs_ready = !import_json_has_path(probe, "tcpSocket") &&
                              (is_readiness || (path != NULL && strstr(path, "ready") != NULL));
-    setup_note(setup, IMPORT_ASSUMED, "the %s succeeds %s", probe_name,
-               needs_ready ? "once the node has caught up, like /readyz"
-                           : "while the process runs, like /healthz");
+    setup_add_summary_note(setup, IMPORT_ASSUMED, "the %s succeeds %s", probe_name,
+                           needs_ready ? "once the node has caught up, like /readyz"
+                                       : "while the process runs, like /healthz");
     return needs_ready ? "/readyz" : "/healthz";
 }
 
 /* Parses "5" or "5s". Returns -1 for anything else. */
-static int64_t seconds_of(const char *text)
+static int64_t parse_sleep_seconds(const char *text)
 {
     const size_t length = strspn(text, IMPORT_DIGITS);
     const char *rest = text + length + (text[length] == 's');
@@ -118,18 +124,21 @@ static int64_t seconds_of(const char *text)
 
 int64_t import_pre_stop_s(struct import_job *job, const json_t *container)
 {
-    const json_t *seconds = import_get(container, "lifecycle.preStop.sleep.seconds");
-    const json_t *command = import_get(container, "lifecycle.preStop.exec.command");
+    const json_t *seconds = import_json_at_path(container, "lifecycle.preStop.sleep.seconds");
+    const json_t *command = import_json_at_path(container, "lifecycle.preStop.exec.command");
     if (json_is_integer(seconds) && json_integer_value(seconds) >= 0 &&
         json_integer_value(seconds) <= INT32_MAX) {
         return json_integer_value(seconds);
     }
-    const char *program = word_at(job, command, 0), *script = word_at(job, command, 2);
+    const char *program = command_argument_at(job, command, 0),
+               *script = command_argument_at(job, command, 2);
     program = strrchr(program, '/') == NULL ? program : strrchr(program, '/') + 1;
     if (json_array_size(command) == 2 && strcmp(program, "sleep") == 0) {
-        return seconds_of(word_at(job, command, 1));
+        return parse_sleep_seconds(command_argument_at(job, command, 1));
     }
     const bool is_shell =
-        json_array_size(command) == 3 && strcmp(word_at(job, command, 1), "-c") == 0;
-    return is_shell && import_begins(script, "sleep ") ? seconds_of(script + strlen("sleep ")) : -1;
+        json_array_size(command) == 3 && strcmp(command_argument_at(job, command, 1), "-c") == 0;
+    return is_shell && import_starts_with(script, "sleep ")
+               ? parse_sleep_seconds(script + strlen("sleep "))
+               : -1;
 }

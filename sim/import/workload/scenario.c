@@ -37,7 +37,8 @@ const char *import_lua_duration(struct import_job *job, int64_t duration_ms)
                                         : text;
 }
 
-void import_lua_put(struct import_job *job, import_texts *pairs, const char *key, const char *lua)
+void import_lua_add_pair(struct import_job *job, import_texts *pairs, const char *key,
+                         const char *lua)
 {
     if (lua != NULL) {
         *IMPORT_APPEND(job, *pairs) = import_format(job, "%s = %s", key, lua);
@@ -60,7 +61,8 @@ const char *import_lua_strings(struct import_job *job, const import_texts *texts
 }
 
 /* The name of a scenario consists of lowercase letters, digits and "-". */
-static const char *scenario_name(struct import_job *job, const struct import_heading *heading)
+static const char *scenario_name(struct import_job *job,
+                                 const struct import_scenario_header *heading)
 {
     char *name =
         import_format(job, "%.*s-%s", NAME_BYTES_MAX, heading->application, heading->purpose);
@@ -71,7 +73,7 @@ static const char *scenario_name(struct import_job *job, const struct import_hea
 }
 
 void import_begin_scenario(struct import_job *job, const struct import_cluster *cluster,
-                           const struct import_heading *heading)
+                           const struct import_scenario_header *heading)
 {
     const size_t *counts = cluster->node_counts;
     struct sim_builder *lua = &job->scenario;

@@ -11,7 +11,8 @@ const char *import_lua_string(struct import_job *job, const char *text);
 /* Returns a duration such as 1h2m3.5s, without quotation marks. */
 const char *import_lua_duration(struct import_job *job, int64_t duration_ms);
 /* Adds "key = value", unless the value is NULL. */
-void import_lua_put(struct import_job *job, import_texts *pairs, const char *key, const char *lua);
+void import_lua_add_pair(struct import_job *job, import_texts *pairs, const char *key,
+                         const char *lua);
 /* Returns "{ a = 1, b = 2 }", or `empty` if there are no pairs. */
 const char *import_lua_table(struct import_job *job, const import_texts *pairs, const char *empty);
 /* Returns "{ "a", "b" }", or NULL if there are no texts. */
@@ -29,7 +30,7 @@ struct import_cluster {
  * job if the workloads would reject each other. */
 void import_combine_setups(struct import_job *job, struct import_cluster *cluster);
 
-struct import_heading {
+struct import_scenario_header {
     const char *application, *purpose; /* the two parts of the scenario's name */
     const char *about;
     const char
@@ -39,7 +40,7 @@ struct import_heading {
 
 /* Writes everything from `return {` to the warnings and the first files at the beginning of `run`. */
 void import_begin_scenario(struct import_job *job, const struct import_cluster *cluster,
-                           const struct import_heading *heading);
+                           const struct import_scenario_header *heading);
 #define IMPORT_SCENARIO_END "  end,\n}\n"
 
 #endif

@@ -29,20 +29,21 @@ static const struct {
     {"ARC_CLUSTER_ROLE", "the role that --role, a label or the name gives"},
 };
 
-void setup_note(const struct import_setup *setup, enum import_section section, const char *format,
-                ...)
+void setup_add_summary_note(const struct import_workload_setup *setup, enum import_section section,
+                            const char *format, ...)
 {
     char text[NOTE_BYTES];
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    import_note_about(setup->job, section, setup->workload->name, text);
+    import_note_with_subject(setup->job, section, setup->workload->name, text);
 }
 
 /* ---- Settings -------------------------------------------------------------------------------- */
 
-struct import_setting *setup_find(const struct import_setup *setup, const char *variable)
+struct import_setting *setup_find_setting(const struct import_workload_setup *setup,
+                                          const char *variable)
 {
     for (size_t index = 0; index < setup->settings.count; index += 1) {
         if (strcmp(setup->settings.items[index].variable, variable) == 0) {
@@ -52,60 +53,64 @@ struct import_setting *setup_find(const struct import_setup *setup, const char *
     return NULL;
 }
 
-const struct import_setting *setup_get(const struct import_setup *setup, const char *variable)
+const struct import_setting *setup_nonempty_setting(const struct import_workload_setup *setup,
+                                                    const char *variable)
 {
-    const struct import_setting *setting = setup_find(setup, variable);
+    const struct import_setting *setting = setup_find_setting(setup, variable);
     return setting == NULL || setting->text[0] == '\0' ? NULL : setting;
 }
 
-const char *setup_text(const struct import_setup *setup, const char *variable, const char *unset)
+const char *setup_setting_value(const struct import_workload_setup *setup, const char *variable,
+                                const char *unset)
 {
-    const struct import_setting *setting = setup_get(setup, variable);
+    const struct import_setting *setting = setup_nonempty_setting(setup, variable);
     return setting == NULL || strpbrk(setting->text, UNKNOWN_MARKS) != NULL ? unset : setting->text;
 }
 
-bool setup_lacks(const struct import_setup *setup, const char *variable)
+bool setup_is_known_unset(const struct import_workload_setup *setup, const char *variable)
 {
-    return setup_get(setup, variable) == NULL && !setup->has_unread_source;
+    return setup_nonempty_setting(setup, variable) == NULL && !setup->has_unread_source;
 }
 
-bool setup_is_on(const struct import_setup *setup, const char *variable)
+bool setup_flag_is_on(const struct import_workload_setup *setup, const char *variable)
 {
     bool is_on = false;
-    return rp_quantity_flag(rp_view_text(setup_text(setup, variable, "")), &is_on) == 0 && is_on;
+    return rp_quantity_flag(rp_view_text(setup_setting_value(setup, variable, "")), &is_on) == 0 &&
+           is_on;
 }
 
-bool setup_is_off(const struct import_setup *setup, const char *variable)
+bool setup_flag_is_off(const struct import_workload_setup *setup, const char *variable)
 {
-    return setup_text(setup, variable, NULL) != NULL && !setup_is_on(setup, variable);
+    return setup_setting_value(setup, variable, NULL) != NULL && !setup_flag_is_on(setup, variable);
 }
 
-const char *setup_path(const struct import_setup *setup, const char *path)
+const char *setup_absolute_path(const struct import_workload_setup *setup, const char *path)
 {
-    const char *directory = import_text(setup->container, "workingDir");
+    const char *directory = import_json_string(setup->container, "workingDir");
     return import_clean_path(setup->job, *directory == '\0' ? ARC_DIRECTORY : directory, path);
 }
 
-const char *setup_files_path(const struct import_setup *setup)
+const char *setup_data_directory(const struct import_workload_setup *setup)
 {
-    return setup_path(setup, setup_text(setup, "ARC_STORAGE_LOCAL_PATH", "./data/arc"));
+    return setup_absolute_path(setup,
+                               setup_setting_value(setup, "ARC_STORAGE_LOCAL_PATH", "./data/arc"));
 }
 
-bool setup_knows_files_path(const struct import_setup *setup)
+bool setup_knows_data_directory(const struct import_workload_setup *setup)
 {
     static const char variable[] = "ARC_STORAGE_LOCAL_PATH";
-    return setup->program == IMPORT_ARC &&
-           (setup_lacks(setup, variable) || setup_text(setup, variable, NULL) != NULL);
+    return setup->program == IMPORT_ARC && (setup_is_known_unset(setup, variable) ||
+                                            setup_setting_value(setup, variable, NULL) != NULL);
 }
 
-static void put_setting(struct import_setup *setup, struct import_setting setting)
+static void store_setting(struct import_workload_setup *setup, struct import_setting setting)
 {
-    struct import_setting *earlier = setup_find(setup, setting.variable);
+    struct import_setting *earlier = setup_find_setting(setup, setting.variable);
     *(earlier != NULL ? earlier : IMPORT_APPEND(setup->job, setup->settings)) = setting;
 }
 
 /* Returns the name or alias in protocol/config.h that the variable sets, or NULL. */
-static const char *key_of_variable(const char *variable)
+static const char *config_key_of_env_var(const char *variable)
 {
     const size_t key_count = rp_config_key_count();
     for (size_t index = 0;; index += 1) {
@@ -122,7 +127,7 @@ static const char *key_of_variable(const char *variable)
     }
 }
 
-static bool is_valid(const char *key, const char *text)
+static bool is_valid_config_value(const char *key, const char *text)
 {
     struct rp_config config;
     char note[160];
@@ -133,54 +138,55 @@ static bool is_valid(const char *key, const char *text)
 }
 
 /* Converts the value as Arc does. `entry` is NULL for a variable. */
-static void convert_as_arc(struct import_job *job, struct import_setting *setting,
-                           const struct rp_toml_entry *entry, bool is_secret)
+static void parse_value_like_arc(struct import_job *job, struct import_setting *setting,
+                                 const struct rp_toml_entry *entry, bool is_secret)
 {
     struct rp_arc_setting read;
     if (entry != NULL
-            ? !rp_arc_read_entry(entry, &read)
-            : !rp_arc_read_variable(setting->variable, rp_view_text(setting->text), &read)) {
+            ? !rp_arc_read_toml_entry(entry, &read)
+            : !rp_arc_read_env_variable(setting->variable, rp_view_text(setting->text), &read)) {
         return;
     }
     if (read.warning[0] != '\0') {
         setting->warning =
             is_secret && read.key != NULL
                 ? import_format(job, "%s: Arc misreads the value in the Secret", read.key)
-                : import_name(job, read.warning);
+                : import_intern_printable(job, read.warning);
     }
     if (read.key != NULL) {
-        setting->text = import_prefix(job, read.value.bytes, read.value.length_bytes);
+        setting->text = import_copy_prefix(job, read.value.bytes, read.value.length_bytes);
     } else {
         setting->key = NULL; /* Arc has no such key. */
     }
 }
 
 /* If the value is unknown, `enabled` and any boolean from a Secret count as on; other keys stay unchanged. */
-static void assign_unknown(struct import_setup *setup, struct import_setting setting,
-                           bool is_secret)
+static void apply_unknown_setting(struct import_workload_setup *setup,
+                                  struct import_setting setting, bool is_secret)
 {
     const bool is_on =
         strcmp(setting.key, "enabled") == 0 ||
         (is_secret && rp_config_key_find(rp_view_text(setting.key))->kind == RP_CONFIG_BOOL);
-    setup_note(setup, IMPORT_WARNING,
-               "the value of %s is not in the input. It is assumed to be %s.", setting.variable,
-               is_on ? "true" : "unset");
+    setup_add_summary_note(setup, IMPORT_WARNING,
+                           "the value of %s is not in the input. It is assumed to be %s.",
+                           setting.variable, is_on ? "true" : "unset");
     if (is_on) {
         setting.text = "true";
-        put_setting(setup, setting);
+        store_setting(setup, setting);
     }
 }
 
 /* Validates and stores a setting. `entry` is NULL for a variable. Returns false if no simulation or check needs it. */
-static bool assign(struct import_setup *setup, struct import_setting setting,
-                   const struct rp_toml_entry *entry, bool is_secret)
+static bool apply_setting(struct import_workload_setup *setup, struct import_setting setting,
+                          const struct rp_toml_entry *entry, bool is_secret)
 {
-    const char *variable = setting.variable, *key = key_of_variable(variable), *assumed = NULL;
+    const char *variable = setting.variable, *key = config_key_of_env_var(variable),
+               *assumed = NULL;
     for (size_t row = 0; row < IMPORT_ROWS(ASSUMPTIONS); row += 1) {
         assumed =
             strcmp(ASSUMPTIONS[row].variable, variable) == 0 ? ASSUMPTIONS[row].assumed : assumed;
     }
-    if (key == NULL && assumed == NULL && !import_is_among(variable, CHECKED)) {
+    if (key == NULL && assumed == NULL && !import_is_in_word_list(variable, CHECKED)) {
         return false;
     }
     const bool is_simulated = key != NULL && strcmp(key, "cluster_name") != 0 &&
@@ -188,33 +194,33 @@ static bool assign(struct import_setup *setup, struct import_setting setting,
     const bool is_unknown = strpbrk(setting.text, UNKNOWN_MARKS) != NULL;
     setting.key = is_simulated ? key : NULL;
     if (is_unknown && is_simulated) {
-        assign_unknown(setup, setting, is_secret);
+        apply_unknown_setting(setup, setting, is_secret);
         return true;
     }
     if (is_unknown && assumed != NULL && setup->program == IMPORT_ARC) {
-        setup_note(setup, IMPORT_WARNING,
-                   "the value of %s is not in the input. The simulation assumes %s.", variable,
-                   assumed);
+        setup_add_summary_note(setup, IMPORT_WARNING,
+                               "the value of %s is not in the input. The simulation assumes %s.",
+                               variable, assumed);
     }
     if (setting.is_in_command && is_simulated) {
-        setup_note(setup, IMPORT_WARNING,
-                   "the command sets %s. The assignment is assumed to apply to every pod.",
-                   variable);
+        setup_add_summary_note(
+            setup, IMPORT_WARNING,
+            "the command sets %s. The assignment is assumed to apply to every pod.", variable);
     }
     if (setup->program == IMPORT_ARC && !is_unknown) {
-        convert_as_arc(setup->job, &setting, entry, is_secret);
+        parse_value_like_arc(setup->job, &setting, entry, is_secret);
     }
-    if (setting.key != NULL && !is_valid(key, setting.text)) {
+    if (setting.key != NULL && !is_valid_config_value(key, setting.text)) {
         (void)import_fail(setup->job, setup->place,
                           "%s: %s is not a value of %s; see replisim describe %s",
                           setup->workload->name, variable, key, key);
     }
-    put_setting(setup, setting);
+    store_setting(setup, setting);
     return true;
 }
 
 /* Removes IMPORT_MARK_SECRET from a copy of the text. */
-static const char *unmark(struct import_job *job, const char *text, bool *is_secret_out)
+static const char *strip_secret_marks(struct import_job *job, const char *text, bool *is_secret_out)
 {
     char *plain = import_allocate(job, strlen(text) + 1), *end = plain;
     *is_secret_out = strstr(text, IMPORT_MARK_SECRET) != NULL;
@@ -228,58 +234,60 @@ static const char *unmark(struct import_job *job, const char *text, bool *is_sec
 
 /* ---- The file -------------------------------------------------------------------------------- */
 
-static const char *variable_of_key(struct import_job *job, const char *key)
+static const char *env_var_of_config_key(struct import_job *job, const char *key)
 {
     char *name = import_format(job, "ARC_%s", key);
     for (char *at = name; *at != '\0'; at += 1) {
         *at = (char)(*at == '.' ? '_' : toupper((unsigned char)*at));
     }
-    return import_name(job, name);
+    return import_intern_printable(job, name);
 }
 
-static void read_toml(struct import_setup *setup, const char *path, const char *marked_text)
+static void read_toml(struct import_workload_setup *setup, const char *path,
+                      const char *marked_text)
 {
     struct import_job *job = setup->job;
-    struct rp_toml toml;
+    struct rp_toml_parser toml;
     struct rp_toml_entry entry;
     char note[160];
     bool is_secret = false, has_entry = true;
-    const char *text = unmark(job, marked_text, &is_secret);
+    const char *text = strip_secret_marks(job, marked_text, &is_secret);
     sim_must_succeed(rp_toml_init(&toml, sim_libc_alloc(), rp_view_text(text)));
     while (has_entry && import_check_memory(job, setup->place)) {
-        if (rp_toml_next(&toml, &entry, &has_entry, note) != 0) {
-            setup_note(setup, IMPORT_SEVERE,
-                       "Arc would not start, because %s is not valid TOML: line %u: %s.", path,
-                       (unsigned)toml.line, import_name(job, note));
+        if (rp_toml_next_entry(&toml, &entry, &has_entry, note) != 0) {
+            setup_add_summary_note(
+                setup, IMPORT_SEVERE,
+                "Arc would not start, because %s is not valid TOML: line %u: %s.", path,
+                (unsigned)toml.line, import_intern_printable(job, note));
             break;
         }
         /* `cluster_enabled` at the top level has the same variable as `enabled` in [cluster]. */
         if (!has_entry || memchr(entry.key.bytes, '.', entry.key.length_bytes) == NULL) {
             continue;
         }
-        const char *key = import_prefix(job, entry.key.bytes, entry.key.length_bytes);
+        const char *key = import_copy_prefix(job, entry.key.bytes, entry.key.length_bytes);
         const struct import_setting setting = {
-            .variable = variable_of_key(job, key),
-            .text = import_prefix(job, entry.value.bytes, entry.value.length_bytes),
+            .variable = env_var_of_config_key(job, key),
+            .text = import_copy_prefix(job, entry.value.bytes, entry.value.length_bytes),
         };
-        if (!assign(setup, setting, &entry, is_secret) &&
-            import_begins(setting.variable, "ARC_CLUSTER_")) {
-            *IMPORT_APPEND(job, setup->ignored) = import_name(job, key);
+        if (!apply_setting(setup, setting, &entry, is_secret) &&
+            import_starts_with(setting.variable, "ARC_CLUSTER_")) {
+            *IMPORT_APPEND(job, setup->ignored) = import_intern_printable(job, key);
         }
     }
     rp_toml_clear(&toml);
 }
 
 /* Returns the paths of the mounted files that look like a configuration and whose text is in the input. */
-static import_texts mounted_files(const struct import_setup *setup)
+static import_texts mounted_config_paths(const struct import_workload_setup *setup)
 {
     struct import_job *job = setup->job;
-    const json_t *mounts = import_get(setup->container, "volumeMounts");
+    const json_t *mounts = import_json_at_path(setup->container, "volumeMounts");
     import_texts paths = {0};
     for (size_t index = 0; index < json_array_size(mounts) && index < FILES_MAX; index += 1) {
-        const char *mount = import_name_at(job, json_array_get(mounts, index), "mountPath");
+        const char *mount = import_json_printable(job, json_array_get(mounts, index), "mountPath");
         const char *path = import_clean_path(job, mount, strstr(mount, ".toml") ? "" : "arc.toml");
-        const char *text = setup_file(setup, path);
+        const char *text = setup_read_mounted_file(setup, path);
         if (text != NULL && strstr(text, IMPORT_MARK_UNKNOWN) == NULL) {
             *IMPORT_APPEND(job, paths) = path;
         }
@@ -288,16 +296,16 @@ static import_texts mounted_files(const struct import_setup *setup)
 }
 
 /* Arc reads the first arc.toml in its working directory, /etc/arc and ~/.arc. Returns NULL if that is not mounted. */
-static const char *find_arc_file(const struct import_setup *setup)
+static const char *find_arc_toml_path(const struct import_workload_setup *setup)
 {
-    const char *const paths[] = {setup_path(setup, "arc.toml"), "/etc/arc/arc.toml",
+    const char *const paths[] = {setup_absolute_path(setup, "arc.toml"), "/etc/arc/arc.toml",
                                  ARC_HOME "/.arc/arc.toml"};
-    const char *image = import_text(setup->container, "image");
+    const char *image = import_json_string(setup->container, "image");
     for (size_t index = 0; index < IMPORT_ROWS(paths); index += 1) {
-        if (setup_file(setup, paths[index]) != NULL) {
+        if (setup_read_mounted_file(setup, paths[index]) != NULL) {
             return paths[index];
         }
-        if (import_program_of(image) == IMPORT_ARC &&
+        if (import_program_of_image(image) == IMPORT_ARC &&
             strcmp(paths[index], ARC_DIRECTORY "/arc.toml") == 0) {
             break;
         }
@@ -306,59 +314,65 @@ static const char *find_arc_file(const struct import_setup *setup)
 }
 
 /* A command that names the directory of a file is assumed to copy the file, to run in that directory or to pass it on. */
-static bool is_named_by(struct import_job *job, const char *command, const char *path)
+static bool command_mentions_path(struct import_job *job, const char *command, const char *path)
 {
-    const char *directory = import_prefix(job, path, (size_t)(strrchr(path, '/') - path));
+    const char *directory = import_copy_prefix(job, path, (size_t)(strrchr(path, '/') - path));
     return strstr(command, path) != NULL ||
            (*directory != '\0' && strcmp(directory, ARC_DIRECTORY) != 0 &&
             strstr(command, directory) != NULL);
 }
 
-static void read_file(struct import_setup *setup, const import_texts *mounted, const char *command)
+static void read_config_file(struct import_workload_setup *setup, const import_texts *mounted,
+                             const char *command)
 {
-    const char *path = setup->program == IMPORT_ARC ? find_arc_file(setup) : NULL;
+    const char *path = setup->program == IMPORT_ARC ? find_arc_toml_path(setup) : NULL;
     for (size_t index = 0; index < mounted->count; index += 1) {
         const char *other = mounted->items[index];
-        if (path == NULL &&
-            (setup->program == IMPORT_OTHER_PROGRAM ? strstr(other, "/arc.toml") != NULL
-                                                    : is_named_by(setup->job, command, other))) {
+        if (path == NULL && (setup->program == IMPORT_OTHER_PROGRAM
+                                 ? strstr(other, "/arc.toml") != NULL
+                                 : command_mentions_path(setup->job, command, other))) {
             path = other;
-            setup_note(setup, IMPORT_ASSUMED, "the node reads %s", path);
+            setup_add_summary_note(setup, IMPORT_ASSUMED, "the node reads %s", path);
         } else if (setup->program == IMPORT_ARC && (path == NULL || strcmp(path, other) != 0)) {
-            setup_note(setup, IMPORT_WARNING,
-                       "Arc does not read the mounted %s. It reads only %s%s.", other,
-                       import_name(setup->job, path != NULL ? path : setup_path(setup, "arc.toml")),
-                       path != NULL ? "" : ", so mount the file there");
+            setup_add_summary_note(
+                setup, IMPORT_WARNING, "Arc does not read the mounted %s. It reads only %s%s.",
+                other,
+                import_intern_printable(
+                    setup->job, path != NULL ? path : setup_absolute_path(setup, "arc.toml")),
+                path != NULL ? "" : ", so mount the file there");
         }
     }
-    const char *text = path == NULL ? NULL : setup_file(setup, path);
+    const char *text = path == NULL ? NULL : setup_read_mounted_file(setup, path);
     if (text != NULL && strstr(text, IMPORT_MARK_UNKNOWN) != NULL) {
         setup->has_unread_source = true;
-        setup_note(setup, IMPORT_WARNING,
-                   "the text of %s is not in the input, and may change the verdict.",
-                   import_name(setup->job, path));
+        setup_add_summary_note(setup, IMPORT_WARNING,
+                               "the text of %s is not in the input, and may change the verdict.",
+                               import_intern_printable(setup->job, path));
     } else if (text != NULL) {
-        read_toml(setup, import_name(setup->job, path), text);
+        read_toml(setup, import_intern_printable(setup->job, path), text);
     }
 }
 
 /* ---- Variables and the command --------------------------------------------------------------- */
 
-static void read_variable(struct import_setup *setup, const char *name, const char *marked_text)
+static void read_env_setting(struct import_workload_setup *setup, const char *name,
+                             const char *marked_text)
 {
     bool is_secret = false;
     const struct import_setting setting = {
-        .variable = name, .text = unmark(setup->job, marked_text, &is_secret), .is_variable = true};
+        .variable = name,
+        .text = strip_secret_marks(setup->job, marked_text, &is_secret),
+        .is_variable = true};
     /* An empty variable counts as unset. */
-    if (import_begins(name, "ARC_") && *setting.text != '\0' &&
-        !assign(setup, setting, NULL, is_secret)) {
+    if (import_starts_with(name, "ARC_") && *setting.text != '\0' &&
+        !apply_setting(setup, setting, NULL, is_secret)) {
         *IMPORT_APPEND(setup->job, setup->ignored) = name;
     }
 }
 
 /* Finds NAME=VALUE in a shell command, and KEY=VALUE in the arguments of `replisim node`. The shell is not
  * interpreted, so a value is unknown if it is computed or assigned twice. */
-static void read_command(struct import_setup *setup, const char *command)
+static void read_command_settings(struct import_workload_setup *setup, const char *command)
 {
     struct import_job *job = setup->job;
     for (const char *equals = strchr(command, '=');
@@ -368,88 +382,90 @@ static void read_command(struct import_setup *setup, const char *command)
         while (begin > command && (isalnum((unsigned char)begin[-1]) || strchr("_.", begin[-1]))) {
             begin -= 1;
         }
-        const char *name = import_prefix(job, begin, (size_t)(equals - begin));
+        const char *name = import_copy_prefix(job, begin, (size_t)(equals - begin));
         char variable[RP_CONFIG_VARIABLE_BYTES];
-        rp_config_variable(name + (import_begins(name, "cluster.") ? strlen("cluster.") : 0),
+        rp_config_variable(name + (import_starts_with(name, "cluster.") ? strlen("cluster.") : 0),
                            variable);
-        if (!import_begins(name, "ARC_") && setup->program != IMPORT_REPLISIM) {
+        if (!import_starts_with(name, "ARC_") && setup->program != IMPORT_REPLISIM) {
             continue;
         }
-        name = import_name(job, import_begins(name, "ARC_") ? name : variable);
-        const char *text = import_prefix(job, value, strcspn(value, " \t\n;&\"'"));
-        const struct import_setting *earlier = setup_find(setup, name);
+        name = import_intern_printable(job, import_starts_with(name, "ARC_") ? name : variable);
+        const char *text = import_copy_prefix(job, value, strcspn(value, " \t\n;&\"'"));
+        const struct import_setting *earlier = setup_find_setting(setup, name);
         if (*text == '\0' || strpbrk(text, "$`") != NULL ||
             (earlier != NULL && earlier->is_in_command)) {
             text = IMPORT_MARK_UNKNOWN;
         }
         const struct import_setting setting = {
             .variable = name, .text = text, .is_variable = true, .is_in_command = true};
-        (void)assign(setup, setting, NULL, false);
+        (void)apply_setting(setup, setting, NULL, false);
     }
 }
 
 /* ---- The setup ------------------------------------------------------------------------------- */
 
 /* Clustering and replication are on by default in the simulator and `replisim node`, but off in Arc. */
-static void apply_defaults(struct import_setup *setup)
+static void apply_defaults(struct import_workload_setup *setup)
 {
     const bool is_arc = setup->program == IMPORT_ARC;
     struct import_setting replication = {.variable = "ARC_CLUSTER_REPLICATION_ENABLED",
                                          .key = "replication_enabled",
                                          .text = "false"};
-    const struct import_setting *enabled = setup_get(setup, "ARC_CLUSTER_ENABLED");
-    setup->is_standalone = enabled != NULL ? !setup_is_on(setup, enabled->variable)
+    const struct import_setting *enabled = setup_nonempty_setting(setup, "ARC_CLUSTER_ENABLED");
+    setup->is_standalone = enabled != NULL ? !setup_flag_is_on(setup, enabled->variable)
                                            : is_arc && !setup->has_unread_source;
     if (setup->is_standalone && enabled != NULL) {
         /* Only registered files can count as lost, so the simulated nodes stay members and copy nothing. */
-        setup_find(setup, enabled->variable)->key = NULL;
+        setup_find_setting(setup, enabled->variable)->key = NULL;
         replication.is_variable = enabled->is_variable;
     }
-    if (setup->is_standalone || (is_arc && setup_get(setup, replication.variable) == NULL)) {
-        put_setting(setup, replication);
+    if (setup->is_standalone ||
+        (is_arc && setup_nonempty_setting(setup, replication.variable) == NULL)) {
+        store_setting(setup, replication);
     }
 }
 
 /* Arc's default role, standalone, accepts writes and votes, whatever labels and names say. */
-static enum import_role configured_role(const struct import_setup *setup)
+static enum import_role configured_role(const struct import_workload_setup *setup)
 {
-    const char *text = setup_text(setup, "ARC_CLUSTER_ROLE", "");
+    const char *text = setup_setting_value(setup, "ARC_CLUSTER_ROLE", "");
     for (enum import_role role = IMPORT_WRITER; role < IMPORT_ROLE_COUNT; role += 1) {
         if (strcmp(text, import_role_name(role)) == 0) {
             return role;
         }
     }
-    const bool is_known = *text != '\0' || setup_lacks(setup, "ARC_CLUSTER_ROLE");
+    const bool is_known = *text != '\0' || setup_is_known_unset(setup, "ARC_CLUSTER_ROLE");
     return setup->program == IMPORT_ARC && is_known ? IMPORT_WRITER : IMPORT_NO_ROLE;
 }
 
-struct import_setup *setup_read(struct import_job *job, const struct import_workload *workload,
-                                const json_t *pod, const json_t *container,
-                                struct import_place place)
+struct import_workload_setup *setup_read_workload(struct import_job *job,
+                                                  const struct import_workload *workload,
+                                                  const json_t *pod, const json_t *container,
+                                                  struct import_file_location place)
 {
-    struct import_setup *setup = import_allocate(job, sizeof *setup);
-    *setup = (struct import_setup){job,       workload, pod,
-                                   container, place,    .has_unread_source = pod == NULL};
-    json_t *variables = setup_variables(setup);
-    const import_texts mounted = mounted_files(setup);
-    const char *command = setup_command(setup);
+    struct import_workload_setup *setup = import_allocate(job, sizeof *setup);
+    *setup = (struct import_workload_setup){job,       workload, pod,
+                                            container, place,    .has_unread_source = pod == NULL};
+    json_t *variables = setup_resolve_env(setup);
+    const import_texts mounted = mounted_config_paths(setup);
+    const char *command = setup_command_line(setup);
     setup_read_image(setup, import_has_arc_variable(variables) || mounted.count > 0);
-    read_file(setup, &mounted, command);
+    read_config_file(setup, &mounted, command);
     for (void *pair = json_object_iter(variables); pair != NULL;
          pair = json_object_iter_next(variables, pair)) {
-        read_variable(setup, import_name(job, json_object_iter_key(pair)),
-                      json_string_value(json_object_iter_value(pair)));
+        read_env_setting(setup, import_intern_printable(job, json_object_iter_key(pair)),
+                         json_string_value(json_object_iter_value(pair)));
     }
-    read_command(setup, command);
+    read_command_settings(setup, command);
     if (pod == NULL) {
         return setup;
     }
     apply_defaults(setup);
     setup->role = configured_role(setup);
-    setup_check(setup);
+    setup_check_configuration(setup);
     if (setup->ignored.count > 0) {
-        setup_note(setup, IMPORT_IGNORED, "settings %s",
-                   import_join(job, &setup->ignored, NAMES_SHOWN_MAX));
+        setup_add_summary_note(setup, IMPORT_IGNORED, "settings %s",
+                               import_join(job, &setup->ignored, NAMES_SHOWN_MAX));
     }
     return setup;
 }

@@ -1,7 +1,7 @@
 /* A setup describes what runs in the pods of a workload: the release of their image, and their configuration, read as
  * that program reads it. Both importers use it. Only booleans and numbers reach the scenario, never a string.
  *
- * Call import_keep_source for every object of the input and setup_read for each workload, fill in the `nodes` of each
+ * Call import_keep_configmap_or_secret for every object of the input and setup_read_workload for each workload, fill in the `nodes` of each
  * setup, and then call import_combine_setups. */
 #ifndef REPLISIM_SIM_IMPORT_WORKLOAD_SETUP_H
 #define REPLISIM_SIM_IMPORT_WORKLOAD_SETUP_H
@@ -26,11 +26,11 @@ struct import_setting {
     bool is_in_command;   /* a shell command sets it, so `text` is a guess */
 };
 
-struct import_setup {
+struct import_workload_setup {
     struct import_job *job;
     const struct import_workload *workload;
     const json_t *pod, *container; /* a pod or pod template, and the container that is the node */
-    struct import_place place;
+    struct import_file_location place;
     bool has_unread_source; /* the configuration may hold more than the input shows */
     enum import_program program;
     enum rp_release release;
@@ -42,7 +42,7 @@ struct import_setup {
     import_texts services;  /* the names of the Services that select the pods */
     const char *lua_config; /* the `config` of a new pod; NULL if the cluster's is enough */
 };
-typedef SIM_ARRAY(struct import_setup *) import_setups;
+typedef SIM_ARRAY(struct import_workload_setup *) import_setups;
 
 /* ---- container.c: resolves a container's environment and files as the kubelet does ----------- */
 
@@ -52,67 +52,71 @@ int import_container_score(const struct import_job *job, const char *name, const
 json_t *import_main_container(const struct import_job *job, const json_t *pod,
                               const char *workload);
 /* Keeps the data of a ConfigMap or Secret, replacing an earlier one of its name. Returns false for other kinds. */
-bool import_keep_source(struct import_job *job, const json_t *object);
+bool import_keep_configmap_or_secret(struct import_job *job, const json_t *object);
 /* Returns true if a container has referred to the ConfigMap or Secret. */
-bool import_is_source_used(struct import_job *job, const char *kind, const char *name);
+bool import_is_config_source_used(struct import_job *job, const char *kind, const char *name);
 /* Joins a path to a directory unless it is absolute, and resolves ".", ".." and repeated slashes. */
 const char *import_clean_path(struct import_job *job, const char *directory, const char *path);
 /* Returns an object that maps the variables of `envFrom` and `env` to their texts, with $(NAME) expanded. */
-json_t *setup_variables(struct import_setup *setup);
+json_t *setup_resolve_env(struct import_workload_setup *setup);
 /* Returns true if a key of the object begins with ARC_. */
 bool import_has_arc_variable(json_t *data);
 /* Returns `command` and `args`, joined into one text for searching. */
-const char *setup_command(const struct import_setup *setup);
+const char *setup_command_line(const struct import_workload_setup *setup);
 /* Returns the entry of `volumeMounts` that holds an absolute path, or NULL. */
-json_t *setup_mount(const struct import_setup *setup, const char *path);
+json_t *setup_find_volume_mount(const struct import_workload_setup *setup, const char *path);
 /* Returns the text of a mounted file, which may be IMPORT_MARK_UNKNOWN, or NULL if no mount provides the file. */
-const char *setup_file(const struct import_setup *setup, const char *path);
+const char *setup_read_mounted_file(const struct import_workload_setup *setup, const char *path);
 /* Returns the entry of `volumes` or of `claims` (volumeClaimTemplates; may be NULL) that holds the node's files, and its
  * entry of `volumeMounts`. Both are NULL if the container mounts no such volume. */
-json_t *setup_files_volume(const struct import_setup *setup, const json_t *claims,
-                           json_t **mount_out);
+json_t *setup_find_data_volume(const struct import_workload_setup *setup, const json_t *claims,
+                               json_t **mount_out);
 
 /* ---- image.c --------------------------------------------------------------------------------- */
 
-enum import_program import_program_of(const char *image);
+enum import_program import_program_of_image(const char *image);
 /* Returns true if a container of the pod or pod template has the image of Arc or of replisim. */
 bool import_has_node_image(const json_t *pod);
 /* Sets `program` and `release` from the image and --release. Fails the job for an Arc without peer replication. */
-void setup_read_image(struct import_setup *setup, bool has_arc_settings);
+void setup_read_image(struct import_workload_setup *setup, bool has_arc_settings);
 
 /* ---- setup.c --------------------------------------------------------------------------------- */
 
 /* If `pod` is NULL, the configuration is unknown and the simulator's defaults apply; `container` is then NULL or has
  * only an image. Both must live as long as the job. Returns a setup even if it fails the job. */
-struct import_setup *setup_read(struct import_job *job, const struct import_workload *workload,
-                                const json_t *pod, const json_t *container,
-                                struct import_place place);
+struct import_workload_setup *setup_read_workload(struct import_job *job,
+                                                  const struct import_workload *workload,
+                                                  const json_t *pod, const json_t *container,
+                                                  struct import_file_location place);
 /* Adds a note that begins with the name of the workload. */
-void setup_note(const struct import_setup *setup, enum import_section section, const char *format,
-                ...) IMPORT_PRINTF(3);
-/* Both lookups return NULL if the key is unset. For setup_get, an empty value counts as unset too. */
-struct import_setting *setup_find(const struct import_setup *setup, const char *variable);
-const struct import_setting *setup_get(const struct import_setup *setup, const char *variable);
+void setup_add_summary_note(const struct import_workload_setup *setup, enum import_section section,
+                            const char *format, ...) IMPORT_PRINTF(3);
+/* Both lookups return NULL if the key is unset. For setup_nonempty_setting, an empty value counts as unset too. */
+struct import_setting *setup_find_setting(const struct import_workload_setup *setup,
+                                          const char *variable);
+const struct import_setting *setup_nonempty_setting(const struct import_workload_setup *setup,
+                                                    const char *variable);
 /* Returns the text of the key, or `unset` if it is unset or not fully known. */
-const char *setup_text(const struct import_setup *setup, const char *variable, const char *unset);
+const char *setup_setting_value(const struct import_workload_setup *setup, const char *variable,
+                                const char *unset);
 /* Returns true if the key is unset, and no ConfigMap, Secret or file missing from the input could set it. */
-bool setup_lacks(const struct import_setup *setup, const char *variable);
+bool setup_is_known_unset(const struct import_workload_setup *setup, const char *variable);
 /* A boolean setting that is unset or unknown is neither on nor off. */
-bool setup_is_on(const struct import_setup *setup, const char *variable);
-bool setup_is_off(const struct import_setup *setup, const char *variable);
+bool setup_flag_is_on(const struct import_workload_setup *setup, const char *variable);
+bool setup_flag_is_off(const struct import_workload_setup *setup, const char *variable);
 /* Returns the absolute form of a path that the program's configuration names. */
-const char *setup_path(const struct import_setup *setup, const char *path);
+const char *setup_absolute_path(const struct import_workload_setup *setup, const char *path);
 /* Returns the directory in which Arc stores its files. */
-const char *setup_files_path(const struct import_setup *setup);
+const char *setup_data_directory(const struct import_workload_setup *setup);
 /* Returns false if the program is not Arc, or the input does not show where Arc stores its files. */
-bool setup_knows_files_path(const struct import_setup *setup);
+bool setup_knows_data_directory(const struct import_workload_setup *setup);
 
 /* ---- checks.c and probe.c -------------------------------------------------------------------- */
 
 /* Refuses shared storage, and warns if the program would not start or would not join a cluster. */
-void setup_check(const struct import_setup *setup);
+void setup_check_configuration(const struct import_workload_setup *setup);
 /* Returns the `path` that simulates a probe of the container, such as "readinessProbe", without quotation marks. */
-const char *setup_probe_path(const struct import_setup *setup, const char *probe_name);
+const char *setup_probe_path(const struct import_workload_setup *setup, const char *probe_name);
 /* Returns how many seconds the container's preStop hook sleeps, or -1 if it has none or does something else. */
 int64_t import_pre_stop_s(struct import_job *job, const json_t *container);
 

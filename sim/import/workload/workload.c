@@ -36,12 +36,12 @@ static const char *find_role_word(const char *name)
     return name;
 }
 
-const char *import_application(struct import_job *job, const char *name)
+const char *import_application_name(struct import_job *job, const char *name)
 {
     const char *word = find_role_word(name);
-    return import_name(
+    return import_intern_printable(
         job, word == name ? "cluster"
-                          : import_prefix(job, name, (size_t)(word - name) - (*word != '\0')));
+                          : import_copy_prefix(job, name, (size_t)(word - name) - (*word != '\0')));
 }
 
 bool import_is_role_rule(const char *text)
@@ -70,21 +70,22 @@ static enum import_role role_by_option(const struct import_options *options, con
     return IMPORT_NO_ROLE;
 }
 
-static enum import_role first_role(const enum import_role *roles, size_t count)
+static enum import_role first_set_role(const enum import_role *roles, size_t count)
 {
-    return count == 1 || *roles != IMPORT_NO_ROLE ? *roles : first_role(roles + 1, count - 1);
+    return count == 1 || *roles != IMPORT_NO_ROLE ? *roles : first_set_role(roles + 1, count - 1);
 }
 
 enum import_role import_role_by_pod(const json_t *pod, const json_t *container)
 {
-    const json_t *labels = import_get(pod, "metadata.labels");
-    const json_t *variable = import_find(import_get(container, "env"), "name", "ARC_CLUSTER_ROLE");
+    const json_t *labels = import_json_at_path(pod, "metadata.labels");
+    const json_t *variable =
+        import_json_find_element(import_json_at_path(container, "env"), "name", "ARC_CLUSTER_ROLE");
     const enum import_role roles[] = {
-        parse_role(import_text(variable, "value"), ""),
-        parse_role(import_text(labels, "role"), ""),
+        parse_role(import_json_string(variable, "value"), ""),
+        parse_role(import_json_string(labels, "role"), ""),
         parse_role(json_string_value(json_object_get(labels, "app.kubernetes.io/component")), ""),
     };
-    return first_role(roles, IMPORT_ROWS(roles));
+    return first_set_role(roles, IMPORT_ROWS(roles));
 }
 
 enum import_role import_choose_role(const struct import_job *job, const char *pod_name,
@@ -94,11 +95,11 @@ enum import_role import_choose_role(const struct import_job *job, const char *po
     const enum import_role roles[] = {role_by_option(job->options, pod_name),
                                       role_by_option(job->options, workload_name), first, second,
                                       parse_role(find_role_word(workload_name), "-")};
-    return first_role(roles, IMPORT_ROWS(roles));
+    return first_set_role(roles, IMPORT_ROWS(roles));
 }
 
 /* Returns the first simulated node with the role, or NULL. A node that runs at the beginning is preferred. */
-static struct import_node *find_role(const import_nodes *nodes, enum import_role role)
+static struct import_node *find_node_with_role(const import_nodes *nodes, enum import_role role)
 {
     struct import_node *found = NULL;
     for (size_t index = 0; index < nodes->count; index += 1) {
@@ -112,8 +113,8 @@ static struct import_node *find_role(const import_nodes *nodes, enum import_role
 }
 
 /* Gives the role to all nodes that have none, or only to those of `workload` if it is not NULL. */
-static void fill_roles(const import_nodes *nodes, const struct import_workload *workload,
-                       enum import_role role)
+static void assign_role_where_unset(const import_nodes *nodes,
+                                    const struct import_workload *workload, enum import_role role)
 {
     for (size_t index = 0; index < nodes->count; index += 1) {
         struct import_node *node = nodes->items[index];
@@ -123,27 +124,28 @@ static void fill_roles(const import_nodes *nodes, const struct import_workload *
     }
 }
 
-bool import_complete_roles(struct import_job *job, const import_nodes *nodes)
+bool import_assign_default_roles(struct import_job *job, const import_nodes *nodes)
 {
-    struct import_node *writer =
-        find_role(nodes, IMPORT_WRITER) == NULL ? find_role(nodes, IMPORT_NO_ROLE) : NULL;
+    struct import_node *writer = find_node_with_role(nodes, IMPORT_WRITER) == NULL
+                                     ? find_node_with_role(nodes, IMPORT_NO_ROLE)
+                                     : NULL;
     if (writer != NULL && writer->workload->kind == IMPORT_STATEFULSET) {
         writer->role = IMPORT_WRITER;
         import_note(job, IMPORT_ASSUMED, "%s writes (--role)", writer->name);
     } else if (writer != NULL) {
         /* A pod of a Deployment has no successor that could inherit its role, so all of them write. */
-        fill_roles(nodes, writer->workload, IMPORT_WRITER);
+        assign_role_where_unset(nodes, writer->workload, IMPORT_WRITER);
         import_note(job, IMPORT_ASSUMED, "each pod of %s writes (--role)", writer->workload->name);
     }
-    if (find_role(nodes, IMPORT_NO_ROLE) != NULL) {
+    if (find_node_with_role(nodes, IMPORT_NO_ROLE) != NULL) {
         import_note(job, IMPORT_ASSUMED, "pods that name no role are readers (--role)");
     }
-    fill_roles(nodes, NULL, IMPORT_READER);
-    writer = find_role(nodes, IMPORT_WRITER);
+    assign_role_where_unset(nodes, NULL, IMPORT_READER);
+    writer = find_node_with_role(nodes, IMPORT_WRITER);
     return writer != NULL && writer->is_initial;
 }
 
-bool import_check_roles(struct import_job *job, const import_texts *names)
+bool import_check_role_options(struct import_job *job, const import_texts *names)
 {
     for (size_t rule = 0; rule < job->options->role_count; rule += 1) {
         bool is_used = false;
@@ -152,15 +154,15 @@ bool import_check_roles(struct import_job *job, const import_texts *names)
         }
         if (!is_used) {
             return IMPORT_REFUSE(job, "--role %s matches none of %s",
-                                 import_name(job, job->options->roles[rule]),
+                                 import_intern_printable(job, job->options->roles[rule]),
                                  import_join(job, names, IMPORT_NAMES_SHOWN_MAX));
         }
     }
     return true;
 }
 
-void import_assign_id(struct import_job *job, struct import_node *node,
-                      size_t counts[IMPORT_ROLE_COUNT])
+void import_assign_node_id(struct import_job *job, struct import_node *node,
+                           size_t counts[IMPORT_ROLE_COUNT])
 {
     RP_ASSERT(node->role != IMPORT_NO_ROLE);
     counts[node->role] += 1;
@@ -195,7 +197,7 @@ int64_t import_replicas_by_rule(const char *rule, const char *name)
 
 bool import_has_selected_label(const struct import_job *job, const json_t *object)
 {
-    const json_t *labels = import_get(object, "metadata.labels");
+    const json_t *labels = import_json_at_path(object, "metadata.labels");
     for (size_t index = 0; index < job->options->selection_count; index += 1) {
         const char *selection = job->options->selections[index];
         size_t length = strcspn(selection, "=");
@@ -213,8 +215,8 @@ bool import_share_namespace(const char *left, const char *right)
     return left == right || *left == '\0' || *right == '\0';
 }
 
-static bool is_asked_for(const struct import_options *options,
-                         const struct import_workload *workload)
+static bool matches_select_options(const struct import_options *options,
+                                   const struct import_workload *workload)
 {
     bool is_asked = options->selection_count == 0 || workload->has_selected_label;
     for (size_t index = 0; index < options->selection_count; index += 1) {
@@ -225,8 +227,8 @@ static bool is_asked_for(const struct import_options *options,
 }
 
 /* Lists either the selected workloads or the others. */
-static const char *list_names(struct import_job *job, const import_workloads *workloads,
-                              bool is_selected)
+static const char *join_workload_names(struct import_job *job, const import_workloads *workloads,
+                                       bool is_selected)
 {
     import_texts names = {0};
     for (size_t index = 0; index < workloads->count; index += 1) {
@@ -249,13 +251,13 @@ static const struct import_workload *select_candidates(const struct import_optio
     bool needs_image = false;
     for (size_t index = 0; index < workloads->count && options->selection_count == 0; index += 1) {
         const struct import_workload *workload = workloads->items[index];
-        needs_image |= workload->has_node_image && is_asked_for(options, workload);
+        needs_image |= workload->has_node_image && matches_select_options(options, workload);
     }
     for (size_t index = 0; index < workloads->count; index += 1) {
         struct import_workload *workload = workloads->items[index];
         /* A workload with another image may still be a node, such as a custom build of Arc for one role. */
         workload->is_selected =
-            is_asked_for(options, workload) &&
+            matches_select_options(options, workload) &&
             (!needs_image || workload->has_node_image || *find_role_word(workload->name) != '\0');
         if (workload->is_selected && (leading == NULL || workload->kind < leading->kind)) {
             leading = workload;
@@ -269,17 +271,17 @@ static bool is_same_cluster(struct import_job *job, const struct import_workload
 {
     return import_share_namespace(left->namespace_name, right->namespace_name) &&
            (job->options->selection_count > 0 || (left->has_node_image && right->has_node_image) ||
-            import_application(job, left->name) == import_application(job, right->name));
+            import_application_name(job, left->name) == import_application_name(job, right->name));
 }
 
-bool import_select(struct import_job *job, const import_workloads *workloads)
+bool import_select_workloads(struct import_job *job, const import_workloads *workloads)
 {
     const struct import_workload *leading = select_candidates(job->options, workloads);
     if (leading == NULL) {
         return IMPORT_REFUSE(job, "--select and --namespace match none of %s",
-                             list_names(job, workloads, false));
+                             join_workload_names(job, workloads, false));
     }
-    const char *candidates = list_names(job, workloads, true);
+    const char *candidates = join_workload_names(job, workloads, true);
     for (size_t index = 0; index < workloads->count; index += 1) {
         struct import_workload *workload = workloads->items[index];
         if (workload->is_selected && !is_same_cluster(job, workload, leading)) {
@@ -292,7 +294,7 @@ bool import_select(struct import_job *job, const import_workloads *workloads)
             workload->is_selected = false;
         }
     }
-    const char *others = list_names(job, workloads, false);
+    const char *others = join_workload_names(job, workloads, false);
     if (*others != '\0') {
         import_note(job, IMPORT_IGNORED, "other applications (--select): %s", others);
     }

@@ -40,11 +40,11 @@ typedef SIM_ARRAY(struct import_node *) import_nodes;
 bool import_has_selected_label(const struct import_job *job, const json_t *object);
 /* Sets `is_selected` of the cluster's workloads, and notes the others as ignored. Fails the job and returns false if the
  * choice is empty or ambiguous. */
-bool import_select(struct import_job *job, const import_workloads *workloads);
+bool import_select_workloads(struct import_job *job, const import_workloads *workloads);
 /* Returns true if the namespaces of two objects may be the same one. */
 bool import_share_namespace(const char *left, const char *right);
 /* Returns the name without its role: "arc" for "arc-reader", and "cluster" for "reader". */
-const char *import_application(struct import_job *job, const char *name);
+const char *import_application_name(struct import_job *job, const char *name);
 
 const char *import_role_name(enum import_role role);
 /* Returns the role that the container's environment or the pod's labels name. */
@@ -55,12 +55,12 @@ enum import_role import_choose_role(const struct import_job *job, const char *po
                                     const char *workload_name, enum import_role first,
                                     enum import_role second);
 /* Gives a role to each node that has none. Returns true if a writer runs when the scenario begins. */
-bool import_complete_roles(struct import_job *job, const import_nodes *nodes);
+bool import_assign_default_roles(struct import_job *job, const import_nodes *nodes);
 /* Fails the job and returns false if a --role matches none of the names. */
-bool import_check_roles(struct import_job *job, const import_texts *names);
+bool import_check_role_options(struct import_job *job, const import_texts *names);
 /* Increments the count of the node's role, and sets the id that the simulator will use, such as "reader-2". */
-void import_assign_id(struct import_job *job, struct import_node *node,
-                      size_t counts[IMPORT_ROLE_COUNT]);
+void import_assign_node_id(struct import_job *job, struct import_node *node,
+                           size_t counts[IMPORT_ROLE_COUNT]);
 
 /* Returns the number in a rule of --replicas if the rule applies to the name, or else 0. */
 int64_t import_replicas_by_rule(const char *rule, const char *name);

@@ -31,7 +31,7 @@ struct calibrate_disk {
 
 /* ---- Blocking calls -------------------------------------------------------------------------- */
 
-static void on_done(struct rp_store_request *request, int error)
+static void on_store_request_done(struct rp_store_request *request, int error)
 {
     struct calibrate_disk *disk = request->context;
     disk->done_ns = uv_hrtime();
@@ -39,16 +39,16 @@ static void on_done(struct rp_store_request *request, int error)
     disk->is_done = true;
 }
 
-static struct rp_store_request *call(struct calibrate_disk *disk)
+static struct rp_store_request *begin_store_request(struct calibrate_disk *disk)
 {
-    disk->request = (struct rp_store_request){.done = on_done, .context = disk};
+    disk->request = (struct rp_store_request){.done = on_store_request_done, .context = disk};
     disk->is_done = false;
     disk->called_ns = uv_hrtime();
     return &disk->request;
 }
 
 /* Waits for the pending store request and returns its duration in seconds, or -1 with disk->error set. */
-static double finish(struct calibrate_disk *disk)
+static double await_request_duration_s(struct calibrate_disk *disk)
 {
     while (!disk->is_done) {
         (void)uv_run(&disk->loop, UV_RUN_ONCE);
@@ -56,68 +56,70 @@ static double finish(struct calibrate_disk *disk)
     return disk->error != 0 ? -1 : (double)(disk->done_ns - disk->called_ns) / 1e9;
 }
 
-static double stage(struct calibrate_disk *disk, struct rp_view path)
+static double time_stage_open(struct calibrate_disk *disk, struct rp_view path)
 {
-    disk->port.stage_open(disk->port.state, call(disk), path, rp_view_text("00"),
+    disk->port.stage_open(disk->port.state, begin_store_request(disk), path, rp_view_text("00"),
                           RP_STAGE_TRUNCATE);
-    return finish(disk);
+    return await_request_duration_s(disk);
 }
 
-static double write_piece(struct calibrate_disk *disk, rp_store_handle writer, size_t length_bytes)
+static double time_chunk_write(struct calibrate_disk *disk, rp_store_handle writer,
+                               size_t length_bytes)
 {
     struct rp_chunk chunk = rp_chunk_slice(rp_chunk_of(disk->block), 0, length_bytes);
-    disk->port.stage_write(disk->port.state, call(disk), writer, chunk);
-    return finish(disk);
+    disk->port.stage_write(disk->port.state, begin_store_request(disk), writer, chunk);
+    return await_request_duration_s(disk);
 }
 
-static double publish(struct calibrate_disk *disk, rp_store_handle writer)
+static double time_publish(struct calibrate_disk *disk, rp_store_handle writer)
 {
-    disk->port.stage_publish(disk->port.state, call(disk), writer);
-    return finish(disk);
+    disk->port.stage_publish(disk->port.state, begin_store_request(disk), writer);
+    return await_request_duration_s(disk);
 }
 
-static double stat_file(struct calibrate_disk *disk, struct rp_view path)
+static double time_stat(struct calibrate_disk *disk, struct rp_view path)
 {
-    disk->port.stat(disk->port.state, call(disk), path);
-    return finish(disk);
+    disk->port.stat(disk->port.state, begin_store_request(disk), path);
+    return await_request_duration_s(disk);
 }
 
-static double open_reader(struct calibrate_disk *disk, struct rp_view path)
+static double time_read_open(struct calibrate_disk *disk, struct rp_view path)
 {
-    disk->port.read_open(disk->port.state, call(disk), path);
-    return finish(disk);
+    disk->port.read_open(disk->port.state, begin_store_request(disk), path);
+    return await_request_duration_s(disk);
 }
 
-static double read_piece(struct calibrate_disk *disk, rp_store_handle reader, uint64_t offset_bytes,
-                         size_t length_bytes)
+static double time_chunk_read(struct calibrate_disk *disk, rp_store_handle reader,
+                              uint64_t offset_bytes, size_t length_bytes)
 {
-    disk->port.read(disk->port.state, call(disk), reader, offset_bytes, length_bytes);
-    return finish(disk);
+    disk->port.read(disk->port.state, begin_store_request(disk), reader, offset_bytes,
+                    length_bytes);
+    return await_request_duration_s(disk);
 }
 
 /* ---- Files ------------------------------------------------------------------------------------------- */
 
 /* Times the calls that write a file and serve it to a peer. Only publishing waits for the disk. */
-static bool time_small(struct calibrate_disk *disk, struct calibrate_samples *all)
+static bool measure_small_file(struct calibrate_disk *disk, struct calibrate_samples *all)
 {
     char name[64];
     (void)snprintf(name, sizeof name, "db/cpu/small/%u.parquet", disk->file_count++);
     struct rp_view path = rp_view_text(name);
     double taken_s[5];
-    if ((taken_s[0] = stage(disk, path)) < 0) {
+    if ((taken_s[0] = time_stage_open(disk, path)) < 0) {
         return false;
     }
     rp_store_handle writer = disk->request.handle;
-    if ((taken_s[1] = write_piece(disk, writer, SMALL_BYTES)) < 0) {
+    if ((taken_s[1] = time_chunk_write(disk, writer, SMALL_BYTES)) < 0) {
         return false;
     }
-    double publish_s = publish(disk, writer);
-    if (publish_s < 0 || (taken_s[2] = stat_file(disk, path)) < 0 ||
-        (taken_s[3] = open_reader(disk, path)) < 0) {
+    double publish_s = time_publish(disk, writer);
+    if (publish_s < 0 || (taken_s[2] = time_stat(disk, path)) < 0 ||
+        (taken_s[3] = time_read_open(disk, path)) < 0) {
         return false;
     }
     rp_store_handle reader = disk->request.handle;
-    taken_s[4] = read_piece(disk, reader, 0, SMALL_BYTES);
+    taken_s[4] = time_chunk_read(disk, reader, 0, SMALL_BYTES);
     disk->port.read_close(disk->port.state, reader);
     if (taken_s[4] < 0) {
         return false;
@@ -126,31 +128,32 @@ static bool time_small(struct calibrate_disk *disk, struct calibrate_samples *al
     for (size_t i = 0; i < 5; i += 1) {
         latency_s += taken_s[i] / 5;
     }
-    calibrate_sample(&all[CALIBRATE_DISK_LATENCY], latency_s);
-    calibrate_sample(&all[CALIBRATE_DISK_SYNC], publish_s > latency_s ? publish_s - latency_s : 0);
+    calibrate_add_sample(&all[CALIBRATE_DISK_LATENCY], latency_s);
+    calibrate_add_sample(&all[CALIBRATE_DISK_SYNC],
+                         publish_s > latency_s ? publish_s - latency_s : 0);
     return true;
 }
 
-static bool write_large(struct calibrate_disk *disk, struct rp_view path)
+static bool write_large_file(struct calibrate_disk *disk, struct rp_view path)
 {
-    if (stage(disk, path) < 0) {
+    if (time_stage_open(disk, path) < 0) {
         return false;
     }
     rp_store_handle writer = disk->request.handle;
     for (uint64_t written = 0; written < LARGE_BYTES; written += disk->request.taken_bytes) {
-        if (write_piece(disk, writer, PIECE_BYTES) < 0) {
+        if (time_chunk_write(disk, writer, PIECE_BYTES) < 0) {
             return false;
         }
     }
-    return publish(disk, writer) >= 0;
+    return time_publish(disk, writer) >= 0;
 }
 
-static bool read_large(struct calibrate_disk *disk, struct rp_view path)
+static bool read_large_file(struct calibrate_disk *disk, struct rp_view path)
 {
-    bool is_read = open_reader(disk, path) >= 0;
+    bool is_read = time_read_open(disk, path) >= 0;
     rp_store_handle reader = disk->request.handle;
     for (uint64_t at = 0; is_read && at < LARGE_BYTES; at += PIECE_BYTES) {
-        is_read = read_piece(disk, reader, at, PIECE_BYTES) >= 0;
+        is_read = time_chunk_read(disk, reader, at, PIECE_BYTES) >= 0;
     }
     if (reader != 0) {
         disk->port.read_close(disk->port.state, reader);
@@ -159,46 +162,48 @@ static bool read_large(struct calibrate_disk *disk, struct rp_view path)
 }
 
 /* `sync_s` is the fixed cost of publishing, which the write rate excludes. */
-static bool time_large(struct calibrate_disk *disk, double sync_s, struct calibrate_samples *all)
+static bool measure_large_file(struct calibrate_disk *disk, double sync_s,
+                               struct calibrate_samples *all)
 {
     struct rp_view path = rp_view_text("db/cpu/large.parquet");
     uint64_t began_ns = uv_hrtime();
-    if (!write_large(disk, path)) {
+    if (!write_large_file(disk, path)) {
         return false;
     }
     double write_s = (double)(uv_hrtime() - began_ns) / 1e9;
     began_ns = uv_hrtime();
-    if (!read_large(disk, path)) {
+    if (!read_large_file(disk, path)) {
         return false;
     }
     double read_s = (double)(uv_hrtime() - began_ns) / 1e9;
     write_s = write_s > 2 * sync_s ? write_s - sync_s : write_s / 2;
-    calibrate_sample(&all[CALIBRATE_DISK_WRITE], (double)LARGE_BYTES / write_s);
-    calibrate_sample(&all[CALIBRATE_DISK_READ], (double)LARGE_BYTES / read_s);
-    disk->port.remove(disk->port.state, call(disk), path);
-    return finish(disk) >= 0;
+    calibrate_add_sample(&all[CALIBRATE_DISK_WRITE], (double)LARGE_BYTES / write_s);
+    calibrate_add_sample(&all[CALIBRATE_DISK_READ], (double)LARGE_BYTES / read_s);
+    disk->port.remove(disk->port.state, begin_store_request(disk), path);
+    return await_request_duration_s(disk) >= 0;
 }
 
-static bool fail(const struct calibrate_disk *disk, struct sim_builder *error_out)
+static bool report_disk_error(const struct calibrate_disk *disk, struct sim_builder *error_out)
 {
     const char *why = disk->log[0] != '\0' ? disk->log : rp_strerror(disk->error);
     return sim_fail(error_out, "%.100s: %.140s", disk->folder, why);
 }
 
-bool calibrate_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
-                    struct sim_builder *error_out)
+bool calibrate_measure_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
+                            struct sim_builder *error_out)
 {
     uint64_t began_ns = uv_hrtime();
     for (unsigned i = 0; i < SMALL_COUNT_MAX && uv_hrtime() - began_ns < SMALL_ROUND_NS; i += 1) {
         if (calibrate_is_interrupted()) {
             return false;
         }
-        if (!time_small(disk, all)) {
-            return fail(disk, error_out);
+        if (!measure_small_file(disk, all)) {
+            return report_disk_error(disk, error_out);
         }
     }
-    return time_large(disk, calibrate_spread_of(&all[CALIBRATE_DISK_SYNC]).median, all) ||
-           fail(disk, error_out);
+    return measure_large_file(disk, calibrate_compute_statistics(&all[CALIBRATE_DISK_SYNC]).median,
+                              all) ||
+           report_disk_error(disk, error_out);
 }
 
 /* ---- Opening and closing --------------------------------------------------------------------- */
@@ -211,7 +216,7 @@ static void on_log(void *state, enum rp_log_level level, struct rp_view text)
                    (const char *)text.bytes);
 }
 
-static void fill_block(struct calibrate_disk *disk)
+static void create_random_block(struct calibrate_disk *disk)
 {
     uint8_t *bytes = NULL;
     sim_must_succeed(rp_block_new(sim_libc_alloc(), PIECE_BYTES, &disk->block, &bytes));
@@ -238,7 +243,7 @@ bool calibrate_disk_open(const char *folder, struct calibrate_disk **disk_out,
         .traits = rp_release_traits(RP_RELEASE_CURRENT),
         .log = {disk, on_log},
     };
-    fill_block(disk);
+    create_random_block(disk);
     if (real_store_new(sim_libc_alloc(), &disk->loop, &spec, &disk->store, note) != 0) {
         return sim_fail(error_out, "%s", note);
     }

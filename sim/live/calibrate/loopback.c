@@ -23,7 +23,7 @@
 #define TIMEOUT_MS     5000u
 
 /* The client's or the server's end of the connection. */
-struct end {
+struct loopback_endpoint {
     uv_loop_t loop;
     struct real_net *net;
     struct rp_net_port port;
@@ -40,7 +40,7 @@ struct end {
 };
 
 struct calibrate_loopback {
-    struct end end;
+    struct loopback_endpoint end;
     uv_timer_t timeout;
     bool is_timed_out;
     pid_t server;
@@ -49,7 +49,8 @@ struct calibrate_loopback {
 
 /* ---- Both ends ------------------------------------------------------------------------------- */
 
-static bool end_open(struct end *end, const char *address, const struct rp_net_events *events)
+static bool open_endpoint(struct loopback_endpoint *end, const char *address,
+                          const struct rp_net_events *events)
 {
     uint8_t *bytes = NULL;
     const struct real_net_spec spec = {.listen_address = rp_view_text(address)};
@@ -66,7 +67,7 @@ static bool end_open(struct end *end, const char *address, const struct rp_net_e
 
 /* ---- Server ---------------------------------------------------------------------------------- */
 
-static void respond(struct end *end)
+static void send_pending_response(struct loopback_endpoint *end)
 {
     while (end->unsent_bytes > 0) {
         size_t offered = end->unsent_bytes < PIECE_BYTES ? (size_t)end->unsent_bytes : PIECE_BYTES;
@@ -81,7 +82,7 @@ static void respond(struct end *end)
 
 static void on_accepted(void *context, rp_conn conn)
 {
-    struct end *end = context;
+    struct loopback_endpoint *end = context;
     end->conn = conn;
     end->request_bytes = 0;
     end->unsent_bytes = 0;
@@ -89,7 +90,7 @@ static void on_accepted(void *context, rp_conn conn)
 
 static void on_request(void *context, rp_conn conn, struct rp_chunk chunk)
 {
-    struct end *end = context;
+    struct loopback_endpoint *end = context;
     size_t room = REQUEST_BYTES - end->request_bytes;
     size_t taken = chunk.length_bytes < room ? chunk.length_bytes : room;
     if (conn != end->conn) {
@@ -100,33 +101,33 @@ static void on_request(void *context, rp_conn conn, struct rp_chunk chunk)
     if (end->request_bytes == REQUEST_BYTES) {
         end->request_bytes = 0;
         memcpy(&end->unsent_bytes, end->request, sizeof end->unsent_bytes);
-        respond(end);
+        send_pending_response(end);
     }
 }
 
 static void on_writable(void *context, rp_conn conn)
 {
-    struct end *end = context;
+    struct loopback_endpoint *end = context;
     if (conn == end->conn) {
-        respond(end);
+        send_pending_response(end);
     }
 }
 
-static void on_client_ended(void *context, rp_conn conn, int error)
+static void on_client_disconnected(void *context, rp_conn conn, int error)
 {
-    struct end *end = context;
+    struct loopback_endpoint *end = context;
     if (error == 0) {
         end->port.close(end->port.state, conn);
     }
 }
 
 /* Writes the port to the pipe, and serves until the process is killed. */
-static void serve(int pipe_fd)
+static void run_loopback_server(int pipe_fd)
 {
-    struct end end = {.conn = 0};
+    struct loopback_endpoint end = {.conn = 0};
     const struct rp_net_events events = {&end,       on_accepted, NULL,
-                                         on_request, on_writable, on_client_ended};
-    unsigned port = end_open(&end, "127.0.0.1:0", &events) ? real_net_listen_port(end.net) : 0;
+                                         on_request, on_writable, on_client_disconnected};
+    unsigned port = open_endpoint(&end, "127.0.0.1:0", &events) ? real_net_listen_port(end.net) : 0;
     ssize_t written = write(pipe_fd, &port, sizeof port);
     (void)close(pipe_fd);
     if (written == (ssize_t)sizeof port && port != 0) {
@@ -138,7 +139,7 @@ static void serve(int pipe_fd)
 
 static void on_connected(void *context, rp_conn conn, int error)
 {
-    struct end *end = context;
+    struct loopback_endpoint *end = context;
     (void)conn;
     end->is_connected = error == 0;
     end->error = error;
@@ -146,7 +147,7 @@ static void on_connected(void *context, rp_conn conn, int error)
 
 static void on_response(void *context, rp_conn conn, struct rp_chunk chunk)
 {
-    struct end *end = context;
+    struct loopback_endpoint *end = context;
     (void)conn;
     end->received_bytes += chunk.length_bytes;
 }
@@ -157,9 +158,9 @@ static void ignore_event(void *context, rp_conn conn)
     (void)conn;
 }
 
-static void on_ended(void *context, rp_conn conn, int error)
+static void on_server_disconnected(void *context, rp_conn conn, int error)
 {
-    struct end *end = context;
+    struct loopback_endpoint *end = context;
     (void)conn;
     end->error = error != 0 ? error : RP_ERR_RESET;
 }
@@ -175,9 +176,9 @@ static bool is_healthy(const struct calibrate_loopback *loopback)
     return loopback->end.error == 0 && !loopback->is_timed_out;
 }
 
-static bool dial(struct calibrate_loopback *loopback)
+static bool connect_to_server(struct calibrate_loopback *loopback)
 {
-    struct end *end = &loopback->end;
+    struct loopback_endpoint *end = &loopback->end;
     end->is_connected = false;
     end->error = end->port.dial(end->port.state, rp_view_text(loopback->address), &end->conn);
     while (is_healthy(loopback) && !end->is_connected) {
@@ -186,9 +187,9 @@ static bool dial(struct calibrate_loopback *loopback)
     return is_healthy(loopback);
 }
 
-static bool ask(struct calibrate_loopback *loopback, uint64_t response_bytes)
+static bool request_and_await_bytes(struct calibrate_loopback *loopback, uint64_t response_bytes)
 {
-    struct end *end = &loopback->end;
+    struct loopback_endpoint *end = &loopback->end;
     struct rp_block *block = NULL;
     uint8_t request[REQUEST_BYTES] = {0};
     memcpy(request, &response_bytes, sizeof response_bytes);
@@ -204,46 +205,47 @@ static bool ask(struct calibrate_loopback *loopback, uint64_t response_bytes)
 }
 
 /* Times a new connection, a request and a response, as for a fetch. Together they take four one-way trips. */
-static bool time_exchange(struct calibrate_loopback *loopback, struct calibrate_samples *latency)
+static bool measure_latency(struct calibrate_loopback *loopback, struct calibrate_samples *latency)
 {
-    struct end *end = &loopback->end;
+    struct loopback_endpoint *end = &loopback->end;
     uint64_t began_ns = uv_hrtime();
-    bool is_answered = dial(loopback) && ask(loopback, REQUEST_BYTES);
+    bool is_answered =
+        connect_to_server(loopback) && request_and_await_bytes(loopback, REQUEST_BYTES);
     double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
     end->port.close(end->port.state, end->conn);
     if (is_answered) {
-        calibrate_sample(latency, taken_s / 4);
+        calibrate_add_sample(latency, taken_s / 4);
     }
     return is_answered;
 }
 
-static bool time_rate(struct calibrate_loopback *loopback, struct calibrate_samples *rate)
+static bool measure_throughput(struct calibrate_loopback *loopback, struct calibrate_samples *rate)
 {
-    struct end *end = &loopback->end;
-    if (!dial(loopback)) {
+    struct loopback_endpoint *end = &loopback->end;
+    if (!connect_to_server(loopback)) {
         return false;
     }
     uint64_t began_ns = uv_hrtime();
-    bool is_answered = ask(loopback, RATE_BYTES);
+    bool is_answered = request_and_await_bytes(loopback, RATE_BYTES);
     double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
     end->port.close(end->port.state, end->conn);
     if (is_answered) {
-        calibrate_sample(rate, (double)RATE_BYTES / taken_s);
+        calibrate_add_sample(rate, (double)RATE_BYTES / taken_s);
     }
     return is_answered;
 }
 
-bool calibrate_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
-                        struct sim_builder *error_out)
+bool calibrate_measure_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
+                                struct sim_builder *error_out)
 {
     uint64_t began_ns = uv_hrtime();
     (void)uv_timer_start(&loopback->timeout, on_timeout, TIMEOUT_MS, 0);
     bool is_good = true;
     for (unsigned i = 0; is_good && i < EXCHANGE_COUNT && uv_hrtime() - began_ns < ROUND_NS;
          i += 1) {
-        is_good = time_exchange(loopback, &all[CALIBRATE_NET_LATENCY]);
+        is_good = measure_latency(loopback, &all[CALIBRATE_NET_LATENCY]);
     }
-    is_good = is_good && time_rate(loopback, &all[CALIBRATE_NET_RATE]);
+    is_good = is_good && measure_throughput(loopback, &all[CALIBRATE_NET_RATE]);
     (void)uv_timer_stop(&loopback->timeout);
     return is_good ||
            sim_fail(error_out, "loopback (%s): %s", loopback->address,
@@ -266,7 +268,7 @@ static unsigned start_server(struct calibrate_loopback *loopback)
         (void)close(fds[0]);
         (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
         if (getppid() == parent) {
-            serve(fds[1]);
+            run_loopback_server(fds[1]);
         }
         _exit(EXIT_FAILURE);
     }
@@ -286,9 +288,9 @@ bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
     unsigned port = start_server(loopback);
     if (port != 0) {
         const struct rp_net_events events = {&loopback->end, NULL,         on_connected,
-                                             on_response,    ignore_event, on_ended};
+                                             on_response,    ignore_event, on_server_disconnected};
         (void)snprintf(loopback->address, sizeof loopback->address, "127.0.0.1:%u", port);
-        if (end_open(&loopback->end, "", &events) &&
+        if (open_endpoint(&loopback->end, "", &events) &&
             uv_timer_init(&loopback->end.loop, &loopback->timeout) == 0) {
             loopback->timeout.data = loopback;
             return true;

@@ -35,14 +35,14 @@ bool calibrate_is_interrupted(void)
 
 /* ---- Samples ------------------------------------------------------------------------------------- */
 
-void calibrate_sample(struct calibrate_samples *samples, double value)
+void calibrate_add_sample(struct calibrate_samples *samples, double value)
 {
     if (samples->count < CALIBRATE_SAMPLE_MAX) {
         samples->values[samples->count++] = value;
     }
 }
 
-static int compare(const void *left, const void *right)
+static int compare_doubles(const void *left, const void *right)
 {
     double a = *(const double *)left, b = *(const double *)right;
     return (a > b) - (a < b);
@@ -57,16 +57,16 @@ static double quantile(const double *sorted, size_t count, double share)
     return sorted[below] + (sorted[above] - sorted[below]) * (place - (double)below);
 }
 
-static struct calibrate_spread spread(const double *values, size_t count)
+static struct calibrate_statistics compute_percentiles(const double *values, size_t count)
 {
-    static const struct calibrate_spread none;
+    static const struct calibrate_statistics none;
     double sorted[CALIBRATE_SAMPLE_MAX];
     if (count == 0) {
         return none;
     }
     memcpy(sorted, values, count * sizeof *sorted);
-    qsort(sorted, count, sizeof *sorted, compare);
-    return (struct calibrate_spread){
+    qsort(sorted, count, sizeof *sorted, compare_doubles);
+    return (struct calibrate_statistics){
         .least = quantile(sorted, count, 0.05),
         .low = quantile(sorted, count, 0.25),
         .median = quantile(sorted, count, 0.5),
@@ -74,21 +74,22 @@ static struct calibrate_spread spread(const double *values, size_t count)
     };
 }
 
-static void end_round(struct calibrate_samples *samples)
+static void record_round_median(struct calibrate_samples *samples)
 {
     const size_t first = samples->round_first;
     if (samples->count > first) {
         RP_ASSERT(samples->round_count < CALIBRATE_ROUND_COUNT);
         samples->medians[samples->round_count++] =
-            spread(samples->values + first, samples->count - first).median;
+            compute_percentiles(samples->values + first, samples->count - first).median;
         samples->round_first = samples->count;
     }
 }
 
-struct calibrate_spread calibrate_spread_of(const struct calibrate_samples *samples)
+struct calibrate_statistics calibrate_compute_statistics(const struct calibrate_samples *samples)
 {
-    struct calibrate_spread all = spread(samples->values, samples->count);
-    struct calibrate_spread rounds = spread(samples->medians, samples->round_count);
+    struct calibrate_statistics all = compute_percentiles(samples->values, samples->count);
+    struct calibrate_statistics rounds =
+        compute_percentiles(samples->medians, samples->round_count);
     all.drift = all.median > 0 ? (rounds.high - rounds.low) / all.median : 0;
     all.round_count = samples->round_count;
     return all;
@@ -107,7 +108,7 @@ static double cpu_time_s(void)
     return (double)used.tv_sec + (double)used.tv_nsec / 1e9;
 }
 
-static void measure_hash(struct calibrate_samples *all)
+static void measure_sha256_rate(struct calibrate_samples *all)
 {
     struct rp_sha256 *hash = NULL;
     uint8_t *piece = sim_calloc(1, HASH_PIECE_BYTES);
@@ -120,24 +121,24 @@ static void measure_hash(struct calibrate_samples *all)
     }
     rp_sha256_free(hash);
     free(piece);
-    calibrate_sample(&all[CALIBRATE_HASH_RATE], bytes / took_s);
+    calibrate_add_sample(&all[CALIBRATE_HASH_RATE], bytes / took_s);
 }
 
 /* ---- Other processes ------------------------------------------------------------------------- */
 
-struct load {
+struct cpu_usage {
     double wall_s;
     double all_s, own_s; /* CPU time of all processes, and of this process with its children */
 };
 
-static double seconds_of(struct timeval time)
+static double timeval_to_seconds(struct timeval time)
 {
     return (double)time.tv_sec + (double)time.tv_usec / 1e6;
 }
 
-static struct load load_now(void)
+static struct cpu_usage read_cpu_usage(void)
 {
-    struct load load = {.wall_s = (double)uv_hrtime() / 1e9};
+    struct cpu_usage load = {.wall_s = (double)uv_hrtime() / 1e9};
     static const int who[] = {RUSAGE_SELF, RUSAGE_CHILDREN};
     double user = 0, nice = 0, system = 0, idle = 0, waiting = 0, hard = 0, soft = 0, stolen = 0;
     FILE *file = fopen("/proc/stat", "r");
@@ -152,13 +153,14 @@ static struct load load_now(void)
     for (size_t i = 0; i < 2; i += 1) {
         struct rusage usage;
         if (getrusage(who[i], &usage) == 0) {
-            load.own_s += seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime);
+            load.own_s += timeval_to_seconds(usage.ru_utime) + timeval_to_seconds(usage.ru_stime);
         }
     }
     return load;
 }
 
-static double share_of_others(const struct load *before, const struct load *after)
+static double other_processes_cpu_share(const struct cpu_usage *before,
+                                        const struct cpu_usage *after)
 {
     double others_s = (after->all_s - before->all_s) - (after->own_s - before->own_s);
     double available_s = (after->wall_s - before->wall_s) * (double)sysconf(_SC_NPROCESSORS_ONLN);
@@ -167,8 +169,9 @@ static double share_of_others(const struct load *before, const struct load *afte
 
 /* ---- Rounds ---------------------------------------------------------------------------------- */
 
-static enum calibrate_result run_rounds(const char *folder, struct calibrate_samples *all,
-                                        struct sim_builder *error_out)
+static enum calibrate_result run_measurement_rounds(const char *folder,
+                                                    struct calibrate_samples *all,
+                                                    struct sim_builder *error_out)
 {
     struct calibrate_disk *disk = NULL;
     struct calibrate_loopback *loopback = NULL;
@@ -176,12 +179,12 @@ static enum calibrate_result run_rounds(const char *folder, struct calibrate_sam
     bool is_good = has_loopback && calibrate_disk_open(folder, &disk, error_out);
     for (int round = 0; is_good && round < CALIBRATE_ROUND_COUNT && !calibrate_is_interrupted();
          round += 1) {
-        measure_hash(all);
-        is_good = calibrate_disk(disk, all, error_out) &&
-                  calibrate_loopback(loopback, all, error_out) &&
-                  calibrate_node(folder, all, error_out);
+        measure_sha256_rate(all);
+        is_good = calibrate_measure_disk(disk, all, error_out) &&
+                  calibrate_measure_loopback(loopback, all, error_out) &&
+                  calibrate_measure_node_restart(folder, all, error_out);
         for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-            end_round(&all[i]);
+            record_round_median(&all[i]);
         }
     }
     calibrate_disk_close(disk);
@@ -192,9 +195,10 @@ static enum calibrate_result run_rounds(const char *folder, struct calibrate_sam
                                       : CALIBRATE_FAILED;
 }
 
-enum calibrate_result calibrate_all(const char *data, void (*on_measuring)(bool is_measuring),
-                                    struct calibration *calibration_out,
-                                    struct sim_builder *error_out)
+enum calibrate_result calibrate_measure_host(const char *data,
+                                             void (*on_measuring)(bool is_measuring),
+                                             struct calibration *calibration_out,
+                                             struct sim_builder *error_out)
 {
     char folder[4096];
     (void)snprintf(folder, sizeof folder, "%.4000s/.replisim-XXXXXX", data);
@@ -203,15 +207,15 @@ enum calibrate_result calibrate_all(const char *data, void (*on_measuring)(bool 
         return CALIBRATE_UNUSABLE;
     }
     struct calibrate_samples *all = sim_calloc(CALIBRATE_QUANTITY_COUNT, sizeof *all);
-    const struct load before = load_now();
+    const struct cpu_usage before = read_cpu_usage();
     on_measuring(true);
-    enum calibrate_result result = run_rounds(folder, all, error_out);
+    enum calibrate_result result = run_measurement_rounds(folder, all, error_out);
     on_measuring(false);
-    const struct load after = load_now();
-    calibration_out->others_busy = share_of_others(&before, &after);
-    calibrate_sample(&all[CALIBRATE_NET_REDIAL], (double)RP_RAFT_RETRY_NS / RP_NS_PER_S);
+    const struct cpu_usage after = read_cpu_usage();
+    calibration_out->others_busy = other_processes_cpu_share(&before, &after);
+    calibrate_add_sample(&all[CALIBRATE_NET_REDIAL], (double)RP_RAFT_RETRY_NS / RP_NS_PER_S);
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-        calibration_out->spreads[i] = calibrate_spread_of(&all[i]);
+        calibration_out->spreads[i] = calibrate_compute_statistics(&all[i]);
     }
     process_temporary_remove(folder);
     free(all);

@@ -28,19 +28,19 @@ struct calibrate_samples {
     size_t round_first; /* the index of the current round's first value */
 };
 /* Appends a sample, or drops it if the array is full. */
-void calibrate_sample(struct calibrate_samples *samples, double value);
+void calibrate_add_sample(struct calibrate_samples *samples, double value);
 
 /* Statistics over all samples of one quantity. */
-struct calibrate_spread {
+struct calibrate_statistics {
     double least;             /* the 5th percentile */
     double low, median, high; /* the quartiles */
     size_t round_count;
     double drift; /* the interquartile range of the medians of the rounds, relative to the median */
 };
-struct calibrate_spread calibrate_spread_of(const struct calibrate_samples *samples);
+struct calibrate_statistics calibrate_compute_statistics(const struct calibrate_samples *samples);
 
 struct calibration {
-    struct calibrate_spread spreads[CALIBRATE_QUANTITY_COUNT];
+    struct calibrate_statistics spreads[CALIBRATE_QUANTITY_COUNT];
     double others_busy; /* the share of all CPU time that other processes used */
 };
 
@@ -57,31 +57,32 @@ bool calibrate_is_interrupted(void);
 
 /* Measures everything in a temporary folder below `data`. The result is UNUSABLE if a measurement failed, and FAILED if
  * the helper process did not start. */
-enum calibrate_result calibrate_all(const char *data, void (*on_measuring)(bool is_measuring),
-                                    struct calibration *calibration_out,
-                                    struct sim_builder *error_out);
+enum calibrate_result calibrate_measure_host(const char *data,
+                                             void (*on_measuring)(bool is_measuring),
+                                             struct calibration *calibration_out,
+                                             struct sim_builder *error_out);
 
 /* Each function below that takes `all` measures one round, and adds samples to that array, which is indexed by
  * quantity. It returns false after an error or an interrupt. */
 
 /* Measures how long a node takes to start and stop. The node keeps its data below `folder`. */
-bool calibrate_node(const char *folder, struct calibrate_samples *all,
-                    struct sim_builder *error_out);
+bool calibrate_measure_node_restart(const char *folder, struct calibrate_samples *all,
+                                    struct sim_builder *error_out);
 
 struct calibrate_disk; /* a node's store */
 /* The parent of `folder` must exist. The caller closes the disk even after a failure. */
 bool calibrate_disk_open(const char *folder, struct calibrate_disk **disk_out,
                          struct sim_builder *error_out);
-bool calibrate_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
-                    struct sim_builder *error_out);
+bool calibrate_measure_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
+                            struct sim_builder *error_out);
 void calibrate_disk_close(struct calibrate_disk *disk); /* Accepts NULL, and keeps the folder. */
 
 struct calibrate_loopback; /* a connection to a helper process */
 /* Forks the helper process, so it must be called before any thread starts. */
 bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
                              struct sim_builder *error_out);
-bool calibrate_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
-                        struct sim_builder *error_out);
+bool calibrate_measure_loopback(struct calibrate_loopback *loopback, struct calibrate_samples *all,
+                                struct sim_builder *error_out);
 void calibrate_loopback_close(struct calibrate_loopback *loopback); /* Accepts NULL. */
 
 #endif

@@ -17,7 +17,7 @@
 #define TIMEOUT_MS 10000
 #define LOG_BYTES  2048
 
-struct process {
+struct node_process {
     pid_t pid;
     int log_fd;
     char log[LOG_BYTES]; /* the end of the log */
@@ -25,7 +25,7 @@ struct process {
 };
 
 /* Spawns `replisim node`. Returns false on failure, with errno set. */
-static bool start(struct process *process, const char *folder)
+static bool start_node_process(struct node_process *process, const char *folder)
 {
     int ends[2];
     if (!process_pipe(ends)) {
@@ -42,14 +42,14 @@ static bool start(struct process *process, const char *folder)
         .errors = ends[1],
         .dies_with_parent = true,
     };
-    *process = (struct process){.pid = process_spawn(&spec), .log_fd = ends[0]};
+    *process = (struct node_process){.pid = process_spawn(&spec), .log_fd = ends[0]};
     (void)close(ends[1]);
     free(data);
     return process->pid > 0;
 }
 
 /* Returns false at the end of the log, or after a timeout. */
-static bool read_log(struct process *process)
+static bool read_log(struct node_process *process)
 {
     struct pollfd ready = {.fd = process->log_fd, .events = POLLIN};
     if (process->log_bytes > LOG_BYTES / 2) {
@@ -66,7 +66,7 @@ static bool read_log(struct process *process)
 }
 
 /* Stops the node gracefully, or kills it if its log falls silent without ending. Returns true for exit code 0. */
-static bool stop(struct process *process)
+static bool stop_node_process(struct node_process *process)
 {
     int status = 0;
     (void)kill(process->pid, SIGTERM);
@@ -80,25 +80,25 @@ static bool stop(struct process *process)
            WEXITSTATUS(status) == 0;
 }
 
-bool calibrate_node(const char *folder, struct calibrate_samples *all,
-                    struct sim_builder *error_out)
+bool calibrate_measure_node_restart(const char *folder, struct calibrate_samples *all,
+                                    struct sim_builder *error_out)
 {
-    struct process process;
+    struct node_process process;
     uint64_t began_ns = uv_hrtime();
-    if (!start(&process, folder)) {
+    if (!start_node_process(&process, folder)) {
         return sim_fail(error_out, "no process can be started: %s", strerror(errno));
     }
     bool is_started = false;
     while (!is_started && read_log(&process)) {
         is_started = strstr(process.log, STARTED) != NULL;
     }
-    bool is_stopped = stop(&process);
+    bool is_stopped = stop_node_process(&process);
     double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
     (void)close(process.log_fd);
     if (!is_started || !is_stopped) {
         return sim_fail(error_out, "a node does not start and stop: %.200s",
                         process.log_bytes > 0 ? process.log : "it says nothing");
     }
-    calibrate_sample(&all[CALIBRATE_NODE_RESTART], taken_s);
+    calibrate_add_sample(&all[CALIBRATE_NODE_RESTART], taken_s);
     return true;
 }

@@ -71,12 +71,13 @@ struct conform_item {
     bool (*is_weak)(const struct rp_traits *traits); /* NULL if every release passes */
     const char *weakness; /* what releases with this weakness do instead */
 };
-static inline bool conform_is_weak(const struct conform_item *item, const struct rp_traits *traits)
+static inline bool conform_is_known_weakness(const struct conform_item *item,
+                                             const struct rp_traits *traits)
 {
     return item->is_weak != NULL && item->is_weak(traits);
 }
-size_t conform_count(void);
-const struct conform_item *conform_at(size_t index);
+size_t conform_item_count(void);
+const struct conform_item *conform_item_at(size_t index);
 
 /* The secret of the spec must not be empty. */
 struct conform_session *conform_session_new(const struct conform_spec *spec);
@@ -91,10 +92,11 @@ enum conform_outlook {
 };
 /* Checks the set-up. Call it before the items. This function and those below return the error of a request that
  * could not be signed or encoded. */
-RP_MUST_USE int conform_look(struct conform_session *session, enum conform_outlook *outlook_out);
+RP_MUST_USE int conform_check_setup(struct conform_session *session,
+                                    enum conform_outlook *outlook_out);
 /* Runs one item of the catalogue. Run the items in order, because the first one learns the peer's id. */
-RP_MUST_USE int conform_check(struct conform_session *session, size_t index,
-                              struct conform_result *result_out);
+RP_MUST_USE int conform_run_item(struct conform_session *session, size_t index,
+                                 struct conform_result *result_out);
 
 /* ---- Before and after the listener (listen.h) is a member ---------------------------------------- */
 
@@ -105,12 +107,13 @@ enum conform_vote {
     CONFORM_VOTE_UNKNOWN /* any other peer */
 };
 /* Finds out whether joining would make the suite a Raft voter, without sending a join that a peer could accept. */
-RP_MUST_USE int conform_ask_vote(struct conform_session *session, enum conform_vote *vote_out);
+RP_MUST_USE int conform_query_voter_status(struct conform_session *session,
+                                           enum conform_vote *vote_out);
 /* Writes the peer's node id, or "" if it does not answer a heartbeat. */
-RP_MUST_USE int conform_ask_name(struct conform_session *session,
-                                 char node_id_out[CONFORM_NOTE_BYTES]);
+RP_MUST_USE int conform_query_node_id(struct conform_session *session,
+                                      char node_id_out[CONFORM_NOTE_BYTES]);
 /* Sends the listener's leave notice. Returns true when the peer has closed the connection, which it does after it has
  * removed the member. */
-bool conform_leave(struct conform_session *session);
+bool conform_send_leave_notice(struct conform_session *session);
 
 #endif

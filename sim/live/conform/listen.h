@@ -38,18 +38,18 @@ struct conform_listen_spec {
 };
 
 #define CONFORM_LISTEN_MAX 40
-size_t conform_listen_count(void); /* at most CONFORM_LISTEN_MAX */
-const struct conform_item *conform_listen_at(size_t index);
+size_t conform_listen_item_count(void); /* at most CONFORM_LISTEN_MAX */
+const struct conform_item *conform_listen_item_at(size_t index);
 
 /* The secret must not be empty. */
 struct conform_listener *conform_listener_new(const struct conform_listen_spec *spec);
 /* Frees the listener. Call it before the ports are closed. */
 void conform_listener_free(struct conform_listener *listener);
-const struct rp_net_events *conform_listener_events(struct conform_listener *listener);
+const struct rp_net_events *conform_listener_net_events(struct conform_listener *listener);
 void conform_listener_start(struct conform_listener *listener);
 /* Skips the remaining items and deletes the files; `done` then reports RP_ERR_CANCELLED. */
 void conform_listener_cancel(struct conform_listener *listener);
 /* Returns the leader's address as the node reported it. Valid after RP_ERR_NOT_LEADER. */
-const char *conform_listener_leader(const struct conform_listener *listener);
+const char *conform_listener_leader_address(const struct conform_listener *listener);
 
 #endif

@@ -5,14 +5,14 @@
 
 /* ---- A message and its answer -------------------------------------------------------------------- */
 
-struct ask {
+struct pending_request {
     listen_answered *answered; /* NULL after the callback was called, or if no answer is awaited */
     char nonce[RP_NONCE_HEX];  /* the request's nonce, which a signed answer repeats */
 };
 
-static void answer(struct listen_link *link, const struct rp_message *message)
+static void invoke_answer_callback(struct listen_link *link, const struct rp_message *message)
 {
-    struct ask *ask = link->state;
+    struct pending_request *ask = link->state;
     listen_answered *answered = ask->answered;
     ask->answered = NULL;
     if (answered != NULL) {
@@ -28,89 +28,91 @@ static void on_connected(struct listen_link *link)
 static void on_received(struct listen_link *link, struct rp_chunk chunk)
 {
     struct conform_listener *listener = link->listener;
-    struct ask *ask = link->state;
+    struct pending_request *ask = link->state;
     struct rp_message message;
-    if (!listen_link_read(link, chunk, &message)) {
+    if (!listen_link_read_message(link, chunk, &message)) {
         return;
     }
     bool is_right = rp_message_proof(&message) == NULL ||
                     rp_auth_is_answer_right(listener->auth, rp_view_make(ask->nonce, RP_NONCE_HEX),
-                                            listen_wall_s(listener), &message);
-    answer(link, is_right ? &message : NULL);
+                                            listen_unix_time_s(listener), &message);
+    invoke_answer_callback(link, is_right ? &message : NULL);
     listen_link_close(link);
 }
 
 /* Handles a connection that the node closed, or a timeout. */
-static void on_given_up(struct listen_link *link)
+static void on_closed_or_timed_out(struct listen_link *link)
 {
-    answer(link, NULL);
+    invoke_answer_callback(link, NULL);
     listen_link_close(link);
 }
 
-static const struct listen_link_type ASK = {on_connected, on_received, on_given_up, on_given_up,
-                                            NULL};
+static const struct listen_link_type ASK = {on_connected, on_received, on_closed_or_timed_out,
+                                            on_closed_or_timed_out, NULL};
 
 /* The authentication fields of a request. */
-struct proof {
+struct request_signature {
     char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX];
     int64_t timestamp;
 };
 
 static void send_message(struct conform_listener *listener, const struct rp_message *message,
-                         const struct proof *proof, listen_answered *answered)
+                         const struct request_signature *proof, listen_answered *answered)
 {
-    struct ask *ask = sim_calloc(1, sizeof *ask);
+    struct pending_request *ask = sim_calloc(1, sizeof *ask);
     ask->answered = answered;
     memcpy(ask->nonce, proof->nonce, RP_NONCE_HEX);
     struct listen_link *link = listen_link_dial(listener, &ASK, ask);
     sim_must_succeed(rp_message_encode(listener->traits, message, &link->output));
-    listen_link_arm(link, ANSWER_PATIENCE_NS);
+    listen_link_arm_timer(link, ANSWER_PATIENCE_NS);
 }
 
 /* ---- Signed messages ----------------------------------------------------------------------------- */
 
 /* Completes the tuple, which has the kind and the content of the request, and signs it. Returns false after ending the run. */
-static bool sign(struct conform_listener *listener, struct rp_auth_tuple tuple, struct proof *proof)
+static bool sign_request(struct conform_listener *listener, struct rp_auth_tuple tuple,
+                         struct request_signature *proof)
 {
-    tuple.nonce = conform_draw_nonce(&listener->spec.random, proof->nonce);
+    tuple.nonce = conform_generate_nonce(&listener->spec.random, proof->nonce);
     tuple.node_id = rp_view_text(CONFORM_NODE_ID);
     tuple.cluster = listener->spec.cluster;
     tuple.timestamp = proof->timestamp;
     int error = rp_auth_sign(listener->auth, &tuple, proof->mac);
     if (error != 0) {
-        listen_end(listener, error);
+        listen_end_run(listener, error);
     }
     return error == 0;
 }
 
-void listen_join(struct conform_listener *listener, listen_answered *answered)
+void listen_send_join(struct conform_listener *listener, listen_answered *answered)
 {
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     struct rp_join_request *request = &message.as.join_request;
-    struct proof proof = {.timestamp = listen_wall_s(listener)};
+    struct request_signature proof = {.timestamp = listen_unix_time_s(listener)};
     request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
     request->role = rp_view_text("compactor"); /* this role may register files */
     request->cluster_name = listener->spec.cluster;
     request->raft_addr = request->api_addr = request->coord_addr = listener->spec.own_address;
     request->version = rp_view_text("replisim");
     request->core_count = 1;
-    sign(listener, (struct rp_auth_tuple){RP_AUTH_JOIN, .message = &message}, &proof);
+    sign_request(listener, (struct rp_auth_tuple){RP_AUTH_JOIN, .message = &message}, &proof);
     request->auth_nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
     request->auth_timestamp = proof.timestamp;
     request->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
     send_message(listener, &message, &proof, answered);
 }
 
-void listen_heartbeat(struct conform_listener *listener)
+void listen_send_heartbeat(struct conform_listener *listener)
 {
     struct rp_message message = {.type = RP_MSG_HEARTBEAT};
     struct rp_heartbeat *heartbeat = &message.as.heartbeat;
-    struct proof proof = {.timestamp = listen_wall_s(listener)};
+    struct request_signature proof = {.timestamp = listen_unix_time_s(listener)};
     heartbeat->node_id = rp_view_text(CONFORM_NODE_ID);
     heartbeat->state = rp_view_text("healthy");
     heartbeat->timestamp.unix_s = proof.timestamp;
     if (listener->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
-        sign(listener, (struct rp_auth_tuple){RP_AUTH_HEARTBEAT, .message = &message}, &proof);
+        sign_request(listener, (struct rp_auth_tuple){RP_AUTH_HEARTBEAT, .message = &message},
+                     &proof);
         heartbeat->auth_nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
         heartbeat->auth_timestamp = proof.timestamp;
         heartbeat->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
@@ -120,30 +122,32 @@ void listen_heartbeat(struct conform_listener *listener)
 
 /* ---- Commands ------------------------------------------------------------------------------------ */
 
-static void forward(struct conform_listener *listener, struct rp_view command,
-                    listen_answered *answered)
+static void send_forwarded_command(struct conform_listener *listener, struct rp_view command,
+                                   listen_answered *answered)
 {
     struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
     struct rp_forward_apply *request = &message.as.forward_apply;
-    struct proof proof = {.timestamp = listen_wall_s(listener)};
+    struct request_signature proof = {.timestamp = listen_unix_time_s(listener)};
     request->command_json = (struct rp_bytes){command, true};
     request->node_id = rp_view_text(CONFORM_NODE_ID);
     request->nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
     request->timestamp = proof.timestamp;
     request->hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
-    if (sign(listener, (struct rp_auth_tuple){RP_AUTH_FORWARD, .command = command}, &proof)) {
+    if (sign_request(listener, (struct rp_auth_tuple){RP_AUTH_FORWARD, .command = command},
+                     &proof)) {
         send_message(listener, &message, &proof, answered);
     }
 }
 
-void listen_command(struct conform_listener *listener, bool is_deletion, listen_answered *answered)
+void listen_send_file_command(struct conform_listener *listener, bool is_deletion,
+                              listen_answered *answered)
 {
     struct rp_file_record files[CONFORM_LISTEN_MAX];
     struct rp_batch_operation operations[CONFORM_LISTEN_MAX];
-    struct rp_wall_time now = {.unix_s = listen_wall_s(listener)};
+    struct rp_wall_time now = {.unix_s = listen_unix_time_s(listener)};
     struct rp_buffer command;
     size_t count = 0;
-    for (size_t i = 0; i < conform_listen_count(); i++) {
+    for (size_t i = 0; i < conform_listen_item_count(); i++) {
         const struct listen_probe *probe = &listener->probes[i];
         if (!probe->is_offered || probe->is_judged != is_deletion) {
             continue;
@@ -169,6 +173,6 @@ void listen_command(struct conform_listener *listener, bool is_deletion, listen_
     }
     rp_buffer_init(&command, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
     sim_must_succeed(rp_command_encode_batch(&command, operations, count));
-    forward(listener, rp_buffer_view(&command), answered);
+    send_forwarded_command(listener, rp_buffer_view(&command), answered);
     rp_buffer_clear(&command);
 }

@@ -5,7 +5,7 @@
 #define CHECK_TIMEOUT_NS (10 * RP_NS_PER_S)
 
 /* A fetch from the node, which shows whether it has the right file. */
-struct check {
+struct verification_fetch {
     struct listen_probe *probe;
     struct rp_fetch_client *client;
     struct rp_hash *hash;
@@ -14,9 +14,9 @@ struct check {
 };
 
 /* Performs an action of the fetch client. The body is not stored; the client only hashes it. */
-static void act(struct listen_link *link, const struct rp_fetch_action *action)
+static void perform_fetch_action(struct listen_link *link, const struct rp_fetch_action *action)
 {
-    struct check *check = link->state;
+    struct verification_fetch *check = link->state;
     struct rp_fetch_event event = {.now_ns = listen_now(link->listener),
                                    .taken_bytes = action->chunk.length_bytes};
     if (action->kind == RP_FETCH_DO_SEND) {
@@ -32,63 +32,63 @@ static void act(struct listen_link *link, const struct rp_fetch_action *action)
     }
 }
 
-static void step(struct listen_link *link, struct rp_fetch_event event)
+static void step_fetch_client(struct listen_link *link, struct rp_fetch_event event)
 {
-    struct check *check = link->state;
+    struct verification_fetch *check = link->state;
     struct rp_fetch_action action;
     event.now_ns = listen_now(link->listener);
-    event.wall_unix_s = listen_wall_s(link->listener);
+    event.wall_unix_s = listen_unix_time_s(link->listener);
     rp_fetch_client_step(check->client, &event);
     while (rp_fetch_client_next(check->client, &action)) {
-        act(link, &action);
+        perform_fetch_action(link, &action);
     }
 }
 
 /* Closes the connection and reports the result of the fetch to the probe. */
-static void finish(struct listen_link *link)
+static void close_and_report_check(struct listen_link *link)
 {
-    struct check *check = link->state;
+    struct verification_fetch *check = link->state;
     struct listen_probe *probe = check->probe;
     enum rp_fetch_class class = check->class;
     listen_link_close(link);
-    listen_probe_checked(probe, class);
+    listen_probe_on_file_verified(probe, class);
 }
 
 static void on_connected(struct listen_link *link)
 {
-    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CONNECTED});
+    step_fetch_client(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CONNECTED});
 }
 
 static void on_received(struct listen_link *link, struct rp_chunk chunk)
 {
-    const struct check *check = link->state;
-    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk});
+    const struct verification_fetch *check = link->state;
+    step_fetch_client(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk});
     if (check->is_over) {
-        finish(link);
+        close_and_report_check(link);
     }
 }
 
 /* Handles a connection that the node closed, or a timeout. */
-static void on_given_up(struct listen_link *link)
+static void on_closed_or_timed_out(struct listen_link *link)
 {
-    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL});
-    finish(link);
+    step_fetch_client(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL});
+    close_and_report_check(link);
 }
 
-static void clear(void *state)
+static void clear_verification_fetch(void *state)
 {
-    struct check *check = state;
+    struct verification_fetch *check = state;
     rp_fetch_client_free(check->client);
     rp_hash_close(check->hash);
 }
 
-static const struct listen_link_type CHECK = {on_connected, on_received, on_given_up, on_given_up,
-                                              clear};
+static const struct listen_link_type CHECK = {on_connected, on_received, on_closed_or_timed_out,
+                                              on_closed_or_timed_out, clear_verification_fetch};
 
-void listen_check(struct listen_probe *probe)
+void listen_verify_node_has_file(struct listen_probe *probe)
 {
     struct conform_listener *listener = probe->listener;
-    struct check *check = sim_calloc(1, sizeof *check);
+    struct verification_fetch *check = sim_calloc(1, sizeof *check);
     char nonce[RP_NONCE_HEX];
     sim_must_succeed(listener->spec.hash.open(listener->spec.hash.state, &check->hash));
     const struct rp_fetch_request request = {
@@ -100,19 +100,19 @@ void listen_check(struct listen_probe *probe)
         .path = rp_view_text(probe->path),
         .sha256 = rp_view_make(probe->sha256, RP_SHA256_HEX),
         .size_bytes = LISTEN_FILE_SIZE,
-        .nonce = conform_draw_nonce(&listener->spec.random, nonce),
+        .nonce = conform_generate_nonce(&listener->spec.random, nonce),
         .addressee = listen_peer_id(listener),
         .fetch_timeout_ns = CHECK_TIMEOUT_NS,
     };
     if (rp_fetch_client_new(&request, sim_libc_alloc(), &check->client) != 0) {
-        clear(check);
+        clear_verification_fetch(check);
         free(check);
-        listen_end(listener, RP_ERR_NOMEM);
+        listen_end_run(listener, RP_ERR_NOMEM);
         return;
     }
     check->probe = probe;
     check->class = RP_FETCH_CLASS_CANCELLED;
     struct listen_link *link = listen_link_dial(listener, &CHECK, check);
-    step(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_START});
-    listen_link_arm(link, CHECK_TIMEOUT_NS);
+    step_fetch_client(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_START});
+    listen_link_arm_timer(link, CHECK_TIMEOUT_NS);
 }

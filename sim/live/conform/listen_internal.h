@@ -91,13 +91,13 @@ struct listen_link {
 struct listen_link *listen_link_dial(struct conform_listener *listener,
                                      const struct listen_link_type *type, void *state);
 void listen_link_send(struct listen_link *link, struct rp_view bytes);
-void listen_link_arm(struct listen_link *link, rp_time_ns span_ns);
+void listen_link_arm_timer(struct listen_link *link, rp_time_ns span_ns);
 void listen_link_close(struct listen_link *link); /* closes gracefully and frees the link */
 void listen_link_abort(struct listen_link *link); /* resets and frees the link */
 /* Returns true once the link's first frame is a complete message, which is valid until the listener reads the next
  * one. Closes the link if the bytes are not a message. */
-bool listen_link_read(struct listen_link *link, struct rp_chunk chunk,
-                      struct rp_message *message_out);
+bool listen_link_read_message(struct listen_link *link, struct rp_chunk chunk,
+                              struct rp_message *message_out);
 void listen_links_init(struct conform_listener *listener);
 
 /* ---- Asking the node ---------------------------------------------------------------------------- */
@@ -105,10 +105,11 @@ void listen_links_init(struct conform_listener *listener);
 /* Receives the answer to a request, or NULL if there was none. */
 typedef void listen_answered(struct conform_listener *listener, const struct rp_message *answer);
 
-void listen_join(struct conform_listener *listener, listen_answered *answered);
-void listen_heartbeat(struct conform_listener *listener);
+void listen_send_join(struct conform_listener *listener, listen_answered *answered);
+void listen_send_heartbeat(struct conform_listener *listener);
 /* Asks the node to register the probes' test files, or to delete them. */
-void listen_command(struct conform_listener *listener, bool is_deletion, listen_answered *answered);
+void listen_send_file_command(struct conform_listener *listener, bool is_deletion,
+                              listen_answered *answered);
 
 /* ---- Items with files --------------------------------------------------------------------------- */
 
@@ -134,31 +135,31 @@ struct listen_probe {
 };
 
 /* Returns the byte at offset `at` of the probe's file. */
-uint8_t listen_probe_byte(const struct listen_probe *probe, size_t at);
+uint8_t listen_probe_file_byte_at(const struct listen_probe *probe, size_t at);
 void listen_probe_init(struct conform_listener *listener, size_t index);
-void listen_probe_offer(
+void listen_probe_mark_registered(
     struct listen_probe *probe); /* called when its test file is being registered */
 /* Returns the answer to the node's request for the file. */
-enum listen_answer listen_probe_asked(struct listen_probe *probe, int64_t byte_offset);
+enum listen_answer listen_probe_choose_answer(struct listen_probe *probe, int64_t byte_offset);
 /* Arms the probe's timer, which lets the node stay idle for `span_ns`. */
-void listen_probe_wait(struct listen_probe *probe, rp_time_ns span_ns);
+void listen_probe_arm_timeout(struct listen_probe *probe, rp_time_ns span_ns);
 /* Records that a valid answer was sent. */
-void listen_probe_answered(struct listen_probe *probe);
+void listen_probe_on_valid_answer(struct listen_probe *probe);
 /* Records that an invalid answer was sent. If the node does not ask again soon, it may have accepted it. */
-void listen_probe_answered_wrongly(struct listen_probe *probe);
+void listen_probe_on_invalid_answer(struct listen_probe *probe);
 void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_other);
 
 /* ---- listen_check.c ---- */
 
 /* Fetches the probe's file from the node, to verify that the node has the right bytes. */
-void listen_check(struct listen_probe *probe);
-/* Receives the result of listen_check, once for each call of it. */
-void listen_probe_checked(struct listen_probe *probe, enum rp_fetch_class class);
+void listen_verify_node_has_file(struct listen_probe *probe);
+/* Receives the result of listen_verify_node_has_file, once for each call of it. */
+void listen_probe_on_file_verified(struct listen_probe *probe, enum rp_fetch_class class);
 
 /* ---- The run ------------------------------------------------------------------------------------ */
 
 /* Findings about all fetch requests of the node. */
-struct listen_requests {
+struct listen_request_findings {
     size_t count;
     bool has_wrong_mac, has_stale_time, has_wrong_nonce, has_no_binding, has_wrong_binding;
     char nonces[LISTEN_NONCE_MAX][RP_NONCE_HEX];
@@ -177,7 +178,7 @@ struct conform_listener {
     char run[9]; /* distinguishes this run's files from others */
     struct listen_probe probes[CONFORM_LISTEN_MAX];
     size_t reported_count; /* This many results have been passed to `judged`. */
-    struct listen_requests requests;
+    struct listen_request_findings requests;
     bool is_patient;      /* the items that wait for timeouts have started */
     size_t pending_count; /* joins and registrations that await their answer */
     bool is_cleaning_up;
@@ -186,9 +187,9 @@ struct conform_listener {
     char leader[128]; /* printable; "" if the node leads or knows no leader */
 };
 
-void listen_judged(struct conform_listener *listener, size_t index, enum conform_verdict verdict,
-                   const char *note);
-void listen_end(struct conform_listener *listener, int error); /* ends the run */
+void listen_record_verdict(struct conform_listener *listener, size_t index,
+                           enum conform_verdict verdict, const char *note);
+void listen_end_run(struct conform_listener *listener, int error); /* ends the run */
 static inline rp_time_ns listen_now(const struct conform_listener *listener)
 {
     return listener->spec.clock.now_ns(listener->spec.clock.state);
@@ -197,6 +198,6 @@ static inline struct rp_view listen_peer_id(const struct conform_listener *liste
 {
     return rp_view_make(listener->peer_id, listener->peer_id_bytes);
 }
-int64_t listen_wall_s(const struct conform_listener *listener);
+int64_t listen_unix_time_s(const struct conform_listener *listener);
 
 #endif

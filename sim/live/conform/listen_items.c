@@ -3,23 +3,23 @@
 
 /* ---- All requests of the node -------------------------------------------------------------------- */
 
-static const char *judge_mac(const struct conform_listener *listener)
+static const char *check_request_macs(const struct conform_listener *listener)
 {
     return listener->requests.has_wrong_mac ? "a request has a wrong MAC" : NULL;
 }
 
-static const char *judge_time(const struct conform_listener *listener)
+static const char *check_request_timestamps(const struct conform_listener *listener)
 {
     return listener->requests.has_stale_time ? "a timestamp is more than 300 s away from ours"
                                              : NULL;
 }
 
-static const char *judge_nonce(const struct conform_listener *listener)
+static const char *check_request_nonces(const struct conform_listener *listener)
 {
     return listener->requests.has_wrong_nonce ? "a nonce came twice, or is no 64 hex digits" : NULL;
 }
 
-static const char *judge_binding(const struct conform_listener *listener)
+static const char *check_request_addressee_macs(const struct conform_listener *listener)
 {
     return listener->requests.has_no_binding      ? "a request has no second MAC"
            : listener->requests.has_wrong_binding ? "a second MAC is wrong"
@@ -28,24 +28,24 @@ static const char *judge_binding(const struct conform_listener *listener)
 
 /* ---- Releases ------------------------------------------------------------------------------------ */
 
-static bool binds_nothing(const struct rp_traits *traits)
+static bool lacks_fetch_addressee_mac(const struct rp_traits *traits)
 {
     return traits->fetch_binding == RP_FETCH_BINDING_NONE;
 }
 
-static bool waits_for_bodies(const struct rp_traits *traits)
+static bool lacks_body_timeout(const struct rp_traits *traits)
 {
     return traits->body_deadline == RP_BODY_UNBOUND;
 }
 
 /* behaviour.md 7.3: a part file of the full size is accepted, whatever it contains. */
-static bool trusts_parts(const struct rp_traits *traits)
+static bool trusts_full_size_part_files(const struct rp_traits *traits)
 {
     return traits->presence == RP_PRESENT_SAME_SIZE;
 }
 
 /* behaviour.md 7.5: the file under the final name is deleted, but the part file stays. */
-static bool keeps_parts(const struct rp_traits *traits)
+static bool keeps_part_file_on_mismatch(const struct rp_traits *traits)
 {
     return traits->resume != RP_RESUME_NEVER &&
            traits->mismatch_removes == RP_MISMATCH_REMOVES_FINAL;
@@ -85,7 +85,7 @@ static const struct listen_item CATALOGUE[] = {
     {{"code-backend", "7", .claim = "a peer that cannot read its disk is asked again later"},
      .answers = {LISTEN_REFUSED}},
     {{"body-hash", "8.1", .claim = "wrong bytes are dropped, and the file is fetched again",
-      .is_weak = trusts_parts,
+      .is_weak = trusts_full_size_part_files,
       .weakness = "wrong bytes of the right number are kept aside, and end the pull"},
      .answers = {LISTEN_OTHER_BODY}},
     {{"body-short", "5.4", .claim = "a body that ends early is fetched again"},
@@ -99,17 +99,19 @@ static const struct listen_item CATALOGUE[] = {
      .answers = {LISTEN_HALF, LISTEN_OTHER_OFFSET},
      .needs_resume = true},
     {{"resume-refused", "7", .claim = "after a refused offset the whole file is fetched",
-      .is_weak = keeps_parts, .weakness = "the refused offset is asked for again"},
+      .is_weak = keeps_part_file_on_mismatch, .weakness = "the refused offset is asked for again"},
      .answers = {LISTEN_HALF, LISTEN_BAD_OFFSET},
      .needs_resume = true},
-    {{"request-mac", "8.1", .claim = "all requests have right MACs"}, .judge = judge_mac},
-    {{"request-time", "8.2", .claim = "all timestamps are fresh"}, .judge = judge_time},
+    {{"request-mac", "8.1", .claim = "all requests have right MACs"}, .judge = check_request_macs},
+    {{"request-time", "8.2", .claim = "all timestamps are fresh"},
+     .judge = check_request_timestamps},
     {{"request-nonce", "8.3", .claim = "each request has a nonce of its own, 32 bytes in hex"},
-     .judge = judge_nonce},
+     .judge = check_request_nonces},
     {{"request-binding", "8.7",
       .claim = "a second MAC says for whom a request is meant, and from which offset",
-      .is_weak = binds_nothing, .weakness = "a fetch does not say for whom it is meant"},
-     .judge = judge_binding},
+      .is_weak = lacks_fetch_addressee_mac,
+      .weakness = "a fetch does not say for whom it is meant"},
+     .judge = check_request_addressee_macs},
     {{"deadline-ack", "6", .claim = "a silent peer is left when the time for its answer is over",
       .needs_time = true},
      .answers = {LISTEN_SILENCE}},
@@ -117,23 +119,23 @@ static const struct listen_item CATALOGUE[] = {
       .needs_time = true},
      .answers = {LISTEN_ACK_TRICKLES}},
     {{"deadline-body", "6", .claim = "a body that trickles is left after 60 s", .needs_time = true,
-      .is_weak = waits_for_bodies, .weakness = "the time of a body has no limit"},
+      .is_weak = lacks_body_timeout, .weakness = "the time of a body has no limit"},
      .answers = {LISTEN_BODY_TRICKLES}},
 };
 _Static_assert(sizeof CATALOGUE / sizeof CATALOGUE[0] <= CONFORM_LISTEN_MAX, "room for all items");
 
-size_t conform_listen_count(void)
+size_t conform_listen_item_count(void)
 {
     return sizeof CATALOGUE / sizeof CATALOGUE[0];
 }
 
 const struct listen_item *listen_item_at(size_t index)
 {
-    RP_ASSERT(index < conform_listen_count());
+    RP_ASSERT(index < conform_listen_item_count());
     return &CATALOGUE[index];
 }
 
-const struct conform_item *conform_listen_at(size_t index)
+const struct conform_item *conform_listen_item_at(size_t index)
 {
     return &listen_item_at(index)->item;
 }

@@ -3,7 +3,7 @@
 #include "protocol/base/list.h"
 #include "sim/live/conform/listen_internal.h"
 
-static void destroy(struct listen_link *link)
+static void free_link(struct listen_link *link)
 {
     struct conform_listener *listener = link->listener;
     const struct rp_clock_port *clock = &listener->spec.clock;
@@ -22,14 +22,14 @@ void listen_link_close(struct listen_link *link)
 {
     const struct rp_net_port *net = &link->listener->spec.net;
     net->close(net->state, link->conn);
-    destroy(link);
+    free_link(link);
 }
 
 void listen_link_abort(struct listen_link *link)
 {
     const struct rp_net_port *net = &link->listener->spec.net;
     net->abort(net->state, link->conn);
-    destroy(link);
+    free_link(link);
 }
 
 static void on_timer(void *context)
@@ -38,8 +38,8 @@ static void on_timer(void *context)
     link->type->timed(link);
 }
 
-static struct listen_link *make(struct conform_listener *listener,
-                                const struct listen_link_type *type, void *state)
+static struct listen_link *new_link(struct conform_listener *listener,
+                                    const struct listen_link_type *type, void *state)
 {
     struct listen_link *link = sim_calloc(1, sizeof *link);
     link->listener = listener;
@@ -56,7 +56,7 @@ struct listen_link *listen_link_dial(struct conform_listener *listener,
                                      const struct listen_link_type *type, void *state)
 {
     const struct rp_net_port *net = &listener->spec.net;
-    struct listen_link *link = make(listener, type, state);
+    struct listen_link *link = new_link(listener, type, state);
     if (net->dial(net->state, listener->spec.peer_address, &link->conn) != 0) {
         link->conn = 0; /* matches no connection; the link will time out */
     }
@@ -74,14 +74,14 @@ void listen_link_send(struct listen_link *link, struct rp_view bytes)
     rp_block_release(block);
 }
 
-void listen_link_arm(struct listen_link *link, rp_time_ns span_ns)
+void listen_link_arm_timer(struct listen_link *link, rp_time_ns span_ns)
 {
     const struct rp_clock_port *clock = &link->listener->spec.clock;
     clock->arm(clock->state, &link->timer, listen_now(link->listener) + span_ns);
 }
 
-bool listen_link_read(struct listen_link *link, struct rp_chunk chunk,
-                      struct rp_message *message_out)
+bool listen_link_read_message(struct listen_link *link, struct rp_chunk chunk,
+                              struct rp_message *message_out)
 {
     struct conform_listener *listener = link->listener;
     struct rp_view input = rp_chunk_view(chunk);
@@ -104,7 +104,7 @@ bool listen_link_read(struct listen_link *link, struct rp_chunk chunk,
 
 /* ---- Events of the port -------------------------------------------------------------------------- */
 
-static struct listen_link *find(struct conform_listener *listener, rp_conn conn)
+static struct listen_link *find_link_by_connection(struct conform_listener *listener, rp_conn conn)
 {
     struct listen_link *link = listener->links;
     while (link != NULL && link->conn != conn) {
@@ -116,14 +116,14 @@ static struct listen_link *find(struct conform_listener *listener, rp_conn conn)
 static void on_accepted(void *context, rp_conn conn)
 {
     struct conform_listener *listener = context;
-    struct listen_link *link = make(listener, &LISTEN_SERVER, NULL);
+    struct listen_link *link = new_link(listener, &LISTEN_SERVER, NULL);
     link->conn = conn;
-    listen_link_arm(link, RP_FIRST_FRAME_TIMEOUT_NS);
+    listen_link_arm_timer(link, RP_FIRST_FRAME_TIMEOUT_NS);
 }
 
 static void on_connected(void *context, rp_conn conn, int error)
 {
-    struct listen_link *link = find(context, conn);
+    struct listen_link *link = find_link_by_connection(context, conn);
     if (link == NULL) {
         return;
     }
@@ -136,7 +136,7 @@ static void on_connected(void *context, rp_conn conn, int error)
 
 static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
 {
-    struct listen_link *link = find(context, conn);
+    struct listen_link *link = find_link_by_connection(context, conn);
     if (link != NULL) {
         link->type->received(link, chunk);
     }
@@ -151,7 +151,7 @@ static void on_writable(void *context, rp_conn conn)
 static void on_ended(void *context, rp_conn conn, int error)
 {
     (void)error;
-    struct listen_link *link = find(context, conn);
+    struct listen_link *link = find_link_by_connection(context, conn);
     if (link != NULL) {
         link->type->ended(link);
     }

@@ -14,7 +14,7 @@
 
 enum ending { END_CLOSE, END_RESET, END_HANG_UP };
 
-struct serving {
+struct fetch_response {
     struct listen_probe *probe; /* NULL if no item has this file */
     size_t sent_bytes;
     size_t first_bytes;  /* bytes sent at once; the rest follows in chunks */
@@ -34,7 +34,7 @@ static void append_ack(struct listen_link *link, struct rp_fetch_file_ack ack)
 }
 
 /* Changes the key "status" to "STATUS". */
-static void change_case(struct rp_buffer *frame)
+static void uppercase_status_key(struct rp_buffer *frame)
 {
     static const char KEY[] = "{\"status\"";
     RP_ASSERT(memcmp(frame->bytes + 5, KEY, sizeof KEY - 1) == 0);
@@ -49,11 +49,11 @@ static void write_refusal(struct listen_link *link, const char *code, const char
 }
 
 /* Writes an ack and the body from `offset`, with the flaw that `answer` selects. */
-static void write_file(struct listen_link *link, enum listen_answer answer, size_t offset)
+static void write_ack_and_body(struct listen_link *link, enum listen_answer answer, size_t offset)
 {
     static const char OTHER_HASH[] =
         "00000000000000000000000000000000000000000000000000000000000000ff";
-    const struct serving *serving = link->state;
+    const struct fetch_response *serving = link->state;
     struct rp_buffer *output = &link->output;
     struct rp_fetch_file_ack ack = {.status = rp_view_text("ok"),
                                     .size_bytes = (int64_t)(LISTEN_FILE_SIZE - offset),
@@ -78,13 +78,14 @@ static void write_file(struct listen_link *link, enum listen_answer answer, size
     case LISTEN_UNKNOWN_KEY:
         conform_frame_insert(output, CONFORM_FIRST_MEMBER, "\"unheard_of\":{\"a\":[1,null]},");
         break;
-    case LISTEN_KEY_CASE: change_case(output); break;
+    case LISTEN_KEY_CASE: uppercase_status_key(output); break;
     case LISTEN_OTHER_TYPE: output->bytes[4] = RP_MSG_HEARTBEAT_ACK; break;
     case LISTEN_SYNTAX: conform_frame_insert(output, output->length_bytes, "x"); break;
     default: break;
     }
     for (size_t at = offset; at < end; at++) {
-        uint8_t byte = listen_probe_byte(serving->probe, at) ^ (answer == LISTEN_OTHER_BODY);
+        uint8_t byte =
+            listen_probe_file_byte_at(serving->probe, at) ^ (answer == LISTEN_OTHER_BODY);
         sim_must_succeed(rp_buffer_append_byte(output, byte));
     }
     if (answer == LISTEN_MORE_BYTES) {
@@ -109,16 +110,16 @@ static void write_answer(struct listen_link *link, enum listen_answer answer, si
         sim_must_succeed(rp_buffer_append(&link->output, rp_view_make("\0\x10\0\x01!", 5)));
         break;
     case LISTEN_OTHER_TYPE:
-    case LISTEN_SYNTAX: write_file(link, answer, 0); break;
-    default: write_file(link, answer, offset); break;
+    case LISTEN_SYNTAX: write_ack_and_body(link, answer, 0); break;
+    default: write_ack_and_body(link, answer, offset); break;
     }
 }
 
 /* Plans how the answer is sent, and how long the node may take. */
-static void plan(const struct listen_link *link, enum listen_answer answer)
+static void plan_response_timing(const struct listen_link *link, enum listen_answer answer)
 {
     const struct conform_listener *listener = link->listener;
-    struct serving *serving = link->state;
+    struct fetch_response *serving = link->state;
     bool is_ack_late = answer == LISTEN_SILENCE || answer == LISTEN_ACK_TRICKLES;
     bool is_ack_limited = listener->traits->ack_wait == RP_ACK_WAIT_LIMITED;
     rp_time_ns limit_ns = HANG_UP_NS;
@@ -142,15 +143,15 @@ static void plan(const struct listen_link *link, enum listen_answer answer)
 /* ---- Sending ------------------------------------------------------------------------------------- */
 
 /* Sends the next piece, or waits for the node to close. Closes the link at the end. */
-static void send_next(struct listen_link *link)
+static void send_next_chunk(struct listen_link *link)
 {
-    struct serving *serving = link->state;
+    struct fetch_response *serving = link->state;
     struct listen_probe *probe = serving->probe;
     size_t left = link->output.length_bytes - serving->sent_bytes;
     rp_time_ns now_ns = listen_now(link->listener);
     if (serving->ending == END_RESET && left == 0) {
         listen_link_abort(link);
-        listen_probe_answered_wrongly(probe);
+        listen_probe_on_invalid_answer(probe);
         return;
     }
     if (left > 0) {
@@ -164,38 +165,38 @@ static void send_next(struct listen_link *link)
     }
     if (serving->ending == END_HANG_UP && now_ns >= serving->until_ns) {
         listen_probe_fail(probe, "the node did not hang up in time", true);
-        listen_probe_wait(probe, LISTEN_PATIENCE_NS);
+        listen_probe_arm_timeout(probe, LISTEN_PATIENCE_NS);
         listen_link_close(link);
     } else if (left > 0) {
-        listen_link_arm(link, serving->pause_ns);
+        listen_link_arm_timer(link, serving->pause_ns);
     } else if (serving->ending == END_HANG_UP) {
-        listen_link_arm(link, serving->until_ns - now_ns);
+        listen_link_arm_timer(link, serving->until_ns - now_ns);
     } else if (serving->ending == END_RESET) {
-        listen_link_arm(link, RESET_NS);
+        listen_link_arm_timer(link, RESET_NS);
     } else {
         bool is_right = serving->is_right;
         listen_link_close(link);
         if (probe != NULL) {
-            (is_right ? listen_probe_answered : listen_probe_answered_wrongly)(probe);
+            (is_right ? listen_probe_on_valid_answer : listen_probe_on_invalid_answer)(probe);
         }
     }
 }
 
-static void on_node_ended(struct listen_link *link)
+static void on_node_disconnected(struct listen_link *link)
 {
-    const struct serving *serving = link->state;
+    const struct fetch_response *serving = link->state;
     if (serving != NULL && serving->probe != NULL) {
         if (serving->is_right) {
             listen_probe_fail(serving->probe, "the node hung up during a right answer", false);
         }
-        listen_probe_wait(serving->probe, LISTEN_PATIENCE_NS);
+        listen_probe_arm_timeout(serving->probe, LISTEN_PATIENCE_NS);
     }
     listen_link_close(link);
 }
 
 /* ---- Requests ------------------------------------------------------------------------------------ */
 
-static bool is_nonce_used(const struct listen_requests *requests, struct rp_view nonce)
+static bool is_nonce_used(const struct listen_request_findings *requests, struct rp_view nonce)
 {
     size_t known = requests->count < LISTEN_NONCE_MAX ? requests->count : LISTEN_NONCE_MAX;
     for (size_t i = 0; i < known; i++) {
@@ -206,7 +207,7 @@ static bool is_nonce_used(const struct listen_requests *requests, struct rp_view
     return false;
 }
 
-static void note_nonce(struct listen_requests *requests, struct rp_view nonce)
+static void check_and_record_nonce(struct listen_request_findings *requests, struct rp_view nonce)
 {
     bool is_hex = nonce.length_bytes == RP_NONCE_HEX;
     for (size_t i = 0; is_hex && i < RP_NONCE_HEX; i++) {
@@ -220,9 +221,10 @@ static void note_nonce(struct listen_requests *requests, struct rp_view nonce)
     }
 }
 
-static void note_request(struct conform_listener *listener, const struct rp_fetch_file *request)
+static void record_request_auth_findings(struct conform_listener *listener,
+                                         const struct rp_fetch_file *request)
 {
-    struct listen_requests *requests = &listener->requests;
+    struct listen_request_findings *requests = &listener->requests;
     struct rp_auth_tuple tuple = {.kind = RP_AUTH_FETCH,
                                   .nonce = request->nonce,
                                   .node_id = request->node_id,
@@ -231,7 +233,7 @@ static void note_request(struct conform_listener *listener, const struct rp_fetc
                                   .path = request->path,
                                   .addressee = rp_view_text(CONFORM_NODE_ID),
                                   .byte_offset = request->byte_offset};
-    int64_t now_unix_s = listen_wall_s(listener);
+    int64_t now_unix_s = listen_unix_time_s(listener);
     enum rp_auth_verdict verdict =
         rp_auth_check(listener->auth, &tuple, request->hmac, now_unix_s, RP_MAC_TOLERANCE_S);
     requests->has_stale_time |= verdict == RP_AUTH_EXPIRED;
@@ -243,14 +245,14 @@ static void note_request(struct conform_listener *listener, const struct rp_fetc
                              RP_MAC_TOLERANCE_S) == RP_AUTH_MISMATCH) {
         requests->has_wrong_binding = true;
     }
-    note_nonce(requests, request->nonce);
+    check_and_record_nonce(requests, request->nonce);
     requests->count += 1;
 }
 
 static struct listen_probe *find_probe(struct conform_listener *listener,
                                        const struct rp_fetch_file *request)
 {
-    for (size_t i = 0; i < conform_listen_count(); i++) {
+    for (size_t i = 0; i < conform_listen_item_count(); i++) {
         struct listen_probe *probe = &listener->probes[i];
         if (probe->is_offered && rp_view_is(request->path, probe->path)) {
             return probe;
@@ -260,8 +262,8 @@ static struct listen_probe *find_probe(struct conform_listener *listener,
 }
 
 /* wire.md 5.4: a node may report a wrong checksum by asking for the end of the file. */
-static bool is_mismatch_report(const struct listen_probe *probe,
-                               const struct rp_fetch_file *request)
+static bool is_checksum_mismatch_report(const struct listen_probe *probe,
+                                        const struct rp_fetch_file *request)
 {
     bool was_wrong = false;
     for (size_t i = 0; i < probe->asked_count && probe->item->answers[i] != LISTEN_RIGHT; i++) {
@@ -271,34 +273,34 @@ static bool is_mismatch_report(const struct listen_probe *probe,
 }
 
 /* Serves a fetch. Other members get nothing, because the node under test could fetch the file from them. */
-static void serve(struct listen_link *link, const struct rp_fetch_file *request)
+static void serve_fetch_request(struct listen_link *link, const struct rp_fetch_file *request)
 {
     struct conform_listener *listener = link->listener;
     bool is_tested = rp_view_equal(request->node_id, listen_peer_id(listener));
-    struct serving *serving = sim_calloc(1, sizeof *serving);
+    struct fetch_response *serving = sim_calloc(1, sizeof *serving);
     enum listen_answer answer = LISTEN_NOT_FOUND;
     bool is_offset = request->byte_offset > 0 && request->byte_offset <= LISTEN_FILE_SIZE;
     link->state = serving;
     if (is_tested) {
-        note_request(listener, request);
+        record_request_auth_findings(listener, request);
         serving->probe = find_probe(listener, request);
     }
-    if (serving->probe != NULL && is_mismatch_report(serving->probe, request)) {
+    if (serving->probe != NULL && is_checksum_mismatch_report(serving->probe, request)) {
         serving->probe = NULL;
         answer = LISTEN_BAD_OFFSET;
     } else if (serving->probe != NULL) {
-        answer = listen_probe_asked(serving->probe, request->byte_offset);
+        answer = listen_probe_choose_answer(serving->probe, request->byte_offset);
     }
     serving->is_right = answer < LISTEN_OTHER_BODY;
     serving->ending = answer == LISTEN_HALF_RESET   ? END_RESET
                       : answer >= LISTEN_OTHER_SIZE ? END_HANG_UP
                                                     : END_CLOSE;
     write_answer(link, answer, is_offset ? (size_t)request->byte_offset : 0);
-    plan(link, answer);
+    plan_response_timing(link, answer);
     if (serving->ending == END_HANG_UP) {
-        listen_probe_wait(serving->probe, FETCH_LIMIT_NS + LISTEN_PATIENCE_NS);
+        listen_probe_arm_timeout(serving->probe, FETCH_LIMIT_NS + LISTEN_PATIENCE_NS);
     }
-    send_next(link);
+    send_next_chunk(link);
 }
 
 static void answer_heartbeat(struct listen_link *link)
@@ -307,7 +309,7 @@ static void answer_heartbeat(struct listen_link *link)
     const struct rp_message message = {
         .type = RP_MSG_HEARTBEAT_ACK,
         .as.heartbeat_ack = {.node_id = rp_view_text(CONFORM_NODE_ID),
-                             .timestamp = {.unix_s = listen_wall_s(listener)}}};
+                             .timestamp = {.unix_s = listen_unix_time_s(listener)}}};
     if (rp_message_encode(listener->traits, &message, &link->output) == 0) {
         listen_link_send(link, rp_buffer_view(&link->output));
     }
@@ -317,24 +319,24 @@ static void answer_heartbeat(struct listen_link *link)
 static void on_received(struct listen_link *link, struct rp_chunk chunk)
 {
     struct rp_message message;
-    if (link->state != NULL || !listen_link_read(link, chunk, &message)) {
+    if (link->state != NULL || !listen_link_read_message(link, chunk, &message)) {
         return; /* wire.md 1.3: one request per connection */
     }
     switch (message.type) {
-    case RP_MSG_FETCH_FILE: serve(link, &message.as.fetch_file); break;
+    case RP_MSG_FETCH_FILE: serve_fetch_request(link, &message.as.fetch_file); break;
     case RP_MSG_HEARTBEAT: answer_heartbeat(link); break;
     default: listen_link_close(link); break;
     }
 }
 
-static void on_timed(struct listen_link *link)
+static void on_link_timer(struct listen_link *link)
 {
     if (link->state == NULL) {
         listen_link_close(link); /* no request came */
     } else {
-        send_next(link);
+        send_next_chunk(link);
     }
 }
 
 const struct listen_link_type LISTEN_SERVER = {
-    .received = on_received, .timed = on_timed, .ended = on_node_ended};
+    .received = on_received, .timed = on_link_timer, .ended = on_node_disconnected};

@@ -35,7 +35,7 @@ struct conform_session *conform_session_new(const struct conform_spec *spec)
 void conform_session_free(struct conform_session *session)
 {
     if (session != NULL) {
-        session_hang_up(session);
+        session_disconnect(session);
         rp_auth_free(session->auth);
         rp_auth_free(session->binder);
         rp_arena_clear(&session->arena);
@@ -47,7 +47,8 @@ void conform_session_free(struct conform_session *session)
 
 /* ---- Signing ----------------------------------------------------------------------------------- */
 
-struct rp_view conform_draw_nonce(const struct rp_random_port *random, char nonce_out[RP_NONCE_HEX])
+struct rp_view conform_generate_nonce(const struct rp_random_port *random,
+                                      char nonce_out[RP_NONCE_HEX])
 {
     uint8_t bytes[RP_NONCE_HEX / 2];
     random->fill(random->state, RP_RANDOM_NONCE, bytes, sizeof bytes);
@@ -55,8 +56,10 @@ struct rp_view conform_draw_nonce(const struct rp_random_port *random, char nonc
     return rp_view_make(nonce_out, RP_NONCE_HEX);
 }
 
-static struct rp_view sign(struct conform_session *session, const struct rp_auth *auth,
-                           const struct rp_auth_tuple *tuple, char mac[RP_SHA256_HEX])
+static struct rp_view compute_request_mac(struct conform_session *session,
+                                          const struct rp_auth *auth,
+                                          const struct rp_auth_tuple *tuple,
+                                          char mac[RP_SHA256_HEX])
 {
     if (session->error == 0) {
         session->error = rp_auth_sign(auth, tuple, mac);
@@ -66,7 +69,7 @@ static struct rp_view sign(struct conform_session *session, const struct rp_auth
 
 /* ---- Requests ---------------------------------------------------------------------------------- */
 
-static void encode(struct conform_session *session, const struct rp_message *message)
+static void encode_request_frame(struct conform_session *session, const struct rp_message *message)
 {
     rp_buffer_reset(&session->frame);
     if (session->error == 0) {
@@ -74,7 +77,7 @@ static void encode(struct conform_session *session, const struct rp_message *mes
     }
 }
 
-void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged)
+void session_build_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged)
 {
     const struct conform_port *port = session->spec->port;
     struct rp_message message = {.type = RP_MSG_HEARTBEAT};
@@ -84,7 +87,7 @@ void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_f
     heartbeat->state = rp_view_text("healthy");
     heartbeat->timestamp.unix_s = now_unix_s;
     if (session->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
-        heartbeat->auth_nonce = conform_draw_nonce(&port->random, session->nonce);
+        heartbeat->auth_nonce = conform_generate_nonce(&port->random, session->nonce);
         heartbeat->auth_timestamp = now_unix_s - age_s;
         const struct rp_auth_tuple tuple = {
             .kind = RP_AUTH_HEARTBEAT,
@@ -94,13 +97,14 @@ void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_f
             .timestamp = heartbeat->auth_timestamp,
             .message = &message,
         };
-        heartbeat->auth_hmac = is_forged ? rp_view_text(FORGED_MAC)
-                                         : sign(session, session->auth, &tuple, session->mac);
+        heartbeat->auth_hmac =
+            is_forged ? rp_view_text(FORGED_MAC)
+                      : compute_request_mac(session, session->auth, &tuple, session->mac);
     }
-    encode(session, &message);
+    encode_request_frame(session, &message);
 }
 
-void session_fetch(struct conform_session *session, struct session_fetch fetch)
+void session_build_fetch(struct conform_session *session, struct session_fetch_options fetch)
 {
     const struct conform_port *port = session->spec->port;
     struct rp_message message = {.type = RP_MSG_FETCH_FILE};
@@ -108,7 +112,7 @@ void session_fetch(struct conform_session *session, struct session_fetch fetch)
     bool is_bound = session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
     request->path = rp_view_text(fetch.path != NULL ? fetch.path : ABSENT_PATH);
     request->node_id = rp_view_text(CONFORM_NODE_ID);
-    request->nonce = conform_draw_nonce(&port->random, session->nonce);
+    request->nonce = conform_generate_nonce(&port->random, session->nonce);
     request->timestamp = port->wall_unix_s(port->state) - fetch.age_s;
     request->byte_offset = fetch.byte_offset;
     struct rp_auth_tuple tuple = {
@@ -121,13 +125,15 @@ void session_fetch(struct conform_session *session, struct session_fetch fetch)
         .addressee = rp_view_text(fetch.addressee != NULL ? fetch.addressee : session->peer_id),
         .byte_offset = request->byte_offset,
     };
-    request->hmac = fetch.is_forged ? rp_view_text(FORGED_MAC)
-                                    : sign(session, session->auth, &tuple, session->mac);
+    request->hmac = fetch.is_forged
+                        ? rp_view_text(FORGED_MAC)
+                        : compute_request_mac(session, session->auth, &tuple, session->mac);
     tuple.kind = RP_AUTH_BOUND_FETCH;
     if (!fetch.is_unbound) {
-        request->bound_hmac = sign(session, session->binder, &tuple, session->bound_mac);
+        request->bound_hmac =
+            compute_request_mac(session, session->binder, &tuple, session->bound_mac);
     }
-    encode(session, &message);
+    encode_request_frame(session, &message);
     if (!is_bound && fetch.addressee != NULL) {
         /* Peers that do not support a second MAC ignore this key. */
         char *member = sim_format("\"bound_hmac\":\"%.*s\",", RP_SHA256_HEX, session->bound_mac);
@@ -136,14 +142,14 @@ void session_fetch(struct conform_session *session, struct session_fetch fetch)
     }
 }
 
-void session_leave(struct conform_session *session)
+void session_build_leave_notice(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     struct rp_message message = {.type = RP_MSG_LEAVE_NOTIFY};
     struct rp_leave_notify *notice = &message.as.leave_notify;
     notice->node_id = rp_view_text(CONFORM_NODE_ID);
     notice->reason = rp_view_text("shutdown");
-    notice->auth_nonce = conform_draw_nonce(&port->random, session->nonce);
+    notice->auth_nonce = conform_generate_nonce(&port->random, session->nonce);
     notice->auth_timestamp = port->wall_unix_s(port->state);
     const struct rp_auth_tuple tuple = {
         .kind = RP_AUTH_LEAVE,
@@ -153,11 +159,11 @@ void session_leave(struct conform_session *session)
         .timestamp = notice->auth_timestamp,
         .message = &message,
     };
-    notice->auth_hmac = sign(session, session->auth, &tuple, session->mac);
-    encode(session, &message);
+    notice->auth_hmac = compute_request_mac(session, session->auth, &tuple, session->mac);
+    encode_request_frame(session, &message);
 }
 
-void session_forged_join(struct conform_session *session, struct rp_view cluster)
+void session_build_forged_join(struct conform_session *session, struct rp_view cluster)
 {
     const struct conform_port *port = session->spec->port;
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
@@ -169,26 +175,26 @@ void session_forged_join(struct conform_session *session, struct rp_view cluster
     request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
     request->version = rp_view_text("0");
     request->core_count = 1;
-    request->auth_nonce = conform_draw_nonce(&port->random, session->nonce);
+    request->auth_nonce = conform_generate_nonce(&port->random, session->nonce);
     request->auth_timestamp = port->wall_unix_s(port->state);
     request->auth_hmac = rp_view_text(FORGED_MAC);
-    encode(session, &message);
+    encode_request_frame(session, &message);
 }
 
-void session_forged_command(struct conform_session *session)
+void session_build_forged_command(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
     struct rp_forward_apply *request = &message.as.forward_apply;
     request->command_json = (struct rp_bytes){rp_view_text("{}"), true};
     request->node_id = rp_view_text(session->peer_id);
-    request->nonce = conform_draw_nonce(&port->random, session->nonce);
+    request->nonce = conform_generate_nonce(&port->random, session->nonce);
     request->timestamp = port->wall_unix_s(port->state);
     request->hmac = rp_view_text(FORGED_MAC);
-    encode(session, &message);
+    encode_request_frame(session, &message);
 }
 
-void session_bytes(struct conform_session *session, struct rp_view bytes)
+void session_build_raw_request(struct conform_session *session, struct rp_view bytes)
 {
     rp_buffer_reset(&session->frame);
     sim_must_succeed(rp_buffer_append(&session->frame, bytes));
@@ -216,7 +222,7 @@ void session_insert_json(struct conform_session *session, const char *members)
 
 /* ---- Asking ------------------------------------------------------------------------------------ */
 
-void session_hang_up(struct conform_session *session)
+void session_disconnect(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     port->hang_up(port->state, session->connection);
@@ -226,7 +232,7 @@ void session_hang_up(struct conform_session *session)
 bool session_dial(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
-    session_hang_up(session);
+    session_disconnect(session);
     rp_arena_reset(&session->arena);
     rp_frame_reader_clear(&session->reader);
     rp_frame_reader_init(&session->reader, sim_libc_alloc());
@@ -236,7 +242,8 @@ bool session_dial(struct conform_session *session)
     return session->connection >= 0;
 }
 
-static enum session_response take(struct conform_session *session, const struct rp_frame *frame)
+static enum session_response decode_answer_frame(struct conform_session *session,
+                                                 const struct rp_frame *frame)
 {
     session->answer_bytes = FRAME_HEAD_BYTES + frame->payload.length_bytes;
     return rp_message_decode(session->traits, frame->type, frame->payload, &session->arena,
@@ -259,7 +266,7 @@ enum conform_received session_receive(struct conform_session *session, rp_time_n
     return received;
 }
 
-void session_listen(struct conform_session *session)
+void session_read_answer(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     rp_time_ns until_ns = port->now_ns(port->state) + SESSION_PATIENCE_NS;
@@ -279,23 +286,24 @@ void session_listen(struct conform_session *session)
             rp_frame_reader_take(&session->reader, &session->rest, &frame, &is_out_of_memory);
     }
     session->error = is_out_of_memory ? RP_ERR_NOMEM : session->error;
-    session->heard = progress == RP_FRAME_READY ? take(session, &frame) : HEARD_MALFORMED;
+    session->heard =
+        progress == RP_FRAME_READY ? decode_answer_frame(session, &frame) : HEARD_MALFORMED;
 }
 
-void session_ask(struct conform_session *session)
+void session_send_and_read_answer(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     if (session_dial(session)) {
         /* A peer that closes early may already have answered. */
         (void)port->send(port->state, session->connection, rp_buffer_view(&session->frame));
-        session_listen(session);
+        session_read_answer(session);
     }
 }
 
 /* ---- Answers ----------------------------------------------------------------------------------- */
 
 /* wire.md 7: if the code is missing, two known error texts stand for their codes. */
-struct rp_view session_refusal(const struct rp_fetch_file_ack *ack)
+struct rp_view session_refusal_code(const struct rp_fetch_file_ack *ack)
 {
     if (ack->code.length_bytes > 0) {
         return ack->code;
@@ -334,7 +342,8 @@ static void describe_message(const struct rp_message *message, char text_out[CON
                    code_text, error_text[0] == '\0' ? "" : ": ", error_text);
 }
 
-void session_describe(const struct conform_session *session, char text_out[CONFORM_NOTE_BYTES])
+void session_describe_answer(const struct conform_session *session,
+                             char text_out[CONFORM_NOTE_BYTES])
 {
     static const char *const TEXTS[] = {
         [HEARD_CLOSE] = "the peer closed the connection without a word",

@@ -44,48 +44,49 @@ struct conform_session {
 /* ---- Requests into `frame` --------------------------------------------------------------------- */
 
 /* Builds a heartbeat whose timestamp is `age_s` old, with a wrong MAC if `is_forged`. */
-void session_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged);
+void session_build_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged);
 
-struct session_fetch {
+struct session_fetch_options {
     const char *path; /* NULL selects a path that no peer has */
     int64_t byte_offset, age_s;
     bool is_forged;
     bool is_unbound;       /* omit the second MAC, as non-members may (wire.md 8.7) */
     const char *addressee; /* NULL selects the peer under test */
 };
-void session_fetch(struct conform_session *session, struct session_fetch fetch);
-void session_leave(struct conform_session *session);
+void session_build_fetch(struct conform_session *session, struct session_fetch_options fetch);
+void session_build_leave_notice(struct conform_session *session);
 /* Builds a join for `cluster` with a wrong MAC. Note that Arc without a secret checks no MAC. */
-void session_forged_join(struct conform_session *session, struct rp_view cluster);
+void session_build_forged_join(struct conform_session *session, struct rp_view cluster);
 /* Builds a command in the peer's own name, so that only its wrong MAC is a reason to refuse it. */
-void session_forged_command(struct conform_session *session);
+void session_build_forged_command(struct conform_session *session);
 /* Builds a request of exactly these bytes, without a frame. */
-void session_bytes(struct conform_session *session, struct rp_view bytes);
+void session_build_raw_request(struct conform_session *session, struct rp_view bytes);
 /* Inserts members at the start of the JSON object in `frame`. */
 void session_insert_json(struct conform_session *session, const char *members);
 
 /* ---- Asking ------------------------------------------------------------------------------------ */
 
 /* Opens a new connection, sends `frame`, and reads the answer. */
-void session_ask(struct conform_session *session);
-/* Connecting and reading the answer: the first and the last step of session_ask. */
+void session_send_and_read_answer(struct conform_session *session);
+/* Connecting and reading the answer: the first and the last step of session_send_and_read_answer. */
 bool session_dial(struct conform_session *session);
-void session_listen(struct conform_session *session);
+void session_read_answer(struct conform_session *session);
 /* Receives the next bytes of the answer into `rest`. Returns SILENT once `until_ns` has passed. */
 enum conform_received session_receive(struct conform_session *session, rp_time_ns until_ns);
 /* The suite waits this long for a whole answer, however slowly it arrives. */
 #define SESSION_PATIENCE_NS (5 * RP_NS_PER_S)
-void session_hang_up(struct conform_session *session);
+void session_disconnect(struct conform_session *session);
 
 /* Returns why the peer refused a fetch, or "" if it served the file or gave no reason. */
-struct rp_view session_refusal(const struct rp_fetch_file_ack *ack);
+struct rp_view session_refusal_code(const struct rp_fetch_file_ack *ack);
 /* Describes the answer in printable ASCII. */
-void session_describe(const struct conform_session *session, char text_out[CONFORM_NOTE_BYTES]);
+void session_describe_answer(const struct conform_session *session,
+                             char text_out[CONFORM_NOTE_BYTES]);
 
 /* ---- Shared with the listener ------------------------------------------------------------------ */
 
-struct rp_view conform_draw_nonce(const struct rp_random_port *random,
-                                  char nonce_out[RP_NONCE_HEX]);
+struct rp_view conform_generate_nonce(const struct rp_random_port *random,
+                                      char nonce_out[RP_NONCE_HEX]);
 /* Inserts text at an offset of a buffer that holds one frame, and corrects the frame's length. */
 void conform_frame_insert(struct rp_buffer *frame, size_t offset, const char *text);
 #define CONFORM_FIRST_MEMBER 6 /* the offset after a frame's length, type and opening brace */

@@ -16,7 +16,8 @@
 #define PIECE_BYTES        262144u
 #define DIALS_PER_S        10u
 
-static bool fail(char reason_out[LIVE_REASON_BYTES], const char *node, const char *why)
+static bool set_failure_reason(char reason_out[LIVE_REASON_BYTES], const char *node,
+                               const char *why)
 {
     (void)snprintf(reason_out, LIVE_REASON_BYTES, "%.120s: %.100s", node, why);
     return false;
@@ -25,7 +26,7 @@ static bool fail(char reason_out[LIVE_REASON_BYTES], const char *node, const cha
 /* ---- Connecting -------------------------------------------------------------------------------- */
 
 /* Splits an address such as "[::1]:9300", "reader-1:9300" or ":9300". */
-static bool split(const char *node, char host_out[256], char port_out[16])
+static bool split_host_port(const char *node, char host_out[256], char port_out[16])
 {
     const char *colon = strrchr(node, ':');
     if (colon == NULL || colon[1] == '\0' || colon - node > 255 || strlen(colon + 1) > 15) {
@@ -42,22 +43,23 @@ static bool split(const char *node, char host_out[256], char port_out[16])
 bool live_control_is_address(const char *node)
 {
     char host[256], port[16];
-    return split(node, host, port);
+    return split_host_port(node, host, port);
 }
 
-static int dial(const struct live_request *request, char reason_out[LIVE_REASON_BYTES])
+static int connect_to_node(const struct live_request *request, char reason_out[LIVE_REASON_BYTES])
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct addrinfo *list = NULL;
     char host[256], port[16];
     int fd = -1;
-    if (!split(request->node, host, port)) {
-        (void)fail(reason_out, request->node, "is no address as in " LIVE_CONTROL_ADDRESS);
+    if (!split_host_port(request->node, host, port)) {
+        (void)set_failure_reason(reason_out, request->node,
+                                 "is no address as in " LIVE_CONTROL_ADDRESS);
         return -1;
     }
     int status = getaddrinfo(host[0] == '\0' ? NULL : host, port, &hints, &list);
     if (status != 0) {
-        (void)fail(reason_out, request->node, gai_strerror(status));
+        (void)set_failure_reason(reason_out, request->node, gai_strerror(status));
         return -1;
     }
     for (unsigned count = 0;; count += 1) {
@@ -69,7 +71,7 @@ static int dial(const struct live_request *request, char reason_out[LIVE_REASON_
         (void)nanosleep(&(struct timespec){.tv_nsec = 1000000000 / DIALS_PER_S}, NULL);
     }
     if (fd < 0) {
-        (void)fail(reason_out, request->node, strerror(errno));
+        (void)set_failure_reason(reason_out, request->node, strerror(errno));
     }
     freeaddrinfo(list);
     return fd;
@@ -87,7 +89,8 @@ static bool send_body(int fd, const struct live_request *request,
         ssize_t length = pread(request->body_fd, piece,
                                left < sizeof piece ? (size_t)left : sizeof piece, (off_t)at);
         if (length <= 0) {
-            return fail(reason_out, "the file", length == 0 ? "became shorter" : strerror(errno));
+            return set_failure_reason(reason_out, "the file",
+                                      length == 0 ? "became shorter" : strerror(errno));
         }
         if (!live_tcp_send(fd, rp_view_make(piece, (size_t)length))) {
             return true;
@@ -97,8 +100,8 @@ static bool send_body(int fd, const struct live_request *request,
     return true;
 }
 
-static bool send_head(int fd, const struct live_request *request,
-                      char reason_out[LIVE_REASON_BYTES])
+static bool send_http_headers(int fd, const struct live_request *request,
+                              char reason_out[LIVE_REASON_BYTES])
 {
     static char head[16384];
     int length =
@@ -111,16 +114,16 @@ static bool send_head(int fd, const struct live_request *request,
                  request->skips_barrier ? "Replisim-Barrier: skip\r\n" : "",
                  request->body_bytes == 0 ? "" : "Expect: 100-continue\r\n");
     if (length >= (int)sizeof head) {
-        return fail(reason_out, request->node, "the request is too long");
+        return set_failure_reason(reason_out, request->node, "the request is too long");
     }
     return live_tcp_send(fd, rp_view_make(head, (size_t)length)) ||
-           fail(reason_out, request->node, strerror(errno));
+           set_failure_reason(reason_out, request->node, strerror(errno));
 }
 
 /* ---- Receiving --------------------------------------------------------------------------------- */
 
 /* Appends more of the response. Returns false at its end, after an error, or at the size limit. */
-static bool receive(int fd, struct sim_builder *text)
+static bool receive_response_chunk(int fd, struct sim_builder *text)
 {
     char piece[16384];
     ssize_t length = text->length_bytes < RESPONSE_BYTES_MAX ? recv(fd, piece, sizeof piece, 0) : 0;
@@ -130,11 +133,11 @@ static bool receive(int fd, struct sim_builder *text)
 
 /* Waits for "100 Continue" and removes it. Returns false if the final response has begun, even right after it: then
  * the node does not take the body. */
-static bool await_continue(int fd, struct sim_builder *text)
+static bool await_100_continue(int fd, struct sim_builder *text)
 {
     static const char CONTINUE[] = "HTTP/1.1 100 ";
     while (text->length_bytes < sizeof CONTINUE - 1 || strstr(text->bytes, "\r\n\r\n") == NULL) {
-        if (!receive(fd, text)) {
+        if (!receive_response_chunk(fd, text)) {
             return false;
         }
     }
@@ -152,24 +155,24 @@ static bool read_response(int fd, const struct live_request *request,
                           struct live_response *response, char reason_out[LIVE_REASON_BYTES])
 {
     struct sim_builder text = {0};
-    if (request->body_bytes > 0 && await_continue(fd, &text) &&
+    if (request->body_bytes > 0 && await_100_continue(fd, &text) &&
         !send_body(fd, request, reason_out)) {
         sim_builder_clear(&text);
         return false;
     }
     errno = 0;
-    while (receive(fd, &text)) {
+    while (receive_response_chunk(fd, &text)) {
     }
     int reason = errno;
     bool is_empty = text.length_bytes == 0;
     response->text = sim_builder_take(&text);
     char *body = strstr(response->text, "\r\n\r\n");
     if (body == NULL || strncmp(response->text, "HTTP/1.1 ", 9) != 0) {
-        return fail(reason_out, request->node,
-                    reason == EAGAIN || reason == EWOULDBLOCK ? "no answer in time"
-                    : reason != 0                             ? strerror(reason)
-                    : is_empty ? "the connection was closed without a response"
-                               : "the response is not that of a replisim node");
+        return set_failure_reason(reason_out, request->node,
+                                  reason == EAGAIN || reason == EWOULDBLOCK ? "no answer in time"
+                                  : reason != 0                             ? strerror(reason)
+                                  : is_empty ? "the connection was closed without a response"
+                                             : "the response is not that of a replisim node");
     }
     response->status = (unsigned)strtoul(response->text + 9, NULL, 10);
     response->body = body + 4;
@@ -182,16 +185,17 @@ void live_response_clear(struct live_response *response)
     *response = (struct live_response){.text = NULL};
 }
 
-bool live_control_ask(const struct live_request *request, struct live_response *response_out,
-                      char reason_out[LIVE_REASON_BYTES])
+bool live_control_send_request(const struct live_request *request,
+                               struct live_response *response_out,
+                               char reason_out[LIVE_REASON_BYTES])
 {
     *response_out = (struct live_response){.text = NULL};
-    int fd = dial(request, reason_out);
+    int fd = connect_to_node(request, reason_out);
     if (fd < 0) {
         return false;
     }
-    bool is_answered =
-        send_head(fd, request, reason_out) && read_response(fd, request, response_out, reason_out);
+    bool is_answered = send_http_headers(fd, request, reason_out) &&
+                       read_response(fd, request, response_out, reason_out);
     (void)close(fd);
     if (!is_answered) {
         live_response_clear(response_out);

@@ -33,7 +33,8 @@ void live_response_clear(struct live_response *response);
 bool live_control_is_address(const char *node);
 
 /* Returns false if there is no response, and writes why to `reason_out`. */
-bool live_control_ask(const struct live_request *request, struct live_response *response_out,
-                      char reason_out[LIVE_REASON_BYTES]);
+bool live_control_send_request(const struct live_request *request,
+                               struct live_response *response_out,
+                               char reason_out[LIVE_REASON_BYTES]);
 
 #endif

@@ -3,7 +3,7 @@
 #include "protocol/base/error.h"
 #include "sim/live/node/node_drill.h"
 
-struct hooks {
+struct node_hooks {
     const struct live_node_spec *spec;
     struct sim_builder *error;
     struct node_drill *drill; /* owned; may be NULL */
@@ -12,14 +12,15 @@ struct hooks {
 
 static int on_opened(void *context, const struct rp_config *config, struct rp_ports *ports)
 {
-    struct hooks *hooks = context;
+    struct node_hooks *hooks = context;
     const struct live_node_spec *spec = hooks->spec;
     if (spec->trace_path != NULL) {
         hooks->trace = node_trace_open(spec->trace_path, config, ports, hooks->error);
         if (hooks->trace == NULL) {
             return RP_ERR_INVALID;
         }
-        node_trace_mark(hooks->trace, "release", rp_view_text(rp_release_name(spec->host.release)));
+        node_trace_add_mark(hooks->trace, "release",
+                            rp_view_text(rp_release_name(spec->host.release)));
     }
     if (spec->drill != NULL) {
         const struct node_drill_spec drill = {spec->drill, spec->drill_seed, config,
@@ -29,24 +30,24 @@ static int on_opened(void *context, const struct rp_config *config, struct rp_po
     return 0;
 }
 
-static const struct rp_net_events *net_events_of(void *context,
-                                                 const struct rp_net_events *node_events)
+static const struct rp_net_events *wrap_net_events(void *context,
+                                                   const struct rp_net_events *node_events)
 {
-    const struct hooks *hooks = context;
+    const struct node_hooks *hooks = context;
     return hooks->drill == NULL ? node_events : node_drill_net_events(hooks->drill, node_events);
 }
 
 static void on_observation(void *context, const struct rp_observation *observation)
 {
-    const struct hooks *hooks = context;
+    const struct node_hooks *hooks = context;
     if (hooks->trace != NULL) {
-        node_trace_observe(hooks->trace, observation);
+        node_trace_add_observation(hooks->trace, observation);
     }
 }
 
 static void on_closed(void *context)
 {
-    struct hooks *hooks = context;
+    struct node_hooks *hooks = context;
     node_drill_end(hooks->drill);
     node_trace_close(hooks->trace);
 }
@@ -54,10 +55,10 @@ static void on_closed(void *context)
 int live_node_run(const struct live_node_spec *spec, struct sim_builder *error_out)
 {
     char note[REAL_HOST_NOTE_BYTES] = "";
-    struct hooks hooks = {.spec = spec, .error = error_out};
+    struct node_hooks hooks = {.spec = spec, .error = error_out};
     struct real_host_spec host = spec->host;
     host.around =
-        (struct real_host_around){&hooks, on_opened, net_events_of, on_observation, on_closed};
+        (struct real_host_hooks){&hooks, on_opened, wrap_net_events, on_observation, on_closed};
     int error = real_host_run(&host, note);
     if (error != 0 && error_out->length_bytes == 0) {
         sim_builder_format(error_out, "%s%s", note[0] == '\0' ? rp_strerror(error) : note,

@@ -43,13 +43,13 @@ static void record_fault(const struct node_drill *drill, struct sim_fault_record
     write_log(drill, RP_LOG_WARN, text);
     if (drill->spec.trace != NULL) {
         fault.text = rp_view_text(what);
-        node_trace_fault(drill->spec.trace, &fault);
+        node_trace_add_fault(drill->spec.trace, &fault);
     }
 }
 
 /* ---- Disk -------------------------------------------------------------------------------------- */
 
-static uint64_t medium_free_bytes(const struct node_drill *drill)
+static uint64_t filesystem_free_bytes(const struct node_drill *drill)
 {
     struct statvfs found;
     return statvfs(drill->spec.config->storage_local_path, &found) == 0
@@ -57,11 +57,11 @@ static uint64_t medium_free_bytes(const struct node_drill *drill)
                : UINT64_MAX;
 }
 
-static void change_disk(struct node_drill *drill, enum fault_disk_kind kind, bool is_set,
-                        uint64_t value, const char *what)
+static void change_disk_fault(struct node_drill *drill, enum fault_disk_kind kind, bool is_set,
+                              uint64_t value, const char *what)
 {
     struct fault_disk_spec spec = *fault_disk_spec(drill->disk);
-    uint64_t free_bytes = medium_free_bytes(drill);
+    uint64_t free_bytes = filesystem_free_bytes(drill);
     bool was_set = fault_disk_has(&spec, kind);
     if (spec.has_free_bytes) {
         spec.free_bytes = fault_disk_left(drill->disk, free_bytes);
@@ -89,7 +89,7 @@ static void end_disk_fault(struct node_drill *drill, enum fault_disk_kind kind)
 {
     char what[40];
     (void)snprintf(what, sizeof what, "disk %s", fault_disk_rows[kind].key);
-    change_disk(drill, kind, false, 0, what);
+    change_disk_fault(drill, kind, false, 0, what);
 }
 
 static void repair_disk(struct node_drill *drill)
@@ -102,7 +102,7 @@ static void repair_disk(struct node_drill *drill)
     drill->stuck_until_ns = RP_TIME_NEVER;
 }
 
-static void step_disk(struct node_drill *drill, const struct script_drill_step *step)
+static void apply_disk_fault_step(struct node_drill *drill, const struct script_drill_step *step)
 {
     if (step->is_right) {
         repair_disk(drill);
@@ -112,7 +112,7 @@ static void step_disk(struct node_drill *drill, const struct script_drill_step *
         bool is_stuck = step->disk.is_set && step->disk.value != 0;
         drill->stuck_until_ns = is_stuck ? step->at_ns + step->disk.value : RP_TIME_NEVER;
     }
-    change_disk(drill, step->disk.kind, step->disk.is_set, step->disk.value, step->text);
+    change_disk_fault(drill, step->disk.kind, step->disk.is_set, step->disk.value, step->text);
 }
 
 /* ---- Clock ------------------------------------------------------------------------------------- */
@@ -132,7 +132,7 @@ static void repair_clock(struct node_drill *drill)
     drill->has_clock_fault = false;
 }
 
-static void step_clock(struct node_drill *drill, const struct script_drill_step *step)
+static void apply_clock_fault_step(struct node_drill *drill, const struct script_drill_step *step)
 {
     if (step->is_right) {
         repair_clock(drill);
@@ -151,7 +151,7 @@ static void step_clock(struct node_drill *drill, const struct script_drill_step 
 
 /* ---- Hostile responses ----------------------------------------------------------------------- */
 
-static void end_hostile(struct node_drill *drill)
+static void end_hostile_peer_fault(struct node_drill *drill)
 {
     if (drill->hostile_kind != FAULT_HOSTILE_NONE) {
         char what[80];
@@ -174,9 +174,9 @@ static bool is_target_path(void *context, struct rp_view path)
     return false;
 }
 
-static void step_hostile(struct node_drill *drill, const struct script_drill_step *step)
+static void apply_hostile_peer_step(struct node_drill *drill, const struct script_drill_step *step)
 {
-    end_hostile(drill);
+    end_hostile_peer_fault(drill);
     if (step->is_right) {
         return;
     }
@@ -195,92 +195,94 @@ static void step_hostile(struct node_drill *drill, const struct script_drill_ste
 
 /* ---- Time -------------------------------------------------------------------------------------- */
 
-static bool applies_here(const struct node_drill *drill, const struct script_drill_step *step)
+static bool step_applies_to_this_node(const struct node_drill *drill,
+                                      const struct script_drill_step *step)
 {
     return step->node == NULL || strcmp(step->node, drill->spec.config->node_id) == 0;
 }
 
-static void do_step(struct node_drill *drill, const struct script_drill_step *step)
+static void apply_fault_step(struct node_drill *drill, const struct script_drill_step *step)
 {
     switch (step->kind) {
-    case SCRIPT_DRILL_DISK: step_disk(drill, step); break;
-    case SCRIPT_DRILL_CLOCK: step_clock(drill, step); break;
-    case SCRIPT_DRILL_HOSTILE: step_hostile(drill, step); break;
+    case SCRIPT_DRILL_DISK: apply_disk_fault_step(drill, step); break;
+    case SCRIPT_DRILL_CLOCK: apply_clock_fault_step(drill, step); break;
+    case SCRIPT_DRILL_HOSTILE: apply_hostile_peer_step(drill, step); break;
     }
 }
 
-static rp_time_ns step_due(const struct node_drill *drill)
+static rp_time_ns next_step_time_ns(const struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
     return drill->next_step < script->step_count ? script->steps[drill->next_step].at_ns
                                                  : script->end_ns;
 }
 
-static rp_time_ns next_due(const struct node_drill *drill)
+static rp_time_ns next_action_time_ns(const struct node_drill *drill)
 {
-    rp_time_ns due_ns = step_due(drill);
+    rp_time_ns due_ns = next_step_time_ns(drill);
     due_ns = drill->stuck_until_ns < due_ns ? drill->stuck_until_ns : due_ns;
     return drill->hostile_until_ns < due_ns ? drill->hostile_until_ns : due_ns;
 }
 
 /* Performs the earliest due action. A fault that expires ends before a step of the same time. */
-static void advance(struct node_drill *drill)
+static void run_next_due_action(struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
-    rp_time_ns due_ns = next_due(drill);
+    rp_time_ns due_ns = next_action_time_ns(drill);
     if (drill->stuck_until_ns == due_ns) {
         drill->stuck_until_ns = RP_TIME_NEVER;
         end_disk_fault(drill, FAULT_DISK_STUCK);
     } else if (drill->hostile_until_ns == due_ns) {
-        end_hostile(drill);
+        end_hostile_peer_fault(drill);
     } else if (drill->next_step < script->step_count) {
         const struct script_drill_step *step = &script->steps[drill->next_step];
         drill->next_step += 1;
-        if (applies_here(drill, step)) {
-            do_step(drill, step);
+        if (step_applies_to_this_node(drill, step)) {
+            apply_fault_step(drill, step);
         }
     } else {
         drill->is_over = true;
         repair_disk(drill);
         repair_clock(drill);
-        end_hostile(drill);
+        end_hostile_peer_fault(drill);
         write_log(drill, RP_LOG_INFO, "the drill is over");
     }
 }
 
-static void on_due(void *context)
+static void on_drill_timer(void *context)
 {
     struct node_drill *drill = context;
     const struct rp_clock_port *clock = &drill->ports.clock;
-    while (!drill->is_over && next_due(drill) <= clock->now_ns(clock->state) - drill->begin_ns) {
-        advance(drill);
+    while (!drill->is_over &&
+           next_action_time_ns(drill) <= clock->now_ns(clock->state) - drill->begin_ns) {
+        run_next_due_action(drill);
     }
     if (!drill->is_over) {
-        clock->arm(clock->state, &drill->timer, drill->begin_ns + next_due(drill));
+        clock->arm(clock->state, &drill->timer, drill->begin_ns + next_action_time_ns(drill));
     }
 }
 
 /* ---- Start and end --------------------------------------------------------------------------- */
 
-static uint64_t draw(void *state)
+static uint64_t next_random_number(void *state)
 {
     return sim_rng_next(state);
 }
 
-static void decorate(struct node_drill *drill, struct rp_ports *ports)
+static void install_fault_decorators(struct node_drill *drill, struct rp_ports *ports)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
     const struct fault_disk_params disk = {
         .alloc = alloc,
         .store = ports->store,
         .clock = ports->clock,
-        .random = {&drill->disk_random, draw},
+        .random = {&drill->disk_random, next_random_number},
     };
     const struct fault_hostile_params hostile = {
         .alloc = alloc,
         .net = ports->net,
         .clock = ports->clock,
-        .random = {&drill->hostile_random, draw},
+        .random = {&drill->hostile_random, next_random_number},
         .traits = rp_release_traits(drill->spec.release),
     };
     sim_must_succeed(fault_disk_new(&disk, &drill->disk));
@@ -294,7 +296,7 @@ static void decorate(struct node_drill *drill, struct rp_ports *ports)
 #define NAMES_MAX 8 /* node names in one log line */
 
 /* Logs the nodes that the drill names, because a misspelt name looks like another node. */
-static void log_other_nodes(const struct node_drill *drill)
+static void log_drill_target_nodes(const struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
     const char *names[NAMES_MAX];
@@ -324,14 +326,14 @@ static void log_start(const struct node_drill *drill)
     char text[200];
     size_t count = 0;
     for (size_t index = 0; index < script->step_count; index += 1) {
-        count += applies_here(drill, &script->steps[index]);
+        count += step_applies_to_this_node(drill, &script->steps[index]);
     }
     (void)snprintf(text, sizeof text,
                    "a drill begins: %zu changes for this node in %.6g s, --faults-seed %" PRIu64,
                    count, (double)script->end_ns / (double)RP_NS_PER_S, drill->spec.seed);
     write_log(drill, RP_LOG_WARN, text);
     if (count == 0 && script->step_count > 0) {
-        log_other_nodes(drill);
+        log_drill_target_nodes(drill);
     }
 }
 
@@ -342,13 +344,13 @@ struct node_drill *node_drill_begin(const struct node_drill_spec *spec, struct r
     drill->spec = *spec;
     drill->ports = *ports;
     drill->stuck_until_ns = drill->hostile_until_ns = RP_TIME_NEVER;
-    drill->timer = (struct rp_timer){.fire = on_due, .context = drill};
+    drill->timer = (struct rp_timer){.fire = on_drill_timer, .context = drill};
     drill->begin_ns = ports->clock.now_ns(ports->clock.state);
     sim_rng_init(&drill->disk_random, spec->seed, "disk", node_id, 0);
     sim_rng_init(&drill->hostile_random, spec->seed, "hostile", node_id, 0);
-    decorate(drill, ports);
+    install_fault_decorators(drill, ports);
     log_start(drill);
-    on_due(drill);
+    on_drill_timer(drill);
     return drill;
 }
 

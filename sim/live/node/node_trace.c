@@ -57,14 +57,14 @@ static void write_log(const struct node_trace *trace, enum rp_log_level level, c
     trace->ports.log.write(trace->ports.log.state, level, rp_view_text(text));
 }
 
-static void arm(struct node_trace *trace, struct rp_timer *timer, rp_time_ns span_ns)
+static void arm_timer_after(struct node_trace *trace, struct rp_timer *timer, rp_time_ns span_ns)
 {
     const struct rp_clock_port *clock = &trace->ports.clock;
     clock->arm(clock->state, timer, clock->now_ns(clock->state) + span_ns);
 }
 
 /* After a partial write, the next call continues in the middle of the line. */
-static void write_pending(struct node_trace *trace)
+static void flush_pending_lines(struct node_trace *trace)
 {
     struct rp_buffer *pending = &trace->pending;
     size_t done = 0;
@@ -88,17 +88,17 @@ static void write_pending(struct node_trace *trace)
     trace->is_failing = error != 0;
 }
 
-static void on_write(void *context)
+static void on_flush_timer(void *context)
 {
     struct node_trace *trace = context;
-    write_pending(trace);
+    flush_pending_lines(trace);
     if (trace->pending.length_bytes > 0) {
-        arm(trace, &trace->write_timer, WRITE_NS);
+        arm_timer_after(trace, &trace->write_timer, WRITE_NS);
     }
 }
 
 /* Appends a record to the write buffer. Returns false if the buffer is full. */
-static bool put(struct node_trace *trace, struct sim_trace_record *record)
+static bool buffer_record(struct node_trace *trace, struct sim_trace_record *record)
 {
     const struct rp_clock_port *clock = &trace->ports.clock;
     record->time_ns = (rp_time_ns)clock->wall_unix_ns(clock->state);
@@ -114,61 +114,63 @@ static bool put(struct node_trace *trace, struct sim_trace_record *record)
     return true;
 }
 
-static void put_lost(struct node_trace *trace)
+static void buffer_lost_lines_mark(struct node_trace *trace)
 {
     char text[24];
     (void)snprintf(text, sizeof text, "%" PRIu64, trace->lost_count);
-    if (put(trace, &(struct sim_trace_record){
-                       .sort = SIM_TRACE_MARK, .name = "lost", .data = rp_view_text(text)})) {
+    if (buffer_record(trace, &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
+                                                        .name = "lost",
+                                                        .data = rp_view_text(text)})) {
         trace->lost_count = 0;
     }
 }
 
-static void add(struct node_trace *trace, struct sim_trace_record *record)
+static void append_trace_record(struct node_trace *trace, struct sim_trace_record *record)
 {
     if (trace->lost_count > 0) {
-        put_lost(trace);
+        buffer_lost_lines_mark(trace);
     }
-    if (trace->lost_count > 0 || !put(trace, record)) {
+    if (trace->lost_count > 0 || !buffer_record(trace, record)) {
         trace->lost_count += 1;
     }
     if (trace->pending.length_bytes >= WRITE_BYTES && !trace->is_failing) {
-        write_pending(trace);
+        flush_pending_lines(trace);
     }
     if (trace->pending.length_bytes > 0 && !rp_timer_is_armed(&trace->write_timer)) {
-        arm(trace, &trace->write_timer, WRITE_NS);
+        arm_timer_after(trace, &trace->write_timer, WRITE_NS);
     }
 }
 
-void node_trace_observe(struct node_trace *trace, const struct rp_observation *observation)
+void node_trace_add_observation(struct node_trace *trace, const struct rp_observation *observation)
 {
     if (!is_ignored(observation->kind)) {
         struct sim_trace_record record = {
             .sort = SIM_TRACE_OBSERVATION, .is_observation = true, .observation = *observation};
-        add(trace, &record);
+        append_trace_record(trace, &record);
     }
 }
 
-void node_trace_mark(struct node_trace *trace, const char *name, struct rp_view text)
+void node_trace_add_mark(struct node_trace *trace, const char *name, struct rp_view text)
 {
     struct sim_trace_record record = {.sort = SIM_TRACE_MARK, .name = name, .data = text};
-    add(trace, &record);
+    append_trace_record(trace, &record);
 }
 
-void node_trace_fault(struct node_trace *trace, const struct sim_fault_record *fault)
+void node_trace_add_fault(struct node_trace *trace, const struct sim_fault_record *fault)
 {
-    add(trace, &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
+    append_trace_record(
+        trace, &(struct sim_trace_record){.sort = SIM_TRACE_MARK,
                                           .name = sim_fault_mark(fault->kind, fault->is_end),
                                           .data = fault->text,
                                           .fault = fault});
 }
 
 /* An idle node writes no lines, so a periodic "alive" line shows how long a killed process was running. */
-static void on_alive(void *context)
+static void on_keepalive_timer(void *context)
 {
     struct node_trace *trace = context;
-    node_trace_mark(trace, "alive", rp_view_text(""));
-    arm(trace, &trace->alive_timer, ALIVE_NS);
+    node_trace_add_mark(trace, "alive", rp_view_text(""));
+    arm_timer_after(trace, &trace->alive_timer, ALIVE_NS);
 }
 
 /* ---- Opening and closing --------------------------------------------------------------------- */
@@ -212,13 +214,13 @@ struct node_trace *node_trace_open(const char *path, const struct rp_config *con
     trace->ports = *ports;
     trace->file = file;
     rp_buffer_init(&trace->pending, sim_libc_alloc(), PENDING_BYTES_MAX);
-    trace->write_timer = (struct rp_timer){.fire = on_write, .context = trace};
-    trace->alive_timer = (struct rp_timer){.fire = on_alive, .context = trace};
+    trace->write_timer = (struct rp_timer){.fire = on_flush_timer, .context = trace};
+    trace->alive_timer = (struct rp_timer){.fire = on_keepalive_timer, .context = trace};
     if (has_partial_line(file)) {
         sim_must_succeed(rp_buffer_append_byte(&trace->pending, '\n'));
     }
-    node_trace_mark(trace, "process", rp_view_text(config->role));
-    arm(trace, &trace->alive_timer, ALIVE_NS);
+    node_trace_add_mark(trace, "process", rp_view_text(config->role));
+    arm_timer_after(trace, &trace->alive_timer, ALIVE_NS);
     return trace;
 }
 
@@ -227,7 +229,7 @@ void node_trace_close(struct node_trace *trace)
     if (trace == NULL) {
         return;
     }
-    write_pending(trace);
+    flush_pending_lines(trace);
     (void)close(trace->file);
     sim_builder_clear(&trace->line);
     rp_buffer_clear(&trace->pending);

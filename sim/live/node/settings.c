@@ -21,13 +21,14 @@ static const char *read_file(const char *path, struct sim_text *text_out)
 }
 
 /* Wipes a file's contents from memory, since configuration files may hold secrets. */
-static void wipe(struct sim_text *text)
+static void wipe_and_free_text(struct sim_text *text)
 {
     OPENSSL_cleanse(text->bytes, text->length_bytes);
     sim_text_clear(text);
 }
 
-static bool apply_file(const char *path, struct rp_config *config, struct sim_builder *error_out)
+static bool apply_config_file(const char *path, struct rp_config *config,
+                              struct sim_builder *error_out)
 {
     struct sim_text text;
     char note[RP_CONFIG_FILE_NOTE_BYTES];
@@ -36,13 +37,13 @@ static bool apply_file(const char *path, struct rp_config *config, struct sim_bu
         return sim_fail(error_out, "--config %s: %s", path, reason);
     }
     int error = rp_config_file_apply(config, rp_view_make(text.bytes, text.length_bytes), note);
-    wipe(&text);
+    wipe_and_free_text(&text);
     return error == 0 || sim_fail(error_out, "--config %s:%s", path, note);
 }
 
 /* The prefix "cluster." is optional. */
-static bool apply_key(const char *text, const char *value, struct rp_config *config,
-                      struct sim_builder *error_out)
+static bool apply_config_key(const char *text, const char *value, struct rp_config *config,
+                             struct sim_builder *error_out)
 {
     char note[160];
     const char *bare = strncmp(text, "cluster.", 8) == 0 ? text + 8 : text;
@@ -66,12 +67,12 @@ bool live_settings_apply(const struct live_settings *settings, struct rp_config 
     char note[RP_CONFIG_FILE_NOTE_BYTES];
     bool is_valid = true;
     for (size_t i = 0; i < settings->file_count && is_valid; i++) {
-        is_valid = apply_file(settings->files[i], config, error_out);
+        is_valid = apply_config_file(settings->files[i], config, error_out);
     }
     is_valid = is_valid && (rp_config_environment_apply(config, getenv, note) == 0 ||
                             sim_fail(error_out, "%s", note));
     for (size_t i = 0; i < settings->key_count && is_valid; i++) {
-        is_valid = apply_key(settings->keys[i], settings->values[i], config, error_out);
+        is_valid = apply_config_key(settings->keys[i], settings->values[i], config, error_out);
     }
     return is_valid;
 }
@@ -92,7 +93,7 @@ static bool read_secret(const char *key, const char *secret, const char *path,
         int error =
             rp_config_set_text(config, rp_view_text(key), rp_view_make(text.bytes, length), note);
         reason = error == 0 ? NULL : note;
-        wipe(&text);
+        wipe_and_free_text(&text);
     }
     return reason == NULL || sim_fail(error_out, "%s_file %s: %s", key, path, reason);
 }

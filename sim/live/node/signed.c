@@ -18,14 +18,14 @@
 #define TIMEOUT_S 600 /* a node stores a large file before it answers */
 #define STARTUP_S 3   /* a node that was just started may not listen yet */
 
-struct attempt {
+struct request_attempt {
     char nonce[REAL_CONTROL_NONCE_HEX + 1];
     unsigned status; /* zero if there was no response */
     bool has_replaced;
     char reason[LIVE_REASON_BYTES];
 };
 
-static void draw_nonce(struct attempt *attempt)
+static void generate_nonce(struct request_attempt *attempt)
 {
     uint8_t bytes[REAL_CONTROL_NONCE_HEX / 2];
     struct rp_random_port random = real_random_port();
@@ -36,18 +36,18 @@ static void draw_nonce(struct attempt *attempt)
 }
 
 static void send_once(const struct live_signed_request *request, const char *target,
-                      struct attempt *attempt)
+                      struct request_attempt *attempt)
 {
     char authorization[REAL_CONTROL_AUTH_BYTES];
     struct live_response response;
     const struct real_control_key key = {rp_view_text(request->config->shared_secret),
                                          rp_view_text(request->config->cluster_name)};
-    const struct real_control_order order = {.method = rp_view_text("POST"),
-                                             .target = rp_view_text(target),
-                                             .length_bytes = request->body_bytes,
-                                             .sha256 = rp_view_text(request->body_sha256),
-                                             .nonce = rp_view_text(attempt->nonce),
-                                             .time_unix_s = (int64_t)time(NULL)};
+    const struct real_control_signed_fields order = {.method = rp_view_text("POST"),
+                                                     .target = rp_view_text(target),
+                                                     .length_bytes = request->body_bytes,
+                                                     .sha256 = rp_view_text(request->body_sha256),
+                                                     .nonce = rp_view_text(attempt->nonce),
+                                                     .time_unix_s = (int64_t)time(NULL)};
     const struct live_request http = {.node = request->node,
                                       .method = "POST",
                                       .target = target,
@@ -58,9 +58,9 @@ static void send_once(const struct live_signed_request *request, const char *tar
                                       .timeout_s = TIMEOUT_S,
                                       .startup_s = STARTUP_S};
     attempt->status = 0;
-    if (real_control_sign(&key, &order, authorization) != 0) {
+    if (real_control_sign_request(&key, &order, authorization) != 0) {
         (void)snprintf(attempt->reason, sizeof attempt->reason, "the request cannot be signed");
-    } else if (live_control_ask(&http, &response, attempt->reason)) {
+    } else if (live_control_send_request(&http, &response, attempt->reason)) {
         json_t *body = json_loads(response.body, 0, NULL);
         const char *reason = json_string_value(json_object_get(body, "error"));
         attempt->status = response.status;
@@ -77,9 +77,9 @@ static void send_once(const struct live_signed_request *request, const char *tar
 /* A retry keeps its nonce and gets a later time. So all attempts are one request to the cluster, and a refused one
  * cannot be replayed after a later one has succeeded. Earlier versions of the node refuse a known nonce with 403. */
 static void send_with_retries(const struct live_signed_request *request, const char *target,
-                              struct attempt *attempt)
+                              struct request_attempt *attempt)
 {
-    draw_nonce(attempt);
+    generate_nonce(attempt);
     send_once(request, target, attempt);
     const time_t last = time(NULL) + (time_t)request->retry_s;
     for (unsigned count = 0;
@@ -91,7 +91,7 @@ static void send_with_retries(const struct live_signed_request *request, const c
         (void)nanosleep(&(struct timespec){.tv_sec = 1, .tv_nsec = 20000000}, NULL);
         send_once(request, target, attempt);
         if (attempt->status == 403) {
-            draw_nonce(attempt);
+            generate_nonce(attempt);
             send_once(request, target, attempt);
         } else if (attempt->status == 409) {
             attempt->status = 200; /* an earlier attempt has taken effect */
@@ -102,13 +102,13 @@ static void send_with_retries(const struct live_signed_request *request, const c
 enum live_signed_result live_signed_send(const struct live_signed_request *request,
                                          char reason_out[LIVE_REASON_BYTES])
 {
-    struct attempt attempt = {.reason = "out of memory"};
+    struct request_attempt attempt = {.reason = "out of memory"};
     struct rp_buffer target;
     rp_buffer_init(&target, sim_libc_alloc(), (size_t)4 * RP_PATH_BYTES_MAX);
     if (rp_buffer_append_byte(&target, '/') == 0 &&
         rp_buffer_append_text(&target, request->route) == 0 &&
         rp_buffer_append_byte(&target, '/') == 0 &&
-        real_http_encode(rp_view_text(request->path), &target) == 0 &&
+        real_http_percent_encode(rp_view_text(request->path), &target) == 0 &&
         rp_buffer_append_byte(&target, 0) == 0) {
         send_with_retries(request, (const char *)target.bytes, &attempt);
     }

@@ -6,19 +6,19 @@
 #define OFFSET_MAX_NS (INT64_MAX / 8)
 
 /* The first and the last time at which a node served a file, or fetched it from one server. */
-struct span {
+struct transfer_time_span {
     struct rp_view key;
     uint64_t file, server, reader; /* hashes of names; `reader` is 0 for the server's span */
     rp_time_ns first_ns, last_ns;  /* 0 until observed */
 };
 
 /* The fetches of one reader from one server. Each bounds how far the server's clock is ahead. */
-struct pair {
+struct clock_pair_bounds {
     size_t reader, server;
     SIM_ARRAY(int64_t) lows, highs;
     int64_t low_ns, high_ns; /* the combined bounds */
 };
-typedef SIM_ARRAY(struct pair) pair_list;
+typedef SIM_ARRAY(struct clock_pair_bounds) pair_list;
 
 void trace_clocks_init(struct trace_clocks *clocks, struct rp_arena *arena, uint64_t stride)
 {
@@ -34,26 +34,26 @@ void trace_clocks_clear(struct trace_clocks *clocks)
 
 /* ---- Observations ---------------------------------------------------------------------------- */
 
-static uint64_t key_of(uint64_t file, uint64_t server, uint64_t reader)
+static uint64_t span_hash_key(uint64_t file, uint64_t server, uint64_t reader)
 {
     uint64_t words[3] = {file, server, reader};
     return rp_table_hash(rp_view_make(words, sizeof words));
 }
 
-static struct span *span_of(struct trace_clocks *clocks, uint64_t file, uint64_t server,
-                            uint64_t reader)
+static struct transfer_time_span *find_or_add_span(struct trace_clocks *clocks, uint64_t file,
+                                                   uint64_t server, uint64_t reader)
 {
-    uint64_t key = key_of(file, server, reader);
-    struct span *span = sim_arena_record(clocks->arena, &clocks->spans,
-                                         rp_view_make(&key, sizeof key), sizeof *span);
+    uint64_t key = span_hash_key(file, server, reader);
+    struct transfer_time_span *span = sim_arena_record(
+        clocks->arena, &clocks->spans, rp_view_make(&key, sizeof key), sizeof *span);
     span->file = file;
     span->server = server;
     span->reader = reader;
     return span;
 }
 
-void trace_clocks_see(struct trace_clocks *clocks, struct rp_view node,
-                      const struct rp_observation *seen, rp_time_ns time_ns)
+void trace_clocks_add_observation(struct trace_clocks *clocks, struct rp_view node,
+                                  const struct rp_observation *seen, rp_time_ns time_ns)
 {
     uint64_t file = rp_table_hash(seen->path);
     bool is_served = seen->kind == RP_SEE_SERVE_BEGIN;
@@ -61,9 +61,10 @@ void trace_clocks_see(struct trace_clocks *clocks, struct rp_view node,
     if ((!is_served && !is_answer && seen->kind != RP_SEE_DIAL) || file % clocks->stride != 0) {
         return;
     }
-    struct span *span =
-        is_served ? span_of(clocks, file, rp_table_hash(node), 0)
-                  : span_of(clocks, file, rp_table_hash(seen->peer_id), rp_table_hash(node));
+    struct transfer_time_span *span =
+        is_served
+            ? find_or_add_span(clocks, file, rp_table_hash(node), 0)
+            : find_or_add_span(clocks, file, rp_table_hash(seen->peer_id), rp_table_hash(node));
     if (!is_answer && span->first_ns == 0) {
         span->first_ns = time_ns;
     }
@@ -74,7 +75,7 @@ void trace_clocks_see(struct trace_clocks *clocks, struct rp_view node,
 
 /* ---- Comparing --------------------------------------------------------------------------------- */
 
-static size_t index_of(const uint64_t *hashes, size_t count, uint64_t hash)
+static size_t find_hash_index(const uint64_t *hashes, size_t count, uint64_t hash)
 {
     size_t index = 0;
     while (index < count && hashes[index] != hash) {
@@ -83,7 +84,8 @@ static size_t index_of(const uint64_t *hashes, size_t count, uint64_t hash)
     return index;
 }
 
-static struct pair *pair_of(pair_list *pairs, size_t reader, size_t server)
+static struct clock_pair_bounds *find_or_add_clock_pair(pair_list *pairs, size_t reader,
+                                                        size_t server)
 {
     size_t row = 0;
     while (row < pairs->count &&
@@ -91,7 +93,7 @@ static struct pair *pair_of(pair_list *pairs, size_t reader, size_t server)
         row += 1;
     }
     if (row == pairs->count) {
-        *SIM_APPEND(*pairs) = (struct pair){.reader = reader, .server = server};
+        *SIM_APPEND(*pairs) = (struct clock_pair_bounds){.reader = reader, .server = server};
     }
     return &pairs->items[row];
 }
@@ -104,7 +106,7 @@ static int compare_times(const void *left, const void *right)
 
 /* Takes the bounds on which seven of eight fetches agree. If they contradict each other, a clock has moved meanwhile,
  * and the bounds must cover all fetches. */
-static void combine_bounds(struct pair *pair)
+static void combine_bounds(struct clock_pair_bounds *pair)
 {
     int64_t *lows = pair->lows.items, *highs = pair->highs.items;
     size_t count = pair->lows.count, last = count - 1, outliers = count / 8;
@@ -117,23 +119,26 @@ static void combine_bounds(struct pair *pair)
     free(highs);
 }
 
-static pair_list find_pairs(const struct trace_clocks *clocks, const uint64_t *hashes, size_t count)
+static pair_list collect_clock_pairs(const struct trace_clocks *clocks, const uint64_t *hashes,
+                                     size_t count)
 {
     pair_list pairs = {0};
     size_t cursor = 0;
-    for (struct span *fetch; (fetch = rp_table_next(&clocks->spans, &cursor)) != NULL;) {
-        uint64_t key = key_of(fetch->file, fetch->server, 0);
-        const struct span *served = rp_table_get(&clocks->spans, rp_view_make(&key, sizeof key));
+    for (struct transfer_time_span *fetch;
+         (fetch = rp_table_next(&clocks->spans, &cursor)) != NULL;) {
+        uint64_t key = span_hash_key(fetch->file, fetch->server, 0);
+        const struct transfer_time_span *served =
+            rp_table_get(&clocks->spans, rp_view_make(&key, sizeof key));
         if (fetch->reader == 0 || fetch->first_ns == 0 || fetch->last_ns == 0 || served == NULL) {
             continue;
         }
-        size_t reader = index_of(hashes, count, fetch->reader);
-        size_t server = index_of(hashes, count, fetch->server);
+        size_t reader = find_hash_index(hashes, count, fetch->reader);
+        size_t server = find_hash_index(hashes, count, fetch->server);
         int64_t low_ns = (int64_t)(served->first_ns - fetch->last_ns);
         int64_t high_ns = (int64_t)(served->last_ns - fetch->first_ns);
         bool is_sane = low_ns > -OFFSET_MAX_NS && high_ns < OFFSET_MAX_NS && low_ns <= high_ns;
         if (is_sane && reader < count && server < count) {
-            struct pair *pair = pair_of(&pairs, reader, server);
+            struct clock_pair_bounds *pair = find_or_add_clock_pair(&pairs, reader, server);
             *SIM_APPEND(pair->lows) = low_ns;
             *SIM_APPEND(pair->highs) = high_ns;
         }
@@ -144,7 +149,7 @@ static pair_list find_pairs(const struct trace_clocks *clocks, const uint64_t *h
     return pairs;
 }
 
-static int64_t width(const struct clock_offset *clock)
+static int64_t offset_uncertainty_ns(const struct clock_offset *clock)
 {
     return clock->is_known ? clock->high_ns - clock->low_ns : INT64_MAX;
 }
@@ -153,7 +158,8 @@ static int64_t width(const struct clock_offset *clock)
 static bool derive_offset(const struct clock_offset *from, struct clock_offset *to, int64_t low_ns,
                           int64_t high_ns)
 {
-    if (!from->is_known || width(from) + (high_ns - low_ns) >= width(to) ||
+    if (!from->is_known ||
+        offset_uncertainty_ns(from) + (high_ns - low_ns) >= offset_uncertainty_ns(to) ||
         llabs(from->low_ns) > OFFSET_MAX_NS || llabs(from->high_ns) > OFFSET_MAX_NS) {
         return false;
     }
@@ -161,7 +167,8 @@ static bool derive_offset(const struct clock_offset *from, struct clock_offset *
     return true;
 }
 
-static size_t count_agreeing(const struct clock_offset *clocks, size_t count, int64_t time_ns)
+static size_t count_agreeing_clocks(const struct clock_offset *clocks, size_t count,
+                                    int64_t time_ns)
 {
     size_t agreeing = 0;
     for (size_t row = 0; row < count; row += 1) {
@@ -172,14 +179,14 @@ static size_t count_agreeing(const struct clock_offset *clocks, size_t count, in
 }
 
 /* Makes the offsets relative to the time that most clocks can agree on, so that a single wrong clock gets the blame. */
-static void rebase_on_majority(struct clock_offset *clocks, size_t count)
+static void rebase_offsets_on_majority(struct clock_offset *clocks, size_t count)
 {
     int64_t best_ns = 0;
-    size_t most = count_agreeing(clocks, count, 0);
+    size_t most = count_agreeing_clocks(clocks, count, 0);
     for (size_t row = 0; row < count; row += 1) {
         for (int side = 0; side < 2 && clocks[row].is_known; side += 1) {
             int64_t time_ns = side == 0 ? clocks[row].low_ns : clocks[row].high_ns;
-            size_t agreeing = count_agreeing(clocks, count, time_ns);
+            size_t agreeing = count_agreeing_clocks(clocks, count, time_ns);
             if (agreeing > most || (agreeing == most && llabs(time_ns) < llabs(best_ns))) {
                 most = agreeing;
                 best_ns = time_ns;
@@ -192,15 +199,15 @@ static void rebase_on_majority(struct clock_offset *clocks, size_t count)
     }
 }
 
-void trace_clocks_compare(const struct trace_clocks *clocks, const struct rp_view *names,
-                          size_t count, struct clock_offset *clocks_out)
+void trace_clocks_estimate_offsets(const struct trace_clocks *clocks, const struct rp_view *names,
+                                   size_t count, struct clock_offset *clocks_out)
 {
     uint64_t *hashes = sim_calloc(count + 1, sizeof *hashes);
     memset(clocks_out, 0, count * sizeof *clocks_out);
     for (size_t row = 0; row < count; row += 1) {
         hashes[row] = rp_table_hash(names[row]);
     }
-    pair_list pairs = find_pairs(clocks, hashes, count);
+    pair_list pairs = collect_clock_pairs(clocks, hashes, count);
     bool is_closer = pairs.count > 0;
     if (is_closer) {
         clocks_out[pairs.items[0].server].is_known = true;
@@ -208,14 +215,14 @@ void trace_clocks_compare(const struct trace_clocks *clocks, const struct rp_vie
     for (size_t round = 0; is_closer && round < count; round += 1) {
         is_closer = false;
         for (size_t row = 0; row < pairs.count; row += 1) {
-            const struct pair *pair = &pairs.items[row];
+            const struct clock_pair_bounds *pair = &pairs.items[row];
             struct clock_offset *reader = &clocks_out[pair->reader],
                                 *server = &clocks_out[pair->server];
             is_closer |= derive_offset(reader, server, pair->low_ns, pair->high_ns);
             is_closer |= derive_offset(server, reader, -pair->high_ns, -pair->low_ns);
         }
     }
-    rebase_on_majority(clocks_out, count);
+    rebase_offsets_on_majority(clocks_out, count);
     free(pairs.items);
     free(hashes);
 }

@@ -20,8 +20,8 @@ void trace_clocks_init(struct trace_clocks *clocks, struct rp_arena *arena, uint
 void trace_clocks_clear(struct trace_clocks *clocks);
 
 /* Takes the observations node by node, each in the order of its trace. */
-void trace_clocks_see(struct trace_clocks *clocks, struct rp_view node,
-                      const struct rp_observation *seen, rp_time_ns time_ns);
+void trace_clocks_add_observation(struct trace_clocks *clocks, struct rp_view node,
+                                  const struct rp_observation *seen, rp_time_ns time_ns);
 
 /* A clock is between `low_ns` and `high_ns` ahead of the time on which most nodes can agree. */
 struct clock_offset {
@@ -29,7 +29,7 @@ struct clock_offset {
     int64_t low_ns, high_ns;
 };
 /* Fills `clocks_out` with one row for each name. */
-void trace_clocks_compare(const struct trace_clocks *clocks, const struct rp_view *names,
-                          size_t count, struct clock_offset *clocks_out);
+void trace_clocks_estimate_offsets(const struct trace_clocks *clocks, const struct rp_view *names,
+                                   size_t count, struct clock_offset *clocks_out);
 
 #endif

@@ -25,7 +25,7 @@ struct replay_file {
     struct rp_view key; /* the cluster prefix, a zero byte, and the path */
     struct rp_view scope, path;
     uint32_t number;
-    SIM_ARRAY(uint64_t) versions; /* results of sim_replay_version */
+    SIM_ARRAY(uint64_t) versions; /* results of sim_replay_version_id */
     uint32_t current;             /* the committed version, or 0 before the first commit */
     bool is_registered;
     const struct sim_lag_version *committed; /* borrowed */
@@ -37,14 +37,14 @@ struct replay_file {
 };
 
 /* A file that has vanished from a disk. The trace lists the losses of a crash before the crash itself. */
-struct replay_loss {
+struct replay_lost_copy {
     struct replay_node *node;
     struct replay_file *file;
 };
 
 struct sim_replay {
-    struct rp_arena arena;         /* owns the records of the tables, and `names` */
-    struct sim_replay_disks disks; /* set for real nodes */
+    struct rp_arena arena;               /* owns the records of the tables, and `names` */
+    struct sim_replay_disk_lookup disks; /* set for real nodes */
     bool is_real;
     uint32_t releases; /* one bit for each release that a mark named */
     struct sim_paths paths;
@@ -54,19 +54,19 @@ struct sim_replay {
     struct sim_faults *faults;
     struct rp_table nodes, files, codes;
     struct sim_builder key; /* scratch space for the key of a file */
-    SIM_ARRAY(struct replay_loss) losses;
+    SIM_ARRAY(struct replay_lost_copy) losses;
     struct rp_view *names; /* labels by node number; set at the end */
     rp_time_ns zero_ns, now_ns, over_ns;
     uint64_t bytes;
     bool is_begun, is_over, is_closed;
 };
 
-struct sim_replay *sim_replay_new(const struct sim_replay_disks *disks)
+struct sim_replay *sim_replay_new(const struct sim_replay_disk_lookup *disks)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
     struct sim_replay *replay = sim_calloc(1, sizeof *replay);
     replay->is_real = disks != NULL;
-    replay->disks = disks != NULL ? *disks : (struct sim_replay_disks){0};
+    replay->disks = disks != NULL ? *disks : (struct sim_replay_disk_lookup){0};
     rp_arena_init(&replay->arena, alloc);
     rp_table_init(&replay->nodes, alloc);
     rp_table_init(&replay->files, alloc);
@@ -105,7 +105,7 @@ void sim_replay_free(struct sim_replay *replay)
 
 /* ---- Nodes, files and versions ---------------------------------------------------------------- */
 
-uint64_t sim_replay_version(struct rp_view sha256)
+uint64_t sim_replay_version_id(struct rp_view sha256)
 {
     return rp_table_hash(sha256);
 }
@@ -118,7 +118,7 @@ static rp_time_ns elapsed_ns(const struct sim_replay *replay)
 }
 
 /* Returns the node with this label and creates it if needed. Returns NULL for an empty label. */
-static struct replay_node *node_of(struct sim_replay *replay, struct rp_view label)
+static struct replay_node *find_or_add_node(struct sim_replay *replay, struct rp_view label)
 {
     struct replay_node *node = rp_table_get(&replay->nodes, label);
     if (node != NULL || label.length_bytes == 0) {
@@ -135,15 +135,15 @@ static struct replay_node *node_of(struct sim_replay *replay, struct rp_view lab
     return node;
 }
 
-static struct rp_view scope_of(const struct replay_node *node)
+static struct rp_view cluster_prefix_of(const struct replay_node *node)
 {
     return rp_view_make(node->label.bytes, node->label.length_bytes - node->id.length_bytes);
 }
 
-static struct replay_file *file_of(struct sim_replay *replay, const struct replay_node *node,
-                                   struct rp_view path)
+static struct replay_file *find_or_add_file(struct sim_replay *replay,
+                                            const struct replay_node *node, struct rp_view path)
 {
-    struct rp_view scope = scope_of(node);
+    struct rp_view scope = cluster_prefix_of(node);
     size_t count = rp_table_count(&replay->files);
     sim_builder_truncate(&replay->key, 0);
     sim_builder_append(&replay->key, scope);
@@ -159,9 +159,9 @@ static struct replay_file *file_of(struct sim_replay *replay, const struct repla
     return file;
 }
 
-static uint32_t version_of(struct replay_file *file, struct rp_view sha256)
+static uint32_t find_or_add_version(struct replay_file *file, struct rp_view sha256)
 {
-    uint64_t hash = sim_replay_version(sha256);
+    uint64_t hash = sim_replay_version_id(sha256);
     for (size_t number = file->versions.count; number > 0; number -= 1) {
         if (file->versions.items[number - 1] == hash) {
             return (uint32_t)number;
@@ -171,12 +171,13 @@ static uint32_t version_of(struct replay_file *file, struct rp_view sha256)
     return (uint32_t)file->versions.count;
 }
 
-static uint32_t held(const struct replay_file *file, const struct replay_node *node)
+static uint32_t version_on_disk(const struct replay_file *file, const struct replay_node *node)
 {
     return node->number < file->held_max ? file->held[node->number] : 0;
 }
 
-static void set_held(struct replay_file *file, const struct replay_node *node, uint32_t version)
+static void set_version_on_disk(struct replay_file *file, const struct replay_node *node,
+                                uint32_t version)
 {
     file->held = sim_dense_reserve(sim_libc_alloc(), file->held, &file->held_max, node->number + 1,
                                    sizeof file->held[0]);
@@ -184,11 +185,11 @@ static void set_held(struct replay_file *file, const struct replay_node *node, u
 }
 
 /* Iterates over the nodes of the file's cluster. `*cursor` must start at 0. */
-static struct replay_node *next_node(const struct sim_replay *replay,
-                                     const struct replay_file *file, size_t *cursor)
+static struct replay_node *next_node_in_cluster(const struct sim_replay *replay,
+                                                const struct replay_file *file, size_t *cursor)
 {
     struct replay_node *node = rp_table_next(&replay->nodes, cursor);
-    while (node != NULL && !rp_view_equal(scope_of(node), file->scope)) {
+    while (node != NULL && !rp_view_equal(cluster_prefix_of(node), file->scope)) {
         node = rp_table_next(&replay->nodes, cursor);
     }
     return node;
@@ -196,9 +197,9 @@ static struct replay_node *next_node(const struct sim_replay *replay,
 
 /* ---- Copies ----------------------------------------------------------------------------------- */
 
-static bool holds(const struct replay_file *file, const struct replay_node *node)
+static bool has_committed_version(const struct replay_file *file, const struct replay_node *node)
 {
-    return file->is_registered && held(file, node) == file->current;
+    return file->is_registered && version_on_disk(file, node) == file->current;
 }
 
 /* Updates the node's staleness, and returns true if it is missing the file. A newer, uncommitted version counts as
@@ -206,50 +207,52 @@ static bool holds(const struct replay_file *file, const struct replay_node *node
 static bool update_staleness(struct sim_replay *replay, const struct replay_file *file,
                              const struct replay_node *node)
 {
-    bool is_lacking = file->is_registered && held(file, node) < file->current;
+    bool is_lacking = file->is_registered && version_on_disk(file, node) < file->current;
     sim_staleness_lacks(replay->staleness, node->number, file->number, is_lacking,
                         elapsed_ns(replay));
     return is_lacking;
 }
 
 /* Updates lag and staleness after the node's version of the file has changed, or has become known. */
-static void update_copy(struct sim_replay *replay, const struct replay_file *file,
-                        const struct replay_node *node)
+static void update_copy_lag(struct sim_replay *replay, const struct replay_file *file,
+                            const struct replay_node *node)
 {
     if (update_staleness(replay, file, node)) {
         sim_lag_lacks(replay->copies, file->committed, node->number, replay->now_ns);
-    } else if (holds(file, node)) {
+    } else if (has_committed_version(file, node)) {
         sim_lag_arrives(replay->copies, file->path, node->number, replay->now_ns);
     }
 }
 
-static void lose(struct sim_replay *replay, struct replay_file *file,
-                 const struct replay_node *node)
+static void record_copy_lost(struct sim_replay *replay, struct replay_file *file,
+                             const struct replay_node *node)
 {
-    if (held(file, node) != 0) {
-        set_held(file, node, 0);
-        update_copy(replay, file, node);
+    if (version_on_disk(file, node) != 0) {
+        set_version_on_disk(file, node, 0);
+        update_copy_lag(replay, file, node);
     }
 }
 
-static void take_losses(struct sim_replay *replay)
+static void apply_queued_copy_losses(struct sim_replay *replay)
 {
     for (size_t row = 0; row < replay->losses.count; row += 1) {
-        lose(replay, replay->losses.items[row].file, replay->losses.items[row].node);
+        record_copy_lost(replay, replay->losses.items[row].file, replay->losses.items[row].node);
     }
     replay->losses.count = 0;
 }
 
-/* Queues the loss of a node's copy of a file. take_losses applies it when time advances or a process ends. */
-static void add_loss(struct sim_replay *replay, struct replay_node *node, struct rp_view path)
+/* Queues the loss of a node's copy of a file. apply_queued_copy_losses applies it when time advances or a process ends. */
+static void queue_copy_loss(struct sim_replay *replay, struct replay_node *node,
+                            struct rp_view path)
 {
-    *SIM_APPEND(replay->losses) = (struct replay_loss){node, file_of(replay, node, path)};
+    *SIM_APPEND(replay->losses) =
+        (struct replay_lost_copy){node, find_or_add_file(replay, node, path)};
 }
 
 /* ---- Processes ------------------------------------------------------------------------------- */
 
 /* Must be called after anything that may change the node's readiness. */
-static void update_state(struct sim_replay *replay, const struct replay_node *node)
+static void update_node_readiness(struct sim_replay *replay, const struct replay_node *node)
 {
     bool is_ready =
         node->serving == SIM_SERVING_IF_READY ? node->is_ready : node->serving == SIM_SERVING_YES;
@@ -259,8 +262,10 @@ static void update_state(struct sim_replay *replay, const struct replay_node *no
     sim_staleness_says(replay->staleness, node->number, state, elapsed_ns(replay));
 }
 
-static enum sim_disk first_probe(const struct sim_replay *replay, const struct replay_file *file,
-                                 const struct replay_node *node, uint64_t incarnation)
+static enum sim_disk first_presence_check_result(const struct sim_replay *replay,
+                                                 const struct replay_file *file,
+                                                 const struct replay_node *node,
+                                                 uint64_t incarnation)
 {
     return !replay->is_real || file->current == 0
                ? SIM_DISK_UNKNOWN
@@ -274,17 +279,18 @@ static void end_process(struct sim_replay *replay, struct replay_node *node)
     /* The last lines of a killed node may be lost. A file found after its restart must have arrived before the kill. */
     for (struct replay_file *file;
          replay->is_real && (file = rp_table_next(&replay->files, &cursor)) != NULL;) {
-        if (file->is_registered && !holds(file, node) &&
-            first_probe(replay, file, node, node->incarnation + 1) == SIM_DISK_HAD) {
-            set_held(file, node, file->current);
-            update_copy(replay, file, node);
+        if (file->is_registered && !has_committed_version(file, node) &&
+            first_presence_check_result(replay, file, node, node->incarnation + 1) ==
+                SIM_DISK_HAD) {
+            set_version_on_disk(file, node, file->current);
+            update_copy_lag(replay, file, node);
         }
     }
     node->is_up = node->is_ready = node->is_frozen = false;
     node->ended_ns = replay->now_ns;
     sim_lag_life_ends(replay->copies, node->number, replay->now_ns);
-    take_losses(replay);
-    update_state(replay, node);
+    apply_queued_copy_losses(replay);
+    update_node_readiness(replay, node);
 }
 
 /* For real nodes, the missing files follow from what the new process finds. Simulated nodes have reported their
@@ -301,18 +307,18 @@ static void begin_process(struct sim_replay *replay, struct replay_node *node)
     bool is_lacking =
         sim_lag_life_begins(replay->copies, node->number, node->label, node->id, replay->now_ns);
     for (struct replay_file *file; (file = rp_table_next(&replay->files, &cursor)) != NULL;) {
-        enum sim_disk disk = first_probe(replay, file, node, node->incarnation);
-        if (!rp_view_equal(file->scope, scope_of(node))) {
+        enum sim_disk disk = first_presence_check_result(replay, file, node, node->incarnation);
+        if (!rp_view_equal(file->scope, cluster_prefix_of(node))) {
             continue;
         }
         if (disk != SIM_DISK_UNKNOWN) {
-            set_held(file, node, disk == SIM_DISK_HAD ? file->current : 0);
+            set_version_on_disk(file, node, disk == SIM_DISK_HAD ? file->current : 0);
         }
         if (is_lacking || replay->is_real) {
-            update_copy(replay, file, node);
+            update_copy_lag(replay, file, node);
         }
     }
-    update_state(replay, node);
+    update_node_readiness(replay, node);
 }
 
 static void swap_disks(struct sim_replay *replay, struct replay_node *left,
@@ -320,12 +326,13 @@ static void swap_disks(struct sim_replay *replay, struct replay_node *left,
 {
     size_t cursor = 0;
     for (struct replay_file *file; (file = rp_table_next(&replay->files, &cursor)) != NULL;) {
-        uint32_t kept = held(file, left);
-        if (rp_view_equal(file->scope, scope_of(left)) && kept != held(file, right)) {
-            set_held(file, left, held(file, right));
-            set_held(file, right, kept);
-            update_copy(replay, file, left);
-            update_copy(replay, file, right);
+        uint32_t kept = version_on_disk(file, left);
+        if (rp_view_equal(file->scope, cluster_prefix_of(left)) &&
+            kept != version_on_disk(file, right)) {
+            set_version_on_disk(file, left, version_on_disk(file, right));
+            set_version_on_disk(file, right, kept);
+            update_copy_lag(replay, file, left);
+            update_copy_lag(replay, file, right);
         }
     }
 }
@@ -333,8 +340,8 @@ static void swap_disks(struct sim_replay *replay, struct replay_node *left,
 /* ---- Files ------------------------------------------------------------------------------------ */
 
 /* Returns true for the first node that reports a command about the file, and false for all that repeat it. */
-static bool is_first_report(struct replay_file *file, const struct replay_node *node,
-                            uint64_t index)
+static bool is_first_report_of_command(struct replay_file *file, const struct replay_node *node,
+                                       uint64_t index)
 {
     bool is_from =
         file->reporter == node->number && file->reporter_incarnation == node->incarnation;
@@ -348,16 +355,16 @@ static bool is_first_report(struct replay_file *file, const struct replay_node *
 }
 
 /* Returns true if a real node already had the file before the traces began. */
-static bool had_before(struct sim_replay *replay, struct replay_file *file,
-                       const struct replay_node *node, bool is_origin)
+static bool had_file_before_traces(struct sim_replay *replay, struct replay_file *file,
+                                   const struct replay_node *node, bool is_origin)
 {
-    if (!replay->is_real || held(file, node) != 0) {
+    if (!replay->is_real || version_on_disk(file, node) != 0) {
         return false;
     }
-    enum sim_disk disk = first_probe(replay, file, node, node->incarnation);
+    enum sim_disk disk = first_presence_check_result(replay, file, node, node->incarnation);
     bool had = disk == SIM_DISK_HAD || (is_origin && disk == SIM_DISK_UNKNOWN);
     if (had) {
-        set_held(file, node, file->current);
+        set_version_on_disk(file, node, file->current);
     }
     return had;
 }
@@ -365,9 +372,9 @@ static bool had_before(struct sim_replay *replay, struct replay_file *file,
 static void on_registered(struct sim_replay *replay, const struct replay_node *reporter,
                           const struct rp_observation *seen)
 {
-    struct replay_file *file = file_of(replay, reporter, seen->path);
-    uint32_t version = version_of(file, seen->sha256);
-    if (!is_first_report(file, reporter, seen->value) ||
+    struct replay_file *file = find_or_add_file(replay, reporter, seen->path);
+    uint32_t version = find_or_add_version(file, seen->sha256);
+    if (!is_first_report_of_command(file, reporter, seen->value) ||
         (file->is_registered && file->current == version)) {
         return;
     }
@@ -376,14 +383,14 @@ static void on_registered(struct sim_replay *replay, const struct replay_node *r
     file->current = version;
     file->commit_ns = replay->now_ns;
     file->committed = sim_lag_commits(replay->copies, file->path, seen->value, replay->now_ns);
-    for (struct replay_node *node; (node = next_node(replay, file, &cursor)) != NULL;) {
+    for (struct replay_node *node; (node = next_node_in_cluster(replay, file, &cursor)) != NULL;) {
         bool is_origin = rp_view_equal(node->id, seen->peer_id);
         sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_SUPERSEDED);
-        if (!had_before(replay, file, node, is_origin) && !is_origin) {
+        if (!had_file_before_traces(replay, file, node, is_origin) && !is_origin) {
             sim_lag_owes(replay->copies, file->committed, node->number, replay->now_ns);
         }
         (void)update_staleness(replay, file, node);
-        if (holds(file, node)) {
+        if (has_committed_version(file, node)) {
             sim_lag_arrives(replay->copies, file->path, node->number, replay->now_ns);
         }
     }
@@ -392,13 +399,13 @@ static void on_registered(struct sim_replay *replay, const struct replay_node *r
 static void on_deleted(struct sim_replay *replay, const struct replay_node *reporter,
                        const struct rp_observation *seen)
 {
-    struct replay_file *file = file_of(replay, reporter, seen->path);
-    if (!is_first_report(file, reporter, seen->value) || !file->is_registered) {
+    struct replay_file *file = find_or_add_file(replay, reporter, seen->path);
+    if (!is_first_report_of_command(file, reporter, seen->value) || !file->is_registered) {
         return;
     }
     size_t cursor = 0;
     file->is_registered = false;
-    for (struct replay_node *node; (node = next_node(replay, file, &cursor)) != NULL;) {
+    for (struct replay_node *node; (node = next_node_in_cluster(replay, file, &cursor)) != NULL;) {
         sim_lag_lapses(replay->copies, file->path, node->number, SIM_LAG_DELETED);
         (void)update_staleness(replay, file, node);
     }
@@ -408,9 +415,9 @@ static void on_deleted(struct sim_replay *replay, const struct replay_node *repo
 static void on_published(struct sim_replay *replay, const struct replay_node *node,
                          const struct rp_observation *seen)
 {
-    struct replay_file *file = file_of(replay, node, seen->path);
-    set_held(file, node, version_of(file, seen->sha256));
-    update_copy(replay, file, node);
+    struct replay_file *file = find_or_add_file(replay, node, seen->path);
+    set_version_on_disk(file, node, find_or_add_version(file, seen->sha256));
+    update_copy_lag(replay, file, node);
 }
 
 /* A node that replays its log looks for old versions too. That one of them is absent says nothing
@@ -418,16 +425,17 @@ static void on_published(struct sim_replay *replay, const struct replay_node *no
 static void on_absent(struct sim_replay *replay, const struct replay_node *node,
                       const struct rp_observation *seen)
 {
-    struct replay_file *file = file_of(replay, node, seen->path);
-    uint32_t version = held(file, node);
-    if (version != 0 && (seen->sha256.length_bytes == 0 ||
-                         file->versions.items[version - 1] == sim_replay_version(seen->sha256))) {
-        lose(replay, file, node);
+    struct replay_file *file = find_or_add_file(replay, node, seen->path);
+    uint32_t version = version_on_disk(file, node);
+    if (version != 0 &&
+        (seen->sha256.length_bytes == 0 ||
+         file->versions.items[version - 1] == sim_replay_version_id(seen->sha256))) {
+        record_copy_lost(replay, file, node);
     }
 }
 
-static void see_file(struct sim_replay *replay, const struct replay_node *node,
-                     const struct rp_observation *seen)
+static void replay_file_observation(struct sim_replay *replay, const struct replay_node *node,
+                                    const struct rp_observation *seen)
 {
     bool is_real = replay->is_real;
     if (seen->kind == RP_SEE_FILE_REGISTERED) {
@@ -440,21 +448,21 @@ static void see_file(struct sim_replay *replay, const struct replay_node *node,
     } else if (is_real && seen->kind == RP_SEE_ABSENT) {
         on_absent(replay, node, seen);
     } else if (is_real && seen->kind == RP_SEE_REMOVED) {
-        lose(replay, file_of(replay, node, seen->path), node);
+        record_copy_lost(replay, find_or_add_file(replay, node, seen->path), node);
     }
 }
 
 /* ---- Lines ------------------------------------------------------------------------------------ */
 
-static void see_transfer(struct sim_replay *replay, const struct replay_node *node,
-                         const struct rp_observation *seen)
+static void replay_transfer_observation(struct sim_replay *replay, const struct replay_node *node,
+                                        const struct rp_observation *seen)
 {
     replay->bytes += seen->kind == RP_SEE_FETCH_END ? seen->value2 : 0;
     sim_transfers_see(replay->transfers, node->number, node->label, seen);
 }
 
-static void take_observation(struct sim_replay *replay, struct replay_node *node,
-                             const struct sim_trace_entry *entry)
+static void replay_observation(struct sim_replay *replay, struct replay_node *node,
+                               const struct sim_trace_entry *entry)
 {
     struct rp_observation seen = entry->seen;
     if (seen.code.length_bytes !=
@@ -464,20 +472,21 @@ static void take_observation(struct sim_replay *replay, struct replay_node *node
     if (replay->is_real && !node->is_up) {
         begin_process(replay, node); /* The node was running before its trace began. */
     }
-    see_file(replay, node, &seen);
+    replay_file_observation(replay, node, &seen);
     if (seen.kind == RP_SEE_READY) {
         node->is_ready = seen.value != 0;
-        update_state(replay, node);
+        update_node_readiness(replay, node);
     }
     sim_lag_sees(replay->copies, node->number, &seen, replay->now_ns);
-    see_transfer(replay, node, &seen);
+    replay_transfer_observation(replay, node, &seen);
 }
 
-static void take_note(struct sim_replay *replay, const struct sim_trace_entry *entry)
+static void replay_process_start_or_end(struct sim_replay *replay,
+                                        const struct sim_trace_entry *entry)
 {
     bool is_begin = rp_view_is(entry->note, "life-begins");
     bool is_end = rp_view_is(entry->note, "life-killed") || rp_view_is(entry->note, "life-stopped");
-    struct replay_node *node = is_begin || is_end ? node_of(replay, entry->text) : NULL;
+    struct replay_node *node = is_begin || is_end ? find_or_add_node(replay, entry->text) : NULL;
     if (node != NULL && is_begin) {
         begin_process(replay, node);
     } else if (node != NULL && node->is_up) {
@@ -505,30 +514,30 @@ static void end_scenario(struct sim_replay *replay)
     }
 }
 
-static void take_mark_of_node(struct sim_replay *replay, struct replay_node *node,
-                              const struct sim_trace_entry *entry)
+static void replay_node_mark(struct sim_replay *replay, struct replay_node *node,
+                             const struct sim_trace_entry *entry)
 {
     if (rp_view_is(entry->mark, "process")) {
         begin_process(replay, node);
     } else if (entry->mark.length_bytes > 5 && memcmp(entry->mark.bytes, "gone-", 5) == 0) {
-        add_loss(replay, node, entry->text);
+        queue_copy_loss(replay, node, entry->text);
     } else if (rp_view_is(entry->mark, "volume-taken") && entry->text.length_bytes != 0) {
-        swap_disks(replay, node, node_of(replay, entry->text));
+        swap_disks(replay, node, find_or_add_node(replay, entry->text));
     } else if (rp_view_is(entry->mark, "replaced") && !node->is_up) {
         node->is_gone = true;
         sim_lag_retires(replay->copies, node->number);
     } else if (entry->is_fault && entry->fault.kind == SIM_FAULT_PAUSE) {
         node->is_frozen = node->is_up && !entry->fault.is_end;
-        update_state(replay, node);
+        update_node_readiness(replay, node);
     } else if (rp_view_is(entry->mark, "serving")) {
         node->serving = rp_view_is(entry->text, "yes")  ? SIM_SERVING_YES
                         : rp_view_is(entry->text, "no") ? SIM_SERVING_NO
                                                         : SIM_SERVING_IF_READY;
-        update_state(replay, node);
+        update_node_readiness(replay, node);
     }
 }
 
-static void take_mark(struct sim_replay *replay, const struct sim_trace_entry *entry)
+static void replay_trace_mark(struct sim_replay *replay, const struct sim_trace_entry *entry)
 {
     enum rp_release release;
     if (entry->is_fault) {
@@ -541,54 +550,55 @@ static void take_mark(struct sim_replay *replay, const struct sim_trace_entry *e
     } else if (rp_view_is(entry->mark, "release") && rp_release_parse(entry->text, &release)) {
         replay->releases |= 1U << release;
     } else if (rp_view_is(entry->mark, "rest")) {
-        (void)sim_replay_ends(replay, replay->now_ns);
+        (void)sim_replay_finish(replay, replay->now_ns);
     } else if (rp_view_is(entry->mark, "window") && replay->is_begun && !replay->is_over) {
         char window[256];
         snprintf(window, sizeof window, "%.*s", (int)entry->text.length_bytes, entry->text.bytes);
         sim_lag_window_begins(replay->copies, window, replay->now_ns);
     } else if (entry->node.length_bytes != 0) {
-        take_mark_of_node(replay, node_of(replay, entry->node), entry);
+        replay_node_mark(replay, find_or_add_node(replay, entry->node), entry);
     }
 }
 
-void sim_replay_entry(struct sim_replay *replay, const struct sim_trace_entry *entry,
-                      rp_time_ns now_ns)
+void sim_replay_process_entry(struct sim_replay *replay, const struct sim_trace_entry *entry,
+                              rp_time_ns now_ns)
 {
     RP_ASSERT(now_ns >= replay->now_ns);
     if (replay->is_closed) { /* The restarts of the final checks count only as transfers. */
         if (entry->is_observation) {
-            see_transfer(replay, node_of(replay, entry->node), &entry->seen);
+            replay_transfer_observation(replay, find_or_add_node(replay, entry->node),
+                                        &entry->seen);
         }
         return;
     }
     if (now_ns > replay->now_ns) {
-        take_losses(replay);
+        apply_queued_copy_losses(replay);
     }
     replay->now_ns = now_ns;
     if (entry->mark.length_bytes != 0) {
-        take_mark(replay, entry);
+        replay_trace_mark(replay, entry);
     } else if (entry->note.length_bytes != 0) {
-        take_note(replay, entry);
+        replay_process_start_or_end(replay, entry);
     } else if (entry->is_observation) {
-        take_observation(replay, node_of(replay, entry->node), entry);
+        replay_observation(replay, find_or_add_node(replay, entry->node), entry);
     }
 }
 
-void sim_replay_begins(struct sim_replay *replay, rp_time_ns now_ns)
+void sim_replay_begin(struct sim_replay *replay, rp_time_ns now_ns)
 {
     replay->now_ns = now_ns;
     begin_scenario(replay);
 }
 
-void sim_replay_registered_before(struct sim_replay *replay, const struct rp_observation *seen)
+void sim_replay_add_preexisting_file(struct sim_replay *replay, const struct rp_observation *seen)
 {
     static const struct replay_node nobody = {.number = UINT64_MAX};
-    see_file(replay, &nobody, seen);
+    replay_file_observation(replay, &nobody, seen);
 }
 
-void sim_replay_process_ends(struct sim_replay *replay, struct rp_view label, rp_time_ns now_ns)
+void sim_replay_end_node_process(struct sim_replay *replay, struct rp_view label, rp_time_ns now_ns)
 {
-    struct replay_node *node = node_of(replay, label);
+    struct replay_node *node = find_or_add_node(replay, label);
     if (node->is_up && !replay->is_closed) {
         replay->now_ns = now_ns > replay->now_ns ? now_ns : replay->now_ns;
         end_process(replay, node);
@@ -598,12 +608,13 @@ void sim_replay_process_ends(struct sim_replay *replay, struct rp_view label, rp
 /* ---- The end ---------------------------------------------------------------------------------- */
 
 /* Drops the copies that were still under way when the traces ended, because their outcome is unknown. */
-static void drop_recent(struct sim_replay *replay)
+static void drop_in_flight_copies(struct sim_replay *replay)
 {
     size_t file_cursor = 0;
     for (struct replay_file *file; (file = rp_table_next(&replay->files, &file_cursor)) != NULL;) {
         size_t cursor = 0;
-        for (struct replay_node *node; (node = next_node(replay, file, &cursor)) != NULL;) {
+        for (struct replay_node *node;
+             (node = next_node_in_cluster(replay, file, &cursor)) != NULL;) {
             rp_time_ns from_ns =
                 file->commit_ns > node->first_start_ns ? file->commit_ns : node->first_start_ns;
             if (file->is_registered && replay->now_ns - from_ns < SIM_REPLAY_GRACE_NS) {
@@ -615,33 +626,33 @@ static void drop_recent(struct sim_replay *replay)
 
 /* A node that is down at the end of the scenario was stopped for good, unless it restarts before the cluster is
  * idle. */
-static void retire(struct sim_replay *replay, struct replay_node *node)
+static void retire_node_if_stopped(struct sim_replay *replay, struct replay_node *node)
 {
     if (node->incarnation != 0 && !node->is_up && node->ended_ns <= replay->over_ns) {
         if (!node->is_gone) {
             sim_lag_retires(replay->copies, node->number);
         }
-        sim_staleness_retire(replay->staleness, node->number);
+        sim_staleness_retire_node(replay->staleness, node->number);
     }
 }
 
-bool sim_replay_ends(struct sim_replay *replay, rp_time_ns now_ns)
+bool sim_replay_finish(struct sim_replay *replay, rp_time_ns now_ns)
 {
     size_t cursor = 0, count = 0;
     if (replay->is_closed || !replay->is_begun) {
         return replay->is_closed;
     }
     replay->now_ns = now_ns > replay->now_ns ? now_ns : replay->now_ns;
-    take_losses(replay);
+    apply_queued_copy_losses(replay);
     end_scenario(replay);
     replay->names = sim_arena_allocate(&replay->arena, (rp_table_count(&replay->nodes) + 1) *
                                                            sizeof replay->names[0]);
     for (struct replay_node *node; (node = rp_table_next(&replay->nodes, &cursor)) != NULL;) {
-        retire(replay, node);
+        retire_node_if_stopped(replay, node);
         replay->names[count++] = node->label;
     }
     if (replay->is_real) {
-        drop_recent(replay);
+        drop_in_flight_copies(replay);
     }
     sim_lag_closes(replay->copies, replay->now_ns);
     replay->is_closed = true;
@@ -677,7 +688,7 @@ int sim_replay_write_table(const struct sim_replay *replay, size_t table, FILE *
     switch (table) {
     case 0: return sim_lag_write_csv(replay->copies, file);
     case 1: return sim_staleness_write_curves(replay->staleness, replay->names, file);
-    case 2: return sim_staleness_write_lanes(replay->staleness, replay->names, file);
-    default: return sim_faults_write(replay->faults, file);
+    case 2: return sim_staleness_write_timelines(replay->staleness, replay->names, file);
+    default: return sim_faults_write_csv(replay->faults, file);
     }
 }

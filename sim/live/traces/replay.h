@@ -17,33 +17,34 @@ struct sim_replay;
 
 /* The result of a process's first check for a version of a file. A node's processes are numbered from 1. */
 enum sim_disk { SIM_DISK_UNKNOWN, SIM_DISK_HAD, SIM_DISK_LACKED };
-struct sim_replay_disks {
+struct sim_replay_disk_lookup {
     const void *context;
     enum sim_disk (*first_probe)(const void *context, struct rp_view node, uint64_t incarnation,
                                  struct rp_view path, uint64_t version);
 };
 /* Returns the number that identifies the version with this hash. */
-uint64_t sim_replay_version(struct rp_view sha256);
+uint64_t sim_replay_version_id(struct rp_view sha256);
 
 /* A file copy still in flight when the traces of real nodes end counts as missing only if it is older than this. */
 #define SIM_REPLAY_GRACE_NS (10 * RP_NS_PER_S)
 
 /* `disks` is NULL for a simulated run. Its context is borrowed. */
-struct sim_replay *sim_replay_new(const struct sim_replay_disks *disks);
+struct sim_replay *sim_replay_new(const struct sim_replay_disk_lookup *disks);
 void sim_replay_free(struct sim_replay *replay);
 
 /* Replays one trace line. The lines of a simulated run also mark the beginning and end of the scenario. */
-void sim_replay_entry(struct sim_replay *replay, const struct sim_trace_entry *entry,
-                      rp_time_ns now_ns);
+void sim_replay_process_entry(struct sim_replay *replay, const struct sim_trace_entry *entry,
+                              rp_time_ns now_ns);
 
 /* ---- Facts that the traces of real nodes do not contain. */
-void sim_replay_begins(struct sim_replay *replay, rp_time_ns now_ns);
+void sim_replay_begin(struct sim_replay *replay, rp_time_ns now_ns);
 /* Adds a file that was registered before the traces began. Call it in log order, before the first line. */
-void sim_replay_registered_before(struct sim_replay *replay, const struct rp_observation *seen);
-void sim_replay_process_ends(struct sim_replay *replay, struct rp_view label, rp_time_ns now_ns);
+void sim_replay_add_preexisting_file(struct sim_replay *replay, const struct rp_observation *seen);
+void sim_replay_end_node_process(struct sim_replay *replay, struct rp_view label,
+                                 rp_time_ns now_ns);
 
 /* ---- The end. Ends the replay, also of a truncated run. Returns false if the scenario had not begun. */
-bool sim_replay_ends(struct sim_replay *replay, rp_time_ns now_ns);
+bool sim_replay_finish(struct sim_replay *replay, rp_time_ns now_ns);
 
 /* ---- The results, which are available after the end. */
 struct sim_replay_totals {

@@ -8,36 +8,37 @@
 #include "sim/live/traces/replay.h"
 
 /* A registration that was made before its node's trace began. */
-struct old_registration {
+struct pre_trace_registration {
     struct rp_view key; /* index and path */
     uint64_t index;
     int64_t stamp_unix_ns;
     struct rp_view path, sha256, origin;
 };
 
-struct trace_survey {
+struct trace_first_pass {
     struct rp_arena *arena; /* borrowed; owns the records of the tables */
     /* The versions that each process has checked, and those among them that it found present at first. */
     struct sim_hash_set probed, present;
-    struct rp_table old_registrations; /* struct old_registration by its key */
+    struct rp_table old_registrations; /* struct pre_trace_registration by its key */
     struct rp_table names;             /* the nodes that answered a fetch, as struct rp_view */
     uint64_t lost_lines;               /* trace lines that were lost because a disk was full */
 };
 
-void trace_survey_init(struct trace_survey *survey, struct rp_arena *arena);
-void trace_survey_clear(struct trace_survey *survey);
+void trace_survey_init(struct trace_first_pass *survey, struct rp_arena *arena);
+void trace_survey_clear(struct trace_first_pass *survey);
 
 /* Scans one trace line of a node whose trace file began at `first_ns`. `incarnation` counts from 1. */
-void trace_survey_see(struct trace_survey *survey, const struct sim_trace_entry *entry,
-                      uint64_t incarnation, rp_time_ns first_ns);
+void trace_survey_add_entry(struct trace_first_pass *survey, const struct sim_trace_entry *entry,
+                            uint64_t incarnation, rp_time_ns first_ns);
 
 /* Implements struct sim_replay_disks, with the survey as its context. */
-enum sim_disk trace_survey_look(const void *context, struct rp_view node, uint64_t incarnation,
-                                struct rp_view path, uint64_t version);
+enum sim_disk trace_survey_lookup_presence(const void *context, struct rp_view node,
+                                           uint64_t incarnation, struct rp_view path,
+                                           uint64_t version);
 
 /* Returns the old registrations in log order, as an array that the caller frees. A file whose flush appears in a trace is
  * never listed, whatever its timestamp. */
-const struct old_registration **trace_survey_old_registrations(const struct trace_survey *survey,
-                                                               size_t *count_out);
+const struct pre_trace_registration **
+trace_survey_old_registrations(const struct trace_first_pass *survey, size_t *count_out);
 
 #endif

@@ -49,7 +49,7 @@ int trace_file_rewind(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYT
     return fseek(trace->file, 0, SEEK_SET) == 0 ? 0 : io_error(trace, note_out);
 }
 
-static int fill(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
+static int refill_read_buffer(struct trace_file *trace, char note_out[SIM_TRACE_NOTE_BYTES])
 {
     memmove(trace->buffer, trace->buffer + trace->begin, trace->end - trace->begin);
     trace->end -= trace->begin;
@@ -72,7 +72,7 @@ static int next_line(struct trace_file *trace, struct rp_view *line_out,
 {
     char *end = memchr(trace->buffer + trace->begin, '\n', trace->end - trace->begin);
     if (end == NULL && trace->left_bytes > 0) {
-        int error = fill(trace, note_out);
+        int error = refill_read_buffer(trace, note_out);
         if (error != 0) {
             return error;
         }
@@ -87,7 +87,7 @@ static int next_line(struct trace_file *trace, struct rp_view *line_out,
 }
 
 /* After a power loss, a file may have zero bytes in place of a line. */
-static struct rp_view without_zeros(struct rp_view line)
+static struct rp_view skip_leading_nul_bytes(struct rp_view line)
 {
     while (line.length_bytes > 0 && line.bytes[0] == '\0') {
         line = rp_view_make(line.bytes + 1, line.length_bytes - 1);
@@ -95,7 +95,7 @@ static struct rp_view without_zeros(struct rp_view line)
     return line;
 }
 
-static bool has_line_prefix(struct rp_view line)
+static bool starts_like_trace_line(struct rp_view line)
 {
     const struct rp_view prefix = rp_view_text("{\"time_ns\":");
     return rp_view_starts_with(line, prefix) || rp_view_starts_with(prefix, line);
@@ -107,7 +107,7 @@ int trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out,
     struct rp_view line;
     int status;
     while ((status = next_line(trace, &line, note_out)) == 1) {
-        line = without_zeros(line);
+        line = skip_leading_nul_bytes(line);
         if (line.length_bytes == 0) {
             continue;
         }
@@ -119,7 +119,7 @@ int trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out,
         if (error == RP_ERR_NOMEM) {
             sim_out_of_memory();
         }
-        if (error != RP_ERR_SYNTAX || !has_line_prefix(line)) {
+        if (error != RP_ERR_SYNTAX || !starts_like_trace_line(line)) {
             snprintf(note_out, SIM_TRACE_NOTE_BYTES,
                      "%.300s:%llu: is no line of a trace, as `replisim node --trace` writes them",
                      trace->path, (unsigned long long)trace->line_number);

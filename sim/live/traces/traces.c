@@ -14,7 +14,7 @@
 #define PROGRESS_LINES 16384u
 
 /* One trace file. */
-struct source {
+struct trace_source {
     struct trace_file file;
     char *node; /* owned; NULL for a simulated run or an empty file */
     bool is_simulated;
@@ -24,30 +24,30 @@ struct source {
     int64_t ahead_ns;             /* the correction of the node's clock */
     struct sim_trace_entry entry; /* the next line */
     bool has_entry;
-    rp_time_ns at_ns;    /* the corrected time of `entry` */
-    struct source *next; /* a later file of the same node */
+    rp_time_ns at_ns;          /* the corrected time of `entry` */
+    struct trace_source *next; /* a later file of the same node */
 };
 
-struct reader {
-    struct rp_arena arena;  /* owns the records of the survey and the clocks */
-    struct source *sources; /* owned */
+struct trace_set_reader {
+    struct rp_arena arena;        /* owns the records of the survey and the clocks */
+    struct trace_source *sources; /* owned */
     size_t source_count;
     /* The current file of each node, as an owned array. In the second pass it is a heap, ordered by the next line. */
-    struct source **heads;
+    struct trace_source **heads;
     size_t head_count;
-    struct trace_survey survey;
+    struct trace_first_pass survey;
     struct trace_clocks clocks;
     struct sim_replay *replay;
     const struct sim_traces_progress *progress;
     uint64_t size_bytes, done_bytes, line_count;
     rp_time_ns zero_ns, end_ns, over_ns;
-    struct sim_traces_about *about;
+    struct sim_traces_metadata *about;
     char *note;
 };
 
 /* ---- Lines ------------------------------------------------------------------------------------ */
 
-static void report_progress(struct reader *reader, const struct source *source)
+static void report_progress(struct trace_set_reader *reader, const struct trace_source *source)
 {
     const struct sim_traces_progress *progress = reader->progress;
     if (progress != NULL && progress->read != NULL && ++reader->line_count % PROGRESS_LINES == 0) {
@@ -63,7 +63,7 @@ static bool is_process_start(const struct sim_trace_entry *entry)
 
 /* ---- The first pass -------------------------------------------------------------------------- */
 
-static int open_all(struct reader *reader, const char *const *paths)
+static int open_trace_files(struct trace_set_reader *reader, const char *const *paths)
 {
     int error = 0;
     for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
@@ -74,34 +74,38 @@ static int open_all(struct reader *reader, const char *const *paths)
     return error;
 }
 
-static int refuse(const struct reader *reader, const struct source *source, const char *why)
+static int report_invalid_trace_line(const struct trace_set_reader *reader,
+                                     const struct trace_source *source, const char *why)
 {
     snprintf(reader->note, SIM_TRACE_NOTE_BYTES, "%.200s:%llu: %.250s", source->file.path,
              (unsigned long long)source->file.line_number, why);
     return RP_ERR_TYPE;
 }
 
-static int take_first(struct reader *reader, struct source *source,
-                      const struct sim_trace_entry *entry)
+static int identify_source_by_first_line(struct trace_set_reader *reader,
+                                         struct trace_source *source,
+                                         const struct sim_trace_entry *entry)
 {
     source->first_ns = source->last_ns = entry->time_ns;
     source->is_simulated = entry->time_ns < WALL_NS_MIN && !is_process_start(entry);
     if (source->is_simulated && reader->source_count > 1) {
-        return refuse(reader, source,
-                      "is of a simulated run, which has all nodes in one file; name it alone");
+        return report_invalid_trace_line(
+            reader, source,
+            "is of a simulated run, which has all nodes in one file; name it alone");
     }
     if (!source->is_simulated && entry->node.length_bytes == 0) {
-        return refuse(reader, source, "does not say which node it is of");
+        return report_invalid_trace_line(reader, source, "does not say which node it is of");
     }
     source->node = source->is_simulated ? NULL : sim_copy_view(entry->node);
     return 0;
 }
 
-static int survey_line(struct reader *reader, struct source *source,
-                       const struct sim_trace_entry *entry, uint64_t *incarnation)
+static int scan_line_first_pass(struct trace_set_reader *reader, struct trace_source *source,
+                                const struct sim_trace_entry *entry, uint64_t *incarnation)
 {
     if (!rp_view_is(entry->node, source->node)) {
-        return refuse(reader, source, "is of another node than the lines above; one file a node");
+        return report_invalid_trace_line(
+            reader, source, "is of another node than the lines above; one file a node");
     }
     *incarnation += is_process_start(entry) || *incarnation == 0;
     if (entry->time_ns < source->last_ns) {
@@ -115,20 +119,21 @@ static int survey_line(struct reader *reader, struct source *source,
         source->is_stopping = true;
         source->stop_ns = entry->time_ns;
     }
-    trace_survey_see(&reader->survey, entry, *incarnation, source->first_ns);
+    trace_survey_add_entry(&reader->survey, entry, *incarnation, source->first_ns);
     if (entry->is_observation) {
-        trace_clocks_see(&reader->clocks, entry->node, &entry->seen, entry->time_ns);
+        trace_clocks_add_observation(&reader->clocks, entry->node, &entry->seen, entry->time_ns);
     }
     return 0;
 }
 
 /* `incarnation` continues the count of processes from the node's earlier files. */
-static int survey_file(struct reader *reader, struct source *source, uint64_t *incarnation)
+static int scan_file_first_pass(struct trace_set_reader *reader, struct trace_source *source,
+                                uint64_t *incarnation)
 {
     struct sim_trace_entry entry;
     int status;
     while ((status = trace_file_next(&source->file, &entry, reader->note)) == 1) {
-        int error = survey_line(reader, source, &entry, incarnation);
+        int error = scan_line_first_pass(reader, source, &entry, incarnation);
         if (error != 0) {
             return error;
         }
@@ -139,11 +144,11 @@ static int survey_file(struct reader *reader, struct source *source, uint64_t *i
     return status;
 }
 
-static int peek(struct reader *reader, struct source *source)
+static int peek_first_line(struct trace_set_reader *reader, struct trace_source *source)
 {
     struct sim_trace_entry entry;
     int status = trace_file_next(&source->file, &entry, reader->note);
-    int error = status == 1 ? take_first(reader, source, &entry) : status;
+    int error = status == 1 ? identify_source_by_first_line(reader, source, &entry) : status;
     if (status == 0 && reader->about->empty == NULL) {
         reader->about->empty = sim_copy_text(source->file.path);
     }
@@ -153,7 +158,7 @@ static int peek(struct reader *reader, struct source *source)
 /* Sorts by node and then by time. Empty files come last. */
 static int compare_sources(const void *left_pointer, const void *right_pointer)
 {
-    const struct source *left = left_pointer, *right = right_pointer;
+    const struct trace_source *left = left_pointer, *right = right_pointer;
     if (left->node == NULL || right->node == NULL) {
         return (left->node == NULL) - (right->node == NULL);
     }
@@ -162,13 +167,13 @@ static int compare_sources(const void *left_pointer, const void *right_pointer)
                       : (left->first_ns > right->first_ns) - (left->first_ns < right->first_ns);
 }
 
-static int survey_all(struct reader *reader)
+static int scan_all_files_first_pass(struct trace_set_reader *reader)
 {
     uint64_t incarnation = 0;
     int error = 0;
     qsort(reader->sources, reader->source_count, sizeof reader->sources[0], compare_sources);
     for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
-        struct source *source = &reader->sources[row], *last = row > 0 ? source - 1 : NULL;
+        struct trace_source *source = &reader->sources[row], *last = row > 0 ? source - 1 : NULL;
         if (source->node == NULL) {
             break;
         }
@@ -186,19 +191,19 @@ static int survey_all(struct reader *reader)
         } else {
             reader->heads[reader->head_count++] = source;
         }
-        error = survey_file(reader, source, &incarnation);
+        error = scan_file_first_pass(reader, source, &incarnation);
     }
     return error;
 }
 
 /* ---- Clocks ----------------------------------------------------------------------------------- */
 
-static rp_time_ns corrected(const struct source *source, rp_time_ns time_ns)
+static rp_time_ns correct_for_clock_offset(const struct trace_source *source, rp_time_ns time_ns)
 {
     return time_ns - (rp_time_ns)source->ahead_ns;
 }
 
-static struct source *last_of(struct source *source)
+static struct trace_source *last_trace_file_of_node(struct trace_source *source)
 {
     while (source->next != NULL) {
         source = source->next;
@@ -206,8 +211,8 @@ static struct source *last_of(struct source *source)
     return source;
 }
 
-static void take_clock(const struct clock_offset *clock, struct source *head,
-                       struct sim_traces_node *node)
+static void apply_clock_offset(const struct clock_offset *clock, struct trace_source *head,
+                               struct sim_traces_node *node)
 {
     bool is_off = clock->is_known && (clock->low_ns > 0 || clock->high_ns < 0);
     int64_t ahead_ns = is_off ? (clock->low_ns + clock->high_ns) / 2 : 0;
@@ -217,16 +222,16 @@ static void take_clock(const struct clock_offset *clock, struct source *head,
     node->is_compared = clock->is_known;
     node->ahead_s = (double)ahead_ns / 1e9;
     node->within_s = (double)error_ns / 1e9;
-    for (struct source *source = head; source != NULL; source = source->next) {
+    for (struct trace_source *source = head; source != NULL; source = source->next) {
         source->ahead_ns = ahead_ns;
         double back_s = (double)source->back_ns / 1e9;
         node->set_back_s = back_s > node->set_back_s ? back_s : node->set_back_s;
     }
 }
 
-static void add_untraced(struct reader *reader)
+static void add_nodes_without_trace(struct trace_set_reader *reader)
 {
-    struct sim_traces_about *about = reader->about;
+    struct sim_traces_metadata *about = reader->about;
     size_t cursor = 0, traced = about->node_count;
     for (const struct rp_view *name;
          (name = rp_table_next(&reader->survey.names, &cursor)) != NULL;) {
@@ -240,7 +245,7 @@ static void add_untraced(struct reader *reader)
     }
 }
 
-static void compare_clocks(struct reader *reader)
+static void estimate_clock_offsets(struct trace_set_reader *reader)
 {
     size_t count = reader->head_count;
     struct rp_view *names = sim_calloc(count + 1, sizeof *names);
@@ -250,27 +255,27 @@ static void compare_clocks(struct reader *reader)
     for (size_t row = 0; row < count; row += 1) {
         names[row] = rp_view_text(reader->heads[row]->node);
     }
-    trace_clocks_compare(&reader->clocks, names, count, clocks);
+    trace_clocks_estimate_offsets(&reader->clocks, names, count, clocks);
     reader->about->nodes = nodes;
     reader->about->node_count = count;
     for (size_t row = 0; row < count; row += 1) {
         nodes[row] = (struct sim_traces_node){.name = sim_copy_view(names[row]), .has_trace = true};
-        take_clock(&clocks[row], reader->heads[row], &nodes[row]);
+        apply_clock_offset(&clocks[row], reader->heads[row], &nodes[row]);
     }
-    add_untraced(reader);
+    add_nodes_without_trace(reader);
     free(names);
     free(clocks);
 }
 
 /* Returns the end of the measured time. If all nodes were stopped gracefully at the end, that is the first of those
  * stops. */
-static rp_time_ns find_stop(const struct reader *reader)
+static rp_time_ns find_measurement_end_ns(const struct trace_set_reader *reader)
 {
     rp_time_ns first_ns = reader->end_ns;
     for (size_t row = 0; row < reader->head_count; row += 1) {
-        const struct source *last = last_of(reader->heads[row]);
-        rp_time_ns stop_ns = corrected(last, last->stop_ns);
-        bool has_left = corrected(last, last->last_ns) + SILENT_NS < reader->end_ns;
+        const struct trace_source *last = last_trace_file_of_node(reader->heads[row]);
+        rp_time_ns stop_ns = correct_for_clock_offset(last, last->stop_ns);
+        bool has_left = correct_for_clock_offset(last, last->last_ns) + SILENT_NS < reader->end_ns;
         if (!has_left && !last->is_stopping) {
             return reader->end_ns;
         }
@@ -279,31 +284,31 @@ static rp_time_ns find_stop(const struct reader *reader)
     return first_ns;
 }
 
-static void find_span(struct reader *reader)
+static void compute_trace_time_range(struct trace_set_reader *reader)
 {
     reader->zero_ns = RP_TIME_NEVER;
     for (size_t row = 0; row < reader->head_count; row += 1) {
-        struct source *head = reader->heads[row], *last = last_of(head);
-        rp_time_ns first_ns = corrected(head, head->first_ns);
-        rp_time_ns last_ns = corrected(last, last->last_ns);
+        struct trace_source *head = reader->heads[row], *last = last_trace_file_of_node(head);
+        rp_time_ns first_ns = correct_for_clock_offset(head, head->first_ns);
+        rp_time_ns last_ns = correct_for_clock_offset(last, last->last_ns);
         reader->zero_ns = first_ns < reader->zero_ns ? first_ns : reader->zero_ns;
         reader->end_ns = last_ns > reader->end_ns ? last_ns : reader->end_ns;
     }
     for (size_t row = 0; row < reader->head_count; row += 1) {
-        const struct source *last = last_of(reader->heads[row]);
-        rp_time_ns silent_ns = reader->end_ns - corrected(last, last->last_ns);
+        const struct trace_source *last = last_trace_file_of_node(reader->heads[row]);
+        rp_time_ns silent_ns = reader->end_ns - correct_for_clock_offset(last, last->last_ns);
         bool is_gone = silent_ns > SILENT_NS && !last->is_stopping;
         reader->about->nodes[row].gone_s = is_gone ? (double)silent_ns / 1e9 : 0;
     }
-    reader->over_ns = find_stop(reader);
+    reader->over_ns = find_measurement_end_ns(reader);
 }
 
 /* ---- The second pass ------------------------------------------------------------------------- */
 
 /* Advances to the node's next line, which may be in its next file. */
-static int advance(struct reader *reader, struct source **head)
+static int read_next_node_line(struct trace_set_reader *reader, struct trace_source **head)
 {
-    struct source *source = *head;
+    struct trace_source *source = *head;
     rp_time_ns before_ns = source->at_ns;
     int status = trace_file_next(&source->file, &source->entry, reader->note);
     while (status == 0 && source->next != NULL) {
@@ -314,7 +319,7 @@ static int advance(struct reader *reader, struct source **head)
     *head = source;
     source->has_entry = status == 1;
     if (status == 1) {
-        rp_time_ns at_ns = corrected(source, source->entry.time_ns);
+        rp_time_ns at_ns = correct_for_clock_offset(source, source->entry.time_ns);
         source->at_ns = at_ns > before_ns ? at_ns : before_ns; /* Clocks can jump backwards. */
         report_progress(reader, source);
     } else {
@@ -323,42 +328,43 @@ static int advance(struct reader *reader, struct source **head)
     return status < 0 ? status : 0;
 }
 
-static bool is_before(const struct source *left, const struct source *right)
+static bool has_earlier_next_line(const struct trace_source *left, const struct trace_source *right)
 {
     return left->at_ns != right->at_ns ? left->at_ns < right->at_ns
                                        : strcmp(left->node, right->node) < 0;
 }
 
-static void sift_down(struct reader *reader, size_t index)
+static void sift_down(struct trace_set_reader *reader, size_t index)
 {
-    struct source **heads = reader->heads;
+    struct trace_source **heads = reader->heads;
     for (size_t child; (child = 2 * index + 1) < reader->head_count; index = child) {
-        child += child + 1 < reader->head_count && is_before(heads[child + 1], heads[child]);
-        if (!is_before(heads[child], heads[index])) {
+        child +=
+            child + 1 < reader->head_count && has_earlier_next_line(heads[child + 1], heads[child]);
+        if (!has_earlier_next_line(heads[child], heads[index])) {
             return;
         }
-        struct source *head = heads[index];
+        struct trace_source *head = heads[index];
         heads[index] = heads[child];
         heads[child] = head;
     }
 }
 
 /* Returns true if the line was the last of its process: a new process or a long silence follows. */
-static bool is_process_over(const struct reader *reader, const struct source *head,
+static bool is_process_over(const struct trace_set_reader *reader, const struct trace_source *head,
                             rp_time_ns line_ns)
 {
     return head->has_entry ? is_process_start(&head->entry)
                            : head->is_stopping || line_ns + SILENT_NS < reader->end_ns;
 }
 
-static int take_line(struct reader *reader)
+static int replay_earliest_line(struct trace_set_reader *reader)
 {
-    struct source **head = &reader->heads[0];
+    struct trace_source **head = &reader->heads[0];
     rp_time_ns line_ns = (*head)->at_ns;
-    sim_replay_entry(reader->replay, &(*head)->entry, line_ns);
-    int error = advance(reader, head);
+    sim_replay_process_entry(reader->replay, &(*head)->entry, line_ns);
+    int error = read_next_node_line(reader, head);
     if (error == 0 && is_process_over(reader, *head, line_ns)) {
-        sim_replay_process_ends(reader->replay, rp_view_text((*head)->node), line_ns);
+        sim_replay_end_node_process(reader->replay, rp_view_text((*head)->node), line_ns);
     }
     if (!(*head)->has_entry) {
         reader->heads[0] = reader->heads[--reader->head_count];
@@ -367,8 +373,8 @@ static int take_line(struct reader *reader)
     return error;
 }
 
-static bool precedes_traces(const struct reader *reader,
-                            const struct old_registration *registration)
+static bool precedes_traces(const struct trace_set_reader *reader,
+                            const struct pre_trace_registration *registration)
 {
     int64_t ahead_ns = 0;
     for (size_t row = 0; row < reader->head_count; row += 1) {
@@ -379,12 +385,12 @@ static bool precedes_traces(const struct reader *reader,
     return registration->stamp_unix_ns - ahead_ns < (int64_t)reader->zero_ns;
 }
 
-static void begin_replay(struct reader *reader)
+static void begin_replay(struct trace_set_reader *reader)
 {
     size_t count = 0;
-    const struct old_registration **registrations =
+    const struct pre_trace_registration **registrations =
         trace_survey_old_registrations(&reader->survey, &count);
-    sim_replay_begins(reader->replay, reader->zero_ns);
+    sim_replay_begin(reader->replay, reader->zero_ns);
     for (size_t row = 0; row < count; row += 1) {
         const struct rp_observation seen = {.kind = RP_SEE_FILE_REGISTERED,
                                             .path = registrations[row]->path,
@@ -392,35 +398,35 @@ static void begin_replay(struct reader *reader)
                                             .peer_id = registrations[row]->origin,
                                             .value = registrations[row]->index};
         if (precedes_traces(reader, registrations[row])) {
-            sim_replay_registered_before(reader->replay, &seen);
+            sim_replay_add_preexisting_file(reader->replay, &seen);
         }
     }
     free((void *)registrations);
 }
 
-static int replay_nodes(struct reader *reader)
+static int replay_merged_node_traces(struct trace_set_reader *reader)
 {
     int error = 0;
     for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
         error = trace_file_rewind(&reader->sources[row].file, reader->note);
     }
     for (size_t row = 0; row < reader->head_count && error == 0; row += 1) {
-        error = advance(reader, &reader->heads[row]);
+        error = read_next_node_line(reader, &reader->heads[row]);
     }
     begin_replay(reader);
     for (size_t row = reader->head_count; row > 0; row -= 1) {
         sift_down(reader, row - 1);
     }
     while (error == 0 && reader->head_count > 0 && reader->heads[0]->at_ns <= reader->over_ns) {
-        error = take_line(reader);
+        error = replay_earliest_line(reader);
     }
-    (void)sim_replay_ends(reader->replay, reader->over_ns);
+    (void)sim_replay_finish(reader->replay, reader->over_ns);
     return error;
 }
 
 /* ---- Simulated runs --------------------------------------------------------------------------- */
 
-static int replay_run(struct reader *reader, struct source *source)
+static int replay_simulated_run(struct trace_set_reader *reader, struct trace_source *source)
 {
     struct sim_trace_entry entry;
     rp_time_ns now_ns = 0;
@@ -428,21 +434,22 @@ static int replay_run(struct reader *reader, struct source *source)
     reader->done_bytes = source->file.size_bytes; /* Simulated runs need no first pass. */
     while ((status = trace_file_next(&source->file, &entry, reader->note)) == 1) {
         now_ns = entry.time_ns > now_ns ? entry.time_ns : now_ns;
-        sim_replay_entry(reader->replay, &entry, now_ns);
+        sim_replay_process_entry(reader->replay, &entry, now_ns);
         report_progress(reader, source);
     }
     reader->about->cut_lines = source->file.truncated_count;
-    if (status == 0 && !sim_replay_ends(reader->replay, now_ns)) {
-        return refuse(reader, source, "the trace ends before the story of its run begins");
+    if (status == 0 && !sim_replay_finish(reader->replay, now_ns)) {
+        return report_invalid_trace_line(reader, source,
+                                         "the trace ends before the story of its run begins");
     }
     return status;
 }
 
 /* ---- Entry points ---------------------------------------------------------------------------- */
 
-static int read_nodes(struct reader *reader)
+static int read_real_node_traces(struct trace_set_reader *reader)
 {
-    int error = survey_all(reader);
+    int error = scan_all_files_first_pass(reader);
     if (error == 0 && reader->head_count == 0) {
         snprintf(reader->note, SIM_TRACE_NOTE_BYTES, "%.300s: has no line of a trace yet",
                  reader->sources[0].file.path);
@@ -451,19 +458,19 @@ static int read_nodes(struct reader *reader)
     if (error != 0) {
         return error;
     }
-    compare_clocks(reader);
-    find_span(reader);
+    estimate_clock_offsets(reader);
+    compute_trace_time_range(reader);
     reader->about->began_unix_s = (double)reader->zero_ns / 1e9;
     reader->about->lost_lines = reader->survey.lost_lines;
-    return replay_nodes(reader);
+    return replay_merged_node_traces(reader);
 }
 
-static int read_open(struct reader *reader)
+static int read_opened_traces(struct trace_set_reader *reader)
 {
-    const struct sim_replay_disks disks = {&reader->survey, trace_survey_look};
+    const struct sim_replay_disk_lookup disks = {&reader->survey, trace_survey_lookup_presence};
     int error = 0;
     for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
-        error = peek(reader, &reader->sources[row]);
+        error = peek_first_line(reader, &reader->sources[row]);
     }
     bool is_simulated = reader->sources[0].is_simulated;
     reader->about->is_simulated = is_simulated;
@@ -471,30 +478,31 @@ static int read_open(struct reader *reader)
         return error;
     }
     reader->replay = sim_replay_new(is_simulated ? NULL : &disks);
-    return is_simulated ? replay_run(reader, &reader->sources[0]) : read_nodes(reader);
+    return is_simulated ? replay_simulated_run(reader, &reader->sources[0])
+                        : read_real_node_traces(reader);
 }
 
 int sim_traces_read(const char *const *paths, size_t path_count,
                     const struct sim_traces_progress *progress, struct sim_replay **replay_out,
-                    struct sim_traces_about *about_out, char note_out[SIM_TRACE_NOTE_BYTES])
+                    struct sim_traces_metadata *about_out, char note_out[SIM_TRACE_NOTE_BYTES])
 {
-    struct reader reader = {
-        .sources = sim_calloc(path_count + 1, sizeof(struct source)),
+    struct trace_set_reader reader = {
+        .sources = sim_calloc(path_count + 1, sizeof(struct trace_source)),
         .source_count = path_count,
-        .heads = (struct source **)sim_calloc(path_count + 1, sizeof(struct source *)),
+        .heads = (struct trace_source **)sim_calloc(path_count + 1, sizeof(struct trace_source *)),
         .progress = progress,
         .about = about_out,
         .note = note_out,
     };
-    *about_out = (struct sim_traces_about){0};
+    *about_out = (struct sim_traces_metadata){0};
     note_out[0] = '\0';
     rp_arena_init(&reader.arena, sim_libc_alloc());
     trace_survey_init(&reader.survey, &reader.arena);
-    int error = open_all(&reader, paths);
+    int error = open_trace_files(&reader, paths);
     trace_clocks_init(&reader.clocks, &reader.arena, 1 + reader.size_bytes / CLOCK_SAMPLE_BYTES);
-    error = error == 0 ? read_open(&reader) : error;
+    error = error == 0 ? read_opened_traces(&reader) : error;
     for (size_t row = 0; row < path_count; row += 1) {
-        const struct source *source = &reader.sources[row];
+        const struct trace_source *source = &reader.sources[row];
         uint64_t words[4] = {about_out->digest, source->file.size_bytes, source->first_ns,
                              source->last_ns};
         about_out->digest = rp_table_hash(rp_view_make(words, sizeof words));
@@ -514,7 +522,7 @@ int sim_traces_read(const char *const *paths, size_t path_count,
     return error;
 }
 
-bool sim_traces_is_one(const char *path)
+bool sim_traces_is_trace_file(const char *path)
 {
     struct trace_file file;
     struct sim_trace_entry entry;
@@ -525,12 +533,12 @@ bool sim_traces_is_one(const char *path)
     return is_one;
 }
 
-void sim_traces_about_clear(struct sim_traces_about *about)
+void sim_traces_metadata_clear(struct sim_traces_metadata *about)
 {
     for (size_t row = 0; row < about->node_count; row += 1) {
         free(about->nodes[row].name);
     }
     free(about->nodes);
     free(about->empty);
-    *about = (struct sim_traces_about){0};
+    *about = (struct sim_traces_metadata){0};
 }

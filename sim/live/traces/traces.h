@@ -18,7 +18,7 @@ struct sim_traces_node {
     double set_back_s; /* the largest backward jump of the node's clock */
     double gone_s; /* how long before the end the node fell silent without a graceful stop, or 0 */
 };
-struct sim_traces_about {
+struct sim_traces_metadata {
     bool is_simulated;
     struct sim_traces_node *nodes; /* owned; traced nodes first, sorted by name */
     size_t node_count;
@@ -27,7 +27,7 @@ struct sim_traces_about {
     char *empty;     /* owned; the path of a file without lines, or NULL */
     double began_unix_s;
 };
-void sim_traces_about_clear(struct sim_traces_about *about);
+void sim_traces_metadata_clear(struct sim_traces_metadata *about);
 
 struct sim_traces_progress {
     void *context;
@@ -35,13 +35,14 @@ struct sim_traces_progress {
 };
 
 /* Returns true if the file begins with a line of a trace. */
-bool sim_traces_is_one(const char *path);
+bool sim_traces_is_trace_file(const char *path);
 
 /* Returns an ended replay, which the caller frees. The caller must clear `about_out` even after an error. Errors:
  * RP_ERR_IO and RP_ERR_TYPE, with the file, line and cause in `note_out`. */
 RP_MUST_USE int sim_traces_read(const char *const *paths, size_t path_count,
                                 const struct sim_traces_progress *progress,
-                                struct sim_replay **replay_out, struct sim_traces_about *about_out,
+                                struct sim_replay **replay_out,
+                                struct sim_traces_metadata *about_out,
                                 char note_out[SIM_TRACE_NOTE_BYTES]);
 
 #endif

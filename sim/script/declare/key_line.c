@@ -3,7 +3,7 @@
 #include "sim/base/text.h"
 
 /* Scans Lua source for the assignments NAME = and ["NAME"] = . Invalid Lua at worst yields no line. */
-struct reader {
+struct lua_source_scanner {
     struct rp_view text;
     size_t at, line;
     size_t depth;       /* the number of open braces */
@@ -11,13 +11,13 @@ struct reader {
     size_t key_line, key_depth;
 };
 
-static uint8_t byte_at(const struct reader *reader, size_t offset)
+static uint8_t byte_at(const struct lua_source_scanner *reader, size_t offset)
 {
     size_t at = reader->at + offset;
     return at < reader->text.length_bytes ? reader->text.bytes[at] : 0;
 }
 
-static void advance(struct reader *reader, size_t count)
+static void skip_bytes(struct lua_source_scanner *reader, size_t count)
 {
     for (; count > 0 && reader->at < reader->text.length_bytes; count -= 1) {
         reader->line += reader->text.bytes[reader->at] == '\n';
@@ -32,23 +32,23 @@ static bool is_name_byte(uint8_t byte)
 }
 
 /* Skips the string or comment that begins here. Returns false if there is none. */
-static bool skip_literal(struct reader *reader)
+static bool skip_literal(struct lua_source_scanner *reader)
 {
     const char *at = (const char *)reader->text.bytes + reader->at;
     const char *end = (const char *)reader->text.bytes + reader->text.length_bytes;
-    size_t length = (size_t)(sim_text_skip(at, end) - at);
-    advance(reader, length);
+    size_t length = (size_t)(sim_text_skip_string_or_comment(at, end) - at);
+    skip_bytes(reader, length);
     return length > 0;
 }
 
-static void skip_blanks(struct reader *reader)
+static void skip_blanks(struct lua_source_scanner *reader)
 {
     for (;;) {
         uint8_t byte = byte_at(reader, 0);
         if (byte == '-' && byte_at(reader, 1) == '-') {
             (void)skip_literal(reader);
         } else if (byte == ' ' || (byte >= '\t' && byte <= '\r')) {
-            advance(reader, 1);
+            skip_bytes(reader, 1);
         } else {
             return;
         }
@@ -56,7 +56,7 @@ static void skip_blanks(struct reader *reader)
 }
 
 /* Reads a string literal, and returns it without its quotes. */
-static struct rp_view read_quoted(struct reader *reader)
+static struct rp_view read_quoted(struct lua_source_scanner *reader)
 {
     size_t begin = reader->at + 1;
     (void)skip_literal(reader);
@@ -64,18 +64,18 @@ static struct rp_view read_quoted(struct reader *reader)
     return rp_view_make(reader->text.bytes + begin, end - begin);
 }
 
-static struct rp_view read_name(struct reader *reader)
+static struct rp_view read_name(struct lua_source_scanner *reader)
 {
     const uint8_t *begin = reader->text.bytes + reader->at;
     size_t length = 0;
     for (; is_name_byte(byte_at(reader, 0)); length += 1) {
-        advance(reader, 1);
+        skip_bytes(reader, 1);
     }
     return rp_view_make(begin, length);
 }
 
 /* Advances past the next key. Returns false at the end of the text. */
-static bool find_key(struct reader *reader)
+static bool find_next_key(struct lua_source_scanner *reader)
 {
     while (reader->at < reader->text.length_bytes) {
         struct rp_view name = rp_view_make(NULL, 0);
@@ -90,11 +90,11 @@ static bool find_key(struct reader *reader)
             if (byte_at(reader, 0) != ']') {
                 continue;
             }
-            advance(reader, 1);
+            skip_bytes(reader, 1);
         } else if (!skip_literal(reader)) {
             reader->depth += byte == '{';
             reader->depth -= byte == '}' && reader->depth > 0;
-            advance(reader, 1);
+            skip_bytes(reader, 1);
         }
         skip_blanks(reader);
         if (name.length_bytes > 0 && byte_at(reader, 0) == '=' && byte_at(reader, 1) != '=') {
@@ -107,17 +107,17 @@ static bool find_key(struct reader *reader)
     return false;
 }
 
-static struct reader new_reader(struct rp_view text)
+static struct lua_source_scanner new_scanner(struct rp_view text)
 {
-    return (struct reader){.text = text, .line = 1};
+    return (struct lua_source_scanner){.text = text, .line = 1};
 }
 
 /* Returns the line of a key that occurs exactly once, and 0 otherwise. */
-static size_t find_only(struct rp_view text, struct rp_view key)
+static size_t find_unique_key_line(struct rp_view text, struct rp_view key)
 {
-    struct reader reader = new_reader(text);
+    struct lua_source_scanner reader = new_scanner(text);
     size_t line = 0, count = 0;
-    while (find_key(&reader)) {
+    while (find_next_key(&reader)) {
         if (rp_view_equal(reader.key, key)) {
             line = reader.key_line;
             count += 1;
@@ -126,7 +126,7 @@ static size_t find_only(struct rp_view text, struct rp_view key)
     return count == 1 ? line : 0;
 }
 
-static struct rp_view first_part(struct rp_view path)
+static struct rp_view first_path_segment(struct rp_view path)
 {
     size_t length = 0;
     while (length < path.length_bytes && path.bytes[length] != '.') {
@@ -136,12 +136,12 @@ static struct rp_view first_part(struct rp_view path)
 }
 
 /* Follows the parts of a path through nested tables. The last key may contain dots itself. */
-static size_t find_nested(struct rp_view text, struct rp_view path)
+static size_t find_nested_key_line(struct rp_view text, struct rp_view path)
 {
-    struct reader reader = new_reader(text);
+    struct lua_source_scanner reader = new_scanner(text);
     size_t depth = 0;
-    while (find_key(&reader)) {
-        struct rp_view part = first_part(path);
+    while (find_next_key(&reader)) {
+        struct rp_view part = first_path_segment(path);
         if (reader.key_depth < depth) {
             return 0; /* The table of the previous part has ended. */
         }
@@ -160,10 +160,10 @@ static size_t find_nested(struct rp_view text, struct rp_view path)
 size_t script_key_line(struct rp_view text, struct rp_view path)
 {
     struct rp_view last = path;
-    while (first_part(last).length_bytes < last.length_bytes) {
-        size_t length = first_part(last).length_bytes + 1;
+    while (first_path_segment(last).length_bytes < last.length_bytes) {
+        size_t length = first_path_segment(last).length_bytes + 1;
         last = rp_view_make(last.bytes + length, last.length_bytes - length);
     }
-    size_t line = find_nested(text, path);
-    return line > 0 ? line : find_only(text, last);
+    size_t line = find_nested_key_line(text, path);
+    return line > 0 ? line : find_unique_key_line(text, last);
 }

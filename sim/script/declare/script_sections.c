@@ -8,7 +8,7 @@ static const char *const sections[] = {"cluster", "network", "storage"};
 #define SECTION_COUNT (sizeof sections / sizeof sections[0])
 
 /* Returns the part of `key` after "SECTION.", or NULL if the key is not in that section. */
-static const char *key_within(const char *key, const char *section)
+static const char *strip_section_prefix(const char *key, const char *section)
 {
     size_t length = strlen(section);
     return strncmp(key, section, length) == 0 && key[length] == '.' && key[length + 1] != '\0'
@@ -31,11 +31,11 @@ static bool is_list_key(const char *key)
 static bool is_text_key(const char *key)
 {
     return strcmp(key, "cluster.name") == 0 || strcmp(key, "cluster.release") == 0 ||
-           key_within(key, "cluster.releases") != NULL ||
-           key_within(key, "cluster.zones") != NULL || is_list_key(key);
+           strip_section_prefix(key, "cluster.releases") != NULL ||
+           strip_section_prefix(key, "cluster.zones") != NULL || is_list_key(key);
 }
 
-static bool is_flag_key(const char *key)
+static bool is_boolean_key(const char *key)
 {
     return strcmp(key, "cluster.tls") == 0 || strcmp(key, "cluster.license.clustering") == 0;
 }
@@ -43,7 +43,7 @@ static bool is_flag_key(const char *key)
 static void push_value(lua_State *lua, const char *key, const char *value)
 {
     bool is_true = false;
-    if (is_flag_key(key) && rp_quantity_flag(rp_view_text(value), &is_true) == 0) {
+    if (is_boolean_key(key) && rp_quantity_flag(rp_view_text(value), &is_true) == 0) {
         lua_pushboolean(lua, is_true);
     } else if (is_text_key(key) || lua_stringtonumber(lua, value) == 0) {
         lua_pushstring(lua, value);
@@ -53,7 +53,7 @@ static void push_value(lua_State *lua, const char *key, const char *value)
 bool script_keep_section_key(lua_State *lua, const char *key, const char *value)
 {
     size_t section = 0;
-    while (section < SECTION_COUNT && key_within(key, sections[section]) == NULL) {
+    while (section < SECTION_COUNT && strip_section_prefix(key, sections[section]) == NULL) {
         section += 1;
     }
     if (section == SECTION_COUNT) {
@@ -114,7 +114,7 @@ static void split_list(lua_State *lua)
 
 /* Returns the length of the first part of `path` if that part names a table, else 0. A key of a
  * configuration may contain dots itself. */
-static size_t table_length(const char *key, const char *path)
+static size_t table_name_prefix_length(const char *key, const char *path)
 {
     static const struct {
         const char *name;
@@ -129,7 +129,7 @@ static size_t table_length(const char *key, const char *path)
         depth += *at == '.';
     }
     for (size_t row = 0; row < sizeof tables / sizeof tables[0] && path[length] == '.'; row += 1) {
-        if (key_within(key, tables[row].name) != NULL && depth <= tables[row].depth) {
+        if (strip_section_prefix(key, tables[row].name) != NULL && depth <= tables[row].depth) {
             return length;
         }
     }
@@ -138,10 +138,11 @@ static size_t table_length(const char *key, const char *path)
 
 /* Assigns the value on top to `path`, the end of `key`, in the table at `target`. Tables on the way
  * are copied or created. */
-static void assign(lua_State *lua, int target, int params, const char *key, const char *path)
+static void assign_nested_key(lua_State *lua, int target, int params, const char *key,
+                              const char *path)
 {
     int value = lua_gettop(lua);
-    for (size_t length; (length = table_length(key, path)) > 0; path += length + 1) {
+    for (size_t length; (length = table_name_prefix_length(key, path)) > 0; path += length + 1) {
         const char *name = lua_pushlstring(lua, path, length);
         (void)script_get_computed(lua, target, name, params);
         if (lua_type(lua, -1) == LUA_TSTRING && strcmp(name, "consensus") == 0) {
@@ -171,12 +172,12 @@ void script_join_section(lua_State *lua, const char *section, int params)
     /* The order of script_next puts a table before its keys. */
     for (lua_pushnil(lua); has_keys && script_next(lua, settings); lua_settop(lua, settings + 1)) {
         const char *key = lua_tostring(lua, -2);
-        const char *path = key_within(key, section);
+        const char *path = strip_section_prefix(key, section);
         if (path != NULL) {
             lua_pushvalue(lua, given);
             copy_table(lua);
             lua_replace(lua, given);
-            assign(lua, given, params, key, path);
+            assign_nested_key(lua, given, params, key, path);
         }
     }
     lua_settop(lua, given);

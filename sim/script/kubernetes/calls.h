@@ -27,10 +27,10 @@ enum { SCRIPT_STATEFULSET = 1, SCRIPT_DEPLOYMENT = 2, SCRIPT_CREATES = 4, SCRIPT
 extern const struct script_option script_controller_options[], script_waiting_options[];
 
 /* Checks and reads the fields of a controller, for the kind of controller that `options->spec` has. */
-void script_read_controller(lua_State *lua, struct script_kubernetes_options *options);
+void script_read_controller_spec(lua_State *lua, struct script_kubernetes_options *options);
 /* Reads `wait` and `timeout`. */
-void script_read_waiting(lua_State *lua, struct script_kubernetes_options *options);
+void script_read_wait_options(lua_State *lua, struct script_kubernetes_options *options);
 /* Returns the Kubernetes Node of a node's pod, or raises an error if there is no pod or it is not scheduled. */
-struct sim_machine *script_take_machine_of(lua_State *lua, struct sim_pod *node);
+struct sim_machine *script_require_pod_host(lua_State *lua, struct sim_pod *node);
 
 #endif

@@ -4,7 +4,7 @@
 
 static int push_controller(lua_State *lua, struct sim_controller *controller)
 {
-    script_push_unique(
+    script_push_cached_object(
         lua, (struct script_handle){SCRIPT_OBJECT_CONTROLLER, script_world(lua), controller});
     return 1;
 }
@@ -15,7 +15,7 @@ static const char *const ROLES[] = {"writer", "compactor", "reader", NULL};
 #define READER 2
 
 /* The running nodes that a new controller adopts. */
-struct adoption {
+struct nodes_to_adopt {
     const char *role; /* NULL selects all roles. */
     struct sim_pod **nodes;
     size_t count;
@@ -23,18 +23,18 @@ struct adoption {
 };
 
 /* Searches the first `count` nodes for `node`, its predecessor or its successor. Returns NULL if none is there. */
-static const struct sim_pod *find_same_pod(const struct adoption *adoption, size_t count,
+static const struct sim_pod *find_same_pod(const struct nodes_to_adopt *adoption, size_t count,
                                            const struct sim_pod *node)
 {
     for (size_t row = 0; row < count; row += 1) {
-        if (sim_kube_last_of(adoption->nodes[row]) == sim_kube_last_of(node)) {
+        if (sim_kube_final_successor(adoption->nodes[row]) == sim_kube_final_successor(node)) {
             return adoption->nodes[row];
         }
     }
     return NULL;
 }
 
-static void take_free_nodes(lua_State *lua, struct adoption *adoption)
+static void select_unowned_nodes(lua_State *lua, struct nodes_to_adopt *adoption)
 {
     struct sim_world *world = script_world(lua);
     size_t all_count = sim_world_pod_count(world);
@@ -42,7 +42,7 @@ static void take_free_nodes(lua_State *lua, struct adoption *adoption)
     for (const char *const *role = ROLES; *role != NULL; role += 1) {
         for (size_t index = 0; index < all_count; index += 1) {
             struct sim_pod *node = sim_world_pod_at(world, index);
-            bool is_free = !sim_pod_is_gone(node) && !sim_kube_is_taken(node);
+            bool is_free = !sim_pod_is_gone(node) && !sim_kube_node_has_controller(node);
             if (is_free && rp_view_equal(sim_pod_role(node), rp_view_text(*role)) &&
                 (adoption->role == NULL || adoption->role == *role) &&
                 find_same_pod(adoption, adoption->count, node) == NULL) {
@@ -52,11 +52,13 @@ static void take_free_nodes(lua_State *lua, struct adoption *adoption)
     }
 }
 
-static void check_listed_nodes(lua_State *lua, const char *what, const struct adoption *adoption)
+static void check_listed_nodes(lua_State *lua, const char *what,
+                               const struct nodes_to_adopt *adoption)
 {
     for (size_t row = 0; row < adoption->count; row += 1) {
         struct sim_pod *node = adoption->nodes[row];
-        const char *problem = sim_kube_is_taken(node) ? "has a controller already" : NULL;
+        const char *problem =
+            sim_kube_node_has_controller(node) ? "has a controller already" : NULL;
         problem = sim_pod_is_gone(node) ? "was replaced by a pod with another name" : problem;
         const struct sim_pod *same = find_same_pod(adoption, row, node);
         if (same != NULL && !sim_pod_is_gone(node)) {
@@ -70,7 +72,7 @@ static void check_listed_nodes(lua_State *lua, const char *what, const struct ad
 }
 
 /* Requires one role for all pods of a Deployment, since they are interchangeable. */
-static void check_one_role(lua_State *lua, const char *what, const struct adoption *adoption)
+static void check_one_role(lua_State *lua, const char *what, const struct nodes_to_adopt *adoption)
 {
     for (size_t row = 0; row < adoption->count; row += 1) {
         struct rp_view role = adoption->role != NULL ? rp_view_text(adoption->role)
@@ -81,9 +83,10 @@ static void check_one_role(lua_State *lua, const char *what, const struct adopti
     }
 }
 
-static struct adoption take_nodes(lua_State *lua, const char *call, enum sim_controller_kind kind)
+static struct nodes_to_adopt select_nodes_to_adopt(lua_State *lua, const char *call,
+                                                   enum sim_controller_kind kind)
 {
-    struct adoption adoption = {NULL, NULL, 0, false};
+    struct nodes_to_adopt adoption = {NULL, NULL, 0, false};
     const char *what = lua_pushfstring(lua, "%s.role:", call);
     if (script_get(lua, 2, "role")) {
         adoption.role = ROLES[script_take_word(lua, -1, what, ROLES)];
@@ -96,7 +99,7 @@ static struct adoption take_nodes(lua_State *lua, const char *call, enum sim_con
     } else {
         adoption.role =
             adoption.role == NULL && kind == SIM_DEPLOYMENT ? ROLES[READER] : adoption.role;
-        take_free_nodes(lua, &adoption);
+        select_unowned_nodes(lua, &adoption);
     }
     if (kind == SIM_DEPLOYMENT) {
         check_one_role(lua, what, &adoption);
@@ -104,20 +107,20 @@ static struct adoption take_nodes(lua_State *lua, const char *call, enum sim_con
     return adoption;
 }
 
-static const char *take_new_name(lua_State *lua, const char *call)
+static const char *read_new_controller_name(lua_State *lua, const char *call)
 {
     const char *what = lua_pushfstring(lua, "%s.name", call);
     if (!script_get(lua, 2, "name")) {
         luaL_error(lua, "%s: it is missing; pods are named after it", what);
     }
     const char *name = script_take_name(lua, -1, what);
-    if (sim_controller_find(sim_kubernetes_of(script_world(lua)), name) != NULL) {
+    if (sim_controller_find(sim_kubernetes_get_or_create(script_world(lua)), name) != NULL) {
         luaL_error(lua, "%s: there is a controller '%s' already", what, name);
     }
     return name;
 }
 
-static int call_create(lua_State *lua)
+static int call_create_controller(lua_State *lua)
 {
     const char *call = script_call_name(lua);
     const bool is_set = (script_running_call(lua)->variant & SCRIPT_STATEFULSET) != 0;
@@ -126,10 +129,10 @@ static int call_create(lua_State *lua)
     options.spec.start_delay_ns.low += script_of(lua)->restart_ns;
     options.spec.start_delay_ns.high += script_of(lua)->restart_ns;
     lua_settop(lua, 2);
-    script_read_controller(lua, &options);
+    script_read_controller_spec(lua, &options);
     struct sim_controller_spec spec = options.spec;
-    const char *name = take_new_name(lua, call);
-    struct adoption adoption = take_nodes(lua, call, kind);
+    const char *name = read_new_controller_name(lua, call);
+    struct nodes_to_adopt adoption = select_nodes_to_adopt(lua, call, kind);
     if (!script_get(lua, 2, "replicas") && adoption.count > 0) {
         spec.replicas = (uint32_t)adoption.count;
     }
@@ -142,7 +145,7 @@ static int call_create(lua_State *lua)
                           (int)adoption.count);
     }
     struct sim_controller *controller = NULL;
-    if (sim_controller_new(sim_kubernetes_of(script_world(lua)), name,
+    if (sim_controller_new(sim_kubernetes_get_or_create(script_world(lua)), name,
                            adoption.role != NULL ? adoption.role : ROLES[READER], &spec,
                            adoption.nodes, adoption.count, &controller) != 0) {
         return luaL_error(lua, "%s.machines: they have no room for the %d nodes that it takes over",
@@ -153,7 +156,7 @@ static int call_create(lua_State *lua)
 
 static int call_controller(lua_State *lua)
 {
-    struct sim_kubernetes *kube = sim_kubernetes_of(script_world(lua));
+    struct sim_kubernetes *kube = sim_kubernetes_get_or_create(script_world(lua));
     const char *name = script_take_text(lua, 2, "c:controller");
     struct sim_controller *controller = sim_controller_find(kube, name);
     if (controller != NULL) {
@@ -174,7 +177,7 @@ static void describe_rollout(void *context, char *text_out, size_t text_bytes)
 {
     char why[SIM_KUBE_NOTE_BYTES], unsettled[320] = "";
     struct sim_pod *node = NULL;
-    sim_controller_say_why(context, why, &node);
+    sim_controller_explain_wait(context, why, &node);
     if (node != NULL && sim_pod_is_up(node)) {
         (void)sim_unsettled_text(node, unsettled, sizeof unsettled);
     }
@@ -184,10 +187,10 @@ static void describe_rollout(void *context, char *text_out, size_t text_bytes)
 
 static bool is_rolled_out(void *context, struct script *script)
 {
-    if (sim_controller_is_complete(context)) {
+    if (sim_controller_is_rolled_out(context)) {
         return true;
     }
-    if (sim_controller_is_late(context)) {
+    if (sim_controller_missed_deadline(context)) {
         char why[SIM_KUBE_NOTE_BYTES], detail[2 * SIM_KUBE_NOTE_BYTES];
         describe_rollout(context, why, sizeof why);
         (void)snprintf(detail, sizeof detail,
@@ -208,9 +211,9 @@ static int await_rollout(lua_State *lua, rp_time_ns timeout_ns)
 /* ---- Calls that change a controller ------------------------------------------------------------ */
 
 /* Reads `wait` and `timeout`, and checks that the caller may change the cluster and wait, before anything changes. */
-static void prepare_change(lua_State *lua, struct script_kubernetes_options *options)
+static void read_and_check_wait_options(lua_State *lua, struct script_kubernetes_options *options)
 {
-    script_read_waiting(lua, options);
+    script_read_wait_options(lua, options);
     script_check_change(lua);
     if (options->is_awaited) {
         script_check_sleep(lua);
@@ -224,8 +227,8 @@ static int call_rollout(lua_State *lua)
         lua_settop(lua, 1);
         lua_newtable(lua);
     }
-    prepare_change(lua, &options);
-    script_read_controller(lua, &options);
+    read_and_check_wait_options(lua, &options);
+    script_read_controller_spec(lua, &options);
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     sim_controller_apply(script_self(lua), &options.spec, true);
     return options.is_awaited ? await_rollout(lua, options.timeout_ns) : 0;
@@ -235,7 +238,7 @@ static int call_patch(lua_State *lua)
 {
     struct script_kubernetes_options options = {.spec = *sim_controller_spec(script_self(lua))};
     lua_settop(lua, 2);
-    script_read_controller(lua, &options);
+    script_read_controller_spec(lua, &options);
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     sim_controller_apply(script_self(lua), &options.spec, options.changes_template);
     return 0;
@@ -245,9 +248,9 @@ static int call_undo(lua_State *lua)
 {
     struct script_kubernetes_options options;
     (void)script_open_options(lua, NULL);
-    prepare_change(lua, &options);
+    read_and_check_wait_options(lua, &options);
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
-    if (sim_controller_undo(script_self(lua)) != 0) {
+    if (sim_controller_undo_rollout(script_self(lua)) != 0) {
         return luaL_error(lua, "set:undo: %s has had no rollout", script_self_name(lua));
     }
     return options.is_awaited ? await_rollout(lua, options.timeout_ns) : 0;
@@ -258,7 +261,7 @@ static int call_scale(lua_State *lua)
     struct script_kubernetes_options options = {.spec = *sim_controller_spec(script_self(lua))};
     (void)script_open_options(lua, NULL);
     options.spec.replicas = (uint32_t)script_draw_count(lua, 2, "set:scale", SCRIPT_NODE_COUNT_MAX);
-    prepare_change(lua, &options);
+    read_and_check_wait_options(lua, &options);
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     sim_controller_apply(script_self(lua), &options.spec, false);
     return options.is_awaited ? await_rollout(lua, options.timeout_ns) : 0;
@@ -310,8 +313,8 @@ static int call_status(lua_State *lua)
     script_set_integer(lua, "updatedReplicas", status.updated_count);
     script_set_integer(lua, "terminatingReplicas", status.terminating_count);
     script_set_integer(lua, "disruptionsAllowed", status.disruptions_allowed);
-    script_set_flag(lua, "complete", sim_controller_is_complete(controller));
-    script_set_flag(lua, "progressDeadlineExceeded", sim_controller_is_late(controller));
+    script_set_flag(lua, "complete", sim_controller_is_rolled_out(controller));
+    script_set_flag(lua, "progressDeadlineExceeded", sim_controller_missed_deadline(controller));
     return 1;
 }
 
@@ -338,10 +341,10 @@ static int call_events(lua_State *lua)
 #define FIELDS(bits) .options = script_controller_options, .variant = (bits)
 #define BOTH_KINDS   (SCRIPT_STATEFULSET | SCRIPT_DEPLOYMENT)
 const struct script_call script_controller_calls[] = {
-    SCRIPT_CALL("c:statefulset", call_create, WORK, CHANGES,
+    SCRIPT_CALL("c:statefulset", call_create_controller, WORK, CHANGES,
                 "Creates a StatefulSet that adopts running nodes.",
                 FIELDS(SCRIPT_STATEFULSET | SCRIPT_CREATES), .result = "replisim.Controller"),
-    SCRIPT_CALL("c:deployment", call_create, WORK, CHANGES,
+    SCRIPT_CALL("c:deployment", call_create_controller, WORK, CHANGES,
                 "Creates a Deployment that adopts running nodes.",
                 FIELDS(SCRIPT_DEPLOYMENT | SCRIPT_CREATES), .result = "replisim.Controller"),
     SCRIPT_CALL("c:controller", call_controller, LOOK, READS, "Returns a controller by its name.",

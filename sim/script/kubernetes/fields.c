@@ -9,13 +9,13 @@
 #define SPEC(member)   OPTION(spec.member)
 #define ABOVE_0        .if_smaller = ": a size is above 0"
 
-static struct sim_controller_spec *spec_of(const struct script_value *value)
+static struct sim_controller_spec *controller_spec_of(const struct script_value *value)
 {
     return &((struct script_kubernetes_options *)value->table->target)->spec;
 }
 
 /* Reads a number of pods, or a percentage up to the option's `max`. */
-static void read_amount(const struct script_value *value)
+static void read_count_or_percent(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     size_t length = 0;
@@ -29,8 +29,8 @@ static void read_amount(const struct script_value *value)
         luaL_error(lua, "%s: '%s' is no whole percentage from 0%% to %d%%", value->what, text,
                    (int)value->option->max);
     }
-    *(struct sim_kube_amount *)value->target =
-        (struct sim_kube_amount){(uint32_t)number, is_percent};
+    *(struct sim_kube_int_or_percent *)value->target =
+        (struct sim_kube_int_or_percent){(uint32_t)number, is_percent};
 }
 
 /* ---- The pod template ------------------------------------------------------------------------- */
@@ -65,7 +65,7 @@ static void read_probe(const struct script_value *value)
         return;
     }
     script_read_value(value);
-    if (probe != &spec_of(value)->template.probes[SIM_PROBE_READINESS] &&
+    if (probe != &controller_spec_of(value)->template.probes[SIM_PROBE_READINESS] &&
         probe->success_threshold != 1) {
         luaL_error(value->lua, "%s.successThreshold: only a readiness probe may have more than 1",
                    value->what);
@@ -86,10 +86,10 @@ static const struct script_option empty_dir_options[] = {
 static void read_empty_dir(const struct script_value *value)
 {
     const struct script_table nested = script_open_nested(value);
-    if (spec_of(value)->has_claim) {
+    if (controller_spec_of(value)->has_claim) {
         luaL_error(value->lua, "%s: a node has one volume, and here it is a claim", value->what);
     }
-    spec_of(value)->template.size_limit_bytes = 0;
+    controller_spec_of(value)->template.size_limit_bytes = 0;
     script_read_table(&nested);
 }
 
@@ -97,21 +97,22 @@ static void read_empty_dir(const struct script_value *value)
 
 static const struct script_option set_rolling_options[] = {
     {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable),
-     .given = SPEC(has_max_unavailable), .read = read_amount, .max = 100},
+     .given = SPEC(has_max_unavailable), .read = read_count_or_percent, .max = 100},
     {"partition", SCRIPT_COUNT, .to = SPEC(partition), .max = INT32_MAX},
     {0},
 };
 
 static const struct script_option deployment_rolling_options[] = {
-    {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable), .read = read_amount, .max = 100},
-    {"maxSurge", SCRIPT_COUNT, .to = SPEC(max_surge), .read = read_amount,
+    {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable), .read = read_count_or_percent,
+     .max = 100},
+    {"maxSurge", SCRIPT_COUNT, .to = SPEC(max_surge), .read = read_count_or_percent,
      .max = SURGE_PERCENT_MAX},
     {0},
 };
 
 static void read_rolling_update(const struct script_value *value)
 {
-    struct sim_controller_spec *spec = spec_of(value);
+    struct sim_controller_spec *spec = controller_spec_of(value);
     const bool is_set = spec->kind == SIM_STATEFULSET;
     const struct script_table nested = script_open_nested(value);
     if (!spec->is_rolling) {
@@ -125,16 +126,16 @@ static void read_rolling_update(const struct script_value *value)
     }
 }
 
-static bool is_creation(const struct script_value *value)
+static bool is_creating_controller(const struct script_value *value)
 {
     return (script_running_call(value->lua)->variant & SCRIPT_CREATES) != 0;
 }
 
 static void read_strategy_type(const struct script_value *value)
 {
-    struct sim_controller_spec *spec = spec_of(value);
+    struct sim_controller_spec *spec = controller_spec_of(value);
     spec->is_rolling = script_read_number(value) == 0;
-    if (spec->kind == SIM_STATEFULSET && (is_creation(value) || !spec->is_rolling)) {
+    if (spec->kind == SIM_STATEFULSET && (is_creating_controller(value) || !spec->is_rolling)) {
         /* The API server fills in rollingUpdate only if the type is missing too. */
         spec->has_rolling_update = false;
         spec->partition = 0;
@@ -160,10 +161,10 @@ static const struct script_option deployment_strategy_options[] = {
 /* ---- Claims, budgets and machines ------------------------------------------------------------- */
 
 /* Reads a field that can be set only when the controller is created. */
-static void read_immutable(const struct script_value *value)
+static void read_immutable_field(const struct script_value *value)
 {
     lua_State *lua = value->lua;
-    if (!is_creation(value)) {
+    if (!is_creating_controller(value)) {
         luaL_error(lua, "%s: it cannot be changed once the controller exists", value->what);
     }
     if (value->option->type == SCRIPT_TABLE && lua_istable(lua, -1) && lua_rawlen(lua, -1) > 0) {
@@ -191,16 +192,18 @@ static const struct script_option retention_options[] = {
 };
 
 static const struct script_option budget_options[] = {
-    {"minAvailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_amount, .max = 100},
-    {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_amount, .max = 100},
+    {"minAvailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_count_or_percent,
+     .max = 100},
+    {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(budget.amount), .read = read_count_or_percent,
+     .max = 100},
     {"unhealthyPodEvictionPolicy", SCRIPT_WORD, .to = SPEC(budget.always_evicts_unhealthy),
      .words = SCRIPT_WORDS("IfHealthyBudget", "AlwaysAllow")},
     {0},
 };
 
-static void add_budget(const struct script_value *value)
+static void add_disruption_budget(const struct script_value *value)
 {
-    struct sim_disruption_budget *budget = &spec_of(value)->budget;
+    struct sim_disruption_budget *budget = &controller_spec_of(value)->budget;
     const struct script_table nested = script_open_nested(value);
     budget->count += 1;
     budget->is_min_available = script_get(value->lua, nested.index, "minAvailable");
@@ -211,16 +214,16 @@ static void add_budget(const struct script_value *value)
 }
 
 /* Accepts one PodDisruptionBudget, a list of them, or false. */
-static void read_budgets(const struct script_value *value)
+static void read_disruption_budgets(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     const int list = lua_gettop(lua);
-    spec_of(value)->budget = (struct sim_disruption_budget){0};
+    controller_spec_of(value)->budget = (struct sim_disruption_budget){0};
     if (script_is_false(lua, list)) {
         return;
     }
     if (!lua_istable(lua, list) || lua_rawlen(lua, list) == 0) {
-        add_budget(value);
+        add_disruption_budget(value);
         return;
     }
     size_t count = script_take_list(lua, list, value->what,
@@ -229,7 +232,7 @@ static void read_budgets(const struct script_value *value)
         struct script_value item = *value;
         item.what = lua_pushfstring(lua, "%s[%d]", value->what, (int)row);
         lua_rawgeti(lua, list, (lua_Integer)row);
-        add_budget(&item);
+        add_disruption_budget(&item);
         lua_settop(lua, list);
         script_spend(lua, 100);
     }
@@ -243,7 +246,7 @@ static void read_start_delay(const struct script_value *value)
     delay_ns->high += script_of(value->lua)->restart_ns;
 }
 
-static void read_machines(const struct script_value *value)
+static void read_k8s_node_names(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     size_t count = lua_istable(lua, -1) ? lua_rawlen(lua, -1) : 0;
@@ -251,7 +254,7 @@ static void read_machines(const struct script_value *value)
         luaL_error(lua, "%s: expected a list of 1 to %d names, as in { \"a\", \"b\" }", value->what,
                    (int)SCRIPT_NODE_COUNT_MAX);
     }
-    struct sim_kubernetes *kube = sim_kubernetes_of(script_world(lua));
+    struct sim_kubernetes *kube = sim_kubernetes_get_or_create(script_world(lua));
     struct sim_machine **machines = lua_newuserdatauv(lua, count * sizeof(struct sim_machine *), 0);
     for (size_t row = 0; row < count; row += 1) {
         lua_rawgeti(lua, -2, (lua_Integer)row + 1);
@@ -264,8 +267,8 @@ static void read_machines(const struct script_value *value)
         script_spend(lua, 100 + row);
         lua_pop(lua, 1);
     }
-    spec_of(value)->machines = machines;
-    spec_of(value)->machine_count = count;
+    controller_spec_of(value)->machines = machines;
+    controller_spec_of(value)->machine_count = count;
 }
 
 /* ---- All fields ------------------------------------------------------------------------------- */
@@ -280,7 +283,7 @@ static void read_machines(const struct script_value *value)
 static void read_template_release(const struct script_value *value)
 {
     script_read_value(value);
-    spec_of(value)->template.has_release = true;
+    controller_spec_of(value)->template.has_release = true;
 }
 
 const struct script_option script_waiting_options[] = {
@@ -300,13 +303,13 @@ const struct script_option script_controller_options[] = {
     {"replicas", SCRIPT_COUNT, .to = SPEC(replicas), .max = SCRIPT_NODE_COUNT_MAX},
     {"updateStrategy", SCRIPT_TABLE, .options = set_strategy_options, ONLY_SET},
     {"strategy", SCRIPT_TABLE, .options = deployment_strategy_options, ONLY_DEPLOYMENT},
-    {"podManagementPolicy", SCRIPT_WORD, .to = SPEC(is_parallel), .read = read_immutable,
+    {"podManagementPolicy", SCRIPT_WORD, .to = SPEC(is_parallel), .read = read_immutable_field,
      .words = SCRIPT_WORDS("OrderedReady", "Parallel"), ONLY_SET},
     {"minReadySeconds", SCRIPT_DURATION, .to = SPEC(min_ready_ns)},
     {"progressDeadlineSeconds", SCRIPT_DURATION, .to = SPEC(progress_deadline_ns), ONLY_DEPLOYMENT},
-    {"volumeClaimTemplates", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable,
+    {"volumeClaimTemplates", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable_field,
      .options = set_claim_options, ONLY_SET},
-    {"persistentVolumeClaim", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable,
+    {"persistentVolumeClaim", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable_field,
      .options = deployment_claim_options, ONLY_DEPLOYMENT},
     {"persistentVolumeClaimRetentionPolicy", SCRIPT_TABLE, .options = retention_options, ONLY_SET},
     {"emptyDir", SCRIPT_TABLE, .given = OPTION(changes_template), .read = read_empty_dir,
@@ -322,29 +325,29 @@ const struct script_option script_controller_options[] = {
     {"config", SCRIPT_CONFIG, TEMPLATE(config)},
     {"crash_after", SCRIPT_DURATION, TEMPLATE(crash_after_ns), .read = read_crash_after,
      .may_be_false = true},
-    {"podDisruptionBudget", SCRIPT_TABLE, .read = read_budgets, .options = budget_options,
-     .may_be_false = true, .annotation = "table[]"},
+    {"podDisruptionBudget", SCRIPT_TABLE, .read = read_disruption_budgets,
+     .options = budget_options, .may_be_false = true, .annotation = "table[]"},
     {"publishNotReadyAddresses", SCRIPT_FLAG, .to = SPEC(publishes_not_ready)},
     {"start_delay", SCRIPT_DURATION_RANGE, .to = SPEC(start_delay_ns), .read = read_start_delay},
     {"dns_delay", SCRIPT_DURATION_RANGE, .to = SPEC(dns_delay_ns)},
-    {"machines", SCRIPT_LIST, .read = read_machines, .annotation = "string[]"},
+    {"machines", SCRIPT_LIST, .read = read_k8s_node_names, .annotation = "string[]"},
     {0},
 };
 
-void script_read_waiting(lua_State *lua, struct script_kubernetes_options *options)
+void script_read_wait_options(lua_State *lua, struct script_kubernetes_options *options)
 {
-    struct script_table table = script_describe_options(lua, options);
+    struct script_table table = script_locate_option_table(lua, options);
     table.has_dotted_keys = true;
     options->is_awaited = true;
     options->timeout_ns = SCRIPT_KUBERNETES_TIMEOUT_NS;
     script_read_passes(&table, SCRIPT_WAITING_PASS, SCRIPT_WAITING_PASS);
 }
 
-void script_read_controller(lua_State *lua, struct script_kubernetes_options *options)
+void script_read_controller_spec(lua_State *lua, struct script_kubernetes_options *options)
 {
     const struct sim_controller_spec *spec = &options->spec;
     const unsigned other = spec->kind == SIM_STATEFULSET ? SCRIPT_DEPLOYMENT : SCRIPT_STATEFULSET;
-    struct script_table table = script_describe_options(lua, options);
+    struct script_table table = script_locate_option_table(lua, options);
     table.has_dotted_keys = true;
     table.variant &= ~other;
     for (const struct script_option *row = table.options; row->key != NULL; row += 1) {

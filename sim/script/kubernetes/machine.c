@@ -1,17 +1,17 @@
 /* Machines, the Nodes of Kubernetes, as objects of a scenario (docs/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
 
-static struct sim_machine *named_machine(lua_State *lua, const char *name)
+static struct sim_machine *require_k8s_node_by_name(lua_State *lua, const char *name)
 {
-    struct sim_kubernetes *kube = sim_kubernetes_of(script_world(lua));
+    struct sim_kubernetes *kube = sim_kubernetes_get_or_create(script_world(lua));
     struct sim_machine *machine = sim_machine_find(kube, name);
     if (machine != NULL) {
         return machine;
     }
     struct sim_pod *node = sim_world_named(script_world(lua), rp_view_text(name));
-    node = node != NULL ? node : sim_kube_node_named(script_world(lua), rp_view_text(name));
+    node = node != NULL ? node : sim_kube_node_by_pod_name(script_world(lua), rp_view_text(name));
     if (node != NULL) {
-        return script_take_machine_of(lua, node);
+        return script_require_pod_host(lua, node);
     }
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, name);
@@ -28,15 +28,15 @@ static int call_machine(lua_State *lua)
 {
     struct sim_machine *machine =
         lua_type(lua, 2) == LUA_TSTRING
-            ? named_machine(lua, script_take_text(lua, 2, "c:machine"))
-            : script_take_machine_of(lua, script_take_node(lua, 2, "c:machine"));
-    script_push_unique(
+            ? require_k8s_node_by_name(lua, script_take_text(lua, 2, "c:machine"))
+            : script_require_pod_host(lua, script_take_node(lua, 2, "c:machine"));
+    script_push_cached_object(
         lua, (struct script_handle){SCRIPT_OBJECT_MACHINE, sim_machine_world(machine), machine});
     return 1;
 }
 
 /* Charges the call to the Lua instruction budget, reads its options into `target`, and returns the Kubernetes Node. */
-static struct sim_machine *begin_change(lua_State *lua, void *target)
+static struct sim_machine *read_options_and_get_k8s_node(lua_State *lua, void *target)
 {
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     script_read_options(lua, target);
@@ -47,7 +47,8 @@ static struct sim_machine *begin_change(lua_State *lua, void *target)
 
 static int call_cordon(lua_State *lua)
 {
-    sim_machine_cordon(begin_change(lua, NULL), script_running_call(lua)->argument != 0);
+    sim_machine_cordon(read_options_and_get_k8s_node(lua, NULL),
+                       script_running_call(lua)->argument != 0);
     return 0;
 }
 
@@ -57,12 +58,12 @@ static bool is_drain_over(void *context, struct script *script)
     return !sim_machine_is_draining(context);
 }
 
-static int return_drained(lua_State *lua, int status, lua_KContext context)
+static int push_drain_result(lua_State *lua, int status, lua_KContext context)
 {
     char why[SIM_KUBE_NOTE_BYTES];
     (void)status;
     (void)context;
-    if (!sim_machine_say_left(script_self(lua), why)) {
+    if (!sim_machine_explain_drain_wait(script_self(lua), why)) {
         lua_pushboolean(lua, 1);
         return 1;
     }
@@ -76,19 +77,19 @@ static int return_drained(lua_State *lua, int status, lua_KContext context)
 static int call_drain(lua_State *lua)
 {
     struct script_kubernetes_options options;
-    struct sim_machine *machine = begin_change(lua, &options);
-    script_read_waiting(lua, &options);
+    struct sim_machine *machine = read_options_and_get_k8s_node(lua, &options);
+    script_read_wait_options(lua, &options);
     if (options.is_awaited) {
         script_check_sleep(lua);
     }
     sim_machine_drain(machine, options.timeout_ns);
     const struct script_goal goal = {"drain", is_drain_over, .context = machine};
-    return options.is_awaited ? script_await(lua, goal, RP_TIME_NEVER, 0, return_drained) : 0;
+    return options.is_awaited ? script_await(lua, goal, RP_TIME_NEVER, 0, push_drain_result) : 0;
 }
 
 /* ---- Faults ----------------------------------------------------------------------------------- */
 
-struct outage {
+struct outage_settings {
     rp_time_ns duration_ns; /* 0 means until m:recover. */
     bool reaches_peers;
 };
@@ -100,7 +101,7 @@ static void read_duration(const struct script_value *value)
 }
 
 enum { DISCONNECTS = 1 };
-#define OUTAGE(member) SCRIPT_MEMBER(struct outage, member)
+#define OUTAGE(member) SCRIPT_MEMBER(struct outage_settings, member)
 static const struct script_option outage_options[] = {
     {"for_", SCRIPT_DURATION, .to = OUTAGE(duration_ns), .read = read_duration, .pass = 1},
     {"peers", SCRIPT_FLAG, .to = OUTAGE(reaches_peers), .variant = DISCONNECTS},
@@ -111,8 +112,8 @@ static const struct script_option outage_options[] = {
 static int call_set_fault(lua_State *lua)
 {
     const int fault = script_running_call(lua)->argument;
-    struct outage outage = {0, true};
-    struct sim_machine *machine = begin_change(lua, &outage);
+    struct outage_settings outage = {0, true};
+    struct sim_machine *machine = read_options_and_get_k8s_node(lua, &outage);
     sim_machine_set_fault(
         machine, outage.reaches_peers ? (enum sim_machine_fault)fault : SIM_MACHINE_ISOLATED,
         outage.duration_ns);

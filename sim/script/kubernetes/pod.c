@@ -4,21 +4,21 @@
 /* The default of the kubelet's --eviction-pressure-transition-period. */
 #define PRESSURE_NS (300 * RP_NS_PER_S)
 
-static struct sim_kube_pod_status take_pod(lua_State *lua, struct sim_pod *node)
+static struct sim_kube_pod_status require_pod_status(lua_State *lua, struct sim_pod *node)
 {
     struct sim_kube_pod_status status = {.name = NULL};
     if (!sim_kube_pod_status(node, &status)) {
         luaL_error(lua, "%s: %s %s", script_call_name(lua), script_push_label(lua, node),
-                   sim_kube_is_taken(node) || sim_pod_is_gone(node)
+                   sim_kube_node_has_controller(node) || sim_pod_is_gone(node)
                        ? "has no pod at this moment"
                        : "has no controller; c:statefulset or c:deployment takes it over");
     }
     return status;
 }
 
-struct sim_machine *script_take_machine_of(lua_State *lua, struct sim_pod *node)
+struct sim_machine *script_require_pod_host(lua_State *lua, struct sim_pod *node)
 {
-    struct sim_kube_pod_status status = take_pod(lua, node);
+    struct sim_kube_pod_status status = require_pod_status(lua, node);
     if (status.machine == NULL) {
         luaL_error(lua, "%s: pod %s is on no machine yet", script_call_name(lua), status.name);
     }
@@ -61,7 +61,7 @@ static int node_delete_pod(lua_State *lua)
     struct pod_removal removal = {.grace_ns = RP_TIME_NEVER};
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     script_read_options(lua, &removal);
-    (void)take_pod(lua, script_self(lua));
+    (void)require_pod_status(lua, script_self(lua));
     sim_kube_pod_delete(script_self(lua), removal.is_forced ? 0 : removal.grace_ns);
     return 0;
 }
@@ -80,7 +80,7 @@ static int node_evict(lua_State *lua)
     struct pod_removal removal = {.pressure_ns = PRESSURE_NS};
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     script_read_options(lua, &removal);
-    if (!sim_machine_has_power(script_take_machine_of(lua, node))) {
+    if (!sim_machine_has_power(script_require_pod_host(lua, node))) {
         return luaL_error(lua, "n:evict: its machine has no power, so no kubelet could do it");
     }
     sim_kube_pod_evict(node, reasons[removal.reason], removal.grace_ns, removal.pressure_ns);

@@ -22,7 +22,7 @@ bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern)
 }
 
 /* Passes all arguments to the stock function, which is the upvalue. */
-static int call_stock(lua_State *lua)
+static int call_original_lua_function(lua_State *lua)
 {
     lua_pushvalue(lua, lua_upvalueindex(1));
     lua_insert(lua, 1);
@@ -46,7 +46,7 @@ static int string_rep(lua_State *lua)
                           (int)(SCRIPT_STRING_BYTES_MAX >> 20));
     }
     script_spend(lua, (uint64_t)count + (uint64_t)count * piece / 16);
-    return call_stock(lua);
+    return call_original_lua_function(lua);
 }
 
 /* Converts each argument of %s first, so that no address appears in the result. */
@@ -73,13 +73,13 @@ static int string_format(lua_State *lua)
             lua_replace(lua, argument);
         }
     }
-    return call_stock(lua);
+    return call_original_lua_function(lua);
 }
 
 /* ---- table.* ----------------------------------------------------------------------------------- */
 
 /* Returns the number of elements from `first` to `last`, or 0 if the range is empty. */
-static uint64_t span(lua_Integer first, lua_Integer last)
+static uint64_t range_length(lua_Integer first, lua_Integer last)
 {
     return first > last ? 0 : (uint64_t)last - (uint64_t)first + 1;
 }
@@ -87,40 +87,40 @@ static uint64_t span(lua_Integer first, lua_Integer last)
 static int table_concat(lua_State *lua)
 {
     lua_Integer last = lua_isnoneornil(lua, 4) ? luaL_len(lua, 1) : luaL_checkinteger(lua, 4);
-    script_spend(lua, span(luaL_optinteger(lua, 3, 1), last));
-    return call_stock(lua);
+    script_spend(lua, range_length(luaL_optinteger(lua, 3, 1), last));
+    return call_original_lua_function(lua);
 }
 
 static int table_move(lua_State *lua)
 {
-    script_spend(lua, span(luaL_checkinteger(lua, 2), luaL_checkinteger(lua, 3)));
-    return call_stock(lua);
+    script_spend(lua, range_length(luaL_checkinteger(lua, 2), luaL_checkinteger(lua, 3)));
+    return call_original_lua_function(lua);
 }
 
 static int table_insert(lua_State *lua)
 {
     luaL_checkany(lua, 1);
     if (lua_gettop(lua) == 3) {
-        script_spend(lua, span(luaL_checkinteger(lua, 2), luaL_len(lua, 1)));
+        script_spend(lua, range_length(luaL_checkinteger(lua, 2), luaL_len(lua, 1)));
     }
-    return call_stock(lua);
+    return call_original_lua_function(lua);
 }
 
 static int table_remove(lua_State *lua)
 {
     luaL_checkany(lua, 1);
     if (lua_gettop(lua) >= 2) {
-        script_spend(lua, span(luaL_checkinteger(lua, 2), luaL_len(lua, 1)));
+        script_spend(lua, range_length(luaL_checkinteger(lua, 2), luaL_len(lua, 1)));
     }
-    return call_stock(lua);
+    return call_original_lua_function(lua);
 }
 
 static int table_unpack(lua_State *lua)
 {
     lua_Integer last = lua_isnoneornil(lua, 3) ? luaL_len(lua, 1) : luaL_checkinteger(lua, 3);
-    uint64_t count = span(luaL_optinteger(lua, 2, 1), last);
+    uint64_t count = range_length(luaL_optinteger(lua, 2, 1), last);
     script_spend(lua, count > 1000000 ? 0 : count); /* The stock function refuses more. */
-    return call_stock(lua);
+    return call_original_lua_function(lua);
 }
 
 /* ---- sort ------------------------------------------------------------------------------------- */
@@ -182,7 +182,7 @@ static int table_sort(lua_State *lua)
         luaL_checktype(lua, 2, LUA_TFUNCTION);
     }
     lua_settop(lua, 2);
-    script_spend(lua, span(1, count));
+    script_spend(lua, range_length(1, count));
     lua_newtable(lua);
     for (lua_Integer index = 1; index <= count; index += 1) {
         lua_geti(lua, 1, index);

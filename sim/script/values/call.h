@@ -47,7 +47,7 @@ struct script_value;
 enum script_type { SCRIPT_TYPE_TABLE(SCRIPT_TYPE_ENUM) };
 
 /* The place of a member in the struct that receives the options. */
-struct script_member {
+struct script_struct_field {
     size_t offset, size_bytes;
 };
 #define SCRIPT_MEMBER(type, member)                                                                \
@@ -71,8 +71,8 @@ struct script_option {
     /* Rows are read by ascending pass, and in their order within a pass. Ranges draw random numbers, so a change of
      * that order changes the runs of existing scenarios. */
     int pass;
-    struct script_member to;                        /* receives the value */
-    struct script_member given;                     /* a bool that is set if the key is present */
+    struct script_struct_field to;                  /* receives the value */
+    struct script_struct_field given;               /* a bool that is set if the key is present */
     void (*read)(const struct script_value *value); /* replaces the reader of the type */
     const char *const *words;            /* the allowed values of a WORD, EITHER or CHOICE */
     const struct script_option *options; /* the rows of an inner table */

@@ -16,7 +16,7 @@ const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT] = {
 };
 
 /* Scratch userdata can occupy the index of a missing argument, so the type alone proves nothing. */
-static struct script_handle *any_handle(lua_State *lua, int index)
+static struct script_handle *to_handle_of_any_kind(lua_State *lua, int index)
 {
     if (lua_type(lua, index) != LUA_TUSERDATA || !lua_getmetatable(lua, index)) {
         return NULL;
@@ -28,13 +28,13 @@ static struct script_handle *any_handle(lua_State *lua, int index)
 
 struct script_handle *script_to_handle(lua_State *lua, int index, enum script_object object)
 {
-    struct script_handle *handle = any_handle(lua, index);
+    struct script_handle *handle = to_handle_of_any_kind(lua, index);
     return handle != NULL && handle->object == object ? handle : NULL;
 }
 
 void *script_self(lua_State *lua)
 {
-    const struct script_handle *handle = any_handle(lua, 1);
+    const struct script_handle *handle = to_handle_of_any_kind(lua, 1);
     RP_ASSERT(handle != NULL && handle->subject != NULL);
     return handle->subject;
 }
@@ -59,7 +59,7 @@ const char *script_self_name(lua_State *lua)
 
 struct sim_world *script_world(lua_State *lua)
 {
-    const struct script_handle *handle = any_handle(lua, 1);
+    const struct script_handle *handle = to_handle_of_any_kind(lua, 1);
     return handle != NULL && handle->world != NULL ? handle->world : script_of(lua)->world;
 }
 
@@ -74,7 +74,7 @@ void *script_push_object(lua_State *lua, struct script_handle handle, size_t siz
     return object;
 }
 
-void script_push_unique(lua_State *lua, struct script_handle handle)
+void script_push_cached_object(lua_State *lua, struct script_handle handle)
 {
     (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, HANDLES_KEY);
     if (lua_rawgetp(lua, -1, handle.subject) == LUA_TNIL) {
@@ -92,7 +92,8 @@ void script_push_node(lua_State *lua, struct sim_pod *pod)
         lua_pushnil(lua);
         return;
     }
-    script_push_unique(lua, (struct script_handle){SCRIPT_OBJECT_NODE, sim_pod_world(pod), pod});
+    script_push_cached_object(lua,
+                              (struct script_handle){SCRIPT_OBJECT_NODE, sim_pod_world(pod), pod});
 }
 
 void script_push_cluster(lua_State *lua, struct sim_world *world)
@@ -155,7 +156,7 @@ const char *script_push_label(lua_State *lua, const struct sim_pod *pod)
 /* ---- Nodes as arguments ------------------------------------------------------------------------ */
 
 /* Looks up an id in the receiver's cluster, then a label, then the name of a pod. */
-static struct sim_pod *named_node(lua_State *lua, int index, const char *what)
+static struct sim_pod *require_node_by_name(lua_State *lua, int index, const char *what)
 {
     struct sim_world *world = script_world(lua);
     if (lua_type(lua, index) != LUA_TSTRING) {
@@ -164,24 +165,24 @@ static struct sim_pod *named_node(lua_State *lua, int index, const char *what)
     struct rp_view name = script_take_path(lua, index, what);
     struct sim_pod *pod = sim_world_named(world, name);
     pod = pod == NULL ? sim_world_labelled(world, name) : pod;
-    pod = pod == NULL ? sim_kube_node_named(world, name) : pod;
+    pod = pod == NULL ? sim_kube_node_by_pod_name(world, name) : pod;
     if (pod == NULL) {
         const char *id = lua_tostring(lua, index);
         const char *problem = lua_pushfstring(lua, "%s: unknown node '%s'", what, id);
-        (void)script_refuse_node_of(lua, problem, id, world);
+        (void)script_raise_unknown_cluster_node(lua, problem, id, world);
     }
     return pod;
 }
 
-static struct sim_pod *take_any_node(lua_State *lua, int index, const char *what)
+static struct sim_pod *read_node_of_any_cluster(lua_State *lua, int index, const char *what)
 {
     const struct script_handle *handle = script_to_handle(lua, index, SCRIPT_OBJECT_NODE);
-    return handle != NULL ? handle->subject : named_node(lua, index, what);
+    return handle != NULL ? handle->subject : require_node_by_name(lua, index, what);
 }
 
 struct sim_pod *script_take_node(lua_State *lua, int index, const char *what)
 {
-    struct sim_pod *pod = take_any_node(lua, index, what);
+    struct sim_pod *pod = read_node_of_any_cluster(lua, index, what);
     bool is_cluster_call = script_to_handle(lua, 1, SCRIPT_OBJECT_CLUSTER) != NULL;
     if (is_cluster_call && sim_pod_world(pod) != script_world(lua)) {
         luaL_error(lua, "%s: node '%s' is of another cluster", what, script_push_label(lua, pod));
@@ -193,7 +194,7 @@ struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, 
                                    size_t *count_out)
 {
     struct sim_pod *(*take_node)(lua_State *, int, const char *) =
-        is_any_cluster ? take_any_node : script_take_node;
+        is_any_cluster ? read_node_of_any_cluster : script_take_node;
     struct sim_world *world = script_world(lua);
     index = lua_absindex(lua, index);
     bool is_list = lua_istable(lua, index);

@@ -46,7 +46,7 @@ struct sim_world *script_world(lua_State *lua);
 /* Pushes a new object of `size_bytes`, which is zero beyond its handle. */
 void *script_push_object(lua_State *lua, struct script_handle handle, size_t size_bytes);
 /* Pushes the cached Lua object of a pod, controller or Kubernetes Node, so that references to it compare equal. */
-void script_push_unique(lua_State *lua, struct script_handle handle);
+void script_push_cached_object(lua_State *lua, struct script_handle handle);
 void script_push_node(lua_State *lua, struct sim_pod *pod); /* Pushes nil for NULL. */
 /* Replaces the table of parameters on top of the stack by a cluster object. */
 void script_push_cluster(lua_State *lua, struct sim_world *world);

@@ -24,12 +24,12 @@
 #define CONTROLLER_CALL(call) "here it is set:" call ", where set is from " CONTROLLERS_EITHER
 #define CONTROLLERS_EITHER    "c:statefulset or c:deployment"
 
-struct translation {
+struct kubernetes_name_hint {
     const char *name, *hint;
 };
 
 /* These kubectl verbs get a hint only when they are used as calls, not as option keys. */
-static const struct translation calls[] = {
+static const struct kubernetes_name_hint calls[] = {
     {"autoscale", CONTROLLER_CALL("scale")},
     {"cordon", "here it is c:machine(n):cordon()"},
     {"delete", "here it is n:delete_pod; c:delete(path) deletes a file"},
@@ -43,7 +43,7 @@ static const struct translation calls[] = {
 };
 
 /* Names that scenarios have too, such as `name` and `partition`, are not listed. */
-static const struct translation names[] = {
+static const struct kubernetes_name_hint names[] = {
     {"activeDeadlineSeconds", "here it is 'limit', in virtual time"},
     {"affinity", PLACEMENT},
     {"annotations", MANIFEST},
@@ -110,7 +110,7 @@ static const struct translation names[] = {
     {"volumeMounts", VOLUME},
 };
 
-static bool is_same_name(const char *known, const char *name)
+static bool matches_camel_or_snake_case(const char *known, const char *name)
 {
     while (*known != '\0' || *name != '\0') {
         if (*name == '_') {
@@ -126,10 +126,11 @@ static bool is_same_name(const char *known, const char *name)
     return true;
 }
 
-static const char *find_hint(const struct translation *rows, size_t row_count, const char *name)
+static const char *find_hint(const struct kubernetes_name_hint *rows, size_t row_count,
+                             const char *name)
 {
     size_t row = 0;
-    while (row < row_count && !is_same_name(rows[row].name, name)) {
+    while (row < row_count && !matches_camel_or_snake_case(rows[row].name, name)) {
         row += 1;
     }
     return row == row_count ? NULL : rows[row].hint;

@@ -6,7 +6,8 @@
 
 #define RANGE_COUNT_MAX 8
 
-static void add_text(struct script_node_names *names, const char *text, uint64_t node_count)
+static void append_range_text(struct script_node_names *names, const char *text,
+                              uint64_t node_count)
 {
     size_t used = strlen(names->text);
     if (names->range_count == RANGE_COUNT_MAX || used + strlen(text) + 2 >= sizeof names->text) {
@@ -31,10 +32,10 @@ void script_node_names_add_role(struct script_node_names *names, const char *rol
         (void)snprintf(text, sizeof text, "%s-%llu%s%s-%llu", role, (unsigned long long)first,
                        last == first + 1 ? ", " : " to ", role, (unsigned long long)last);
     }
-    add_text(names, text, last - first + 1);
+    append_range_text(names, text, last - first + 1);
 }
 
-static bool is_ordinal_0(const char *name)
+static bool name_ends_with_ordinal_0(const char *name)
 {
     const char *dash = strrchr(name, '-');
     return dash != NULL && strcmp(dash, "-0") == 0;
@@ -47,10 +48,11 @@ int script_refuse_node(lua_State *lua, const char *problem, const char *name,
     if (names->omitted_count > 0) {
         more = lua_pushfstring(lua, " and %I more", (LUAI_UACINT)names->omitted_count);
     }
-    return luaL_error(
-        lua, "%s; there are %s%s%s", problem, names->text[0] == '\0' ? "none" : names->text, more,
-        is_ordinal_0(name) ? " (numbers begin with 1 here, the ordinals of a StatefulSet with 0)"
-                           : "");
+    return luaL_error(lua, "%s; there are %s%s%s", problem,
+                      names->text[0] == '\0' ? "none" : names->text, more,
+                      name_ends_with_ordinal_0(name)
+                          ? " (numbers begin with 1 here, the ordinals of a StatefulSet with 0)"
+                          : "");
 }
 
 /* ---- Nodes of a running cluster -------------------------------------------------------------- */
@@ -75,7 +77,8 @@ static int compare_names(const void *left, const void *right)
 }
 
 /* Adds sorted names, and merges those with consecutive numbers into ranges. */
-static void add_sorted(struct script_node_names *names, const char *const *sorted, size_t count)
+static void add_sorted_names_as_ranges(struct script_node_names *names, const char *const *sorted,
+                                       size_t count)
 {
     char role[SCRIPT_NAME_BYTES_MAX + 1] = "", next_role[SCRIPT_NAME_BYTES_MAX + 1];
     uint64_t first = 1, last = 0, number = 0;
@@ -92,14 +95,14 @@ static void add_sorted(struct script_node_names *names, const char *const *sorte
             (void)snprintf(role, sizeof role, "%s", next_role);
             first = last = number;
         } else {
-            add_text(names, sorted[index], 1);
+            append_range_text(names, sorted[index], 1);
         }
     }
     script_node_names_add_role(names, role, first, last);
 }
 
-int script_refuse_node_of(lua_State *lua, const char *problem, const char *name,
-                          struct sim_world *world)
+int script_raise_unknown_cluster_node(lua_State *lua, const char *problem, const char *name,
+                                      struct sim_world *world)
 {
     struct script_node_names names = {.range_count = 0};
     size_t pod_count = sim_world_pod_count(world), count = 0;
@@ -113,6 +116,6 @@ int script_refuse_node_of(lua_State *lua, const char *problem, const char *name,
         }
     }
     qsort(sorted, count, sizeof *sorted, compare_names);
-    add_sorted(&names, sorted, count);
+    add_sorted_names_as_ranges(&names, sorted, count);
     return script_refuse_node(lua, problem, name, &names);
 }

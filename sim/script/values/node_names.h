@@ -19,7 +19,7 @@ void script_node_names_add_role(struct script_node_names *names, const char *rol
 int script_refuse_node(lua_State *lua, const char *problem, const char *name,
                        const struct script_node_names *names);
 /* Raises the error of script_refuse_node, listing all nodes of the cluster that have not been replaced. */
-int script_refuse_node_of(lua_State *lua, const char *problem, const char *name,
-                          struct sim_world *world);
+int script_raise_unknown_cluster_node(lua_State *lua, const char *problem, const char *name,
+                                      struct sim_world *world);
 
 #endif

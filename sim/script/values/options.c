@@ -46,7 +46,7 @@ bool script_is_false(lua_State *lua, int index)
     return lua_isboolean(lua, index) && !lua_toboolean(lua, index);
 }
 
-static size_t take_word(const struct script_value *value)
+static size_t read_enum_word(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     const int index = lua_gettop(lua);
@@ -57,7 +57,7 @@ static size_t take_word(const struct script_value *value)
     return word;
 }
 
-static bool take_is_second_word(const struct script_value *value)
+static bool read_two_word_choice(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     const bool is_choice = value->option->type == SCRIPT_CHOICE;
@@ -72,16 +72,16 @@ static bool take_is_second_word(const struct script_value *value)
     return strcmp(text, second) == 0;
 }
 
-static uint64_t take_number(const struct script_value *value)
+static uint64_t read_number_by_option_type(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     const char *what = value->what;
     const uint64_t max = value->option->max == 0 ? UINT64_MAX : value->option->max;
     switch (value->option->type) {
     case SCRIPT_FLAG: return script_take_bool(lua, -1, what);
-    case SCRIPT_WORD: return take_word(value);
-    case SCRIPT_EITHER: return take_is_second_word(value);
-    case SCRIPT_CHOICE: return !take_is_second_word(value);
+    case SCRIPT_WORD: return read_enum_word(value);
+    case SCRIPT_EITHER: return read_two_word_choice(value);
+    case SCRIPT_CHOICE: return !read_two_word_choice(value);
     case SCRIPT_RELEASE: return script_take_release(lua, -1, what);
     case SCRIPT_COUNT: return script_take_count(lua, -1, what, max);
     case SCRIPT_DRAWN_COUNT: return script_draw_count(lua, -1, what, max);
@@ -94,7 +94,7 @@ static uint64_t take_number(const struct script_value *value)
     return script_take_chance(lua, -1, what);
 }
 
-static uint64_t check_min(const struct script_value *value, uint64_t number)
+static uint64_t check_option_minimum(const struct script_value *value, uint64_t number)
 {
     const struct script_option *option = value->option;
     if (option->if_smaller != NULL && (number == 0 || number < option->min)) {
@@ -105,7 +105,7 @@ static uint64_t check_min(const struct script_value *value, uint64_t number)
 
 uint64_t script_read_number(const struct script_value *value)
 {
-    return check_min(value, take_number(value));
+    return check_option_minimum(value, read_number_by_option_type(value));
 }
 
 /* Stores a number in a bool, an enum or an integer. */
@@ -135,7 +135,7 @@ void script_read_value(const struct script_value *value)
     switch (value->option->type) {
     case SCRIPT_DURATION_RANGE:
         read.range = script_take_duration_range(lua, -1, what);
-        (void)check_min(value, read.range.low);
+        (void)check_option_minimum(value, read.range.low);
         break;
     case SCRIPT_INTERVAL: read.range = script_take_interval(lua, -1, what); break;
     case SCRIPT_FILE_SIZE: read.range = script_take_body_range(lua, -1, what); break;
@@ -158,8 +158,9 @@ void script_read_value(const struct script_value *value)
 /* ---- Tables ------------------------------------------------------------------------------------ */
 
 /* Returns the name of an option in errors. It avoids snprintf, since conditions read options very often. */
-static const char *label_of(const struct script_table *table, const struct script_option *option,
-                            char label[LABEL_BYTES_MAX])
+static const char *option_error_label(const struct script_table *table,
+                                      const struct script_option *option,
+                                      char label[LABEL_BYTES_MAX])
 {
     if (option->label != SCRIPT_LABEL_BOTH) {
         return option->label == SCRIPT_LABEL_KEY ? option->key : table->what;
@@ -185,8 +186,8 @@ static void read_option(const struct script_table *table, const struct script_op
         luaL_error(lua, "%s: %s%s", table->what, option->key, option->if_missing);
     }
     if (is_given || option->is_required) {
-        const struct script_value value = {lua, label_of(table, option, label), option, table,
-                                           target + option->to.offset};
+        const struct script_value value = {lua, option_error_label(table, option, label), option,
+                                           table, target + option->to.offset};
         luaL_checkstack(lua, LUA_MINSTACK, NULL);
         (option->read != NULL ? option->read : script_read_value)(&value);
         if (option->given.size_bytes > 0) {
@@ -238,7 +239,7 @@ struct script_table script_open_nested(const struct script_value *value)
     return nested;
 }
 
-struct script_table script_describe_options(lua_State *lua, void *target)
+struct script_table script_locate_option_table(lua_State *lua, void *target)
 {
     const struct script_call *call = script_running_call(lua);
     RP_ASSERT(call->options != NULL);
@@ -253,7 +254,7 @@ struct script_table script_describe_options(lua_State *lua, void *target)
 
 struct script_table script_open_options(lua_State *lua, void *target)
 {
-    const struct script_table table = script_describe_options(lua, target);
+    const struct script_table table = script_locate_option_table(lua, target);
     if (script_running_call(lua)->needs_options || !lua_isnoneornil(lua, table.index)) {
         script_check_table(&table);
     }

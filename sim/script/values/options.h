@@ -46,7 +46,7 @@ struct script_value {
 void script_read_options(lua_State *lua, void *target);
 
 /* These functions split script_read_options into steps, for callers that have work to do in between. */
-struct script_table script_describe_options(lua_State *lua, void *target);
+struct script_table script_locate_option_table(lua_State *lua, void *target);
 struct script_table script_open_options(lua_State *lua, void *target);    /* checks the keys */
 struct script_table script_open_nested(const struct script_value *value); /* checks the keys */
 void script_check_table(const struct script_table *table);

@@ -15,7 +15,7 @@ struct rp_view script_plain_config_key(struct rp_view key)
     return has_prefix ? rp_view_make(key.bytes + length, key.length_bytes - length) : key;
 }
 
-static void refuse_unknown(lua_State *lua, const char *prefix, const char *key)
+static void raise_unknown_config_key(lua_State *lua, const char *prefix, const char *key)
 {
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, key);
@@ -28,7 +28,7 @@ static void refuse_unknown(lua_State *lua, const char *prefix, const char *key)
 }
 
 /* Refuses the keys that the simulator sets for each pod, and those that only a real process has. */
-static void refuse_reserved(lua_State *lua, const char *prefix, struct rp_view key)
+static void reject_reserved_config_key(lua_State *lua, const char *prefix, struct rp_view key)
 {
     static const char *const derived[] = {
         "node_id", "seeds", "advertise_addr", "raft_advertise_addr", "raft_bootstrap", NULL};
@@ -45,7 +45,7 @@ static void refuse_reserved(lua_State *lua, const char *prefix, struct rp_view k
 }
 
 /* Sets the key at stack index `key` to the value above it. Errors put `prefix` before the key. */
-static void set_key(lua_State *lua, int key, const char *prefix, struct rp_config *config)
+static void set_config_key(lua_State *lua, int key, const char *prefix, struct rp_config *config)
 {
     struct rp_config_value value;
     char note[160] = "";
@@ -69,10 +69,10 @@ static void set_key(lua_State *lua, int key, const char *prefix, struct rp_confi
         luaL_error(lua, "%s%s: expected a value, got %s", prefix, lua_tostring(lua, key),
                    luaL_typename(lua, key + 1));
     }
-    refuse_reserved(lua, prefix, name);
+    reject_reserved_config_key(lua, prefix, name);
     int error = rp_config_set(config, name, &value, note);
     if (error == RP_ERR_NOT_FOUND) {
-        refuse_unknown(lua, prefix, lua_tostring(lua, key));
+        raise_unknown_config_key(lua, prefix, lua_tostring(lua, key));
     } else if (error != 0) {
         luaL_error(lua, "%s%s", prefix, note); /* The message begins with the key. */
     }
@@ -80,10 +80,11 @@ static void set_key(lua_State *lua, int key, const char *prefix, struct rp_confi
 
 /* ---- Tables ------------------------------------------------------------------------------------ */
 
-static void take_table(lua_State *lua, int table, const char *prefix, struct rp_config *config)
+static void apply_config_table(lua_State *lua, int table, const char *prefix,
+                               struct rp_config *config)
 {
     for (lua_pushnil(lua); script_next(lua, table); lua_pop(lua, 1)) {
-        set_key(lua, lua_gettop(lua) - 1, prefix, config);
+        set_config_key(lua, lua_gettop(lua) - 1, prefix, config);
     }
 }
 
@@ -93,7 +94,7 @@ void script_take_config(lua_State *lua, int index, const char *what, struct rp_c
     if (!lua_istable(lua, index)) {
         luaL_error(lua, "%s: expected a table, got %s", what, luaL_typename(lua, index));
     }
-    take_table(lua, index, lua_pushfstring(lua, "%s.", what), config);
+    apply_config_table(lua, index, lua_pushfstring(lua, "%s.", what), config);
     lua_pop(lua, 1);
 }
 
@@ -158,7 +159,7 @@ bool script_push_command_config(lua_State *lua)
 void script_take_command_config(lua_State *lua, struct rp_config *config)
 {
     if (script_push_command_config(lua)) {
-        take_table(lua, lua_gettop(lua), SCRIPT_SET_CONFIG, config);
+        apply_config_table(lua, lua_gettop(lua), SCRIPT_SET_CONFIG, config);
     }
     lua_pop(lua, 1);
 }

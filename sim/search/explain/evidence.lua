@@ -50,7 +50,7 @@ local WIDESPREAD_NODES_MIN = 3
 ---@field has_direct_message boolean two involved nodes exchanged a message about the file
 
 --- Matches whole names: "reader-1" is not in "reader-12".
-local function mentions(text, name)
+local function text_mentions_name(text, name)
   local pattern = "[^%w_/-]" .. name:gsub("%p", "%%%0") .. "[^%w_/-]"
   return name ~= "" and (" " .. text .. " "):find(pattern) ~= nil
 end
@@ -79,10 +79,10 @@ local function find_subject(events, node)
   return last and (last.node == node or last.peer == node) and last.path or ""
 end
 
-local function find_involved(faults, run)
+local function find_involved_nodes(faults, run)
   local degraded_count = {} -- by the time at which the links degraded
   local is_involved = setmetatable({ [run.node] = true }, {
-    __index = function(_, node) return mentions(run.detail, node) end,
+    __index = function(_, node) return text_mentions_name(run.detail, node) end,
   })
   for _, fault in ipairs(faults) do
     local count = degraded_count[fault.begin_s] or 0
@@ -99,7 +99,7 @@ end
 ---@param seen explain.Evidence
 ---@param small shrink.Small
 function evidence.prepare(seen, small)
-  local is_involved = find_involved(seen.faults, small.last)
+  local is_involved = find_involved_nodes(seen.faults, small.last)
   seen.failure, seen.run, seen.is_involved = small.failure, small.last, is_involved
   seen.subject, seen.had_copy, seen.was_active = find_subject(seen.events, small.last.node), {}, {}
   for _, event in ipairs(seen.events.file) do
@@ -115,7 +115,7 @@ function evidence.prepare(seen, small)
   end
 end
 
-local function is_about_subject(seen, event)
+local function is_about_subject_file(seen, event)
   return seen.subject ~= "" and event.path == seen.subject
 end
 
@@ -140,16 +140,16 @@ local function is_worth_showing(seen, relevance, event)
   -- Show a node's set-up events only if the node has done nothing relevant since set-up.
   local is_setup = event.time_s < 0 and seen.run.time_s >= 0
   if is_setup and (event.is_message or seen.was_active[event.node]) then return false end
-  if is_about_subject(seen, event) then
+  if is_about_subject_file(seen, event) then
     return event.is_origin or event.is_failure or involves(seen, event)
   end
   return (seen.subject == "" or event.path == "") and involves(seen, event)
 end
 
 --- Failures of files, and the origin and copies of a lost file, take precedence over later events.
-local function is_decisive(seen, relevance, event)
+local function is_decisive_event(seen, relevance, event)
   return event.is_failure or seen.failure.is_loss and event.changes_copy
-    or event.is_origin and relevance ~= "file" and is_about_subject(seen, event)
+    or event.is_origin and relevance ~= "file" and is_about_subject_file(seen, event)
 end
 
 --- Returns the decisive events and then the latest ones, up to `count_max`, in the order of time.
@@ -163,7 +163,7 @@ function evidence.choose(seen, relevance, count_max)
     for index = #events, 1, -1 do
       if #chosen >= count_max then break end
       local event = events[index]
-      if is_decisive(seen, relevance, event) == wants_decisive
+      if is_decisive_event(seen, relevance, event) == wants_decisive
         and is_worth_showing(seen, relevance, event) then
         chosen[#chosen + 1] = event
       end
@@ -186,7 +186,7 @@ function evidence.describe(seen, event)
   return event.description:gsub("the file", { ["the file"] = name }, 1):sub(1, 127)
 end
 
-local function line(seen, event, has_path)
+local function format_event_line(seen, event, has_path)
   local text = ("%.6f s %s %s"):format(event.time_s, event.node, evidence.describe(seen, event))
   if event.is_message and event.peer ~= "" then text = text .. " -> " .. event.peer end
   if has_path and event.path ~= "" then text = text .. ": " .. event.path end
@@ -204,7 +204,7 @@ function evidence.sections(seen)
   local function add(relevance, heading, count_max)
     local lines = {}
     for index, event in ipairs(evidence.choose(seen, relevance, count_max)) do
-      lines[index] = line(seen, event, relevance ~= "file")
+      lines[index] = format_event_line(seen, event, relevance ~= "file")
     end
     if #lines > 0 then sections[#sections + 1] = { heading = heading, lines = lines } end
     shown_count = shown_count + #lines

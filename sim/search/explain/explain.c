@@ -12,7 +12,7 @@ struct explanation {
     struct shrink_trials trials;
 };
 
-static void push_and_release(lua_State *lua, json_t *value)
+static void push_json_and_release(lua_State *lua, json_t *value)
 {
     sim_lua_push_json(lua, value);
     json_decref(value);
@@ -20,27 +20,28 @@ static void push_and_release(lua_State *lua, json_t *value)
 
 /* The next three functions are Lua callbacks; explain.lua documents them as explain.Trials. */
 
-static int run(lua_State *lua)
+static int run_scenario_trial(lua_State *lua)
 {
     const struct explanation *explanation = shrink_lua_context(lua);
     struct shrink_report report;
     (void)shrink_trial_run(&explanation->trials,
                            (struct shrink_job){.text = luaL_checkstring(lua, 1)}, &report);
-    push_and_release(lua, shrink_report_json(&report));
+    push_json_and_release(lua, shrink_report_json(&report));
     return 1;
 }
 
-static int run_with_witness(lua_State *lua)
+static int run_with_event_recorder(lua_State *lua)
 {
     const struct explanation *explanation = shrink_lua_context(lua);
     struct shrink_report report = explanation->small->last;
     report.failure = explanation->small->failure; /* It may not be the run's first violation. */
     struct witness *witness = witness_new(&report);
-    const struct shrink_observer observer = {witness, witness_begin, witness_end};
+    const struct shrink_observer observer = {witness, witness_begin_recording,
+                                             witness_end_recording};
     const struct shrink_job job = {explanation->small->text, .is_cut = true, .observer = &observer};
     (void)shrink_trial_run(&explanation->trials, job, &report);
-    push_and_release(lua, shrink_report_json(&report));
-    push_and_release(lua, witness_json(witness));
+    push_json_and_release(lua, shrink_report_json(&report));
+    push_json_and_release(lua, witness_json(witness));
     witness_free(witness);
     return 2;
 }
@@ -54,8 +55,8 @@ static int is_interrupted(lua_State *lua)
 
 json_t *explain_failure(const struct shrink_request *request, const struct shrink_small *small)
 {
-    static const luaL_Reg functions[] = {{"run", run},
-                                         {"witness", run_with_witness},
+    static const luaL_Reg functions[] = {{"run", run_scenario_trial},
+                                         {"witness", run_with_event_recorder},
                                          {"is_interrupted", is_interrupted},
                                          {NULL, NULL}};
     RP_ASSERT(small->text != NULL);

@@ -24,7 +24,7 @@ local explain = {}
 ---@field json table the output of --json
 
 --- Describes the run without a fault. The text continues "the run ...".
-local function verdict(target, run)
+local function describe_trial_outcome(target, run)
   local failure = run.failure
   if not run.is_complete and not failure then return "has no known end: " .. run.error end
   local is_crash = failure and failure.is_crash
@@ -42,7 +42,7 @@ local function verdict(target, run)
   return ("fails in another way: %s at %s%s"):format(failure.property, failure.place, message)
 end
 
-local function try_each_fault(small, trials)
+local function rerun_without_each_fault(small, trials)
   local tree, record, necessary = units.analyze(small.text), recording.read(small.record), {}
   local faults = units.faults(tree)
   for index, fault in ipairs(faults) do
@@ -51,7 +51,7 @@ local function try_each_fault(small, trials)
     local one_line = small.text:sub(fault.node.first, fault.node.last):gsub("[ \t\n]+", " ")
     necessary[index] = {
       fault = recording.with_paths(record, guards.unwrap(units.analyze(one_line))),
-      without = verdict(small.failure, run),
+      without = describe_trial_outcome(small.failure, run),
     }
   end
   return necessary, #faults - #necessary
@@ -65,7 +65,7 @@ local function object(members)
 end
 
 --- Omits the faults and events whose text is not UTF-8, which JSON cannot hold.
-local function json_of(explanation)
+local function explanation_to_json(explanation)
   local failure, first, reduced = explanation.failure, explanation.first, explanation.reduced
   local necessary, lines = {}, {}
   for _, tried in ipairs(explanation.necessary) do
@@ -100,7 +100,7 @@ end
 ---@return table
 function explain.run(small, trials)
   local found = { sections = {}, omitted_count = 0, picture = "" }
-  found.necessary, found.untried_count = try_each_fault(small, trials)
+  found.necessary, found.untried_count = rerun_without_each_fault(small, trials)
   local run, seen = trials.witness()
   -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
   if small.failure.is_loss then run = small.last end
@@ -112,7 +112,7 @@ function explain.run(small, trials)
   end
   found.is_cut_short = small.is_cut_short or trials.is_interrupted()
   for key, value in pairs(found) do small[key] = value end
-  found.json = json_of(small)
+  found.json = explanation_to_json(small)
   return found
 end
 

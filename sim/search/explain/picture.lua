@@ -8,7 +8,7 @@ local FAULTS_MAX = 14
 local COLUMNS_MAX = 40
 
 --- Chooses the events to draw. The more of them concern the failure's file, the fewer others are drawn.
-local function choose_events(seen)
+local function choose_events_to_draw(seen)
   local events, origin = evidence.choose(seen, "file", FILE_EVENTS_MAX), seen.events.file[1]
   if #events == FILE_EVENTS_MAX and origin.number < events[1].number then events[1] = origin end
   local function add(relevance, count_max)
@@ -21,7 +21,7 @@ local function choose_events(seen)
 end
 
 --- Sorts writers first, and "reader-2" before "reader-10".
-local function precedes(left, right)
+local function node_name_sorts_before(left, right)
   local is_left_writer = left:find("^writer") ~= nil
   if is_left_writer ~= (right:find("^writer") ~= nil) then return is_left_writer end
   if #left ~= #right and left:match("^%D*") == right:match("^%D*") then return #left < #right end
@@ -43,7 +43,7 @@ local function find_columns(seen, events)
     if fault.node ~= "" and not fault.is_widespread then add(fault.node) end
   end
   if seen.run.node ~= "" then add(seen.run.node) end
-  table.sort(names, precedes)
+  table.sort(names, node_name_sorts_before)
   for column, name in ipairs(names) do column_of[name] = column end
   return names, function(node) return column_of[node] or COLUMNS_MAX end
 end
@@ -121,7 +121,7 @@ end
 ---@param message string the message of the failure
 ---@return string
 return function(seen, message)
-  local events = choose_events(seen)
+  local events = choose_events_to_draw(seen)
   local names, column = find_columns(seen, events)
   if #names == 0 then return "" end
   local diagram = {

@@ -116,7 +116,7 @@ static bool is_routine_outcome(const struct rp_observation *seen)
             (seen->value == RP_PULL_PULLED || seen->value == RP_PULL_PRESENT));
 }
 
-bool observation_gives_up(const struct rp_observation *seen)
+bool observation_is_final_failure(const struct rp_observation *seen)
 {
     return (seen->kind == RP_SEE_REGISTER_DONE && seen->error != 0) ||
            (seen->kind == RP_SEE_PULL_END && seen->value == RP_PULL_FAILED);
@@ -124,9 +124,9 @@ bool observation_gives_up(const struct rp_observation *seen)
 
 unsigned observation_topics(const struct rp_observation *seen)
 {
-    return observation_gives_up(seen) ? TOPIC_FILES
-           : is_routine_outcome(seen) ? TOPIC_ROUTINE
-                                      : observations[seen->kind].topics;
+    return observation_is_final_failure(seen) ? TOPIC_FILES
+           : is_routine_outcome(seen)         ? TOPIC_ROUTINE
+                                              : observations[seen->kind].topics;
 }
 
 static const char *describe_fetch_end(uint64_t outcome)

@@ -19,7 +19,7 @@ enum topic {
 unsigned property_topics(const char *property);
 unsigned observation_topics(const struct rp_observation *seen);
 /* Returns whether the node gives up on registering or fetching a file. */
-bool observation_gives_up(const struct rp_observation *seen);
+bool observation_is_final_failure(const struct rp_observation *seen);
 /* Returns a constant phrase that follows the name of the node, such as "has the file". */
 const char *observation_describe(const struct rp_observation *seen);
 

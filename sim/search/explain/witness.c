@@ -24,7 +24,7 @@ static const struct {
 
 /* ---- Names ------------------------------------------------------------------------------------ */
 
-void witness_copy(char *target, size_t size, struct rp_view view)
+void witness_copy_text(char *target, size_t size, struct rp_view view)
 {
     size_t length = view.length_bytes < size - 1 ? view.length_bytes : size - 1;
     rp_view_copy(target, rp_view_make(view.bytes, length));
@@ -37,7 +37,7 @@ static bool is_name_byte(char byte)
 }
 
 /* Returns whether the failure's message has this whole path. */
-static bool failure_names(const struct witness *witness, const char *path)
+static bool failure_mentions_path(const struct witness *witness, const char *path)
 {
     const char *text = witness->known.detail;
     size_t length = strlen(path);
@@ -49,18 +49,19 @@ static bool failure_names(const struct witness *witness, const char *path)
     return false;
 }
 
-uint64_t witness_digest(struct rp_view text)
+uint64_t witness_hash_text(struct rp_view text)
 {
     return text.length_bytes == 0 ? 0 : rp_table_hash(text);
 }
 
-unsigned witness_version(struct witness *witness, const char *path, struct rp_view sha256)
+unsigned witness_file_version_number(struct witness *witness, const char *path,
+                                     struct rp_view sha256)
 {
     if (witness->first_file[0] == '\0') {
-        witness_copy(witness->first_file, sizeof witness->first_file, rp_view_text(path));
+        witness_copy_text(witness->first_file, sizeof witness->first_file, rp_view_text(path));
     }
     witness->has_several_files |= strcmp(witness->first_file, path) != 0;
-    uint64_t digest = witness_digest(sha256);
+    uint64_t digest = witness_hash_text(sha256);
     unsigned version = 0;
     if (digest == 0) {
         return 0;
@@ -76,24 +77,25 @@ unsigned witness_version(struct witness *witness, const char *path, struct rp_vi
 
 /* ---- Events ----------------------------------------------------------------------------------- */
 
-static size_t kept_count(const struct witness_ring *ring)
+static size_t ring_kept_event_count(const struct witness_ring *ring)
 {
     return ring->count < ring->capacity ? (size_t)ring->count : ring->capacity;
 }
 
 /* Returns the index of a kept event. The latest has the age 1. */
-static size_t index_at_age(const struct witness_ring *ring, size_t age)
+static size_t ring_index_at_age(const struct witness_ring *ring, size_t age)
 {
-    RP_ASSERT(age >= 1 && age <= kept_count(ring));
+    RP_ASSERT(age >= 1 && age <= ring_kept_event_count(ring));
     return (size_t)((ring->count - age) % ring->capacity);
 }
 
-enum relevance witness_relevance(const struct witness *witness, const char *path, unsigned topics)
+enum relevance witness_event_relevance(const struct witness *witness, const char *path,
+                                       unsigned topics)
 {
     if ((topics & TOPIC_ROUTINE) != 0) {
         return RELEVANCE_ROUTINE;
     }
-    if (failure_names(witness, path)) {
+    if (failure_mentions_path(witness, path)) {
         return RELEVANCE_FILE;
     }
     if (witness->is_loss) {
@@ -102,7 +104,8 @@ enum relevance witness_relevance(const struct witness *witness, const char *path
     return (topics & witness->topics) != 0 ? RELEVANCE_PROPERTY : RELEVANCE_OTHER;
 }
 
-static bool is_repetition(const struct witness_event *left, const struct witness_event *right)
+static bool is_same_event_repeated(const struct witness_event *left,
+                                   const struct witness_event *right)
 {
     return left->is_message == right->is_message && left->is_lost == right->is_lost &&
            strcmp(left->node, right->node) == 0 && strcmp(left->peer, right->peer) == 0 &&
@@ -112,14 +115,14 @@ static bool is_repetition(const struct witness_event *left, const struct witness
 
 /* Returns an equal event after which nothing else happened on the node that it reaches, or NULL. Requests are never
  * merged, because each may get a different answer. */
-static struct witness_event *find_repeated(struct witness_ring *ring,
-                                           const struct witness_event *event)
+static struct witness_event *find_mergeable_event(struct witness_ring *ring,
+                                                  const struct witness_event *event)
 {
     const char *reached = event->is_message ? event->peer : event->node;
     for (size_t age = 1; age <= MERGE_WINDOW && age <= ring->count && event->request == 0;
          age += 1) {
-        struct witness_event *before = &ring->events[index_at_age(ring, age)];
-        if (is_repetition(before, event)) {
+        struct witness_event *before = &ring->events[ring_index_at_age(ring, age)];
+        if (is_same_event_repeated(before, event)) {
             return before;
         }
         if (strcmp(before->node, reached) == 0 || strcmp(before->peer, reached) == 0) {
@@ -131,46 +134,46 @@ static struct witness_event *find_repeated(struct witness_ring *ring,
 
 /* A scenario's limits are checked only at the end, so the run continues after exceeding one. Later events do not
  * explain the failure. */
-static bool is_past_limit(const struct witness *witness, double time_s)
+static bool is_after_limit_violation(const struct witness *witness, double time_s)
 {
     return sim_limit_at(witness->known.failure.place) != NULL && time_s > witness->known.time_s;
 }
 
-void witness_add(struct witness *witness, enum relevance relevance,
-                 const struct witness_event *event)
+void witness_add_event(struct witness *witness, enum relevance relevance,
+                       const struct witness_event *event)
 {
-    if (is_past_limit(witness, event->time_s)) {
+    if (is_after_limit_violation(witness, event->time_s)) {
         return;
     }
     struct witness_ring *ring = &witness->rings[relevance];
     witness->event_number += 1;
-    struct witness_event *repeated = find_repeated(ring, event);
+    struct witness_event *repeated = find_mergeable_event(ring, event);
     if (repeated != NULL) {
         repeated->count += 1;
         repeated->last_s = event->time_s;
         return;
     }
     ring->count += 1;
-    struct witness_event *added = &ring->events[index_at_age(ring, 1)];
+    struct witness_event *added = &ring->events[ring_index_at_age(ring, 1)];
     *added = *event;
     added->number = witness->event_number;
     added->count = 1;
 }
 
-struct witness_event witness_event_of(const struct witness *witness,
-                                      const struct sim_trace_record *record)
+struct witness_event witness_event_from_record(const struct witness *witness,
+                                               const struct sim_trace_record *record)
 {
     struct witness_event event = {.time_s = sim_world_seconds(witness->world, record->time_ns)};
-    witness_copy(event.node, sizeof event.node, record->node_id);
-    witness_copy(event.path, sizeof event.path, record->observation.path);
+    witness_copy_text(event.node, sizeof event.node, record->node_id);
+    witness_copy_text(event.path, sizeof event.path, record->observation.path);
     return event;
 }
 
 /* Drops the writer's "has the file" event, which the flush event at the same instant makes redundant. */
-static void drop_own_arrival(struct witness_ring *ring, const struct witness_event *flush)
+static void drop_writers_own_arrival(struct witness_ring *ring, const struct witness_event *flush)
 {
     const struct witness_event *last =
-        ring->count > 0 ? &ring->events[index_at_age(ring, 1)] : NULL;
+        ring->count > 0 ? &ring->events[ring_index_at_age(ring, 1)] : NULL;
     if (last != NULL && last->time_s == flush->time_s && strcmp(last->node, flush->node) == 0 &&
         strcmp(last->path, flush->path) == 0) {
         ring->count -= 1;
@@ -181,22 +184,23 @@ void witness_add_observation(struct witness *witness, const struct sim_trace_rec
 {
     const struct rp_observation *seen = &record->observation;
     const bool is_flush = seen->kind == RP_SEE_FLUSH_QUEUED;
-    struct witness_event event = witness_event_of(witness, record);
-    enum relevance relevance = witness_relevance(witness, event.path, observation_topics(seen));
+    struct witness_event event = witness_event_from_record(witness, record);
+    enum relevance relevance =
+        witness_event_relevance(witness, event.path, observation_topics(seen));
     (void)snprintf(event.description, sizeof event.description, "%s", observation_describe(seen));
     event.is_origin =
         is_flush || seen->kind == RP_SEE_COMPACTION || seen->kind == RP_SEE_RECONCILE_DELETE;
     event.changes_copy = is_flush || (seen->kind == RP_SEE_PUBLISHED && seen->error == 0);
-    event.is_failure = observation_gives_up(seen);
+    event.is_failure = observation_is_final_failure(seen);
     event.is_arrival = seen->kind == RP_SEE_FILE_REGISTERED || seen->kind == RP_SEE_PUBLISHED;
     if (relevance == RELEVANCE_FILE) {
-        event.version = witness_version(witness, event.path, seen->sha256);
+        event.version = witness_file_version_number(witness, event.path, seen->sha256);
     }
     if (is_flush) {
         witness->last_flush = event;
-        drop_own_arrival(&witness->rings[relevance], &event);
+        drop_writers_own_arrival(&witness->rings[relevance], &event);
     }
-    witness_add(witness, relevance, &event);
+    witness_add_event(witness, relevance, &event);
 }
 
 /* ---- The run ---------------------------------------------------------------------------------- */
@@ -222,21 +226,21 @@ static void on_record(void *context, const struct sim_trace_record *record)
         sim_world_interrupt(witness->world);
         return;
     }
-    if (is_past_limit(witness, now_s)) {
+    if (is_after_limit_violation(witness, now_s)) {
         return;
     }
     switch (record->sort) {
     case SIM_TRACE_EVENT: /* This event is about to run, so the previous one has ended. */
-        witness_settle(witness);
-        witness_apply_heals(witness);
+        witness_record_raft_deliveries(witness);
+        witness_end_healed_partitions(witness);
         witness->event_s = now_s;
         witness->message_site = record->event_kind == SIM_EVENT_RAFT_MESSAGE
                                     ? record->argument & UINT32_MAX
                                     : WITNESS_NO_SITE;
         break;
     case SIM_TRACE_OBSERVATION: on_observation(witness, record); break;
-    case SIM_TRACE_NOTE: witness_note(witness, record); break;
-    case SIM_TRACE_MARK: witness_mark(witness, record); break;
+    case SIM_TRACE_NOTE: witness_on_trace_note(witness, record); break;
+    case SIM_TRACE_MARK: witness_on_trace_mark(witness, record); break;
     }
 }
 
@@ -262,32 +266,35 @@ void witness_free(struct witness *witness)
     (void)munmap(witness, sizeof *witness);
 }
 
-void witness_begin(void *context, struct sim_world *world)
+void witness_begin_recording(void *context, struct sim_world *world)
 {
     struct witness *witness = context;
     const struct sim_trace_listener listener = {witness, on_record};
     witness->world = world;
-    witness->tap = (struct sim_net_tap){
-        .context = witness, .left = SIM_SITE_NONE, .right = SIM_SITE_NONE, .passes = witness_tap};
+    witness->tap = (struct sim_net_tap){.context = witness,
+                                        .left = SIM_SITE_NONE,
+                                        .right = SIM_SITE_NONE,
+                                        .passes = witness_on_network_send};
     sim_trace_listen(sim_world_trace(world), &listener);
     sim_net_tap(sim_world_net(world), &witness->tap);
 }
 
-void witness_end(void *context)
+void witness_end_recording(void *context)
 {
     struct witness *witness = context;
     const struct witness_ring *routine = &witness->rings[RELEVANCE_ROUTINE];
     RP_ASSERT(!witness->is_complete);
     /* Even a routine event matters if the failing node handled the file at the moment of the failure. */
-    for (size_t age = kept_count(routine); age > 0; age -= 1) {
-        const struct witness_event *event = &routine->events[index_at_age(routine, age)];
+    for (size_t age = ring_kept_event_count(routine); age > 0; age -= 1) {
+        const struct witness_event *event = &routine->events[ring_index_at_age(routine, age)];
         if (event->time_s == witness->known.time_s &&
-            strcmp(event->node, witness->known.node) == 0 && failure_names(witness, event->path)) {
-            witness_add(witness, RELEVANCE_FILE, event);
+            strcmp(event->node, witness->known.node) == 0 &&
+            failure_mentions_path(witness, event->path)) {
+            witness_add_event(witness, RELEVANCE_FILE, event);
         }
     }
-    witness_settle(witness);
-    witness_add_overdue(witness);
+    witness_record_raft_deliveries(witness);
+    witness_add_overdue_messages(witness);
     witness->node_count = witness->world == NULL ? 0 : sim_world_node_count(witness->world);
     witness->is_complete = true;
 }
@@ -325,8 +332,9 @@ json_t *witness_json(const struct witness *witness)
     for (size_t relevance = 0; relevance < RELEVANCE_COUNT; relevance += 1) {
         const struct witness_ring *ring = &witness->rings[relevance];
         json_t *kept = json_array();
-        for (size_t age = kept_count(ring); age > 0; age -= 1) {
-            (void)json_array_append_new(kept, event_json(&ring->events[index_at_age(ring, age)]));
+        for (size_t age = ring_kept_event_count(ring); age > 0; age -= 1) {
+            (void)json_array_append_new(kept,
+                                        event_json(&ring->events[ring_index_at_age(ring, age)]));
         }
         (void)json_object_set_new(events, relevances[relevance].name, kept);
         event_count += ring->count;

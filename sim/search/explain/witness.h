@@ -18,8 +18,8 @@ struct witness *witness_new(const struct shrink_report *known);
 void witness_free(struct witness *witness);
 
 /* These functions form a struct shrink_observer, whose context is the witness. */
-void witness_begin(void *context, struct sim_world *world);
-void witness_end(void *context);
+void witness_begin_recording(void *context, struct sim_world *world);
+void witness_end_recording(void *context);
 
 /* Returns the record explain.Evidence of evidence.lua, which the caller owns, or NULL if the run did not end. */
 json_t *witness_json(const struct witness *witness);

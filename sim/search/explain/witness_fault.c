@@ -9,9 +9,9 @@
 #include "sim/search/explain/witness_internal.h"
 
 /* Returns NULL if the list is full, and during the final checks, whose restarts are not faults. */
-static struct fault_interval *begin_interval(struct witness *witness, const char *mark,
-                                             const char *band, double now_s, struct rp_view node,
-                                             const char *description)
+static struct fault_interval *begin_fault_interval(struct witness *witness, const char *mark,
+                                                   const char *band, double now_s,
+                                                   struct rp_view node, const char *description)
 {
     if (witness->fault_count == WITNESS_FAULTS_MAX || witness->is_in_final_checks) {
         return NULL;
@@ -19,13 +19,13 @@ static struct fault_interval *begin_interval(struct witness *witness, const char
     struct fault_interval *interval = &witness->faults[witness->fault_count++];
     *interval =
         (struct fault_interval){.mark = mark, .band = band, .begin_s = now_s, .end_s = HUGE_VAL};
-    witness_copy(interval->node, sizeof interval->node, node);
+    witness_copy_text(interval->node, sizeof interval->node, node);
     (void)snprintf(interval->description, sizeof interval->description, "%s", description);
     return interval;
 }
 
-static void end_intervals(struct witness *witness, const char *mark, double now_s,
-                          struct rp_view node)
+static void end_fault_intervals(struct witness *witness, const char *mark, double now_s,
+                                struct rp_view node)
 {
     for (size_t at = 0; at < witness->fault_count; at += 1) {
         struct fault_interval *interval = &witness->faults[at];
@@ -37,8 +37,8 @@ static void end_intervals(struct witness *witness, const char *mark, double now_
 }
 
 /* Starts a fault interval for each node on the smaller side of a network partition. */
-static void begin_partition(struct witness *witness, double now_s,
-                            const struct sim_fault_record *fault)
+static void record_partition_start(struct witness *witness, double now_s,
+                                   const struct sim_fault_record *fault)
 {
     bool is_first_smaller = fault->sides[0].count <= fault->sides[1].count;
     struct sim_fault_side smaller = fault->sides[!is_first_smaller];
@@ -50,7 +50,7 @@ static void begin_partition(struct witness *witness, double now_s,
     }
     for (size_t row = 0; row < smaller.count; row += 1) {
         struct fault_interval *interval =
-            begin_interval(witness, "partition", "cut", now_s, smaller.nodes[row], "");
+            begin_fault_interval(witness, "partition", "cut", now_s, smaller.nodes[row], "");
         if (interval != NULL) {
             interval->partition_id = fault->id;
             (void)snprintf(interval->description, sizeof interval->description, "%s %.90s%s",
@@ -65,7 +65,7 @@ static void begin_partition(struct witness *witness, double now_s,
 
 /* Ends the partition that the record refers to, or all of them when the network heals. The end takes effect with the
  * next event, so a partition that heals in the failing event is shown as active. */
-static void end_partitions(struct witness *witness, const struct sim_fault_record *fault)
+static void mark_partitions_healed(struct witness *witness, const struct sim_fault_record *fault)
 {
     for (size_t at = 0; at < witness->fault_count; at += 1) {
         struct fault_interval *interval = &witness->faults[at];
@@ -76,7 +76,7 @@ static void end_partitions(struct witness *witness, const struct sim_fault_recor
     }
 }
 
-void witness_apply_heals(struct witness *witness)
+void witness_end_healed_partitions(struct witness *witness)
 {
     for (size_t at = 0; witness->has_healed && at < witness->fault_count; at += 1) {
         struct fault_interval *interval = &witness->faults[at];
@@ -87,7 +87,7 @@ void witness_apply_heals(struct witness *witness)
     witness->has_healed = false;
 }
 
-/* How faults other than partitions are described and drawn. witness_note handles kills and stops. */
+/* How faults other than partitions are described and drawn. witness_on_trace_note handles kills and stops. */
 static const struct {
     const char *description, *band;
 } kinds[SIM_FAULT_KIND_COUNT] = {
@@ -104,7 +104,7 @@ static const struct {
 };
 
 /* Counts a degraded link in the interval of the node's other links, if they degraded at the same time. */
-static bool merge_link(struct witness *witness, double now_s, struct rp_view node)
+static bool merge_into_link_interval(struct witness *witness, double now_s, struct rp_view node)
 {
     for (size_t at = witness->fault_count; at > 0; at -= 1) {
         struct fault_interval *interval = &witness->faults[at - 1];
@@ -121,17 +121,18 @@ static bool merge_link(struct witness *witness, double now_s, struct rp_view nod
     return false;
 }
 
-static void begin_fault(struct witness *witness, double now_s, const struct sim_fault_record *fault)
+static void record_fault_start(struct witness *witness, double now_s,
+                               const struct sim_fault_record *fault)
 {
     bool is_link = fault->kind == SIM_FAULT_LINK;
-    if (is_link && merge_link(witness, now_s, fault->node)) {
+    if (is_link && merge_into_link_interval(witness, now_s, fault->node)) {
         return;
     }
     struct sim_builder description = {0};
     sim_builder_text(&description, kinds[fault->kind].description);
     if (fault->setting_count == 0 && fault->text.length_bytes != 0) {
         char text[121];
-        witness_copy(text, sizeof text, fault->text);
+        witness_copy_text(text, sizeof text, fault->text);
         sim_builder_format(&description, " %s", text);
     }
     const char *separator = ": ";
@@ -145,8 +146,8 @@ static void begin_fault(struct witness *witness, double now_s, const struct sim_
         }
     }
     struct fault_interval *interval =
-        begin_interval(witness, sim_fault_mark(fault->kind, false), kinds[fault->kind].band, now_s,
-                       fault->node, description.bytes);
+        begin_fault_interval(witness, sim_fault_mark(fault->kind, false), kinds[fault->kind].band,
+                             now_s, fault->node, description.bytes);
     if (interval != NULL) {
         interval->link_count = is_link;
     }
@@ -159,13 +160,13 @@ static void on_fault(struct witness *witness, double now_s, const struct sim_fau
     bool is_shown = kinds[fault->kind].description != NULL &&
                     !(witness->is_loss && strcmp(kinds[fault->kind].band, "instant") == 0);
     if (fault->kind == SIM_FAULT_PARTITION && !fault->is_end) {
-        begin_partition(witness, now_s, fault);
+        record_partition_start(witness, now_s, fault);
     } else if (fault->kind == SIM_FAULT_PARTITION || fault->kind == SIM_FAULT_NETWORK) {
-        end_partitions(witness, fault);
+        mark_partitions_healed(witness, fault);
     } else if (is_shown && fault->is_end) {
-        end_intervals(witness, sim_fault_mark(fault->kind, false), now_s, fault->node);
+        end_fault_intervals(witness, sim_fault_mark(fault->kind, false), now_s, fault->node);
     } else if (is_shown) {
-        begin_fault(witness, now_s, fault);
+        record_fault_start(witness, now_s, fault);
     }
 }
 
@@ -185,18 +186,18 @@ static void on_lost_copy(struct witness *witness, const struct sim_trace_record 
         if (strcmp(record->name, causes[row].mark) == 0) {
             struct witness_event event = {
                 .time_s = sim_world_seconds(witness->world, record->time_ns), .changes_copy = true};
-            witness_copy(event.node, sizeof event.node, record->node_id);
-            witness_copy(event.path, sizeof event.path, record->data);
+            witness_copy_text(event.node, sizeof event.node, record->node_id);
+            witness_copy_text(event.path, sizeof event.path, record->data);
             (void)snprintf(event.description, sizeof event.description, "%s",
                            causes[row].description);
-            if (witness_relevance(witness, event.path, 0) == RELEVANCE_FILE) {
-                witness_add(witness, RELEVANCE_FILE, &event);
+            if (witness_event_relevance(witness, event.path, 0) == RELEVANCE_FILE) {
+                witness_add_event(witness, RELEVANCE_FILE, &event);
             }
         }
     }
 }
 
-void witness_mark(struct witness *witness, const struct sim_trace_record *record)
+void witness_on_trace_mark(struct witness *witness, const struct sim_trace_record *record)
 {
     if (record->fault != NULL) {
         on_fault(witness, sim_world_seconds(witness->world, record->time_ns), record->fault);
@@ -207,15 +208,15 @@ void witness_mark(struct witness *witness, const struct sim_trace_record *record
     }
 }
 
-void witness_note(struct witness *witness, const struct sim_trace_record *record)
+void witness_on_trace_note(struct witness *witness, const struct sim_trace_record *record)
 {
     double now_s = witness->event_s;
     if (strcmp(record->name, "life-begins") == 0) {
-        end_intervals(witness, "down", now_s, record->data);
-        end_intervals(witness, "pause", now_s, record->data);
+        end_fault_intervals(witness, "down", now_s, record->data);
+        end_fault_intervals(witness, "pause", now_s, record->data);
     } else if (strcmp(record->name, "life-killed") == 0) {
-        (void)begin_interval(witness, "down", "down", now_s, record->data, "killed");
+        (void)begin_fault_interval(witness, "down", "down", now_s, record->data, "killed");
     } else if (strcmp(record->name, "life-stopped") == 0) {
-        (void)begin_interval(witness, "down", "down", now_s, record->data, "stopped");
+        (void)begin_fault_interval(witness, "down", "down", now_s, record->data, "stopped");
     }
 }

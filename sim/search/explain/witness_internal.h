@@ -110,17 +110,19 @@ struct witness {
 /* ---- witness.c ---- */
 
 /* Copies a view into a character array, truncating it if necessary. */
-void witness_copy(char *target, size_t size, struct rp_view view);
+void witness_copy_text(char *target, size_t size, struct rp_view view);
 /* Returns an event with the time, the node and the path of an observation. */
-struct witness_event witness_event_of(const struct witness *witness,
-                                      const struct sim_trace_record *record);
+struct witness_event witness_event_from_record(const struct witness *witness,
+                                               const struct sim_trace_record *record);
 /* Returns a 64-bit hash of the text, or 0 if the text is empty. */
-uint64_t witness_digest(struct rp_view text);
+uint64_t witness_hash_text(struct rp_view text);
 /* Numbers the versions of the failure's file from 1. Returns 0 if the hash is empty. */
-unsigned witness_version(struct witness *witness, const char *path, struct rp_view sha256);
-enum relevance witness_relevance(const struct witness *witness, const char *path, unsigned topics);
-void witness_add(struct witness *witness, enum relevance relevance,
-                 const struct witness_event *event);
+unsigned witness_file_version_number(struct witness *witness, const char *path,
+                                     struct rp_view sha256);
+enum relevance witness_event_relevance(const struct witness *witness, const char *path,
+                                       unsigned topics);
+void witness_add_event(struct witness *witness, enum relevance relevance,
+                       const struct witness_event *event);
 /* Adds an observation as an event on its node. */
 void witness_add_observation(struct witness *witness, const struct sim_trace_record *record);
 
@@ -130,17 +132,18 @@ void witness_request_sent(struct witness *witness, const struct sim_trace_record
 void witness_request_received(struct witness *witness, const struct sim_trace_record *record);
 void witness_response_sent(struct witness *witness, const struct sim_trace_record *record);
 void witness_response_received(struct witness *witness, const struct sim_trace_record *record);
-void witness_tap(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
+void witness_on_network_send(void *context, const struct sim_net_passage *passage,
+                             struct rp_chunk *chunk);
 /* Adds the consensus messages that were delivered or lost in the simulator event that has just ended. */
-void witness_settle(struct witness *witness);
+void witness_record_raft_deliveries(struct witness *witness);
 /* Adds as lost the messages that are overdue at the end of the run. */
-void witness_add_overdue(struct witness *witness);
+void witness_add_overdue_messages(struct witness *witness);
 
 /* ---- witness_fault.c ---- */
 
-void witness_mark(struct witness *witness, const struct sim_trace_record *record);
+void witness_on_trace_mark(struct witness *witness, const struct sim_trace_record *record);
 /* Ends the intervals of the partitions that healed in the previous event. */
-void witness_apply_heals(struct witness *witness);
-void witness_note(struct witness *witness, const struct sim_trace_record *record);
+void witness_end_healed_partitions(struct witness *witness);
+void witness_on_trace_note(struct witness *witness, const struct sim_trace_record *record);
 
 #endif

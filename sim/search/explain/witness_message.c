@@ -14,7 +14,7 @@
 
 /* ---- Messages ------------------------------------------------------------------------------------ */
 
-static void remove_pending(struct witness *witness, size_t index)
+static void remove_pending_message(struct witness *witness, size_t index)
 {
     rp_block_release(witness->pending[index].block);
     witness->pending_count -= 1;
@@ -22,10 +22,10 @@ static void remove_pending(struct witness *witness, size_t index)
             (witness->pending_count - index) * sizeof *witness->pending);
 }
 
-static struct pending *add_pending(struct witness *witness, struct witness_event event)
+static struct pending *add_pending_message(struct witness *witness, struct witness_event event)
 {
     if (witness->pending_count == WITNESS_PENDING_MAX) {
-        remove_pending(witness, 0);
+        remove_pending_message(witness, 0);
     }
     struct pending *pending = &witness->pending[witness->pending_count++];
     *pending = (struct pending){.event = event};
@@ -33,8 +33,8 @@ static struct pending *add_pending(struct witness *witness, struct witness_event
     return pending;
 }
 
-static void add_message(struct witness *witness, const struct pending *pending, double arrived_s,
-                        bool is_lost)
+static void record_message_event(struct witness *witness, const struct pending *pending,
+                                 double arrived_s, bool is_lost)
 {
     struct witness_event event = pending->event;
     event.arrived_s = arrived_s;
@@ -42,7 +42,7 @@ static void add_message(struct witness *witness, const struct pending *pending, 
     event.is_failure = event.path[0] != '\0' && (is_lost || event.is_failure);
     bool is_promoted = event.is_failure && pending->relevance == RELEVANCE_OTHER &&
                        (witness->topics & TOPIC_FILES) != 0;
-    witness_add(witness, is_promoted ? RELEVANCE_PROPERTY : pending->relevance, &event);
+    witness_add_event(witness, is_promoted ? RELEVANCE_PROPERTY : pending->relevance, &event);
 }
 
 static const char *describe_request(struct rp_view code)
@@ -62,9 +62,10 @@ static const char *describe_request(struct rp_view code)
 void witness_request_sent(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
-    struct pending *pending = add_pending(witness, witness_event_of(witness, record));
+    struct pending *pending =
+        add_pending_message(witness, witness_event_from_record(witness, record));
     struct witness_event *event = &pending->event;
-    witness_copy(event->peer, sizeof event->peer, seen->peer_id);
+    witness_copy_text(event->peer, sizeof event->peer, seen->peer_id);
     /* A forwarded command names no file, so take the file that the node flushed at the same instant. */
     if (rp_view_is(seen->code, "forward") && witness->last_flush.time_s == event->time_s &&
         strcmp(witness->last_flush.node, event->node) == 0) {
@@ -72,9 +73,9 @@ void witness_request_sent(struct witness *witness, const struct sim_trace_record
     }
     (void)snprintf(event->description, sizeof event->description, "%s",
                    describe_request(seen->code));
-    event->request = witness_digest(seen->sha256);
+    event->request = witness_hash_text(seen->sha256);
     pending->stamp = seen->value;
-    pending->relevance = witness_relevance(witness, event->path, observation_topics(seen));
+    pending->relevance = witness_event_relevance(witness, event->path, observation_topics(seen));
 }
 
 /* Records who put a request on the wire. A request is a JSON frame with a unique nonce. */
@@ -89,7 +90,7 @@ static void record_frame(struct witness *witness, const struct sim_net_passage *
             struct rp_view nonce = rp_view_make(sent.bytes + at + key_bytes, RP_NONCE_HEX);
             double now_s = sim_world_seconds(witness->world, sim_world_true_now(witness->world));
             witness->frames[witness->frame_count % WITNESS_FRAMES_MAX] =
-                (struct sent_frame){witness_digest(nonce), now_s, passage->from};
+                (struct sent_frame){witness_hash_text(nonce), now_s, passage->from};
             witness->frame_count += 1;
             return;
         }
@@ -97,7 +98,8 @@ static void record_frame(struct witness *witness, const struct sim_net_passage *
 }
 
 /* Returns the latest transmission of a request by any sender, or NULL. */
-static const struct sent_frame *find_frame(const struct witness *witness, uint64_t request)
+static const struct sent_frame *find_latest_sent_frame(const struct witness *witness,
+                                                       uint64_t request)
 {
     for (uint64_t age = 1; age <= WITNESS_FRAMES_MAX && age <= witness->frame_count; age += 1) {
         const struct sent_frame *sent =
@@ -113,7 +115,7 @@ static const struct sent_frame *find_frame(const struct witness *witness, uint64
 static struct pending *find_request(struct witness *witness, const struct rp_observation *seen)
 {
     bool is_refused = seen->kind == RP_SEE_REQUEST_REFUSED;
-    uint64_t request = witness_digest(seen->sha256);
+    uint64_t request = witness_hash_text(seen->sha256);
     for (size_t at = witness->pending_count; at > 0; at -= 1) {
         struct pending *pending = &witness->pending[at - 1];
         if (pending->event.request != 0 &&
@@ -140,7 +142,7 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
         return; /* The request was authentic and then refused. Its response shows why. */
     }
     struct pending received = *pending;
-    witness_copy(received.event.peer, sizeof received.event.peer, record->node_id);
+    witness_copy_text(received.event.peer, sizeof received.event.peer, record->node_id);
     if (seen->kind == RP_SEE_REQUEST_REFUSED) {
         received.event.is_failure = true;
         (void)snprintf(received.event.description, sizeof received.event.description,
@@ -148,12 +150,12 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
                        seen->error == RP_ERR_TIME ? ", its time is off" : "");
     }
     if (pending->has_arrived) {
-        const struct sent_frame *sent = find_frame(witness, pending->event.request);
+        const struct sent_frame *sent = find_latest_sent_frame(witness, pending->event.request);
         received.event.is_message = sent != NULL;
         received.event.time_s = sent != NULL ? sent->time_s : now_s;
         if (sent != NULL) {
-            witness_copy(received.event.node, sizeof received.event.node,
-                         sim_net_site_id(sim_world_net(witness->world), sent->from));
+            witness_copy_text(received.event.node, sizeof received.event.node,
+                              sim_net_site_id(sim_world_net(witness->world), sent->from));
         } else {
             memcpy(received.event.node, received.event.peer, sizeof received.event.node);
         }
@@ -162,7 +164,7 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
                        pending->event.node, pending->event.time_s,
                        seen->kind == RP_SEE_REQUEST_REFUSED ? ": refused" : "");
     }
-    add_message(witness, &received, now_s, false);
+    record_message_event(witness, &received, now_s, false);
     memcpy(pending->event.peer, received.event.peer, sizeof received.event.peer);
     pending->has_arrived = true;
     pending->arrived_s = now_s;
@@ -174,12 +176,13 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
 void witness_response_sent(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
-    struct pending *pending = add_pending(witness, witness_event_of(witness, record));
+    struct pending *pending =
+        add_pending_message(witness, witness_event_from_record(witness, record));
     struct witness_event *event = &pending->event;
     (void)snprintf(event->description, sizeof event->description, "sends the file");
-    pending->relevance = witness_relevance(witness, event->path, TOPIC_FILES);
+    pending->relevance = witness_event_relevance(witness, event->path, TOPIC_FILES);
     event->version = pending->relevance == RELEVANCE_FILE
-                         ? witness_version(witness, event->path, seen->sha256)
+                         ? witness_file_version_number(witness, event->path, seen->sha256)
                          : 0;
 }
 
@@ -206,10 +209,10 @@ void witness_response_received(struct witness *witness, const struct sim_trace_r
         if (pending->event.request == 0 && pending->block == NULL &&
             rp_view_is(seen->path, pending->event.path) &&
             rp_view_is(seen->peer_id, pending->event.node)) {
-            witness_copy(pending->event.peer, WITNESS_ID_BYTES, record->node_id);
-            add_message(witness, pending, sim_world_seconds(witness->world, record->time_ns),
-                        false);
-            remove_pending(witness, at);
+            witness_copy_text(pending->event.peer, WITNESS_ID_BYTES, record->node_id);
+            record_message_event(witness, pending,
+                                 sim_world_seconds(witness->world, record->time_ns), false);
+            remove_pending_message(witness, at);
             return;
         }
     }
@@ -219,8 +222,9 @@ void witness_response_received(struct witness *witness, const struct sim_trace_r
 /* ---- Consensus messages ------------------------------------------------------------------------------- */
 
 /* Finds the first path in the failure's message that occurs in one of the log entries. */
-static bool find_named_file(const struct witness *witness, const struct sim_raft_message *message,
-                            char path_out[WITNESS_PATH_BYTES])
+static bool find_failure_path_in_entries(const struct witness *witness,
+                                         const struct sim_raft_message *message,
+                                         char path_out[WITNESS_PATH_BYTES])
 {
     for (const char *word = witness->known.detail; *word != '\0';) {
         const size_t length = strcspn(word, " ,;()");
@@ -229,7 +233,7 @@ static bool find_named_file(const struct witness *witness, const struct sim_raft
             const struct rp_view bytes = sim_raft_entry_at(message, entry).bytes;
             if (bytes.length_bytes > 0 &&
                 memmem(bytes.bytes, bytes.length_bytes, word, length) != NULL) {
-                witness_copy(path_out, WITNESS_PATH_BYTES, rp_view_make(word, length));
+                witness_copy_text(path_out, WITNESS_PATH_BYTES, rp_view_make(word, length));
                 return true;
             }
         }
@@ -239,8 +243,8 @@ static bool find_named_file(const struct witness *witness, const struct sim_raft
 }
 
 /* Describes a message and returns its topics. The messages of an idle cluster are routine. */
-static unsigned describe_consensus(const struct sim_raft_message *message, char *description,
-                                   size_t description_bytes)
+static unsigned describe_raft_message(const struct sim_raft_message *message, char *description,
+                                      size_t description_bytes)
 {
     size_t count = sim_raft_entry_count(message);
     switch (sim_raft_message_kind(message)) {
@@ -265,7 +269,8 @@ static unsigned describe_consensus(const struct sim_raft_message *message, char 
     return TOPIC_CONSENSUS;
 }
 
-void witness_tap(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk)
+void witness_on_network_send(void *context, const struct sim_net_passage *passage,
+                             struct rp_chunk *chunk)
 {
     struct witness *witness = context;
     if (passage->connection != 0) {
@@ -276,16 +281,16 @@ void witness_tap(void *context, const struct sim_net_passage *passage, struct rp
     char description[64] = "", path[WITNESS_PATH_BYTES] = "";
     unsigned topics = message == NULL
                           ? TOPIC_ROUTINE
-                          : describe_consensus(message, description, sizeof description);
+                          : describe_raft_message(message, description, sizeof description);
     if (topics == TOPIC_ROUTINE) {
         return;
     }
     struct sim_net *net = sim_world_net(witness->world);
-    bool is_about_file = find_named_file(witness, message, path);
+    bool is_about_file = find_failure_path_in_entries(witness, message, path);
     double now_s = sim_world_seconds(witness->world, sim_world_true_now(witness->world));
-    struct pending *pending = add_pending(witness, (struct witness_event){.time_s = now_s});
-    witness_copy(pending->event.node, WITNESS_ID_BYTES, sim_net_site_id(net, passage->from));
-    witness_copy(pending->event.peer, WITNESS_ID_BYTES, sim_net_site_id(net, passage->to));
+    struct pending *pending = add_pending_message(witness, (struct witness_event){.time_s = now_s});
+    witness_copy_text(pending->event.node, WITNESS_ID_BYTES, sim_net_site_id(net, passage->from));
+    witness_copy_text(pending->event.peer, WITNESS_ID_BYTES, sim_net_site_id(net, passage->to));
     memcpy(pending->event.path, path, sizeof path);
     (void)snprintf(pending->event.description, sizeof pending->event.description, "%s",
                    is_about_file ? "log entry about the file" : description);
@@ -301,7 +306,7 @@ void witness_tap(void *context, const struct sim_net_passage *passage, struct rp
 }
 
 /* The network releases its reference to a message when it delivers or loses the message. */
-void witness_settle(struct witness *witness)
+void witness_record_raft_deliveries(struct witness *witness)
 {
     for (size_t at = 0; at < witness->pending_count;) {
         struct pending *pending = &witness->pending[at];
@@ -311,18 +316,18 @@ void witness_settle(struct witness *witness)
         }
         bool is_delivered =
             witness->message_site == pending->to && witness->event_s > pending->event.time_s;
-        add_message(witness, pending, witness->event_s, !is_delivered);
-        remove_pending(witness, at);
+        record_message_event(witness, pending, witness->event_s, !is_delivered);
+        remove_pending_message(witness, at);
     }
 }
 
-void witness_add_overdue(struct witness *witness)
+void witness_add_overdue_messages(struct witness *witness)
 {
     for (size_t at = 0; at < witness->pending_count; at += 1) {
         const struct pending *pending = &witness->pending[at];
         bool is_awaited = !pending->has_arrived && pending->event.peer[0] != '\0';
         if (is_awaited && witness->event_s - pending->event.time_s > OVERDUE_S) {
-            add_message(witness, pending, witness->event_s, true);
+            record_message_event(witness, pending, witness->event_s, true);
         }
     }
 }

@@ -9,7 +9,7 @@ local units = require "sim.search.shrink.units"
 
 local control = {}
 
-local function is_assigned(text, literal)
+local function is_assigned_literal(text, literal)
   local at = edit.skip_back(text, literal.first - 1, "[ \t\n]")
   return text:sub(at - 1, at):find("^[^=~<>]=$") ~= nil
 end
@@ -21,7 +21,7 @@ function control.as_current(text)
   local tree, edits = units.analyze(text), {}
   for _, node in ipairs(tree.nodes) do
     local content = node.kind == "string" and lua_tree.source(tree, node):sub(2, -2)
-    if content and native.is_arc_release(content) and is_assigned(text, node) then
+    if content and native.is_arc_release(content) and is_assigned_literal(text, node) then
       edits[#edits + 1] = edit.replacement(node, '"current"')
     end
   end

@@ -4,14 +4,14 @@ local file = {}
 local COMMENT_BYTES_MAX = 400
 local RUN = "\n  run = function(c)"
 
-local function comment(template, ...)
+local function format_comment_line(template, ...)
   local text = template:format(...)
   local shown = text:sub(1, COMMENT_BYTES_MAX):gsub("%c", " ")
   return "-- " .. shown .. (#text > #shown and "...\n" or "\n")
 end
 
 --- Keeps the \xNN escapes of a printable text, which Lua reads as the original bytes.
-local function warn_call(warning)
+local function format_warn_call(warning)
   local escaped = warning.text:gsub('()(["\\])', function(at, byte)
     if not warning.text:find("^\\x[0-9a-f][0-9a-f]", at) then return "\\" .. byte end
   end)
@@ -20,11 +20,11 @@ end
 
 --- Restores the calls of c:warn, which the search removes because no failure depends on them. They go to the top of
 --- `run`, or into a wrapper if that function is written in another way.
-local function with_warnings(small)
+local function restore_warn_calls(small)
   local text, is_kept, calls = small.text, {}, {}
   for _, warning in ipairs(small.last.remarks.warnings) do is_kept[warning.text] = true end
   for _, warning in ipairs(small.first.remarks.warnings) do
-    if not is_kept[warning.text] then calls[#calls + 1] = warn_call(warning) end
+    if not is_kept[warning.text] then calls[#calls + 1] = format_warn_call(warning) end
   end
   if #calls == 0 then return text end
   local _, last = text:find(RUN, 1, true)
@@ -54,14 +54,14 @@ function file.text(small)
   local node = last.node ~= "" and last.node .. ": " or ""
   local caveat = "; the search was cut short, perhaps fewer are enough"
   return table.concat {
-    failure.is_crash and comment("The program crashes: %s", last.error)
-      or comment("%s is violated at %s", failure.property, failure.place),
-    last.detail ~= "" and comment("%s%s", node, small.message) or "",
-    comment("made small from: replisim run %s", small.arguments.text),
-    comment("faults left: %d of %d%s", small.kept_count, small.fault_count,
+    failure.is_crash and format_comment_line("The program crashes: %s", last.error)
+      or format_comment_line("%s is violated at %s", failure.property, failure.place),
+    last.detail ~= "" and format_comment_line("%s%s", node, small.message) or "",
+    format_comment_line("made small from: replisim run %s", small.arguments.text),
+    format_comment_line("faults left: %d of %d%s", small.kept_count, small.fault_count,
       small.is_cut_short and caveat or ""),
-    comment("repeat: replisim run %s", small.own_arguments.text),
-    with_warnings(small),
+    format_comment_line("repeat: replisim run %s", small.own_arguments.text),
+    restore_warn_calls(small),
   }
 end
 

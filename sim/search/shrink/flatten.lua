@@ -9,7 +9,7 @@ local MODULES_MAX = 64
 local BLANK = "[ \t\n]"
 
 --- Returns the extent of the call if the string literal is the argument of `require`.
-local function require_call(text, literal)
+local function find_require_call_span(text, literal)
   local at, byte = edit.skip_back(text, literal.first - 1, BLANK)
   local last = literal.last
   if byte == "(" then
@@ -28,7 +28,7 @@ local function inline(path, folder, modules)
   if not tree then return nil end
   for _, node in ipairs(tree.nodes) do
     local first, last
-    if node.kind == "string" then first, last = require_call(tree.text, node) end
+    if node.kind == "string" then first, last = find_require_call_span(tree.text, node) end
     if first then
       local name = lua_tree.source(tree, node):sub(2, -2)
       local reference = ('helpers["%s"]'):format(name)
@@ -46,7 +46,7 @@ local function inline(path, folder, modules)
 end
 
 --- Replaces the statement c:nemesis by its recorded decisions, if the scenario has exactly one such call.
-local function with_decisions(text, record)
+local function inline_nemesis_decisions(text, record)
   local tree, calls, decisions = lua_tree.parse(text), {}, {}
   for _, node in ipairs(tree and tree.nodes or {}) do
     if node.kind == "call" and node.name == "nemesis" then calls[#calls + 1] = node end
@@ -62,7 +62,7 @@ end
 
 --- Combines the scenario's `run` function with the recorded other fields (`head`). A file that does not end in a table
 --- constructor is wrapped in a function.
-local function with_head(text, head)
+local function apply_recorded_header(text, head)
   local tree = lua_tree.parse(text)
   if not tree then return "" end
   local run = lua_tree.returned_field(tree, "run")
@@ -83,7 +83,7 @@ return function(path, record, has_decisions)
   local modules = { seen = {}, count = 0 }
   local text = inline(path, path:match("^.*/") or "", modules)
   if not text then return "" end
-  if has_decisions then text = with_decisions(text, record) end
+  if has_decisions then text = inline_nemesis_decisions(text, record) end
   local helpers = #modules > 0 and "local helpers = {}\n\n" .. table.concat(modules) or ""
-  return helpers .. with_head(text, retell.head(record.sections, true))
+  return helpers .. apply_recorded_header(text, retell.head(record.sections, true))
 end

@@ -54,7 +54,7 @@ local function describe(tree, statement)
 end
 
 --- Returns whether steps[at] continues the series of the same statement in the rounds since steps[first].
-local function continues(steps, first, period, at)
+local function continues_repetition(steps, first, period, at)
   local step, previous = steps[at], steps[at - period]
   if not (step and previous.is_foldable and previous.shape == step.shape) then return false end
   if at - 2 * period < first then return true end
@@ -71,7 +71,7 @@ local function best_repetition(steps, first)
   for period = 1, math.min(PERIOD_MAX, #steps - first + 1) do
     if not steps[first + period - 1].is_foldable then break end
     local at = first + period
-    while continues(steps, first, period, at) do at = at + 1 end
+    while continues_repetition(steps, first, period, at) do at = at + 1 end
     local rounds = (at - first) // period
     local saved = period * rounds - (period + 2)
     if rounds >= ROUNDS_MIN and saved > best_saved then
@@ -117,7 +117,7 @@ local function uses_name(text, name)
   return text:find("%f[%w_]" .. name .. "%f[^%w_]") ~= nil
 end
 
-local function loop_edit(text, repetition)
+local function repetition_to_loop_edit(text, repetition)
   local first, last = repetition[1].node.first, repetition[#repetition].node.last
   local newline = "\n" .. (" "):rep(first - 1 - edit.skip_back(text, first - 1, " "))
   local counter, body = "i", {}
@@ -176,7 +176,7 @@ local function renumber_files(tree)
 end
 
 --- Removes `f[n] = ` where nothing reads the files. A repetition keeps all or none, so that it can still be folded.
-local function drop_unread_files(tree)
+local function drop_unread_file_assignments(tree)
   local references, is_kept, edits = file_references(tree), {}, {}
   for _, reference in ipairs(references) do
     if not reference.is_assigned then is_kept[reference.file] = true end
@@ -205,19 +205,19 @@ end
 ---@return string
 function fold.loops(text)
   if text:find(fold.FILES_DECLARATION, 1, true) then
-    for _, pass in ipairs { renumber_files, drop_unread_files, renumber_files } do
+    for _, pass in ipairs { renumber_files, drop_unread_file_assignments, renumber_files } do
       text = pass(units.analyze(text))
     end
   end
   while true do -- A new loop can complete an earlier repetition, so the search restarts.
     local repetition = find_repetitions(units.analyze(text))[1]
     if not repetition then return text end
-    text = edit.apply(text, { loop_edit(text, repetition) })
+    text = edit.apply(text, { repetition_to_loop_edit(text, repetition) })
   end
 end
 
 --- Returns the c:at that consists of this statement only, or else the statement.
-local function with_schedule(tree, statement)
+local function enclosing_scheduled_call(tree, statement)
   local outer = statement.parent
   while outer and outer.kind ~= "statement" do outer = outer.parent end
   local is_alone = outer and tree.text:find("^c:at%(", outer.first)
@@ -237,7 +237,7 @@ function fold.drop_dead_calls(tree)
   for _, guard in ipairs(guards.find(tree)) do
     for _, reference in ipairs(file_references(tree, guard.index, guard.after)) do
       if not is_assigned[reference.file] then
-        local dead = with_schedule(tree, guard)
+        local dead = enclosing_scheduled_call(tree, guard)
         edits[#edits + 1] = edit.removal(tree.text, dead.first, dead.last)
       end
     end

@@ -30,7 +30,7 @@ static int duration(lua_State *lua)
     return error == 0;
 }
 
-static void push_count(lua_State *lua, uint64_t count)
+static void push_clamped_count(lua_State *lua, uint64_t count)
 {
     lua_pushinteger(lua, count > LUA_MAXINTEGER ? LUA_MAXINTEGER : (lua_Integer)count);
 }
@@ -39,7 +39,7 @@ static int size(lua_State *lua)
 {
     uint64_t size_bytes = 0;
     int error = script_literal_size(text_argument(lua), &size_bytes);
-    push_count(lua, size_bytes);
+    push_clamped_count(lua, size_bytes);
     return error == 0;
 }
 
@@ -50,8 +50,8 @@ static int range(lua_State *lua)
     struct sim_range parsed = {0};
     enum script_range_kind kind = kinds[luaL_checkoption(lua, 2, NULL, names)];
     int error = script_literal_range(text_argument(lua), kind, &parsed);
-    push_count(lua, parsed.low);
-    push_count(lua, parsed.high);
+    push_clamped_count(lua, parsed.low);
+    push_clamped_count(lua, parsed.high);
     return error == 0 ? 2 : 0;
 }
 
@@ -73,7 +73,7 @@ static int read_source(lua_State *lua)
     return 1;
 }
 
-static int new_native(lua_State *lua)
+static int create_native_module(lua_State *lua)
 {
     static const luaL_Reg functions[] = {{"call_kind", call_kind},
                                          {"duration", duration},
@@ -88,19 +88,19 @@ static int new_native(lua_State *lua)
 
 void shrink_lua_open_native(lua_State *lua)
 {
-    luaL_requiref(lua, "sim.search.shrink.native", new_native, false);
+    luaL_requiref(lua, "sim.search.shrink.native", create_native_module, false);
     lua_pop(lua, 1);
 }
 
-struct call {
+struct lua_call_request {
     const char *module, *function;
     json_t *argument, *result;
     const struct shrink_callbacks *callbacks;
 };
 
-static void run_call(lua_State *lua, void *context)
+static void call_module_function(lua_State *lua, void *context)
 {
-    struct call *call = context;
+    struct lua_call_request *call = context;
     shrink_lua_open_native(lua);
     sim_lua_push_function(lua, call->module, call->function);
     sim_lua_push_json(lua, call->argument);
@@ -116,9 +116,9 @@ static void run_call(lua_State *lua, void *context)
 json_t *shrink_lua_call(const char *module, const char *function, json_t *argument,
                         const struct shrink_callbacks *callbacks)
 {
-    struct call call = {module, function, argument, NULL, callbacks};
+    struct lua_call_request call = {module, function, argument, NULL, callbacks};
     struct sim_builder error = {0};
-    if (sim_lua_run(run_call, &call, &error) != 0) {
+    if (sim_lua_run(call_module_function, &call, &error) != 0) {
         rp_panic(__FILE__, __LINE__, sim_builder_take(&error));
     }
     json_decref(argument);

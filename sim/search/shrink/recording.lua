@@ -32,17 +32,17 @@ local recording = {}
 ---@param count integer
 ---@return any first
 ---@return any ...
-local function split(line, count)
+local function split_tab_fields(line, count)
   if count == 0 then return line end
   local field, rest = line:match("^([^\t]*)\t?(.*)")
-  return field:find("^%d+$") and tonumber(field) or field, split(rest, count - 1)
+  return field:find("^%d+$") and tonumber(field) or field, split_tab_fields(rest, count - 1)
 end
 
 --- Each reader gets the recording, the state of the reading, and the line after its tag.
 local readers = {}
 
 function readers.C(record, state, line)
-  local number, begin_ns, task, kind, source = split(line, 4)
+  local number, begin_ns, task, kind, source = split_tab_fields(line, 4)
   local call = { kind = kind, source = source, task = task, begin_ns = begin_ns }
   call.previous, state.latest[task] = state.latest[task], call
   if call.previous then call.previous.next = call end
@@ -50,24 +50,24 @@ function readers.C(record, state, line)
 end
 
 function readers.R(_, state, line)
-  local number, drawn = split(line, 1)
+  local number, drawn = split_tab_fields(line, 1)
   local call = state.numbered[number] or {}
   call.drawn = drawn
 end
 
 function readers.E(_, state, line)
-  local number, end_ns, variable = split(line, 2)
+  local number, end_ns, variable = split_tab_fields(line, 2)
   local call = state.numbered[number] or {}
   call.end_ns, call.variable = end_ns, variable ~= "" and variable or nil
 end
 
 function readers.X(_, state, line)
-  local call = state.numbered[split(line, 1)] or {}
+  local call = state.numbered[split_tab_fields(line, 1)] or {}
   call.has_raised = true
 end
 
 function readers.P(record, state, line)
-  local number, position, literal = split(line, 2)
+  local number, position, literal = split_tab_fields(line, 2)
   local flush = state.numbered[number]
   if not flush then return end
   if not flush.file_index then
@@ -79,22 +79,22 @@ function readers.P(record, state, line)
 end
 
 function readers.N(record, _, line)
-  local time_ns, source = split(line, 1)
+  local time_ns, source = split_tab_fields(line, 1)
   record.calls[#record.calls + 1] = { kind = "decision", source = source, begin_ns = time_ns }
 end
 
 function readers.D(record, _, line)
-  local name, source = split(line, 1)
+  local name, source = split_tab_fields(line, 1)
   record.sections[name] = source
 end
 
 function readers.V(record, _, line)
-  local time_ns, property, place = split(line, 2)
+  local time_ns, property, place = split_tab_fields(line, 2)
   table.insert(record.violations, { time_ns = time_ns, property = property, place = place })
 end
 
 function readers.T(record, _, line)
-  record.end_ns = split(line, 1)
+  record.end_ns = split_tab_fields(line, 1)
 end
 
 --- Ignores unknown lines, and a last line that a crash left incomplete.

@@ -12,7 +12,7 @@ end
 
 --- Returns each of `count` chunks, or each complement. Complements drop the last chunk first, because late
 --- steps are the least likely to matter.
-local function chunks(items, count, is_complement)
+local function chunks_or_complements(items, count, is_complement)
   local parts = {}
   for chunk = 1, count do
     local first, last = #items * (chunk - 1) // count + 1, #items * chunk // count
@@ -26,8 +26,8 @@ local function reduce_by_chunks(items, try, is_over)
   local count = 2
   while #items >= 2 and not is_over() do
     count = math.min(count, #items)
-    local chunk = count < #items and try(chunks(items, count, false))
-    local complement = not chunk and try(chunks(items, count, true))
+    local chunk = count < #items and try(chunks_or_complements(items, count, false))
+    local complement = not chunk and try(chunks_or_complements(items, count, true))
     if chunk then
       items, count = chunk, 2
     elseif complement then
@@ -42,7 +42,7 @@ local function reduce_by_chunks(items, try, is_over)
 end
 
 --- Returns the list without each pair. Some items can only be removed together, such as a kill and its start.
-local function without_pairs(items)
+local function sublists_without_each_pair(items)
   local parts = {}
   for left = 1, #items do
     for right = left + 1, #items do
@@ -63,7 +63,7 @@ return function(items, find_first, is_over)
   while true do
     items = reduce_by_chunks(items, try, is_over)
     local has_pairs = not is_over() and #items >= 2 and #items <= PAIRS_LIMIT
-    local smaller = has_pairs and try(without_pairs(items))
+    local smaller = has_pairs and try(sublists_without_each_pair(items))
     if not smaller then return items end
     items = smaller
   end

@@ -134,7 +134,7 @@ function Search:minimize(request)
 end
 
 --- Gives the new scenario its own name and description, and the expectation that makes it fail.
-local function describe(sections, failure, report)
+local function set_name_about_and_expect(sections, failure, report)
   if #(sections.name or "") > 2 then sections.name = sections.name:sub(1, -2) .. '-small"' end
   sections.about = failure.is_crash and '"Crashes the program."'
     or ('"Violates %s at %s."'):format(failure.property, failure.place)
@@ -145,7 +145,7 @@ local function describe(sections, failure, report)
   end
 end
 
-local function violation_ns(record, failure)
+local function first_violation_time_ns(record, failure)
   for _, violation in ipairs(record.violations) do
     local is_same = violation.property == failure.property and violation.place == failure.place
     if is_same then return violation.time_ns end
@@ -153,8 +153,8 @@ local function violation_ns(record, failure)
 end
 
 --- Returns the scenarios from which the search can start, the most promising first.
-local function starting_points(request, record)
-  local time_ns = violation_ns(record, request.failure)
+local function initial_candidates(request, record)
+  local time_ns = first_violation_time_ns(record, request.failure)
   local cut_ns = time_ns and time_ns < (record.end_ns or math.maxinteger) and time_ns + 1 or nil
   local function retold(options)
     options.has_violation = time_ns ~= nil
@@ -183,10 +183,10 @@ end
 ---@return {text?: string, fault_count?: integer, kept_count?: integer, is_cut_short?: boolean, error?: string}
 function search.run(request, trials)
   local record, state = recording.read(request.record), setmetatable({ trials = trials }, Search)
-  describe(record.sections, request.failure, request.first)
+  set_name_about_and_expect(record.sections, request.failure, request.first)
   trials.set_fault_count(record.fault_count)
   trials.begin_phase("telling the run call by call")
-  local starts = starting_points(request, record)
+  local starts = initial_candidates(request, record)
   if not (state:try(starts) or trials.accept_any_file() and state:try(starts)) then
     return { error = "no scenario that stands alone was found to fail in the same way" }
   end

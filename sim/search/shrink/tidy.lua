@@ -4,7 +4,7 @@ local lua_tree = require "sim.search.shrink.lua_tree"
 local units = require "sim.search.shrink.units"
 
 --- Returns the edit that a table constructor needs, if any.
-local function table_edit(tree, node)
+local function table_cleanup_edit(tree, node)
   local source, parent = lua_tree.source(tree, node), node.parent
   if #node == 0 then
     local is_only_argument = parent.kind == "call" and parent.first + #parent.name == node.first
@@ -22,7 +22,7 @@ return function(text)
   repeat -- An edit can bring the enclosing table onto one line.
     local tree, edits = units.analyze(text), {}
     for _, node in ipairs(tree.nodes) do
-      if node.kind == "table" then edits[#edits + 1] = table_edit(tree, node) end
+      if node.kind == "table" then edits[#edits + 1] = table_cleanup_edit(tree, node) end
     end
     table.sort(edits, function(left, right) return left.first < right.first end)
     text = edit.apply(text, edits)

@@ -41,7 +41,7 @@ local function summarize_subtree(node)
   end
 end
 
-local function inherit(node, parent)
+local function inherit_parent_attributes(node, parent)
   local is_predicate = parent.kind == "function" and parent.returns_value and not parent.acts
   node.is_frozen = parent.is_frozen or parent.call_kind == "judge" or is_predicate
   node.statement_depth = (parent.statement_depth or 0) + (parent.kind == "statement" and 1 or 0)
@@ -55,7 +55,7 @@ end
 function units.analyze(text)
   local tree = lua_tree.parse(text) or { text = text, nodes = {} }
   for index = #tree.nodes, 1, -1 do summarize_subtree(tree.nodes[index]) end
-  for _, node in ipairs(tree.nodes) do inherit(node, node.parent or {}) end
+  for _, node in ipairs(tree.nodes) do inherit_parent_attributes(node, node.parent or {}) end
   return tree
 end
 
@@ -100,7 +100,7 @@ local function is_needed_declaration(tree, node)
 end
 
 --- Returns the outermost nodes that `is_unit` accepts and that are not frozen.
-local function find(tree, is_unit)
+local function find_removable_units(tree, is_unit)
   local found, node = {}, tree.nodes[1]
   while node do
     if not node.is_frozen and node.statement ~= "return" and is_unit(node) then
@@ -119,7 +119,7 @@ end
 ---@param tree shrink.Tree
 ---@return shrink.Unit[]
 function units.faults(tree)
-  local faults = find(tree, function(node)
+  local faults = find_removable_units(tree, function(node)
     return node.kind == "statement" and node.has_fault and not node.has_work
   end)
   for _, fault in ipairs(faults) do
@@ -138,7 +138,7 @@ end
 ---@param depth integer the number of statements around those to return
 ---@return shrink.Unit[]
 function units.statements(tree, depth)
-  return find(tree, function(node)
+  return find_removable_units(tree, function(node)
     return node.kind == "statement" and node.statement_depth == depth
       and not is_needed_declaration(tree, node)
   end)
@@ -148,7 +148,7 @@ end
 ---@param depth integer 0 for the fields of the outermost tables
 ---@return shrink.Unit[]
 function units.fields(tree, depth)
-  return find(tree, function(node)
+  return find_removable_units(tree, function(node)
     return node.kind == "field" and node.table_depth == depth + 1
       and not (node.parent == tree.returned and REQUIRED_FIELDS[node.name])
   end)

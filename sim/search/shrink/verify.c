@@ -10,7 +10,7 @@
 #include "sim/script/script.h"
 #include "sim/search/shrink/shrink.h"
 
-static bool is_violation_alike(json_t *violation, const struct shrink_failure *failure)
+static bool violation_matches_failure(json_t *violation, const struct shrink_failure *failure)
 {
     const char *property = NULL, *place = NULL, *detail = NULL;
     return !json_is_true(json_object_get(violation, "tolerated")) &&
@@ -37,7 +37,7 @@ bool shrink_fails_alone(const char *path, uint64_t seed, const struct shrink_fai
     const json_t *violations = json_object_get(result, "violations");
     bool has_violation = false;
     for (size_t index = 0; index < json_array_size(violations); index += 1) {
-        has_violation |= is_violation_alike(json_array_get(violations, index), failure);
+        has_violation |= violation_matches_failure(json_array_get(violations, index), failure);
     }
     json_decref(result);
     (void)fclose(output);

@@ -53,7 +53,7 @@ local function rounder_times(time_ns)
   return values
 end
 
-local function weaker_strings(content)
+local function smaller_string_literals(content)
   local duration_ns = native.duration(content)
   if duration_ns then return duration_ns > 0 and shorter_durations(duration_ns) or {} end
   local size_bytes = native.size(content)
@@ -63,9 +63,9 @@ local function weaker_strings(content)
   return low_ns and high_ns and { edit.duration(low_ns), edit.duration(high_ns) } or {}
 end
 
-local function weaker_values(tree, literal)
+local function smaller_literal_values(tree, literal)
   local source = lua_tree.source(tree, literal)
-  if literal.kind == "string" then return weaker_strings(source:sub(2, -2)) end
+  if literal.kind == "string" then return smaller_string_literals(source:sub(2, -2)) end
   local time_ns = units.scheduled_ns(tree, literal)
   if time_ns then return rounder_times(time_ns) end
   local count = math.tointeger(tonumber(source) or 0)
@@ -75,9 +75,9 @@ local function weaker_values(tree, literal)
   return values
 end
 
-local function variants_of(tree, literal)
+local function weakened_literal_variants(tree, literal)
   local variants = {}
-  for _, value in ipairs(weaker_values(tree, literal)) do
+  for _, value in ipairs(smaller_literal_values(tree, literal)) do
     if value ~= lua_tree.source(tree, literal) and #variants < VARIANTS_MAX then
       variants[#variants + 1] = edit.apply(tree.text, { edit.replacement(literal, value) })
     end
@@ -93,14 +93,14 @@ function weaken.literal(tree, number)
   for _, node in ipairs(tree.nodes) do
     if (node.kind == "number" or node.kind == "string") and units.is_amount(tree, node) then
       number = number - 1
-      if number == 0 then return variants_of(tree, node) end
+      if number == 0 then return weakened_literal_variants(tree, node) end
     end
   end
   return nil
 end
 
 --- Moves every c:at from `from_ns` on earlier by `shift_ns`.
-local function shifted(tree, from_ns, shift_ns)
+local function shift_schedule_earlier(tree, from_ns, shift_ns)
   local edits = {}
   for _, node in ipairs(tree.nodes) do
     local time_ns = units.scheduled_ns(tree, node)
@@ -123,7 +123,7 @@ function weaken.gap(tree, number)
   local gap_ns = times_ns[number] - (times_ns[number - 1] or 0)
   for _, shorter_ns in ipairs(GAPS_NS) do
     if shorter_ns * 4 // 3 < gap_ns then
-      variants[#variants + 1] = shifted(tree, times_ns[number], gap_ns - shorter_ns)
+      variants[#variants + 1] = shift_schedule_earlier(tree, times_ns[number], gap_ns - shorter_ns)
     end
   end
   return variants

@@ -128,7 +128,8 @@ bool sweep_db_make_lag_tables(struct sweep_db *db)
 /* ---- Rows ---------------------------------------------------------------------------------------- */
 
 /* Returns the INSERT statement for the table, with the run's id already bound. */
-static sqlite3_stmt *prepare(struct sweep_db *db, const struct lag_table *table, sqlite3_int64 run)
+static sqlite3_stmt *prepare_insert_statement(struct sweep_db *db, const struct lag_table *table,
+                                              sqlite3_int64 run)
 {
     struct sim_builder sql = {0};
     sim_builder_format(&sql, "INSERT OR REPLACE INTO %s (run", table->name);
@@ -146,7 +147,8 @@ static sqlite3_stmt *prepare(struct sweep_db *db, const struct lag_table *table,
     return statement;
 }
 
-static void bind(sqlite3_stmt *statement, int at, const struct column *column, const json_t *value)
+static void bind_column_value(sqlite3_stmt *statement, int at, const struct column *column,
+                              const json_t *value)
 {
     if (json_is_array(value)) {
         /* Six digits suffice, because the bounds of buckets are several per cent apart. */
@@ -170,7 +172,7 @@ static bool add_row(struct sweep_db *db, sqlite3_stmt *statement, const struct l
         } else if (node != NULL && strcmp(column->key, "node") == 0) {
             sqlite3_bind_text(statement, at, node, -1, SQLITE_STATIC);
         } else {
-            bind(statement, at, column, json_object_get(row, column->key));
+            bind_column_value(statement, at, column, json_object_get(row, column->key));
         }
     }
     return sweep_db_write(db, statement);
@@ -181,7 +183,7 @@ bool sweep_db_add_lag(struct sweep_db *db, sqlite3_int64 run, const json_t *resu
     bool is_added = true;
     for (const struct lag_table *table = lag_tables; is_added && table < lag_tables + TABLE_COUNT;
          table++) {
-        sqlite3_stmt *statement = prepare(db, table, run);
+        sqlite3_stmt *statement = prepare_insert_statement(db, table, run);
         if (table->key == NULL) {
             is_added = add_row(db, statement, table, 0, NULL, result);
             continue;

@@ -95,7 +95,7 @@ void sweep_db_finalize_all(struct sweep_db *db)
 }
 
 /* Returns true on a row. Otherwise resets the statement, and records any failure as `error`. */
-static bool step(struct sweep_db *db, sqlite3_stmt *statement, int error)
+static bool step_statement(struct sweep_db *db, sqlite3_stmt *statement, int error)
 {
     if (statement != NULL && sqlite3_step(statement) == SQLITE_ROW) {
         return true;
@@ -108,12 +108,12 @@ static bool step(struct sweep_db *db, sqlite3_stmt *statement, int error)
 
 bool sweep_db_next(struct sweep_db *db, sqlite3_stmt *row)
 {
-    return step(db, row, SWEEP_ERR_READ);
+    return step_statement(db, row, SWEEP_ERR_READ);
 }
 
 bool sweep_db_write(struct sweep_db *db, sqlite3_stmt *statement)
 {
-    return !step(db, statement, SWEEP_ERR_WRITE) && db->status == SWEEP_OK;
+    return !step_statement(db, statement, SWEEP_ERR_WRITE) && db->status == SWEEP_OK;
 }
 
 bool sweep_db_exec(struct sweep_db *db, const char *sql)

@@ -35,13 +35,13 @@ static void teardown(void)
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
-static int add(struct item *item, uint8_t key)
+static int add_item(struct item *item, uint8_t key)
 {
     item->key = key;
     return rp_multimap_add(&map, &item->link, rp_view_make(&item->key, 1), item);
 }
 
-static const struct item *latest_before(uint8_t key, unsigned number)
+static const struct item *latest_item_before_step(uint8_t key, unsigned number)
 {
     const struct item *found = NULL;
     for (const struct item *item = items; item < items + ITEM_COUNT; item++) {
@@ -53,12 +53,12 @@ static const struct item *latest_before(uint8_t key, unsigned number)
     return found;
 }
 
-static bool agrees(uint8_t key)
+static bool map_matches_array(uint8_t key)
 {
     const struct item *item = rp_multimap_latest(&map, rp_view_make(&key, 1));
-    const struct item *expected = latest_before(key, UINT32_MAX);
+    const struct item *expected = latest_item_before_step(key, UINT32_MAX);
     while (item != NULL && item == expected) {
-        expected = latest_before(key, item->number);
+        expected = latest_item_before_step(key, item->number);
         item = rp_multimap_older(&item->link);
     }
     return item == expected;
@@ -74,14 +74,14 @@ TEST(items_of_a_key_come_latest_first)
         random = (random * 1664525U) + 1013904223U;
         struct item *item = &items[(random >> 8) % ITEM_COUNT];
         if (item->number == 0) {
-            ck_assert_int_eq(add(item, (uint8_t)((random >> 24) % KEY_COUNT)), 0);
+            ck_assert_int_eq(add_item(item, (uint8_t)((random >> 24) % KEY_COUNT)), 0);
             item->number = number;
         } else {
             rp_multimap_remove(&map, &item->link);
             *item = (struct item){.key = UINT8_MAX};
         }
         uint8_t key = 0;
-        while (key < KEY_COUNT && agrees(key)) {
+        while (key < KEY_COUNT && map_matches_array(key)) {
             key += 1;
         }
         ck_assert_uint_eq(key, KEY_COUNT);
@@ -91,8 +91,8 @@ TEST(items_of_a_key_come_latest_first)
 TEST(lack_of_memory_adds_nothing)
 {
     memory.fail_at = 1;
-    ck_assert_int_eq(add(&items[0], 7), RP_ERR_NOMEM);
-    ck_assert(agrees(7));
+    ck_assert_int_eq(add_item(&items[0], 7), RP_ERR_NOMEM);
+    ck_assert(map_matches_array(7));
 }
 
 TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -15,9 +15,9 @@ static void setup(void)
 }
 
 /* Writes "1 a.b=value|" for each assignment, then "!3 cause" if there was an error. */
-static void read_all(const char *text, char told[1024])
+static void parse_toml_to_summary(const char *text, char told[1024])
 {
-    struct rp_toml toml;
+    struct rp_toml_parser toml;
     struct rp_toml_entry entry;
     char note[160];
     bool has_entry = true;
@@ -25,7 +25,7 @@ static void read_all(const char *text, char told[1024])
     told[0] = '\0';
     ck_assert_int_eq(rp_toml_init(&toml, &memory.alloc, rp_view_text(text)), 0);
     while (has_entry) {
-        int error = rp_toml_next(&toml, &entry, &has_entry, note);
+        int error = rp_toml_next_entry(&toml, &entry, &has_entry, note);
         ck_assert(error == 0 || (error == RP_ERR_SYNTAX && !has_entry));
         int length = 0;
         if (error != 0) {
@@ -41,14 +41,14 @@ static void read_all(const char *text, char told[1024])
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-struct reading {
+struct parse_case {
     const char *text, *told;
 };
 
-static void check_reading(const struct reading *row)
+static void check_parse_case(const struct parse_case *row)
 {
     char told[1024];
-    read_all(row->text, told);
+    parse_toml_to_summary(row->text, told);
     ck_assert_msg(strcmp(told, row->told) == 0, "%s\ngave      %s\nexpected  %s", row->text, told,
                   row->told);
 }
@@ -58,7 +58,7 @@ static void check_reading(const struct reading *row)
 /* Covers the syntax that configuration files use. */
 TEST(assignments_are_read_with_their_table, .end = 18)
 {
-    static const struct reading rows[] = {
+    static const struct parse_case rows[] = {
         {"", ""},
         {"a = 1", "1 a=1|"},
         {"# of Arc\n\n[cluster]\nrole = \"writer\" # who\n[server]\nport=8000\n",
@@ -85,18 +85,18 @@ TEST(assignments_are_read_with_their_table, .end = 18)
         {"a = 0.123456789012345678901234567890123456789\nb = 0o777777777777777777777",
          "1 a=0.123456789012345678901234567890123456789|2 b=9223372036854775807|"},
     };
-    check_reading(&rows[_i]);
+    check_parse_case(&rows[_i]);
 }
 
 /* A byte order mark, tabs and the style of line endings do not change the result. */
 TEST(forms_of_saving_mean_nothing, .end = 3)
 {
-    static const struct reading rows[] = {
+    static const struct parse_case rows[] = {
         {"\xef\xbb\xbf[a]\r\nb\t=\t1\t\r\nc = 2", "2 a.b=1|3 a.c=2|"},
         {"[a]\rb = \"\"\"\r\nx\r\ny\"\"\"\r\n\r\nc = 2", "2 a.b=x\ny|6 a.c=2|"},
         {"a = 1 # the end has no line end", "1 a=1|"},
     };
-    check_reading(&rows[_i]);
+    check_parse_case(&rows[_i]);
 }
 
 /* Invalid TOML is refused with line and cause. The message does not quote the value, which may be a secret. */
@@ -139,7 +139,7 @@ TEST(the_rest_is_refused_by_line_and_cause, .end = 23)
     };
     char told[1024], expected[1024];
     (void)snprintf(expected, sizeof expected, "!%d %s", rows[_i].line, rows[_i].cause);
-    read_all(rows[_i].text, told);
+    parse_toml_to_summary(rows[_i].text, told);
     const char *mark = strchr(told, '!');
     ck_assert_msg(mark != NULL && strcmp(mark, expected) == 0, "%s\ngave      %s\nexpected  %s",
                   rows[_i].text, told, expected);
@@ -155,7 +155,7 @@ TEST(any_beginning_of_a_text_ends_well)
     char told[1024];
     for (size_t length = 0; length < sizeof WHOLE; length += 1) {
         char *part = strndup(WHOLE, length);
-        read_all(part, told);
+        parse_toml_to_summary(part, told);
         free(part);
     }
     ck_assert_str_eq(told, "2 a.b.c=\xc3\xa9\t|3 a.b.d=x''y|5 a.b.e=31,z|7 a.b.f=g|");
@@ -163,7 +163,7 @@ TEST(any_beginning_of_a_text_ends_well)
 
 TEST(failed_allocation_is_an_error)
 {
-    struct rp_toml toml;
+    struct rp_toml_parser toml;
     for (uint64_t call = 1; call <= 2; call += 1) {
         test_alloc_init(&memory);
         memory.fail_at = call;

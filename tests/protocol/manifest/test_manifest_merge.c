@@ -16,7 +16,7 @@ static struct rp_manifest *manifest;
 static uint64_t log_index;
 static char told[512]; /* log of callbacks since the last reset */
 
-static void tell(const char *what, const struct rp_file_entry *entry)
+static void log_callback(const char *what, const struct rp_file_entry *entry)
 {
     size_t used = strlen(told);
     snprintf(told + used, sizeof told - used, "%s%.*s ", what, (int)entry->path.length_bytes,
@@ -27,7 +27,7 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
                           const struct rp_file_entry *replaced)
 {
     (void)context;
-    tell(replaced == entry ? "=" : "+", entry);
+    log_callback(replaced == entry ? "=" : "+", entry);
 }
 
 static void on_waits(void *context, const struct rp_file_entry *entry,
@@ -35,14 +35,14 @@ static void on_waits(void *context, const struct rp_file_entry *entry,
 {
     (void)replaced;
     (void)context;
-    tell("?", entry);
+    log_callback("?", entry);
 }
 
 static void on_deleted(void *context, const struct rp_file_entry *removed, struct rp_view reason)
 {
     (void)context;
     (void)reason;
-    tell("-", removed);
+    log_callback("-", removed);
 }
 
 static struct rp_manifest *manifest_new(enum rp_release release)
@@ -74,7 +74,7 @@ static void teardown(void)
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
 /* A version's hash encodes which rows it contains. */
-static struct rp_view hash_of(uint64_t rows)
+static struct rp_view hash_encoding_rows(uint64_t rows)
 {
     static char texts[8][RP_SHA256_HEX + 1];
     static int next;
@@ -83,81 +83,83 @@ static struct rp_view hash_of(uint64_t rows)
     return rp_view_text(texts[next]);
 }
 
-static uint64_t rows_of(const struct rp_file_entry *entry)
+static uint64_t rows_in_entry(const struct rp_file_entry *entry)
 {
     char text[17] = "";
     memcpy(text, entry->sha256.bytes + RP_SHA256_HEX - 16, 16);
     return strtoull(text, NULL, 16);
 }
 
-static struct rp_file_record file_of(const char *path, uint64_t rows, int64_t created_s)
+static struct rp_file_record make_file_record(const char *path, uint64_t rows, int64_t created_s)
 {
     struct rp_file_record file = {.path = rp_view_text(path),
-                                  .sha256 = hash_of(rows),
+                                  .sha256 = hash_encoding_rows(rows),
                                   .size_bytes = 10,
                                   .origin_node_id = rp_view_text("writer-1"),
                                   .created_at = {1775923201 + created_s, 0, 0}};
     return file;
 }
 
-static struct rp_batch_operation put_of(const struct rp_file_record *file, uint64_t replaces)
+static struct rp_batch_operation make_register_operation(const struct rp_file_record *file,
+                                                         uint64_t replaces)
 {
     struct rp_batch_operation operation = {
         .type = RP_CMD_REGISTER_FILE, .file = file, .replaces = replaces};
     return operation;
 }
 
-static struct rp_batch_operation replace_of(const char *path, uint64_t rows, const char *output)
+static struct rp_batch_operation make_replace_operation(const char *path, uint64_t rows,
+                                                        const char *output)
 {
     struct rp_batch_operation operation = {.type = RP_CMD_DELETE_FILE,
                                            .delete_path = rp_view_text(path),
-                                           .delete_sha256 = hash_of(rows),
+                                           .delete_sha256 = hash_encoding_rows(rows),
                                            .replaced_by = rp_view_text(output)};
     return operation;
 }
 
-static void encode(const struct rp_batch_operation *operations, size_t count,
-                   struct rp_buffer *command)
+static void encode_batch(const struct rp_batch_operation *operations, size_t count,
+                         struct rp_buffer *command)
 {
     rp_buffer_init(command, &memory.alloc, 1 << 20);
     ck_assert_int_eq(rp_command_encode_batch(command, operations, count), 0);
 }
 
-static int apply(const struct rp_batch_operation *operations, size_t count)
+static int apply_batch(const struct rp_batch_operation *operations, size_t count)
 {
     struct rp_buffer command;
-    encode(operations, count, &command);
+    encode_batch(operations, count, &command);
     int error = rp_manifest_apply(manifest, ++log_index, 1, rp_buffer_view(&command));
     rp_buffer_clear(&command);
     return error;
 }
 
-static int put(const char *path, uint64_t rows, uint64_t replaces)
+static int register_file(const char *path, uint64_t rows, uint64_t replaces)
 {
-    struct rp_file_record file = file_of(path, rows, (int64_t)rows);
-    struct rp_batch_operation operation = put_of(&file, replaces);
-    return apply(&operation, 1);
+    struct rp_file_record file = make_file_record(path, rows, (int64_t)rows);
+    struct rp_batch_operation operation = make_register_operation(&file, replaces);
+    return apply_batch(&operation, 1);
 }
 
-static int replace(const char *path, uint64_t rows, const char *output)
+static int replace_source_by_output(const char *path, uint64_t rows, const char *output)
 {
-    struct rp_batch_operation operation = replace_of(path, rows, output);
-    return apply(&operation, 1);
+    struct rp_batch_operation operation = make_replace_operation(path, rows, output);
+    return apply_batch(&operation, 1);
 }
 
-static int drop(const char *path, bool takes_back)
+static int delete_file(const char *path, bool takes_back)
 {
     struct rp_batch_operation operation = {
         .type = RP_CMD_DELETE_FILE, .delete_path = rp_view_text(path), .takes_back = takes_back};
-    return apply(&operation, 1);
+    return apply_batch(&operation, 1);
 }
 
-static bool has(const char *path)
+static bool manifest_has_file(const char *path)
 {
     return rp_manifest_file(manifest, rp_view_text(path)) != NULL;
 }
 
-static bool is_waiting(const char *path)
+static bool is_pending_merge_output(const char *path)
 {
     return rp_manifest_is_waiting(manifest, rp_view_text(path));
 }
@@ -167,7 +169,7 @@ static bool is_successor(const char *path, const char *output)
     return rp_view_equal(rp_manifest_successor(manifest, rp_view_text(path)), rp_view_text(output));
 }
 
-static void assert_told(const char *expected)
+static void assert_callback_log(const char *expected)
 {
     ck_assert_str_eq(told, expected);
     told[0] = '\0';
@@ -178,67 +180,75 @@ static void assert_told(const char *expected)
 /* The output of a merge is pending at first, and then replaces its sources with one command. */
 TEST(output_takes_the_place_of_its_sources)
 {
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/b", 2, 0), 0);
-    ck_assert_int_eq(put("d/o", 3, 2), 0);
-    assert_told("+d/a +d/b ?d/o ");
-    ck_assert(is_waiting("d/o") && has("d/a") && has("d/b"));
-    struct rp_batch_operation both[] = {replace_of("d/a", 1, "d/o"), replace_of("d/b", 2, "d/o")};
-    ck_assert_int_eq(apply(both, 2), 0);
-    assert_told("=d/o -d/a -d/b ");
-    ck_assert(!is_waiting("d/o") && has("d/o") && !has("d/a") && !has("d/b"));
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 3, 2), 0);
+    assert_callback_log("+d/a +d/b ?d/o ");
+    ck_assert(is_pending_merge_output("d/o") && manifest_has_file("d/a") &&
+              manifest_has_file("d/b"));
+    struct rp_batch_operation both[] = {make_replace_operation("d/a", 1, "d/o"),
+                                        make_replace_operation("d/b", 2, "d/o")};
+    ck_assert_int_eq(apply_batch(both, 2), 0);
+    assert_callback_log("=d/o -d/a -d/b ");
+    ck_assert(!is_pending_merge_output("d/o") && manifest_has_file("d/o") &&
+              !manifest_has_file("d/a") && !manifest_has_file("d/b"));
     ck_assert(is_successor("d/a", "d/o") && is_successor("d/o", ""));
     const struct rp_file_entry *replaced = rp_manifest_replaced(manifest, rp_view_text("d/a"));
-    ck_assert(rows_of(replaced) == 1 && replaced->size_bytes == 10);
+    ck_assert(rows_in_entry(replaced) == 1 && replaced->size_bytes == 10);
 }
 
 /* A merge that needs several commands: all sources stay until the last one. */
 TEST(cut_merge_comes_into_force_with_its_last_command)
 {
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/b", 2, 0), 0);
-    ck_assert_int_eq(put("d/o", 3, 2), 0);
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 3, 2), 0);
     told[0] = '\0';
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0); /* a retry after a lost answer */
-    assert_told("");
-    ck_assert(has("d/a") && is_waiting("d/o") && is_successor("d/a", "d/o"));
-    ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
-    assert_told("=d/o -d/a -d/b ");
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"), 0);
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"),
+                     0); /* a retry after a lost answer */
+    assert_callback_log("");
+    ck_assert(manifest_has_file("d/a") && is_pending_merge_output("d/o") &&
+              is_successor("d/a", "d/o"));
+    ck_assert_int_eq(replace_source_by_output("d/b", 2, "d/o"), 0);
+    assert_callback_log("=d/o -d/a -d/b ");
 }
 
 /* A merge command has no effect if the files that it was planned for have changed. */
 TEST(merge_of_what_has_changed_is_refused)
 {
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/b", 2, 0), 0);
-    ck_assert_int_eq(put("d/o", 3, 2), 0);
-    ck_assert_int_eq(put("d/b", 4, 0), 0);
-    struct rp_batch_operation both[] = {replace_of("d/a", 1, "d/o"), replace_of("d/b", 2, "d/o")};
-    ck_assert_int_eq(apply(both, 2), RP_ERR_NOT_FOUND);
-    ck_assert(is_successor("d/a", "") && has("d/a") && has("d/b"));
-    ck_assert_int_eq(replace("d/c", 8, "d/o"), RP_ERR_NOT_FOUND);
-    ck_assert_int_eq(replace("d/a", 1, "d/nothing"), RP_ERR_NOT_FOUND);
-    ck_assert_int_eq(replace("d/a", 1, "d/b"), RP_ERR_NOT_FOUND); /* already in effect */
-    ck_assert_int_eq(replace("d/o", 3, "d/o"), RP_ERR_NOT_FOUND);
-    struct rp_batch_operation other = replace_of("d/a", 1, "d/o");
-    other.replaced_by_sha256 = hash_of(5);
-    ck_assert_int_eq(apply(&other, 1), RP_ERR_NOT_FOUND);
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 3, 2), 0);
+    ck_assert_int_eq(register_file("d/b", 4, 0), 0);
+    struct rp_batch_operation both[] = {make_replace_operation("d/a", 1, "d/o"),
+                                        make_replace_operation("d/b", 2, "d/o")};
+    ck_assert_int_eq(apply_batch(both, 2), RP_ERR_NOT_FOUND);
+    ck_assert(is_successor("d/a", "") && manifest_has_file("d/a") && manifest_has_file("d/b"));
+    ck_assert_int_eq(replace_source_by_output("d/c", 8, "d/o"), RP_ERR_NOT_FOUND);
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/nothing"), RP_ERR_NOT_FOUND);
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/b"),
+                     RP_ERR_NOT_FOUND); /* already in effect */
+    ck_assert_int_eq(replace_source_by_output("d/o", 3, "d/o"), RP_ERR_NOT_FOUND);
+    struct rp_batch_operation other = make_replace_operation("d/a", 1, "d/o");
+    other.replaced_by_sha256 = hash_encoding_rows(5);
+    ck_assert_int_eq(apply_batch(&other, 1), RP_ERR_NOT_FOUND);
 }
 
 /* A source file changes after a command has assigned it to the merge output, so the merge can no longer take effect. */
 TEST(source_that_changes_leaves_the_merge, .end = 2)
 {
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/b", 2, 0), 0);
-    ck_assert_int_eq(put("d/o", 3, 2), 0);
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
-    ck_assert_int_eq(_i == 0 ? put("d/a", 4, 0) : drop("d/a", false), 0);
-    ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
-    ck_assert(is_waiting("d/o") && has("d/b") && has("d/a") == (_i == 0));
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 3, 2), 0);
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"), 0);
+    ck_assert_int_eq(_i == 0 ? register_file("d/a", 4, 0) : delete_file("d/a", false), 0);
+    ck_assert_int_eq(replace_source_by_output("d/b", 2, "d/o"), 0);
+    ck_assert(is_pending_merge_output("d/o") && manifest_has_file("d/b") &&
+              manifest_has_file("d/a") == (_i == 0));
     told[0] = '\0';
-    ck_assert_int_eq(drop("d/o", true), 0);
-    assert_told("-d/o ");
+    ck_assert_int_eq(delete_file("d/o", true), 0);
+    assert_callback_log("-d/o ");
     ck_assert(is_successor("d/b", ""));
 }
 
@@ -246,29 +256,29 @@ TEST(source_that_changes_leaves_the_merge, .end = 2)
  * otherwise delete the only copy of its rows. */
 TEST(output_in_force_is_not_taken_back)
 {
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/o", 1, 1), 0);
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
-    ck_assert_int_eq(drop("d/o", true), RP_ERR_NOT_FOUND);
-    ck_assert(has("d/o"));
-    ck_assert_int_eq(drop("d/o", false), 0);
-    ck_assert(!has("d/o") && !is_waiting("d/o"));
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 1, 1), 0);
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"), 0);
+    ck_assert_int_eq(delete_file("d/o", true), RP_ERR_NOT_FOUND);
+    ck_assert(manifest_has_file("d/o"));
+    ck_assert_int_eq(delete_file("d/o", false), 0);
+    ck_assert(!manifest_has_file("d/o") && !is_pending_merge_output("d/o"));
 }
 
 /* The network may redeliver the registration of an output at any time. */
 TEST(repeated_registration_hides_no_rows)
 {
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/o", 1, 1), 0);
-    ck_assert_int_eq(put("d/o", 1, 1), 0);
-    ck_assert(is_waiting("d/o"));
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
-    ck_assert_int_eq(put("d/o", 1, 1), 0);
-    ck_assert(!is_waiting("d/o"));
-    ck_assert_int_eq(put("d/o", 9, 0), 0); /* the file is written again */
-    ck_assert_int_eq(put("d/o", 1, 1), RP_ERR_INVALID);
-    ck_assert_int_eq(drop("d/o", false), 0);
-    ck_assert_int_eq(put("d/o", 1, 1), RP_ERR_INVALID); /* every copy may be gone */
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 1, 1), 0);
+    ck_assert_int_eq(register_file("d/o", 1, 1), 0);
+    ck_assert(is_pending_merge_output("d/o"));
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"), 0);
+    ck_assert_int_eq(register_file("d/o", 1, 1), 0);
+    ck_assert(!is_pending_merge_output("d/o"));
+    ck_assert_int_eq(register_file("d/o", 9, 0), 0); /* the file is written again */
+    ck_assert_int_eq(register_file("d/o", 1, 1), RP_ERR_INVALID);
+    ck_assert_int_eq(delete_file("d/o", false), 0);
+    ck_assert_int_eq(register_file("d/o", 1, 1), RP_ERR_INVALID); /* every copy may be gone */
 }
 
 /* Arc's releases add and remove files by the same commands, and agree once the merge is
@@ -280,10 +290,10 @@ TEST(releases_agree_on_a_merge)
     for (int row = 0; row < 2; row++) {
         manifest = row == 0 ? own : manifest_new(RP_RELEASE_ARC);
         log_index = 0;
-        ck_assert_int_eq(put("d/a", 1, 0), 0);
-        ck_assert_int_eq(put("d/o", 1, 1), 0);
-        ck_assert_int_eq(is_waiting("d/o"), row == 0);
-        ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
+        ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+        ck_assert_int_eq(register_file("d/o", 1, 1), 0);
+        ck_assert_int_eq(is_pending_merge_output("d/o"), row == 0);
+        ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"), 0);
         digests[row] = rp_manifest_digest(manifest);
     }
     ck_assert_uint_eq(digests[0].low, digests[1].low);
@@ -292,16 +302,16 @@ TEST(releases_agree_on_a_merge)
     manifest = own;
 }
 
-static struct rp_block *snapshot(const struct rp_manifest *source)
+static struct rp_block *take_snapshot(const struct rp_manifest *source)
 {
     struct rp_block *block = NULL;
     ck_assert_int_eq(rp_manifest_snapshot(source, &block), 0);
     return block;
 }
 
-static void restore(const struct rp_manifest *source, struct rp_manifest *target)
+static void copy_manifest_by_snapshot(const struct rp_manifest *source, struct rp_manifest *target)
 {
-    struct rp_block *block = snapshot(source);
+    struct rp_block *block = take_snapshot(source);
     ck_assert_int_eq(
         rp_manifest_restore(target, rp_view_make(block->bytes, block->length_bytes), 0), 0);
     rp_block_release(block);
@@ -313,21 +323,21 @@ TEST(snapshot_carries_merges)
 {
     struct rp_manifest *own = manifest;
     struct rp_manifest *other = manifest_new(RP_RELEASE_CURRENT);
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/b", 2, 0), 0);
-    ck_assert_int_eq(put("d/o", 3, 2), 0);
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 3, 2), 0);
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"), 0);
     told[0] = '\0';
-    restore(own, other);
-    assert_told("+d/a +d/b ?d/o ");
+    copy_manifest_by_snapshot(own, other);
+    assert_callback_log("+d/a +d/b ?d/o ");
     manifest = other;
-    ck_assert(is_waiting("d/o") && is_successor("d/a", "d/o"));
+    ck_assert(is_pending_merge_output("d/o") && is_successor("d/a", "d/o"));
     manifest = own;
-    ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
+    ck_assert_int_eq(replace_source_by_output("d/b", 2, "d/o"), 0);
     told[0] = '\0';
-    restore(own, other);
-    assert_told("-d/a -d/b =d/o ");
-    ck_assert_uint_eq(rows_of(rp_manifest_replaced(other, rp_view_text("d/b"))), 2);
+    copy_manifest_by_snapshot(own, other);
+    assert_callback_log("-d/a -d/b =d/o ");
+    ck_assert_uint_eq(rows_in_entry(rp_manifest_replaced(other, rp_view_text("d/b"))), 2);
     rp_manifest_free(other);
 }
 
@@ -357,15 +367,15 @@ static const struct {
 TEST(copies_stand_in_until_the_merged_file_is_here, .end = ROWS(DISKS))
 {
     const char *disk = DISKS[_i].disk;
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/b", 2, 0), 0);
-    ck_assert_int_eq(put("d/c", 4, 0), 0);
-    ck_assert_int_eq(put("d/o", 3, 2), 0);
-    ck_assert_int_eq(replace("d/a", 1, "d/o"), 0);
-    ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
-    ck_assert_int_eq(put("d/p", 7, 2), 0);
-    ck_assert_int_eq(replace("d/o", 3, "d/p"), 0);
-    ck_assert_int_eq(replace("d/c", 4, "d/p"), 0);
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+    ck_assert_int_eq(register_file("d/c", 4, 0), 0);
+    ck_assert_int_eq(register_file("d/o", 3, 2), 0);
+    ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/o"), 0);
+    ck_assert_int_eq(replace_source_by_output("d/b", 2, "d/o"), 0);
+    ck_assert_int_eq(register_file("d/p", 7, 2), 0);
+    ck_assert_int_eq(replace_source_by_output("d/o", 3, "d/p"), 0);
+    ck_assert_int_eq(replace_source_by_output("d/c", 4, "d/p"), 0);
     for (const char *name = disk; *name != '\0'; name++) {
         char path[] = "d/?";
         path[2] = *name;
@@ -382,7 +392,7 @@ TEST(copies_stand_in_until_the_merged_file_is_here, .end = ROWS(DISKS))
     ck_assert_msg(strchr(disk, 'p') != NULL || is_covered == DISKS[_i].is_covered, "%s",
                   DISKS[_i].name);
     rp_table_clear(&covered);
-    ck_assert_int_eq(drop("d/p", false), 0); /* all rows are deleted, wherever they are */
+    ck_assert_int_eq(delete_file("d/p", false), 0); /* all rows are deleted, wherever they are */
     ck_assert(
         rp_manifest_stands_in_for(manifest, rp_view_text("d/a"), is_on_disk, disk).length_bytes ==
         0);
@@ -394,7 +404,7 @@ TEST(copies_stand_in_until_the_merged_file_is_here, .end = ROWS(DISKS))
 #define JOB_COUNT  4
 #define KEPT_COUNT 16
 
-struct job {
+struct merge_job {
     char output[8];
     char sources[3][8];
     uint64_t rows[3];
@@ -406,30 +416,32 @@ struct job {
  * flight. */
 struct model {
     uint64_t random, rows;
-    struct job jobs[JOB_COUNT];
+    struct merge_job jobs[JOB_COUNT];
     struct rp_buffer kept[KEPT_COUNT];
     int step;
 };
 
-static unsigned draw(struct model *model, unsigned below)
+static unsigned random_below(struct model *model, unsigned below)
 {
     model->random = model->random * UINT64_C(6364136223846793005) + 1442695040888963407u;
     return (unsigned)(model->random >> 33) % below;
 }
 
-static int send(struct model *model, const struct rp_batch_operation *operations, size_t count)
+static int apply_and_keep_for_replay(struct model *model,
+                                     const struct rp_batch_operation *operations, size_t count)
 {
-    struct rp_buffer *kept = &model->kept[draw(model, KEPT_COUNT)];
+    struct rp_buffer *kept = &model->kept[random_below(model, KEPT_COUNT)];
     rp_buffer_clear(kept);
-    encode(operations, count, kept);
+    encode_batch(operations, count, kept);
     return rp_manifest_apply(manifest, ++log_index, 1, rp_buffer_view(kept));
 }
 
-static const struct rp_file_entry *any_file(struct model *model)
+static const struct rp_file_entry *pick_random_visible_file(struct model *model)
 {
     const struct rp_file_entry *page[64];
     size_t count = rp_manifest_page(manifest, rp_view_text(""), page, 64);
-    const struct rp_file_entry *chosen = count == 0 ? NULL : page[draw(model, (unsigned)count)];
+    const struct rp_file_entry *chosen =
+        count == 0 ? NULL : page[random_below(model, (unsigned)count)];
     for (size_t row = 0; row < count; row++) {
         rp_file_entry_release(page[row]);
     }
@@ -440,103 +452,105 @@ static const struct rp_file_entry *any_file(struct model *model)
 static void write_file(struct model *model, const struct rp_file_entry *former)
 {
     char path[8];
-    snprintf(path, sizeof path, "d/f%u", draw(model, FILE_COUNT));
+    snprintf(path, sizeof path, "d/f%u", random_below(model, FILE_COUNT));
     if (former != NULL) {
         snprintf(path, sizeof path, "%.*s", (int)former->path.length_bytes,
                  (const char *)former->path.bytes);
     }
     const struct rp_file_entry *here = rp_manifest_file(manifest, rp_view_text(path));
-    uint64_t fresh = UINT64_C(1) << draw(model, 64);
+    uint64_t fresh = UINT64_C(1) << random_below(model, 64);
     if ((model->rows & fresh) != 0) {
         return;
     }
-    model->rows &= here == NULL ? UINT64_MAX : ~rows_of(here);
+    model->rows &= here == NULL ? UINT64_MAX : ~rows_in_entry(here);
     model->rows |= fresh;
-    struct rp_file_record file = file_of(path, fresh, model->step);
-    struct rp_batch_operation operation = put_of(&file, 0);
-    ck_assert_int_eq(apply(&operation, 1), 0);
+    struct rp_file_record file = make_file_record(path, fresh, model->step);
+    struct rp_batch_operation operation = make_register_operation(&file, 0);
+    ck_assert_int_eq(apply_batch(&operation, 1), 0);
 }
 
-static void delete_any(struct model *model)
+static void delete_random_file(struct model *model)
 {
-    const struct rp_file_entry *file = any_file(model);
+    const struct rp_file_entry *file = pick_random_visible_file(model);
     if (file != NULL) {
-        model->rows &= ~rows_of(file);
+        model->rows &= ~rows_in_entry(file);
         struct rp_batch_operation operation = {.type = RP_CMD_DELETE_FILE,
                                                .delete_path = file->path};
-        ck_assert_int_eq(apply(&operation, 1), 0);
+        ck_assert_int_eq(apply_batch(&operation, 1), 0);
     }
 }
 
-static void begin_job(struct model *model, struct job *job)
+static void begin_merge_job(struct model *model, struct merge_job *job)
 {
     uint64_t rows = 0;
     memset(job, 0, sizeof *job);
     for (int tried = 0; tried < 3; tried++) {
-        const struct rp_file_entry *file = any_file(model);
-        if (file == NULL || (rows & rows_of(file)) != 0) {
+        const struct rp_file_entry *file = pick_random_visible_file(model);
+        if (file == NULL || (rows & rows_in_entry(file)) != 0) {
             continue;
         }
         snprintf(job->sources[job->source_count], 8, "%.*s", (int)file->path.length_bytes,
                  (const char *)file->path.bytes);
-        job->rows[job->source_count++] = rows_of(file);
-        rows |= rows_of(file);
+        job->rows[job->source_count++] = rows_in_entry(file);
+        rows |= rows_in_entry(file);
     }
-    snprintf(job->output, sizeof job->output, "d/o%u", draw(model, 12));
-    struct rp_file_record file = file_of(job->output, rows, model->step);
-    struct rp_batch_operation operation = put_of(&file, (uint64_t)job->source_count);
+    snprintf(job->output, sizeof job->output, "d/o%u", random_below(model, 12));
+    struct rp_file_record file = make_file_record(job->output, rows, model->step);
+    struct rp_batch_operation operation =
+        make_register_operation(&file, (uint64_t)job->source_count);
     if (job->source_count > 0) {
-        (void)send(model, &operation, 1);
+        (void)apply_and_keep_for_replay(model, &operation, 1);
     }
 }
 
 /* Advances a merge by one command, which marks some of its source files as replaced by the output. */
-static void go_on(struct model *model, const struct job *job)
+static void advance_merge_job(struct model *model, const struct merge_job *job)
 {
     struct rp_batch_operation operations[3];
     uint64_t rows = job->rows[0] | job->rows[1] | job->rows[2];
     size_t count = 0;
     for (int row = 0; row < job->source_count; row++) {
-        if (draw(model, 4) > 0) {
-            operations[count] = replace_of(job->sources[row], job->rows[row], job->output);
-            operations[count++].replaced_by_sha256 = hash_of(rows);
+        if (random_below(model, 4) > 0) {
+            operations[count] =
+                make_replace_operation(job->sources[row], job->rows[row], job->output);
+            operations[count++].replaced_by_sha256 = hash_encoding_rows(rows);
         }
     }
-    (void)send(model, operations, count);
+    (void)apply_and_keep_for_replay(model, operations, count);
 }
 
-static void take_back(struct model *model, const struct job *job)
+static void withdraw_merge_output(struct model *model, const struct merge_job *job)
 {
     struct rp_batch_operation operation = {
         .type = RP_CMD_DELETE_FILE, .delete_path = rp_view_text(job->output), .takes_back = true};
     if (job->source_count > 0) {
-        (void)send(model, &operation, 1);
+        (void)apply_and_keep_for_replay(model, &operation, 1);
     }
 }
 
-static void do_anything(struct model *model)
+static void run_random_operation(struct model *model)
 {
-    struct job *job = &model->jobs[draw(model, JOB_COUNT)];
-    struct rp_buffer *kept = &model->kept[draw(model, KEPT_COUNT)];
-    switch (draw(model, 12)) {
+    struct merge_job *job = &model->jobs[random_below(model, JOB_COUNT)];
+    struct rp_buffer *kept = &model->kept[random_below(model, KEPT_COUNT)];
+    switch (random_below(model, 12)) {
     case 0:
     case 1: write_file(model, NULL); break;
-    case 2: write_file(model, any_file(model)); break;
-    case 3: delete_any(model); break;
+    case 2: write_file(model, pick_random_visible_file(model)); break;
+    case 3: delete_random_file(model); break;
     case 4:
-    case 5: begin_job(model, job); break;
-    case 6: take_back(model, job); break;
+    case 5: begin_merge_job(model, job); break;
+    case 6: withdraw_merge_output(model, job); break;
     case 7:
         if (kept->length_bytes > 0) { /* a command that came late, or twice */
             rp_ignore(rp_manifest_apply(manifest, ++log_index, 1, rp_buffer_view(kept)));
         }
         break;
-    default: go_on(model, job); break;
+    default: advance_merge_job(model, job); break;
     }
 }
 
 /* Returns the rows of the visible files, and checks that no row is in two of them. */
-static uint64_t rows_in_force(void)
+static uint64_t rows_in_visible_files(void)
 {
     const struct rp_file_entry *page[64];
     uint64_t rows = 0;
@@ -544,8 +558,8 @@ static uint64_t rows_in_force(void)
     ck_assert_uint_lt(count, 64);
     for (size_t row = 0; row < count; row++) {
         if (!rp_manifest_is_waiting(manifest, page[row]->path)) {
-            ck_assert_uint_eq(rows & rows_of(page[row]), 0);
-            rows |= rows_of(page[row]);
+            ck_assert_uint_eq(rows & rows_in_entry(page[row]), 0);
+            rows |= rows_in_entry(page[row]);
         }
         rp_file_entry_release(page[row]);
     }
@@ -563,12 +577,12 @@ TEST(rows_stay_whatever_is_merged, .end = 8)
     }
     for (model.step = 1; model.step <= 2000; model.step++) {
         told[0] = '\0';
-        do_anything(&model);
+        run_random_operation(&model);
         merged_count += strchr(told, '=') != NULL;
-        ck_assert_msg(rows_in_force() == model.rows, "after step %d: %s", model.step, told);
+        ck_assert_msg(rows_in_visible_files() == model.rows, "after step %d: %s", model.step, told);
         if (model.step % 100 == 0) { /* a restart from a snapshot changes nothing */
             struct rp_manifest *next = manifest_new(RP_RELEASE_CURRENT);
-            restore(manifest, next);
+            copy_manifest_by_snapshot(manifest, next);
             rp_manifest_free(manifest);
             manifest = next;
         }
@@ -581,34 +595,34 @@ TEST(rows_stay_whatever_is_merged, .end = 8)
 
 /* ---- Rewrites that come late ------------------------------------------------------------------- */
 
-static int rewrite(const char *path, uint64_t rows, uint64_t read_rows)
+static int apply_file_rewrite(const char *path, uint64_t rows, uint64_t read_rows)
 {
     char read[RP_SHA256_HEX];
-    memcpy(read, file_of(path, read_rows, 0).sha256.bytes, sizeof read);
-    struct rp_file_record file = file_of(path, rows, (int64_t)rows);
+    memcpy(read, make_file_record(path, read_rows, 0).sha256.bytes, sizeof read);
+    struct rp_file_record file = make_file_record(path, rows, (int64_t)rows);
     file.lineage.hashes = rp_view_make(read, sizeof read);
     struct rp_batch_operation operation = {.type = RP_CMD_UPDATE_FILE, .file = &file};
-    return apply(&operation, 1);
+    return apply_batch(&operation, 1);
 }
 
 /* A rewrite of a version that was replaced, deleted or merged would undo that change. */
 TEST(late_rewrite_is_refused)
 {
-    ck_assert_int_eq(put("d/a", 1, 0), 0);
-    ck_assert_int_eq(put("d/b", 2, 0), 0);
-    ck_assert_int_eq(rewrite("d/a", 3, 1), 0);
-    ck_assert_int_eq(rewrite("d/a", 4, 1), RP_ERR_OVERTAKEN);
-    ck_assert_int_eq(put("d/o", 6, 1), 0);
-    ck_assert_int_eq(replace("d/b", 2, "d/o"), 0);
-    ck_assert_int_eq(drop("d/a", false), 0);
+    ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+    ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+    ck_assert_int_eq(apply_file_rewrite("d/a", 3, 1), 0);
+    ck_assert_int_eq(apply_file_rewrite("d/a", 4, 1), RP_ERR_OVERTAKEN);
+    ck_assert_int_eq(register_file("d/o", 6, 1), 0);
+    ck_assert_int_eq(replace_source_by_output("d/b", 2, "d/o"), 0);
+    ck_assert_int_eq(delete_file("d/a", false), 0);
     told[0] = '\0';
-    ck_assert_int_eq(rewrite("d/a", 7, 3), RP_ERR_OVERTAKEN);
-    ck_assert_int_eq(rewrite("d/b", 8, 2), RP_ERR_OVERTAKEN);
-    ck_assert(!has("d/a") && !has("d/b"));
-    assert_told("");
-    ck_assert_int_eq(put("d/b", 9, 0), 0); /* a new file under that name */
-    ck_assert_int_eq(rewrite("d/b", 8, 2), RP_ERR_OVERTAKEN);
-    ck_assert_int_eq(rewrite("d/b", 10, 9), 0);
+    ck_assert_int_eq(apply_file_rewrite("d/a", 7, 3), RP_ERR_OVERTAKEN);
+    ck_assert_int_eq(apply_file_rewrite("d/b", 8, 2), RP_ERR_OVERTAKEN);
+    ck_assert(!manifest_has_file("d/a") && !manifest_has_file("d/b"));
+    assert_callback_log("");
+    ck_assert_int_eq(register_file("d/b", 9, 0), 0); /* a new file under that name */
+    ck_assert_int_eq(apply_file_rewrite("d/b", 8, 2), RP_ERR_OVERTAKEN);
+    ck_assert_int_eq(apply_file_rewrite("d/b", 10, 9), 0);
 }
 
 /* ---- Lack of memory ---------------------------------------------------------------------------- */
@@ -619,21 +633,21 @@ TEST(lack_of_memory_changes_nothing, .has_no_fixture = true)
     for (size_t k = 1; error != 0; k++) {
         ck_assert_uint_lt(k, 1000);
         setup();
-        ck_assert_int_eq(put("d/a", 1, 0), 0);
-        ck_assert_int_eq(put("d/b", 2, 0), 0);
-        ck_assert_int_eq(put("d/o", 3, 2), 0);
+        ck_assert_int_eq(register_file("d/a", 1, 0), 0);
+        ck_assert_int_eq(register_file("d/b", 2, 0), 0);
+        ck_assert_int_eq(register_file("d/o", 3, 2), 0);
         struct rp_buffer command;
-        struct rp_batch_operation both[] = {replace_of("d/a", 1, "d/o"),
-                                            replace_of("d/b", 2, "d/o")};
-        encode(both, 2, &command);
+        struct rp_batch_operation both[] = {make_replace_operation("d/a", 1, "d/o"),
+                                            make_replace_operation("d/b", 2, "d/o")};
+        encode_batch(both, 2, &command);
         memory.call_count = 0;
         memory.fail_at = k;
         error = rp_manifest_apply(manifest, 9, 1, rp_buffer_view(&command));
         bool is_failed = memory.call_count >= k;
         memory.fail_at = 0;
         ck_assert(error == 0 || error == RP_ERR_NOMEM);
-        ck_assert_int_eq(is_waiting("d/o"), error != 0);
-        ck_assert_int_eq(has("d/a"), error != 0);
+        ck_assert_int_eq(is_pending_merge_output("d/o"), error != 0);
+        ck_assert_int_eq(manifest_has_file("d/a"), error != 0);
         rp_buffer_clear(&command);
         teardown();
         error = is_failed ? RP_ERR_NOMEM : error; /* the entry pool tolerates a failed allocation */

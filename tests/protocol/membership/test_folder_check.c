@@ -6,15 +6,15 @@
 
 #define PATIENCE_NS (3 * RP_NS_PER_S)
 
-static void record(struct rp_folder_check *check, uint64_t index, const char *version,
-                   bool is_applied)
+static void add_member_record(struct rp_folder_check *check, uint64_t index, const char *version,
+                              bool is_applied)
 {
-    const struct rp_folder_record seen = {.index = index,
-                                          .raft_id = 100 + index,
-                                          .address = rp_view_text("10.0.0.1:9100"),
-                                          .version = rp_view_text(version),
-                                          .is_applied = is_applied};
-    rp_folder_check_record(check, &seen);
+    const struct rp_folder_node_record seen = {.index = index,
+                                               .raft_id = 100 + index,
+                                               .address = rp_view_text("10.0.0.1:9100"),
+                                               .version = rp_view_text(version),
+                                               .is_applied = is_applied};
+    rp_folder_check_add_node_record(check, &seen);
 }
 
 TEST(claim_names_the_id_and_the_latest_members)
@@ -23,9 +23,9 @@ TEST(claim_names_the_id_and_the_latest_members)
     char text[RP_FOLDER_VERSION_BYTES];
     uint64_t sum = 0;
     for (uint64_t index = 1; index <= 9; index += 1) {
-        record(&check, index, "replisim 00000000000000ab", false);
+        add_member_record(&check, index, "replisim 00000000000000ab", false);
     }
-    const struct rp_folder_claim claim =
+    const struct rp_data_folder_identity claim =
         rp_folder_claim_parse(rp_folder_check_version(&check, UINT64_MAX, text));
     for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
         sum += claim.raft_ids[row];
@@ -47,11 +47,11 @@ TEST(other_versions_claim_nothing, .end = ROWS(OTHER_VERSIONS))
 TEST(latest_applied_id_counts)
 {
     struct rp_folder_check check = {0};
-    record(&check, 9, "replisim 0000000000000001", false);
-    record(&check, 7, "replisim 0000000000000002", true);
-    record(&check, 5, "replisim 0000000000000003", true);
-    record(&check, 8, "replisim", true);
-    rp_folder_check_draw_id(&check, 1, 1);
+    add_member_record(&check, 9, "replisim 0000000000000001", false);
+    add_member_record(&check, 7, "replisim 0000000000000002", true);
+    add_member_record(&check, 5, "replisim 0000000000000003", true);
+    add_member_record(&check, 8, "replisim", true);
+    rp_folder_generate_cluster_id(&check, 1, 1);
     ck_assert_uint_eq(rp_folder_check_id(&check), 2);
 }
 
@@ -61,10 +61,10 @@ TEST(later_cluster_has_the_higher_id)
     struct rp_folder_check upgraded = {0};
     struct rp_folder_check earlier = {0};
     struct rp_folder_check later = {0};
-    record(&upgraded, 1, "replisim", true);
-    rp_folder_check_draw_id(&upgraded, now_ns + (int64_t)RP_NS_PER_S, UINT64_MAX);
-    rp_folder_check_draw_id(&earlier, now_ns, UINT64_MAX);
-    rp_folder_check_draw_id(&later, now_ns + (int64_t)RP_NS_PER_MS, 1);
+    add_member_record(&upgraded, 1, "replisim", true);
+    rp_folder_generate_cluster_id(&upgraded, now_ns + (int64_t)RP_NS_PER_S, UINT64_MAX);
+    rp_folder_generate_cluster_id(&earlier, now_ns, UINT64_MAX);
+    rp_folder_generate_cluster_id(&later, now_ns + (int64_t)RP_NS_PER_MS, 1);
     ck_assert_uint_lt(rp_folder_check_id(&upgraded), rp_folder_check_id(&earlier));
     ck_assert_uint_lt(rp_folder_check_id(&earlier), rp_folder_check_id(&later));
 }
@@ -78,26 +78,26 @@ static const struct {
     {RP_FOLDER_REPLACED, true, true},
 };
 
-static bool refuses(struct rp_folder_check *check, int row, rp_time_ns now_ns)
+static bool verdict_refuses_folder(struct rp_folder_check *check, int row, rp_time_ns now_ns)
 {
-    return rp_folder_check_verdict(check, VERDICTS[row].verdict, VERDICTS[row].is_active, now_ns,
-                                   PATIENCE_NS);
+    return rp_folder_check_apply_verdict(check, VERDICTS[row].verdict, VERDICTS[row].is_active,
+                                         now_ns, PATIENCE_NS);
 }
 
 TEST(only_a_lasting_final_verdict_refuses, .end = ROWS(VERDICTS))
 {
     struct rp_folder_check check = {0};
-    ck_assert(!refuses(&check, _i, 0));
-    ck_assert(!refuses(&check, _i, PATIENCE_NS - 1));
-    ck_assert(refuses(&check, _i, PATIENCE_NS) == VERDICTS[_i].is_final);
+    ck_assert(!verdict_refuses_folder(&check, _i, 0));
+    ck_assert(!verdict_refuses_folder(&check, _i, PATIENCE_NS - 1));
+    ck_assert(verdict_refuses_folder(&check, _i, PATIENCE_NS) == VERDICTS[_i].is_final);
     rp_folder_check_clear(&check);
-    ck_assert(!refuses(&check, _i, PATIENCE_NS + 1));
+    ck_assert(!verdict_refuses_folder(&check, _i, PATIENCE_NS + 1));
 }
 
 TEST(one_silent_round_does_not_undo_a_verdict)
 {
     struct rp_folder_check check = {0};
-    ck_assert(!refuses(&check, 0, 0));
+    ck_assert(!verdict_refuses_folder(&check, 0, 0));
     for (int round = 0; round < 4; round += 1) {
         ck_assert(!check.is_cleared);
         rp_folder_check_round_ended(&check);

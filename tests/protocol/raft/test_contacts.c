@@ -4,7 +4,7 @@
 
 #define MEMBER_COUNT 70u
 
-static bool is_multiple(void *context, uint64_t raft_id)
+static bool raft_id_is_multiple(void *context, uint64_t raft_id)
 {
     return raft_id % *(const uint64_t *)context == 0;
 }
@@ -21,7 +21,7 @@ TEST(trim_keeps_what_is_known_of_those_that_stay, .end = 3)
         uint64_t raft_id = 1 + turn * 11 % MEMBER_COUNT;
         rp_contacts_obtain(&contacts, raft_id)->heard_ns = 1000 + raft_id;
     }
-    rp_contacts_trim(&contacts, is_multiple, &step);
+    rp_contacts_trim(&contacts, raft_id_is_multiple, &step);
     ck_assert_uint_eq(contacts.count, MEMBER_COUNT / step);
     for (uint64_t raft_id = 1; raft_id <= MEMBER_COUNT; raft_id += 1) {
         const struct rp_contact *contact = rp_contacts_find(&contacts, raft_id);

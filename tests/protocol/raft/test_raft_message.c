@@ -25,7 +25,7 @@ static void tear_down(void)
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-static void begin(struct rp_raft_message *message, enum rp_raft_kind kind)
+static void init_sample_message(struct rp_raft_message *message, enum rp_raft_kind kind)
 {
     rp_raft_message_init(message, kind);
     for (size_t field = 0; field < rp_raft_field_count(message); field += 1) {
@@ -35,7 +35,7 @@ static void begin(struct rp_raft_message *message, enum rp_raft_kind kind)
     message->cluster_name = rp_view_text("prod");
 }
 
-static void encode(const struct rp_raft_message *message, struct rp_buffer *bytes)
+static void encode_and_sign_message(const struct rp_raft_message *message, struct rp_buffer *bytes)
 {
     rp_buffer_init(bytes, &memory.alloc, 1 << 20);
     ck_assert_int_eq(rp_raft_message_encode(message, bytes), 0);
@@ -54,10 +54,10 @@ TEST(entries_share_one_batch)
     struct rp_raft_message message;
     struct rp_raft_message back;
     struct rp_buffer bytes;
-    begin(&message, RP_RAFT_APPEND);
+    init_sample_message(&message, RP_RAFT_APPEND);
     message.body.append_entries.entries = entries;
     message.body.append_entries.n_entries = 3;
-    encode(&message, &bytes);
+    encode_and_sign_message(&message, &bytes);
     ck_assert_int_eq(rp_raft_message_decode(rp_buffer_view(&bytes), &back), 0);
     const struct raft_append_entries *request = &back.body.append_entries;
     ck_assert_uint_eq(request->n_entries, 3);
@@ -81,13 +81,13 @@ TEST(snapshot_brings_its_members)
     struct rp_raft_message message;
     struct rp_raft_message back;
     struct rp_buffer bytes;
-    begin(&message, RP_RAFT_SNAPSHOT);
+    init_sample_message(&message, RP_RAFT_SNAPSHOT);
     struct raft_install_snapshot *snapshot = &message.body.install_snapshot;
     raft_configuration_init(&snapshot->conf);
     ck_assert_int_eq(raft_configuration_add(&snapshot->conf, 5, "here", RAFT_VOTER), 0);
     ck_assert_int_eq(raft_configuration_add(&snapshot->conf, 6, "there", RAFT_SPARE), 0);
     message.data = rp_view_text("state");
-    encode(&message, &bytes);
+    encode_and_sign_message(&message, &bytes);
     ck_assert_int_eq(rp_raft_message_decode(rp_buffer_view(&bytes), &back), 0);
     ck_assert_uint_eq(back.body.install_snapshot.conf.n, 2);
     ck_assert_str_eq(back.body.install_snapshot.conf.servers[1].address, "there");
@@ -105,8 +105,8 @@ TEST(false_count_asks_for_no_memory)
 {
     struct rp_raft_message message;
     struct rp_buffer bytes;
-    begin(&message, RP_RAFT_APPEND);
-    encode(&message, &bytes);
+    init_sample_message(&message, RP_RAFT_APPEND);
+    encode_and_sign_message(&message, &bytes);
     memset(bytes.bytes + bytes.length_bytes - RP_SHA256_HEX - 8, 0x7f, 8);
     ck_assert_int_eq(rp_raft_message_decode(rp_buffer_view(&bytes), &message), RP_ERR_INVALID);
     rp_buffer_clear(&bytes);

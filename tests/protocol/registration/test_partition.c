@@ -4,7 +4,7 @@
 #include "protocol/registration/partition.h"
 #include "tests/lib/test.h"
 
-static bool is_text(struct rp_view view, const char *text)
+static bool view_equals_text(struct rp_view view, const char *text)
 {
     return rp_view_equal(view, rp_view_text(text));
 }
@@ -12,10 +12,10 @@ static bool is_text(struct rp_view view, const char *text)
 TEST(path_tells_database_measurement_and_hour)
 {
     struct rp_partition partition;
-    ck_assert(
-        rp_partition_of(rp_view_text("iot/pump speed/2028/02/29/23/w-1.parquet"), &partition));
-    ck_assert(is_text(partition.database, "iot"));
-    ck_assert(is_text(partition.measurement, "pump speed"));
+    ck_assert(rp_partition_parse_path(rp_view_text("iot/pump speed/2028/02/29/23/w-1.parquet"),
+                                      &partition));
+    ck_assert(view_equals_text(partition.database, "iot"));
+    ck_assert(view_equals_text(partition.measurement, "pump speed"));
     ck_assert_int_eq(partition.time.unix_s, 1835478000);
     ck_assert_int_eq(partition.time.nsec, 0);
 }
@@ -49,6 +49,6 @@ static const char *const OTHERS[] = {
 TEST(other_names_are_not_understood, .end = ROWS(OTHERS))
 {
     struct rp_partition partition;
-    ck_assert_msg(!rp_partition_of(rp_view_text(OTHERS[_i]), &partition), "row %d: %s", _i,
+    ck_assert_msg(!rp_partition_parse_path(rp_view_text(OTHERS[_i]), &partition), "row %d: %s", _i,
                   OTHERS[_i]);
 }

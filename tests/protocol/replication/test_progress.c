@@ -25,7 +25,7 @@ static void teardown(void)
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-static const struct rp_file_entry *entry_of(const char *path, const char *sha256)
+static const struct rp_file_entry *make_file_entry(const char *path, const char *sha256)
 {
     struct rp_file_record record = {
         .path = rp_view_text(path), .sha256 = rp_view_text(sha256), .size_bytes = 10};
@@ -35,7 +35,7 @@ static const struct rp_file_entry *entry_of(const char *path, const char *sha256
 }
 
 /* Serializes the progress record, and simulates a restart that loads it. */
-static void restart(void)
+static void save_and_reload_progress(void)
 {
     struct rp_buffer json;
     rp_buffer_init(&json, &memory.alloc, RP_PROGRESS_BYTES_MAX);
@@ -50,18 +50,18 @@ static void restart(void)
 /* Progress survives several restarts, and applies only to the exact file that was read. */
 TEST(next_lives_know_what_was_read)
 {
-    const struct rp_file_entry *first = entry_of("db/a \"1\"", "aa");
-    const struct rp_file_entry *second = entry_of("db/b", "bb");
-    const struct rp_file_entry *other = entry_of("db/b", "cc");
+    const struct rp_file_entry *first = make_file_entry("db/a \"1\"", "aa");
+    const struct rp_file_entry *second = make_file_entry("db/b", "bb");
+    const struct rp_file_entry *other = make_file_entry("db/b", "cc");
     struct rp_store_stat stat = {true, 10, UINT64_MAX, -3};
     rp_progress_add(progress, first, &stat);
     ck_assert_msg(!rp_progress_take(progress, first, &stat), "only earlier lives count");
-    restart();
+    save_and_reload_progress();
     ck_assert(rp_progress_take(progress, first, &stat));
     ck_assert_msg(!rp_progress_take(progress, first, &stat), "once");
     ck_assert(!rp_progress_take(progress, second, &stat));
     rp_progress_add(progress, second, &stat);
-    restart();
+    save_and_reload_progress();
     ck_assert_uint_eq(rp_progress_count(progress), 2);
     ck_assert(rp_progress_take(progress, second, &stat));
     ck_assert(!rp_progress_take(progress, other, &stat));

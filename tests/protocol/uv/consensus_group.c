@@ -66,7 +66,7 @@ static void on_leader_changed(void *context)
     (void)context;
 }
 
-static struct rp_member describe(const struct peer *peer, uint64_t raft_id)
+static struct rp_member peer_to_member(const struct peer *peer, uint64_t raft_id)
 {
     return (struct rp_member){
         .node_id = rp_view_text(peer->id),
@@ -83,7 +83,7 @@ static bool on_describe(void *context, uint64_t raft_id, struct rp_member *membe
     const struct peer *peer = context;
     for (unsigned number = 0; number < peer->group->count; number += 1) {
         if (peer->state.raft_ids[number] == raft_id) {
-            *member_out = describe(&peer->group->peers[number], raft_id);
+            *member_out = peer_to_member(&peer->group->peers[number], raft_id);
             *born_index_out = peer->state.born_indexes[number];
             return true;
         }
@@ -115,18 +115,18 @@ struct peer *group_leader(struct group *group)
     return leader;
 }
 
-void group_ignore(struct rp_consensus_request *request, int error)
+void group_ignore_result(struct rp_consensus_request *request, int error)
 {
     (void)request;
     (void)error;
 }
 
-static void add(struct peer *leader, struct peer *peer)
+static void propose_add_peer(struct peer *leader, struct peer *peer)
 {
     char text[64];
     (void)snprintf(text, sizeof text, "node %u %016llx", peer->number,
                    (unsigned long long)peer_raft_id(peer));
-    peer->add = (struct rp_consensus_request){.done = group_ignore};
+    peer->add = (struct rp_consensus_request){.done = group_ignore_result};
     leader->port.propose(leader->port.state, &peer->add, rp_view_text(text));
 }
 
@@ -135,7 +135,7 @@ static void on_admitted(struct rp_consensus_request *request, int error)
     struct peer *peer = request->context;
     struct peer *leader = group_leader(peer->group);
     if (error == 0 && leader != NULL && peer->consensus != NULL && peer->add.port_handle == 0) {
-        add(leader, peer);
+        propose_add_peer(leader, peer);
     }
 }
 
@@ -145,7 +145,7 @@ static bool has_joined(const struct peer *leader, struct peer *peer)
            leader->port.is_member(leader->port.state, peer_raft_id(peer));
 }
 
-static bool has_vote(const struct peer *leader, struct peer *peer)
+static bool sees_peer_as_voter(const struct peer *leader, struct peer *peer)
 {
     struct rp_member_view members[MEMBER_MAX];
     size_t count = rp_bridge_members(real_consensus_bridge(leader->consensus), members, MEMBER_MAX);
@@ -157,21 +157,22 @@ static bool has_vote(const struct peer *leader, struct peer *peer)
     return false;
 }
 
-static void join(struct peer *leader, struct peer *peer)
+static void advance_peer_join(struct peer *leader, struct peer *peer)
 {
     if (has_joined(leader, peer) || peer->admit.port_handle != 0 || peer->add.port_handle != 0) {
         return;
     }
     if (leader == peer) {
-        add(leader, peer); /* already in Raft: only add it to the replicated node table */
+        propose_add_peer(leader,
+                         peer); /* already in Raft: only add it to the replicated node table */
         return;
     }
-    struct rp_member member = describe(peer, peer_raft_id(peer));
+    struct rp_member member = peer_to_member(peer, peer_raft_id(peer));
     peer->admit = (struct rp_consensus_request){.done = on_admitted, .context = peer};
     leader->port.admit(leader->port.state, &peer->admit, &member, uv_hrtime() + 5 * RP_NS_PER_S);
 }
 
-static void on_wake(uv_timer_t *wake)
+static void on_join_timer(uv_timer_t *wake)
 {
     struct group *group = wake->data;
     struct peer *leader = group_leader(group);
@@ -189,7 +190,7 @@ static void on_wake(uv_timer_t *wake)
         struct peer *peer = &group->peers[number];
         if (peer->consensus != NULL &&
             strcmp(peer->config.shared_secret, leader->config.shared_secret) == 0) {
-            join(leader, peer);
+            advance_peer_join(leader, peer);
         }
     }
 }
@@ -308,7 +309,7 @@ void group_open(struct group *group, unsigned count, const char *bind_address)
     ck_assert_int_eq(uv_loop_init(&group->loop), 0);
     ck_assert_int_eq(uv_timer_init(&group->loop, &group->wake), 0);
     group->wake.data = group;
-    ck_assert_int_eq(uv_timer_start(&group->wake, on_wake, JOIN_MS, JOIN_MS), 0);
+    ck_assert_int_eq(uv_timer_start(&group->wake, on_join_timer, JOIN_MS, JOIN_MS), 0);
     (void)snprintf(group->folder, sizeof group->folder, "/tmp/replisim_consensus.XXXXXX");
     ck_assert_ptr_nonnull(mkdtemp(group->folder));
     group->count = count;
@@ -345,7 +346,7 @@ void group_run(struct group *group, uint64_t duration_ms)
     }
 }
 
-void group_await(struct group *group, bool (*is_so)(struct group *group), uint64_t limit_ms)
+void group_run_until(struct group *group, bool (*is_so)(struct group *group), uint64_t limit_ms)
 {
     const uint64_t end_ns = uv_hrtime() + limit_ms * RP_NS_PER_MS;
     while (!is_so(group)) {
@@ -357,24 +358,24 @@ void group_await(struct group *group, bool (*is_so)(struct group *group), uint64
 
 /* Returns whether every running member knows that the peer votes. The leader counts a vote before
  * the others learn of it, and they may soon lose that leader. */
-static bool has_vote_for_all(struct group *group, struct peer *peer)
+static bool all_see_peer_as_voter(struct group *group, struct peer *peer)
 {
     for (unsigned number = 0; number < group->count; number += 1) {
         const struct peer *other = &group->peers[number];
-        if (other->consensus != NULL && !has_vote(other, peer)) {
+        if (other->consensus != NULL && !sees_peer_as_voter(other, peer)) {
             return false;
         }
     }
     return true;
 }
 
-bool group_is_level(struct group *group)
+bool group_has_converged(struct group *group)
 {
     struct peer *leader = group_leader(group);
     for (unsigned number = 0; number < group->count; number += 1) {
         struct peer *peer = &group->peers[number];
         if (leader == NULL || (peer->consensus != NULL &&
-                               (!has_joined(leader, peer) || !has_vote_for_all(group, peer) ||
+                               (!has_joined(leader, peer) || !all_see_peer_as_voter(group, peer) ||
                                 memcmp(&peer->state, &leader->state, sizeof peer->state) != 0))) {
             return false;
         }
@@ -384,19 +385,20 @@ bool group_is_level(struct group *group)
 
 /* ---- Commands --------------------------------------------------------------------------------- */
 
-struct command {
+struct proposed_command {
     struct rp_consensus_request request;
     bool is_done, is_committed;
 };
 
 static void on_committed(struct rp_consensus_request *request, int error)
 {
-    struct command *command = request->context;
+    struct proposed_command *command = request->context;
     command->is_done = true;
     command->is_committed = error == 0;
 }
 
-static void propose(struct group *group, struct command *command, unsigned number)
+static void propose_numbered_command(struct group *group, struct proposed_command *command,
+                                     unsigned number)
 {
     struct peer *leader = group_leader(group);
     char text[64];
@@ -408,7 +410,7 @@ static void propose(struct group *group, struct command *command, unsigned numbe
     leader->port.propose(leader->port.state, &command->request, rp_view_text(text));
 }
 
-static bool are_done(const struct command *commands, unsigned count)
+static bool all_commands_done(const struct proposed_command *commands, unsigned count)
 {
     bool is_done = true;
     for (unsigned at = 0; at < count; at += 1) {
@@ -417,21 +419,21 @@ static bool are_done(const struct command *commands, unsigned count)
     return is_done;
 }
 
-void group_commit(struct group *group, unsigned count)
+void group_commit_commands(struct group *group, unsigned count)
 {
     const uint64_t end_ns = uv_hrtime() + PATIENCE_MS * RP_NS_PER_MS;
     unsigned committed_count = 0;
     while (committed_count < count) {
-        struct command commands[COMMIT_MAX] = {{.is_done = false}};
+        struct proposed_command commands[COMMIT_MAX] = {{.is_done = false}};
         unsigned batch =
             count - committed_count < COMMIT_MAX ? count - committed_count : COMMIT_MAX;
         for (unsigned at = 0; at < batch; at += 1) {
-            propose(group, &commands[at], committed_count + at);
+            propose_numbered_command(group, &commands[at], committed_count + at);
         }
         do {
             ck_assert_uint_lt(uv_hrtime(), end_ns);
             (void)uv_run(&group->loop, UV_RUN_ONCE);
-        } while (!are_done(commands, batch));
+        } while (!all_commands_done(commands, batch));
         for (unsigned at = 0; at < batch; at += 1) {
             committed_count += commands[at].is_committed;
         }

@@ -53,14 +53,15 @@ void peer_stop(struct peer *peer); /* stops gracefully */
 void peer_remove_folder(struct peer *peer);
 
 /* Runs the loop until the predicate holds; fails the test after `limit_ms`. */
-void group_await(struct group *group, bool (*is_so)(struct group *group), uint64_t limit_ms);
+void group_run_until(struct group *group, bool (*is_so)(struct group *group), uint64_t limit_ms);
 void group_run(struct group *group, uint64_t duration_ms);
 struct peer *group_leader(struct group *group); /* returns NULL without a leader */
-bool group_is_level(struct group *group); /* all running peers are voters with the leader's state */
+bool group_has_converged(
+    struct group *group); /* all running peers are voters with the leader's state */
 /* Commits `count` commands through the leader, many of them concurrently. */
-void group_commit(struct group *group, unsigned count);
+void group_commit_commands(struct group *group, unsigned count);
 /* A `done` callback for requests whose result does not matter. */
-void group_ignore(struct rp_consensus_request *request, int error);
+void group_ignore_result(struct rp_consensus_request *request, int error);
 uint64_t peer_raft_id(struct peer *peer);
 
 #endif

@@ -34,7 +34,8 @@ static void clock_disarm(void *state, struct rp_timer *timer)
     golden->time.disarm(golden->time.state, timer);
 }
 
-static void fill(void *state, enum rp_random_purpose purpose, uint8_t *bytes, size_t length_bytes)
+static void fill_fixed_random_bytes(void *state, enum rp_random_purpose purpose, uint8_t *bytes,
+                                    size_t length_bytes)
 {
     (void)state;
     (void)purpose;
@@ -48,7 +49,7 @@ static struct rp_consensus_status consensus_status(void *state)
         .has_leader = true, .leader_raft_id = 8, .term = 1, .raft_id = 7};
 }
 
-static void see(void *context, const struct rp_observation *seen)
+static void record_fetch_refusal(void *context, const struct rp_observation *seen)
 {
     struct golden_node *golden = context;
     if (seen->kind == RP_SEE_REQUEST_REFUSED && rp_view_equal(seen->code, rp_view_text("fetch"))) {
@@ -67,7 +68,7 @@ static void open_ports(struct golden_node *golden, const struct golden_node_spec
     ck_assert_int_eq(real_clock_new(ports->alloc, &golden->loop, &golden->clock), 0);
     golden->time = real_clock_port(golden->clock);
     ports->clock = (struct rp_clock_port){golden, clock_now, clock_wall, clock_arm, clock_disarm};
-    ports->random = (struct rp_random_port){golden, fill};
+    ports->random = (struct rp_random_port){golden, fill_fixed_random_bytes};
     ck_assert_int_eq(real_net_new(ports->alloc, &golden->loop, &net, &golden->net), 0);
     ports->net = real_net_port(golden->net);
     ck_assert_msg(real_store_new(ports->alloc, &golden->loop, &store, &golden->store, note) == 0,
@@ -80,14 +81,14 @@ static void open_ports(struct golden_node *golden, const struct golden_node_spec
 
 /* ---- Opening and closing --------------------------------------------------------------------- */
 
-static void set_text(struct golden_node *golden, const char *key, struct rp_view value)
+static void set_config_text(struct golden_node *golden, const char *key, struct rp_view value)
 {
     char note[160] = "";
     ck_assert_msg(rp_config_set_text(&golden->config, rp_view_text(key), value, note) == 0, "%s",
                   note);
 }
 
-static void bear(struct golden_node *golden, const struct golden_node_spec *spec)
+static void create_listening_node(struct golden_node *golden, const struct golden_node_spec *spec)
 {
     char note[160] = "";
     const struct rp_node_options options = {.config = &golden->config,
@@ -109,7 +110,7 @@ void golden_node_open(struct golden_node *golden, const struct golden_node_spec 
 {
     memset(golden, 0, sizeof *golden);
     golden->wall_unix_s = spec->wall_unix_s;
-    golden->observer = (struct rp_observer){golden, see};
+    golden->observer = (struct rp_observer){golden, record_fetch_refusal};
     (void)signal(SIGPIPE, SIG_IGN);
     ck_assert_int_eq(uv_loop_init(&golden->loop), 0);
     open_ports(golden, spec);
@@ -117,10 +118,10 @@ void golden_node_open(struct golden_node *golden, const struct golden_node_spec 
     ck_assert_int_eq(rp_config_init(&golden->config, golden->ports.alloc), 0);
     golden->config.is_enabled = true;
     golden->config.is_replication_enabled = true;
-    set_text(golden, "node_id", spec->node_id);
-    set_text(golden, "cluster_name", spec->cluster);
-    set_text(golden, "shared_secret", spec->secret);
-    bear(golden, spec);
+    set_config_text(golden, "node_id", spec->node_id);
+    set_config_text(golden, "cluster_name", spec->cluster);
+    set_config_text(golden, "shared_secret", spec->secret);
+    create_listening_node(golden, spec);
 }
 
 void golden_node_close(struct golden_node *golden)
@@ -138,8 +139,8 @@ void golden_node_close(struct golden_node *golden)
 
 /* ---- Operations ------------------------------------------------------------------------------ */
 
-bool golden_node_register(struct golden_node *golden, uint64_t index,
-                          const struct rp_file_entry *entry)
+bool golden_node_register_file(struct golden_node *golden, uint64_t index,
+                               const struct rp_file_entry *entry)
 {
     const struct rp_file_record record = {
         .path = entry->path,
@@ -159,7 +160,7 @@ bool golden_node_register(struct golden_node *golden, uint64_t index,
     return error == 0;
 }
 
-void golden_node_forget(struct golden_node *golden)
+void golden_node_reset_nonces(struct golden_node *golden)
 {
     struct rp_node *node = golden->node;
     rp_nonce_cache_free(node->nonces);
@@ -168,7 +169,7 @@ void golden_node_forget(struct golden_node *golden)
     golden->refusal = NULL;
 }
 
-unsigned golden_node_port(const struct golden_node *golden)
+unsigned golden_node_listen_port(const struct golden_node *golden)
 {
     return real_net_listen_port(golden->net);
 }

@@ -39,10 +39,10 @@ void golden_node_open(struct golden_node *golden, const struct golden_node_spec 
 /* Must not be called from within the loop. */
 void golden_node_close(struct golden_node *golden);
 /* Returns false if the node's release rejects the entry. */
-bool golden_node_register(struct golden_node *golden, uint64_t index,
-                          const struct rp_file_entry *entry);
+bool golden_node_register_file(struct golden_node *golden, uint64_t index,
+                               const struct rp_file_entry *entry);
 /* Resets the nonce cache and the last refusal, because the recorded requests share a nonce. */
-void golden_node_forget(struct golden_node *golden);
-unsigned golden_node_port(const struct golden_node *golden);
+void golden_node_reset_nonces(struct golden_node *golden);
+unsigned golden_node_listen_port(const struct golden_node *golden);
 
 #endif

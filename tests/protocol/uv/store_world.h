@@ -110,7 +110,7 @@ static inline void store_world_clear(struct store_world *world)
 }
 
 /* Runs until no call is in flight. */
-static inline void store_world_run(struct store_world *world)
+static inline void store_world_run_until_idle(struct store_world *world)
 {
     if (world->is_real) {
         ck_assert_int_eq(uv_run(&world->loop, UV_RUN_DEFAULT), 0);

@@ -25,7 +25,7 @@ static void open_members(unsigned count, const char *address)
     for (unsigned number = 0; number < count; number += 1) {
         ck_assert(peer_start(&group.peers[number]));
     }
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
 }
 
 static void copy_folder(const char *source, const char *target)
@@ -37,7 +37,7 @@ static void copy_folder(const char *source, const char *target)
 }
 
 /* Flips a bit in the middle of the written bytes of the first file that matches `pattern`. */
-static void damage(const char *folder, const char *pattern)
+static void flip_bit_in_file(const char *folder, const char *pattern)
 {
     char path[256];
     char bytes[65536];
@@ -56,7 +56,7 @@ static void damage(const char *folder, const char *pattern)
     globfree(&found);
 }
 
-static bool has_failed(struct group *all)
+static bool has_first_member_failed(struct group *all)
 {
     return all->peers[0].has_failed;
 }
@@ -79,9 +79,9 @@ TEST(members_agree_over_tls)
     for (unsigned number = 0; number < 3; number += 1) {
         ck_assert(peer_start(&group.peers[number]));
     }
-    group_await(&group, group_is_level, LIMIT_MS);
-    group_commit(&group, 100);
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
+    group_commit_commands(&group, 100);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     certificate_clear(&node);
     certificate_clear(&authority);
     real_tls_context_free(tls);
@@ -92,8 +92,8 @@ TEST(members_agree_over_tls)
 TEST(members_agree, .end = 2)
 {
     open_members(3, _i == 0 ? "127.0.0.1:0" : "[::1]:0");
-    group_commit(&group, 1000);
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_commit_commands(&group, 1000);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     ck_assert_uint_ge(group.peers[2].state.count, 1003);
     group_close(&group);
 }
@@ -106,11 +106,11 @@ TEST(commands_outlive_processes)
         struct peer *peer = &group.peers[number];
         const uint64_t raft_id = peer_raft_id(peer);
         peer_kill(peer);
-        group_await(&group, group_is_level, LIMIT_MS);
-        group_commit(&group, 50);
+        group_run_until(&group, group_has_converged, LIMIT_MS);
+        group_commit_commands(&group, 50);
         ck_assert(peer_start(peer));
         ck_assert_uint_eq(peer_raft_id(peer), raft_id);
-        group_await(&group, group_is_level, LIMIT_MS);
+        group_run_until(&group, group_has_converged, LIMIT_MS);
     }
     const uint64_t count = group.peers[0].state.count;
     for (unsigned number = 0; number < 3; number += 1) {
@@ -119,7 +119,7 @@ TEST(commands_outlive_processes)
     for (unsigned number = 0; number < 3; number += 1) {
         ck_assert(peer_start(&group.peers[number]));
     }
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     ck_assert_uint_ge(group.peers[0].state.count,
                       count); /* members may have added themselves again */
     group_close(&group);
@@ -130,13 +130,13 @@ TEST(commands_outlive_processes)
 TEST(empty_folder_is_a_new_member)
 {
     open_members(3, "127.0.0.1:0");
-    group_commit(&group, 10);
+    group_commit_commands(&group, 10);
     const uint64_t raft_id = peer_raft_id(&group.peers[1]);
     peer_stop(&group.peers[1]);
     peer_remove_folder(&group.peers[1]);
     ck_assert(peer_start(&group.peers[1]));
     ck_assert_uint_ne(peer_raft_id(&group.peers[1]), raft_id);
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     group_close(&group);
 }
 
@@ -159,7 +159,7 @@ TEST(wrong_secret_gets_nowhere)
         .role = rp_view_text("writer"),
         .raft_id = peer_raft_id(&group.peers[2]),
         .is_reached = true};
-    group.peers[2].admit = (struct rp_consensus_request){.done = group_ignore};
+    group.peers[2].admit = (struct rp_consensus_request){.done = group_ignore_result};
     leader->port.admit(leader->port.state, &group.peers[2].admit, &member,
                        uv_hrtime() + RP_NS_PER_S);
     group_run(&group, 1500);
@@ -169,7 +169,7 @@ TEST(wrong_secret_gets_nowhere)
     group_close(&group);
 }
 
-static bool has_restored(struct group *all)
+static bool has_third_restored_snapshot(struct group *all)
 {
     return all->peers[2].restore_count > 0;
 }
@@ -183,15 +183,15 @@ TEST(late_member_gets_a_snapshot)
         group.peers[number].ballast_bytes = 4u << 20;
         ck_assert(peer_start(&group.peers[number]));
     }
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     for (unsigned number = 0; number < 2; number += 1) {
         rp_bridge_snapshot_soon(real_consensus_bridge(group.peers[number].consensus), 1);
     }
-    group_commit(&group, 10);
+    group_commit_commands(&group, 10);
     group_run(&group, 500);
     ck_assert(peer_start(&group.peers[2]));
-    group_await(&group, has_restored, LIMIT_MS);
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, has_third_restored_snapshot, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     ck_assert_uint_eq(group.peers[2].restore_count, 1);
     group_close(&group);
 }
@@ -201,7 +201,7 @@ TEST(late_member_gets_a_snapshot)
 #define GREETING_BYTES 60u
 #define PROOF_BYTES    64u
 
-static int dial(const struct peer *peer)
+static int connect_to_member(const struct peer *peer)
 {
     const char *address = real_consensus_address(peer->consensus);
     struct sockaddr_in target;
@@ -245,7 +245,7 @@ TEST(stranger_is_dropped, .end = ROWS(strangers))
     for (unsigned at = 0; at < 8; at += 1) {
         bytes[4 + at] = (uint8_t)(raft_id >> (56 - 8 * at));
     }
-    int connection = dial(&group.peers[0]);
+    int connection = connect_to_member(&group.peers[0]);
     ck_assert_int_eq(send(connection, bytes, strangers[_i].length_bytes, 0),
                      (ssize_t)strangers[_i].length_bytes);
     group_run(&group, 300);
@@ -262,13 +262,13 @@ TEST(crowd_of_strangers_is_bounded)
     const size_t count = sizeof connections / sizeof connections[0];
     open_members(2, "127.0.0.1:0");
     for (size_t at = 0; at < count; at += 1) {
-        connections[at] = dial(&group.peers[0]);
+        connections[at] = connect_to_member(&group.peers[0]);
         group_run(&group, 5);
     }
     group_run(&group, 100);
     ck_assert(is_closed(connections[0]));
     ck_assert(!is_closed(connections[count - 1]));
-    group_commit(&group, 10);
+    group_commit_commands(&group, 10);
     for (size_t at = 0; at < count; at += 1) {
         ck_assert_int_eq(close(connections[at]), 0);
     }
@@ -277,7 +277,7 @@ TEST(crowd_of_strangers_is_bounded)
 
 /* ---- Disks ------------------------------------------------------------------------------------ */
 
-static bool has_second_failed(struct group *all)
+static bool has_second_member_failed(struct group *all)
 {
     return all->peers[1].has_failed;
 }
@@ -288,7 +288,7 @@ TEST(failed_write_ends_the_member)
     open_members(3, "127.0.0.1:0");
     peer_remove_folder(&group.peers[1]);
     peer_kill(&group.peers[0]);
-    group_await(&group, has_second_failed, LIMIT_MS);
+    group_run_until(&group, has_second_member_failed, LIMIT_MS);
     ck_assert_ptr_nonnull(strstr(group.errors, "cannot write the"));
     ck_assert_ptr_null(group_leader(&group));
     group_close(&group);
@@ -312,18 +312,18 @@ TEST(damaged_log_is_refused, .end = ROWS(damages))
     struct peer *peer = &group.peers[0];
     (void)snprintf(copy, sizeof copy, "%s/copy", group.folder);
     ck_assert(peer_start(peer));
-    group_await(&group, group_is_level, LIMIT_MS);
-    group_commit(&group, 200);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
+    group_commit_commands(&group, 200);
     copy_folder(peer->folder, copy);
     peer_stop(peer);
     if (damages[_i].is_killed) {
         copy_folder(copy, peer->folder);
     }
-    damage(peer->folder, damages[_i].file);
+    flip_bit_in_file(peer->folder, damages[_i].file);
     for (int start = 0; start < 2; start += 1) {
         group.errors[0] = 0;
         ck_assert(peer_start(peer));
-        group_await(&group, has_failed, LIMIT_MS);
+        group_run_until(&group, has_first_member_failed, LIMIT_MS);
         ck_assert_msg(strstr(group.errors, peer->folder) != NULL &&
                           strstr(group.errors, "emove the folder") != NULL,
                       "%s: %s", damages[_i].name, group.errors);
@@ -349,14 +349,14 @@ TEST(snapshot_that_cannot_be_restored_ends_the_member)
     group_open(&group, 1, "127.0.0.1:0");
     struct peer *peer = &group.peers[0];
     ck_assert(peer_start(peer));
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     rp_bridge_snapshot_soon(real_consensus_bridge(peer->consensus), 1);
-    group_commit(&group, 10);
-    group_await(&group, has_stored_snapshot, LIMIT_MS);
+    group_commit_commands(&group, 10);
+    group_run_until(&group, has_stored_snapshot, LIMIT_MS);
     peer_stop(peer);
     peer->restore_error = RP_ERR_SYNTAX;
     ck_assert(peer_start(peer));
-    group_await(&group, has_failed, LIMIT_MS);
+    group_run_until(&group, has_first_member_failed, LIMIT_MS);
     ck_assert_msg(strstr(group.errors, "snapshot of the manifest is damaged") != NULL &&
                       strstr(group.errors, "emove the folder") != NULL,
                   "%s", group.errors);
@@ -373,14 +373,14 @@ TEST(killed_log_is_read)
     struct peer *peer = &group.peers[0];
     (void)snprintf(copy, sizeof copy, "%s/copy", group.folder);
     ck_assert(peer_start(peer));
-    group_await(&group, group_is_level, LIMIT_MS);
-    group_commit(&group, 200);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
+    group_commit_commands(&group, 200);
     const struct peer_state before = peer->state;
     copy_folder(peer->folder, copy);
     peer_kill(peer);
     copy_folder(copy, peer->folder);
     ck_assert(peer_start(peer));
-    group_await(&group, group_is_level, LIMIT_MS);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
     ck_assert_int_eq(memcmp(&before, &peer->state, sizeof before), 0);
     group_close(&group);
 }

@@ -89,7 +89,7 @@ static void on_published(struct rp_store_request *call, int error)
 }
 
 /* Publishes the staged body, as a node does. */
-static void run(void *context, struct real_request *request)
+static void handle_host_request(void *context, struct real_request *request)
 {
     struct rp_flush_request *file = &request->file;
     struct rp_store_port port = real_store_port(store);
@@ -111,24 +111,24 @@ static void run(void *context, struct real_request *request)
 
 /* ---- A clock that can jump ------------------------------------------------------------------- */
 
-static rp_time_ns leaping_now(void *state)
+static rp_time_ns jumping_clock_now(void *state)
 {
     return real_clock_port(state).now_ns(state) + leap_ns;
 }
 
 /* Polls every 20 ms, since the clock may jump at any time. */
-static void leaping_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns)
+static void jumping_clock_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns)
 {
     struct rp_clock_port clock = real_clock_port(state);
     (void)deadline_ns;
     clock.arm(state, timer, clock.now_ns(state) + 20 * RP_NS_PER_MS);
 }
 
-static struct rp_clock_port leaping_clock(void)
+static struct rp_clock_port jumping_clock_port(void)
 {
     struct rp_clock_port clock = real_clock_port(timers);
-    clock.now_ns = leaping_now;
-    clock.arm = leaping_arm;
+    clock.now_ns = jumping_clock_now;
+    clock.arm = jumping_clock_arm;
     return clock;
 }
 
@@ -156,7 +156,7 @@ static void on_ended(void *context, rp_conn conn, int error)
 
 static struct rp_chunk asked; /* request bytes that the client has not sent yet */
 
-static void send_more(rp_conn conn)
+static void send_rest_of_request(rp_conn conn)
 {
     struct rp_net_port port = real_net_port(client);
     size_t taken = port.send(port.state, conn, asked);
@@ -167,16 +167,16 @@ static void on_connected(void *context, rp_conn conn, int error)
 {
     (void)context;
     ck_assert_int_eq(error, 0);
-    send_more(conn);
+    send_rest_of_request(conn);
 }
 
 static void on_writable(void *context, rp_conn conn)
 {
     (void)context;
-    send_more(conn);
+    send_rest_of_request(conn);
 }
 
-static void no_log(void *state, enum rp_log_level level, struct rp_view text)
+static void discard_log_line(void *state, enum rp_log_level level, struct rp_view text)
 {
     (void)state;
     (void)level;
@@ -199,20 +199,21 @@ static void setup(void)
                                          .traits = rp_release_traits(RP_RELEASE_CURRENT)};
     ck_assert_int_eq(real_store_new(&memory.alloc, &loop, &disk, &store, note), 0);
     begun_unix_s = (int64_t)time(NULL);
-    const struct real_control_spec spec = {
+    const struct real_control_options spec = {
         .address = rp_view_text("127.0.0.1:0"),
         .store = real_store_port(store),
         .secret = rp_view_text("secret"),
         .second_secret = rp_view_text("second"),
         .cluster_name = rp_view_text("arc"),
-        .host = {NULL, is_ready, is_stopping, write_metrics, write_status, run, NULL},
-        .clock = leaping_clock(),
+        .host = {NULL, is_ready, is_stopping, write_metrics, write_status, handle_host_request,
+                 NULL},
+        .clock = jumping_clock_port(),
         .hash = rp_hasher_port(hasher),
-        .log = {NULL, no_log},
+        .log = {NULL, discard_log_line},
     };
     ck_assert_int_eq(real_control_new(&memory.alloc, &loop, &spec, &control), 0);
     (void)snprintf(address, sizeof address, "127.0.0.1:%u", real_control_listen_port(control));
-    const struct real_net_spec dialler = {.log = {NULL, no_log}};
+    const struct real_net_spec dialler = {.log = {NULL, discard_log_line}};
     const struct rp_net_events events = {.connected = on_connected,
                                          .received = on_received,
                                          .writable = on_writable,
@@ -234,7 +235,7 @@ static void teardown(void)
     scratch_remove(&scratch); /* fails where a body was left behind and could not be removed */
 }
 
-static bool is_held(void)
+static bool is_request_held(void)
 {
     return held != NULL;
 }
@@ -252,7 +253,7 @@ static void run_until(bool (*is_reached)(void))
 }
 
 /* Sends one request, and runs until its answer is complete or the host holds it. */
-static const char *ask(const char *head, size_t body_bytes)
+static const char *send_http_request(const char *head, size_t body_bytes)
 {
     struct rp_net_port port = real_net_port(client);
     struct rp_block *block = NULL;
@@ -268,12 +269,12 @@ static const char *ask(const char *head, size_t body_bytes)
     heard[0] = '\0';
     is_over = false;
     ck_assert_int_eq(port.dial(port.state, rp_view_text(address), &conn), 0);
-    run_until(is_holding ? is_held : is_answered);
+    run_until(is_holding ? is_request_held : is_answered);
     rp_block_release(block);
     return heard;
 }
 
-static void hash_of(size_t length, char hex_out[RP_SHA256_HEX + 1])
+static void hash_body_prefix(size_t length, char hex_out[RP_SHA256_HEX + 1])
 {
     uint8_t digest[SHA256_DIGEST_LENGTH];
     (void)SHA256(body, length, digest);
@@ -282,7 +283,7 @@ static void hash_of(size_t length, char hex_out[RP_SHA256_HEX + 1])
     }
 }
 
-struct order {
+struct signed_request {
     const char *secret, *cluster_name, *target;
     const char *nonce;
     size_t signed_bytes, length_bytes;
@@ -290,41 +291,43 @@ struct order {
 };
 static const char *signed_target = PATH;
 
-static const char *ask_flush(const struct order *order)
+static const char *send_signed_request(const struct signed_request *order)
 {
     char hash[RP_SHA256_HEX + 1], header[REAL_CONTROL_AUTH_BYTES], head[1024];
     struct real_control_key key = {rp_view_text(order->secret), rp_view_text(order->cluster_name)};
-    hash_of(order->signed_bytes, hash);
-    struct real_control_order signed_order = {.method = rp_view_text("POST"),
-                                              .target = rp_view_text(signed_target),
-                                              .length_bytes = order->length_bytes,
-                                              .sha256 = rp_view_text(hash),
-                                              .nonce = rp_view_text(order->nonce),
-                                              .time_unix_s = begun_unix_s - order->late_s};
-    ck_assert_int_eq(real_control_sign(&key, &signed_order, header), 0);
+    hash_body_prefix(order->signed_bytes, hash);
+    struct real_control_signed_fields signed_order = {.method = rp_view_text("POST"),
+                                                      .target = rp_view_text(signed_target),
+                                                      .length_bytes = order->length_bytes,
+                                                      .sha256 = rp_view_text(hash),
+                                                      .nonce = rp_view_text(order->nonce),
+                                                      .time_unix_s = begun_unix_s - order->late_s};
+    ck_assert_int_eq(real_control_sign_request(&key, &signed_order, header), 0);
     (void)snprintf(head, sizeof head,
                    "POST %s HTTP/1.1\r\nContent-Length: %zu\r\nAuthorization: %s\r\n\r\n",
                    order->target, order->length_bytes, header);
-    return ask(head, order->length_bytes);
+    return send_http_request(head, order->length_bytes);
 }
 
 #define NONCE "0123456789abcdef0123456789abcdef"
-static const struct order RIGHT = {"secret", "arc", PATH, NONCE, BODY_BYTES, BODY_BYTES, 0};
+static const struct signed_request RIGHT = {"secret",   "arc",      PATH, NONCE,
+                                            BODY_BYTES, BODY_BYTES, 0};
 
 /* ---- Tests ------------------------------------------------------------------------------------- */
 
 TEST(probes_are_answered)
 {
-    ck_assert_ptr_nonnull(strstr(ask("GET /healthz HTTP/1.1\r\n\r\n", 0), "200 OK"));
-    ck_assert_ptr_nonnull(strstr(ask("GET /readyz HTTP/1.1\r\n\r\n", 0), "503 "));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /healthz HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /readyz HTTP/1.1\r\n\r\n", 0), "503 "));
     is_host_ready = true;
-    ck_assert_ptr_nonnull(strstr(ask("GET /readyz HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /readyz HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /metrics HTTP/1.1\r\n\r\n", 0),
+                                 "\r\n\r\nreplisim_ready 1\n"));
     ck_assert_ptr_nonnull(
-        strstr(ask("GET /metrics HTTP/1.1\r\n\r\n", 0), "\r\n\r\nreplisim_ready 1\n"));
-    ck_assert_ptr_nonnull(strstr(ask("GET /status HTTP/1.1\r\n\r\n", 0), "\r\n\r\n{}\n"));
-    ck_assert_ptr_nonnull(strstr(ask("GET /other HTTP/1.1\r\n\r\n", 0), "404 "));
-    ck_assert_ptr_nonnull(strstr(ask("DELETE /healthz HTTP/1.1\r\n\r\n", 0), "405 "));
-    ck_assert_ptr_nonnull(strstr(ask("nonsense\r\n\r\n", 0), "400 "));
+        strstr(send_http_request("GET /status HTTP/1.1\r\n\r\n", 0), "\r\n\r\n{}\n"));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /other HTTP/1.1\r\n\r\n", 0), "404 "));
+    ck_assert_ptr_nonnull(strstr(send_http_request("DELETE /healthz HTTP/1.1\r\n\r\n", 0), "405 "));
+    ck_assert_ptr_nonnull(strstr(send_http_request("nonsense\r\n\r\n", 0), "400 "));
 }
 
 static const struct {
@@ -341,7 +344,7 @@ static const struct {
 TEST(common_forms_of_probes_are_answered, .end = ROWS(PROBES))
 {
     is_host_ready = true;
-    const char *answer = ask(PROBES[_i].request, 0);
+    const char *answer = send_http_request(PROBES[_i].request, 0);
     ck_assert_msg(strncmp(answer, "HTTP/1.1 200 ", 13) == 0, "%s: %s", PROBES[_i].request, answer);
     ck_assert_str_eq(answer + heard_bytes - strlen(PROBES[_i].ending), PROBES[_i].ending);
 }
@@ -350,26 +353,26 @@ TEST(common_forms_of_probes_are_answered, .end = ROWS(PROBES))
 TEST(arc_probes_ignore_catch_up)
 {
     is_host_ready = false;
-    ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /ready HTTP/1.1\r\n\r\n", 0), "200 OK"));
     is_host_stopping = true;
-    ck_assert_ptr_nonnull(strstr(ask("GET /ready HTTP/1.1\r\n\r\n", 0), "503 "));
-    ck_assert_ptr_nonnull(strstr(ask("GET /health HTTP/1.1\r\n\r\n", 0), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /ready HTTP/1.1\r\n\r\n", 0), "503 "));
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /health HTTP/1.1\r\n\r\n", 0), "200 OK"));
 }
 
 /* The host gets exactly the body, however it was split in transit. */
 TEST(signed_file_reaches_the_host)
 {
     char hash[RP_SHA256_HEX + 1];
-    hash_of(BODY_BYTES, hash);
-    const char *answer = ask_flush(&RIGHT);
+    hash_body_prefix(BODY_BYTES, hash);
+    const char *answer = send_signed_request(&RIGHT);
     ck_assert_msg(strstr(answer, "200 OK") != NULL && strstr(answer, hash) != NULL, "%s", answer);
     ck_assert_str_eq(flushed_path, "db/cpu/2026/04/11/16/a.parquet db cpu");
     ck_assert_uint_eq(flushed_bytes, BODY_BYTES);
 
-    struct order empty = RIGHT;
+    struct signed_request empty = RIGHT;
     empty.nonce = "1123456789abcdef0123456789abcdef";
     empty.signed_bytes = empty.length_bytes = 0;
-    ck_assert_ptr_nonnull(strstr(ask_flush(&empty), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&empty), "200 OK"));
     ck_assert_uint_eq(flushed_bytes, 0);
 }
 
@@ -382,7 +385,7 @@ TEST(client_may_wait_and_not_dawdle)
     is_holding = true;
     asked = (struct rp_chunk){.block = NULL};
     ck_assert_int_eq(port.dial(port.state, rp_view_text(address), &idle), 0);
-    (void)ask_flush(&RIGHT);
+    (void)send_signed_request(&RIGHT);
     leap_ns = 2 * REAL_CONTROL_IDLE_NS;
     run_until(is_answered); /* waits until the idle connection is closed */
     ck_assert_uint_eq(heard_bytes, 0);
@@ -395,7 +398,7 @@ TEST(client_may_wait_and_not_dawdle)
 TEST(host_says_why_it_refuses)
 {
     flush_error = RP_ERR_NO_SPACE;
-    const char *answer = ask_flush(&RIGHT);
+    const char *answer = send_signed_request(&RIGHT);
     ck_assert_msg(strstr(answer, "507 ") != NULL && strstr(answer, "no space left") != NULL, "%s",
                   answer);
 }
@@ -404,7 +407,7 @@ TEST(host_says_why_it_refuses)
 TEST(orders_of_others_are_refused, .end = 6)
 {
     static const struct {
-        struct order order;
+        struct signed_request order;
         const char *status, *reason;
     } rows[] = {
         {{"other", "arc", PATH, NONCE, 10, 10, 0}, "403 ", "not signed with the secret"},
@@ -416,7 +419,7 @@ TEST(orders_of_others_are_refused, .end = 6)
         {{"secret", "arc", PATH, NONCE, 10, 10, 1000}, "403 ", "five minutes"},
         {{"secret", "arc", PATH, NONCE, 11, 10, 0}, "400 ", "not the one that was signed"},
     };
-    const char *answer = ask_flush(&rows[_i].order);
+    const char *answer = send_signed_request(&rows[_i].order);
     ck_assert_msg(strstr(answer, rows[_i].status) != NULL &&
                       strstr(answer, rows[_i].reason) != NULL,
                   "%s", answer);
@@ -425,37 +428,37 @@ TEST(orders_of_others_are_refused, .end = 6)
 
 TEST(order_counts_once)
 {
-    ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "200 OK"));
-    ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "was sent before"));
-    ck_assert_ptr_nonnull(
-        strstr(ask("POST " PATH " HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 3), "403 "));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&RIGHT), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&RIGHT), "was sent before"));
+    ck_assert_ptr_nonnull(strstr(
+        send_http_request("POST " PATH " HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 3), "403 "));
 }
 
 /* A client repeats its nonce with a later time after 503. Both attempts must get the same request id. */
 TEST(retry_is_the_same_request)
 {
-    struct order order = RIGHT;
+    struct signed_request order = RIGHT;
     flush_error = RP_ERR_NO_LEADER;
-    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "503 "));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&order), "503 "));
     const uint64_t first_id = request_id;
     flush_error = 0;
     order.late_s = -1;
-    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&order), "200 OK"));
     ck_assert_uint_eq(request_id, first_id);
     order.nonce = "0123456789abcdef0123456789abcde0";
-    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&order), "200 OK"));
     ck_assert_uint_ne(request_id, first_id);
 }
 
 TEST(deletion_reaches_the_host)
 {
-    struct order order = {"secret", "arc", DELETION, NONCE, 0, 0, 0};
+    struct signed_request order = {"secret", "arc", DELETION, NONCE, 0, 0, 0};
     signed_target = DELETION;
-    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&order), "200 OK"));
     ck_assert_str_eq(flushed_path, "delete db/cpu/2026/04/11/16/a.parquet db cpu");
     order.late_s = 1;
     order.signed_bytes = order.length_bytes = 3;
-    ck_assert_ptr_nonnull(strstr(ask_flush(&order), "a deletion has no body"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&order), "a deletion has no body"));
 }
 
 static const struct {
@@ -474,9 +477,9 @@ TEST(bad_name_is_refused_with_its_reason, .end = ROWS(BAD_NAMES))
 {
     char target[128];
     (void)snprintf(target, sizeof target, "/flush/db/cpu/2026/04/11/16/%s", BAD_NAMES[_i].name);
-    const struct order order = {"secret", "arc", target, NONCE, 0, 0, 0};
+    const struct signed_request order = {"secret", "arc", target, NONCE, 0, 0, 0};
     signed_target = target;
-    const char *answer = ask_flush(&order);
+    const char *answer = send_signed_request(&order);
     ck_assert_msg(strstr(answer, "400 ") != NULL && strstr(answer, BAD_NAMES[_i].reason) != NULL,
                   "%s: %s", BAD_NAMES[_i].name, answer);
     ck_assert_str_eq(flushed_path, "");
@@ -485,11 +488,11 @@ TEST(bad_name_is_refused_with_its_reason, .end = ROWS(BAD_NAMES))
 /* Both secrets share one nonce cache. */
 TEST(second_secret_gives_orders_once)
 {
-    struct order second = RIGHT;
+    struct signed_request second = RIGHT;
     second.secret = "second";
-    ck_assert_ptr_nonnull(strstr(ask_flush(&second), "200 OK"));
-    ck_assert_ptr_nonnull(strstr(ask_flush(&second), "was sent before"));
-    ck_assert_ptr_nonnull(strstr(ask_flush(&RIGHT), "was sent before"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&second), "200 OK"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&second), "was sent before"));
+    ck_assert_ptr_nonnull(strstr(send_signed_request(&RIGHT), "was sent before"));
 }
 
 TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -11,7 +11,7 @@
 /* ---- Requests ------------------------------------------------------------------------------------- */
 
 /* A server for all cases of one release. */
-struct served {
+struct golden_server {
     struct scratch scratch;
     struct golden_node golden;
     const struct rp_traits *traits; /* NULL until a node exists */
@@ -26,7 +26,7 @@ static void make_folders(char *path)
     }
 }
 
-static void put(const char *folder, const struct bench_object *object)
+static void write_object_to_disk(const char *folder, const struct bench_object *object)
 {
     char path[512];
     (void)snprintf(path, sizeof path, "%s/%.*s", folder, (int)object->path.length_bytes,
@@ -43,8 +43,9 @@ static void put(const char *folder, const struct bench_object *object)
     ck_assert_int_eq(fclose(file), 0);
 }
 
-static void begin_release(struct served *served, const struct transcripts *transcripts,
-                          const struct transcript_call *call)
+static void open_node_for_release(struct golden_server *served,
+                                  const struct transcripts *transcripts,
+                                  const struct transcript_call *call)
 {
     if (served->traits != NULL) {
         golden_node_close(&served->golden);
@@ -58,12 +59,12 @@ static void begin_release(struct served *served, const struct transcripts *trans
                                           .folder = served->scratch.folder};
     golden_node_open(&served->golden, &spec);
     for (size_t i = 0; i < transcripts->entry_count; i++) {
-        (void)golden_node_register(&served->golden, i + 1, &transcripts->entries[i]);
+        (void)golden_node_register_file(&served->golden, i + 1, &transcripts->entries[i]);
     }
 }
 
 /* A client that sends the whole request, half-closes, and reads until the server closes. */
-struct asker {
+struct request_client {
     uv_tcp_t socket;
     uv_connect_t connecting;
     uv_write_t writing;
@@ -74,22 +75,22 @@ struct asker {
     bool is_over;
 };
 
-static void give_room(uv_handle_t *handle, size_t hint, uv_buf_t *room_out)
+static void provide_read_buffer(uv_handle_t *handle, size_t hint, uv_buf_t *room_out)
 {
-    struct asker *asker = handle->data;
+    struct request_client *asker = handle->data;
     (void)hint;
     *room_out = uv_buf_init(asker->room, sizeof asker->room);
 }
 
 static void on_closed(uv_handle_t *handle)
 {
-    struct asker *asker = handle->data;
+    struct request_client *asker = handle->data;
     asker->is_over = true;
 }
 
 static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *room)
 {
-    struct asker *asker = stream->data;
+    struct request_client *asker = stream->data;
     if (length < 0) {
         uv_close((uv_handle_t *)stream, on_closed);
         return;
@@ -100,29 +101,31 @@ static void on_read(uv_stream_t *stream, ssize_t length, const uv_buf_t *room)
 
 static void on_connected(uv_connect_t *connecting, int status)
 {
-    struct asker *asker = connecting->data;
+    struct request_client *asker = connecting->data;
     uv_stream_t *stream = (uv_stream_t *)&asker->socket;
     ck_assert_int_eq(status, 0);
     uv_buf_t bytes =
         uv_buf_init((char *)(uintptr_t)asker->request.bytes, (unsigned)asker->request.length_bytes);
-    ck_assert_int_eq(uv_read_start(stream, give_room, on_read), 0);
+    ck_assert_int_eq(uv_read_start(stream, provide_read_buffer, on_read), 0);
     ck_assert_int_eq(uv_write(&asker->writing, stream, &bytes, 1, NULL), 0);
     ck_assert_int_eq(uv_shutdown(&asker->ending, stream, NULL), 0);
 }
 
-static void answer(void *context, struct transcripts *transcripts,
-                   const struct transcript_call *call, struct transcript_answer *answer_out)
+static void replay_request_to_node(void *context, struct transcripts *transcripts,
+                                   const struct transcript_call *call,
+                                   struct transcript_answer *answer_out)
 {
-    struct served *served = context;
+    struct golden_server *served = context;
     if (served->traits != call->traits) {
-        begin_release(served, transcripts, call);
+        open_node_for_release(served, transcripts, call);
     }
     struct golden_node *golden = &served->golden;
-    struct asker asker = {.request = call->request, .received = &answer_out->received};
+    struct request_client asker = {.request = call->request, .received = &answer_out->received};
     const struct sockaddr_in address = {.sin_family = AF_INET,
-                                        .sin_port = htons((uint16_t)golden_node_port(golden)),
+                                        .sin_port =
+                                            htons((uint16_t)golden_node_listen_port(golden)),
                                         .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    golden_node_forget(golden);
+    golden_node_reset_nonces(golden);
     ck_assert_int_eq(uv_tcp_init(&golden->loop, &asker.socket), 0);
     asker.socket.data = asker.connecting.data = &asker;
     ck_assert_int_eq(uv_tcp_connect(&asker.connecting, &asker.socket,
@@ -135,7 +138,7 @@ static void answer(void *context, struct transcripts *transcripts,
 }
 
 /* Skips cases without a secret, Raft, FSM or storage backend: a real process always has them all. */
-static bool can_answer(const struct transcript_call *call)
+static bool is_request_replayable(const struct transcript_call *call)
 {
     return call->secret.length_bytes > 0 && !transcript_has_flag(call->one_case, "no_raft") &&
            !transcript_has_flag(call->one_case, "no_fsm") &&
@@ -146,13 +149,14 @@ static bool can_answer(const struct transcript_call *call)
 TEST(recorded_requests_are_answered_alike)
 {
     static const size_t PIECES[] = {0};
-    static struct served served;
-    const struct transcript_server server = {&served, can_answer, NULL, answer};
+    static struct golden_server served;
+    const struct transcript_server server = {&served, is_request_replayable, NULL,
+                                             replay_request_to_node};
     struct transcripts transcripts;
     transcripts_open(&transcripts);
     scratch_make(&served.scratch);
     for (size_t i = 0; i < transcripts.object_count; i++) {
-        put(served.scratch.folder, &transcripts.objects[i]);
+        write_object_to_disk(served.scratch.folder, &transcripts.objects[i]);
     }
     ck_assert_uint_gt(transcripts_replay(&transcripts, &server, PIECES, 1), 500);
     golden_node_close(&served.golden);

@@ -38,7 +38,7 @@ static const struct {
 TEST(heads_are_read_as_they_are_meant, .end = ROWS(HEADS))
 {
     struct real_http_head head;
-    ck_assert_int_eq(real_http_read(rp_view_text(HEADS[_i].text), &head), HEADS[_i].verdict);
+    ck_assert_int_eq(real_http_parse_head(rp_view_text(HEADS[_i].text), &head), HEADS[_i].verdict);
     if (HEADS[_i].verdict == REAL_HTTP_READY) {
         ck_assert(rp_view_equal(head.target, rp_view_text(HEADS[_i].target)));
         ck_assert_uint_eq(head.length_bytes, HEADS[_i].length_bytes);
@@ -54,10 +54,10 @@ TEST(beginnings_ask_for_more)
     for (size_t length = 0; length < sizeof TEXT - 1; length += 1) {
         char *part = malloc(length + 1);
         memcpy(part, TEXT, length);
-        ck_assert_int_eq(real_http_read(rp_view_make(part, length), &head), REAL_HTTP_MORE);
+        ck_assert_int_eq(real_http_parse_head(rp_view_make(part, length), &head), REAL_HTTP_MORE);
         free(part);
     }
-    ck_assert_int_eq(real_http_read(rp_view_text(TEXT), &head), REAL_HTTP_READY);
+    ck_assert_int_eq(real_http_parse_head(rp_view_text(TEXT), &head), REAL_HTTP_READY);
     ck_assert_uint_eq(head.head_bytes, sizeof TEXT - 1);
 }
 
@@ -66,7 +66,8 @@ TEST(endless_heads_are_refused)
     static char text[REAL_HTTP_HEAD_BYTES_MAX];
     struct real_http_head head;
     memset(text, 'a', sizeof text);
-    ck_assert_int_eq(real_http_read(rp_view_make(text, sizeof text), &head), REAL_HTTP_TOO_LARGE);
+    ck_assert_int_eq(real_http_parse_head(rp_view_make(text, sizeof text), &head),
+                     REAL_HTTP_TOO_LARGE);
 }
 
 TEST(paths_survive_both_ways)
@@ -77,13 +78,13 @@ TEST(paths_survive_both_ways)
     test_alloc_init(&memory);
     rp_buffer_init(&coded, &memory.alloc, 1000);
     rp_buffer_init(&plain, &memory.alloc, 1000);
-    ck_assert_int_eq(real_http_encode(rp_view_text(PATH), &coded), 0);
+    ck_assert_int_eq(real_http_percent_encode(rp_view_text(PATH), &coded), 0);
     ck_assert(
         rp_view_equal(rp_buffer_view(&coded), rp_view_text("db/c%20p%C3%BC/50%25%2B%3F.parquet")));
-    ck_assert_int_eq(real_http_decode(rp_buffer_view(&coded), &plain), 0);
+    ck_assert_int_eq(real_http_percent_decode(rp_buffer_view(&coded), &plain), 0);
     ck_assert(rp_view_equal(rp_buffer_view(&plain), rp_view_text(PATH)));
-    ck_assert_int_eq(real_http_decode(rp_view_text("a%2"), &plain), RP_ERR_SYNTAX);
-    ck_assert_int_eq(real_http_decode(rp_view_text("a%2g"), &plain), RP_ERR_SYNTAX);
+    ck_assert_int_eq(real_http_percent_decode(rp_view_text("a%2"), &plain), RP_ERR_SYNTAX);
+    ck_assert_int_eq(real_http_percent_decode(rp_view_text("a%2g"), &plain), RP_ERR_SYNTAX);
     rp_buffer_clear(&coded);
     rp_buffer_clear(&plain);
     ck_assert_uint_eq(memory.live_count, 0);

@@ -16,7 +16,7 @@ static int64_t wall_unix_ns(void *state)
 #define STEPS_MAX 6
 
 /* The path is always "p". Times are seconds since the process started. */
-struct step {
+struct observation_step {
     int64_t at_s;
     enum rp_observation_kind kind;
     const char *version; /* NULL ends the steps */
@@ -27,7 +27,7 @@ struct step {
 
 static const struct {
     const char *name;
-    struct step steps[STEPS_MAX];
+    struct observation_step steps[STEPS_MAX];
     uint64_t count, refill_count;
     int64_t sum_s;
 } ROWS[] = {
@@ -79,7 +79,7 @@ TEST(refills_are_no_lag, .end = ROWS(ROWS))
     const struct rp_clock_port clock = {.state = &now_unix_ns, .wall_unix_ns = wall_unix_ns};
     struct real_lag *lag = NULL;
     ck_assert_int_eq(real_lag_new(&test.alloc, &clock, rp_view_text("reader"), &lag), 0);
-    for (const struct step *step = ROWS[_i].steps; step->version != NULL; step += 1) {
+    for (const struct observation_step *step = ROWS[_i].steps; step->version != NULL; step += 1) {
         const struct rp_observation seen = {.kind = step->kind,
                                             .path = rp_view_text("p"),
                                             .sha256 = rp_view_text(step->version),
@@ -89,7 +89,7 @@ TEST(refills_are_no_lag, .end = ROWS(ROWS))
         now_unix_ns = BORN + step->at_s * S;
         rp_observe(real_lag_observer(lag), &seen);
     }
-    const struct real_lag_figures *found = real_lag_figures(lag);
+    const struct real_lag_metrics *found = real_lag_metrics(lag);
     ck_assert_msg(found->count == ROWS[_i].count && found->refill_count == ROWS[_i].refill_count &&
                       found->sum_ns == (uint64_t)(ROWS[_i].sum_s * S),
                   "%s: %d late, %d refills, %g s", ROWS[_i].name, (int)found->count,

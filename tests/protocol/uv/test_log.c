@@ -20,7 +20,7 @@ struct fixture {
     size_t length;
 };
 
-static void start(struct fixture *fixture)
+static void set_up_fixture(struct fixture *fixture)
 {
     memset(fixture, 0, sizeof *fixture);
     test_alloc_init(&fixture->test);
@@ -33,7 +33,7 @@ static void start(struct fixture *fixture)
     fixture->port = real_log_port(fixture->log);
 }
 
-static void end(struct fixture *fixture)
+static void tear_down_fixture(struct fixture *fixture)
 {
     real_log_close(fixture->log);
     ck_assert_int_eq(uv_run(&fixture->loop, UV_RUN_DEFAULT), 0);
@@ -42,7 +42,7 @@ static void end(struct fixture *fixture)
     (void)close(fixture->ends[1]);
 }
 
-static void read_all(struct fixture *fixture)
+static void drain_log_pipe(struct fixture *fixture)
 {
     ssize_t got;
     do {
@@ -53,7 +53,7 @@ static void read_all(struct fixture *fixture)
 }
 
 /* Returns the next line as JSON, or NULL at the end. */
-static json_t *next_line(struct fixture *fixture, size_t *at)
+static json_t *parse_next_log_line(struct fixture *fixture, size_t *at)
 {
     const char *begin = fixture->text + *at;
     const char *stop = memchr(begin, '\n', fixture->length - *at);
@@ -66,7 +66,7 @@ static json_t *next_line(struct fixture *fixture, size_t *at)
     return line;
 }
 
-static const char *text_of(json_t *line, const char *key)
+static const char *json_member_text(json_t *line, const char *key)
 {
     return json_string_value(json_object_get(line, key));
 }
@@ -81,22 +81,24 @@ TEST(each_event_is_one_line_of_json)
 {
     struct fixture *fixture = malloc(sizeof *fixture);
     size_t at = 0;
-    start(fixture);
+    set_up_fixture(fixture);
     write_line(fixture, RP_LOG_DEBUG, "below the level");
     write_line(fixture, RP_LOG_WARN, "a \"path\"\nwith \x01 and \xff bytes");
     write_line(fixture, RP_LOG_ERROR, "second");
-    read_all(fixture);
-    json_t *line = next_line(fixture, &at);
-    ck_assert_str_eq(text_of(line, "level"), "warn");
-    ck_assert_str_eq(text_of(line, "node"), "reader-1");
-    ck_assert_str_eq(text_of(line, "text"), "a \"path\"\nwith \x01 and \xef\xbf\xbd bytes");
-    ck_assert_str_eq(text_of(line, "time") + strlen(text_of(line, "time")) - 1, "Z");
+    drain_log_pipe(fixture);
+    json_t *line = parse_next_log_line(fixture, &at);
+    ck_assert_str_eq(json_member_text(line, "level"), "warn");
+    ck_assert_str_eq(json_member_text(line, "node"), "reader-1");
+    ck_assert_str_eq(json_member_text(line, "text"),
+                     "a \"path\"\nwith \x01 and \xef\xbf\xbd bytes");
+    ck_assert_str_eq(json_member_text(line, "time") + strlen(json_member_text(line, "time")) - 1,
+                     "Z");
     json_decref(line);
-    line = next_line(fixture, &at);
-    ck_assert_str_eq(text_of(line, "level"), "error");
+    line = parse_next_log_line(fixture, &at);
+    ck_assert_str_eq(json_member_text(line, "level"), "error");
     json_decref(line);
     ck_assert_uint_eq(at, fixture->length);
-    end(fixture);
+    tear_down_fixture(fixture);
     free(fixture);
 }
 
@@ -121,29 +123,29 @@ TEST(blocked_reader_costs_lines_and_no_time)
     struct fixture *fixture = malloc(sizeof *fixture);
     char text[32];
     size_t at = 0;
-    start(fixture);
+    set_up_fixture(fixture);
     for (int i = 0; i < COUNT; i++) {
         (void)snprintf(text, sizeof text, "%d", i);
         write_line(fixture, RP_LOG_INFO, text);
     }
     for (int turn = 0; turn < 8; turn++) {
-        read_all(fixture);
+        drain_log_pipe(fixture);
         run_for_a_moment(fixture);
     }
     int number = 0;
-    json_t *line = next_line(fixture, &at);
-    while (strcmp(text_of(line, "level"), "info") == 0) {
+    json_t *line = parse_next_log_line(fixture, &at);
+    while (strcmp(json_member_text(line, "level"), "info") == 0) {
         (void)snprintf(text, sizeof text, "%d", number++);
-        ck_assert_str_eq(text_of(line, "text"), text);
+        ck_assert_str_eq(json_member_text(line, "text"), text);
         json_decref(line);
-        line = next_line(fixture, &at);
+        line = parse_next_log_line(fixture, &at);
         ck_assert_ptr_nonnull(line);
     }
     ck_assert_int_gt(number, 2000);
-    ck_assert_int_eq(atoi(text_of(line, "text")), COUNT - number);
+    ck_assert_int_eq(atoi(json_member_text(line, "text")), COUNT - number);
     json_decref(line);
-    ck_assert_ptr_null(next_line(fixture, &at));
-    end(fixture);
+    ck_assert_ptr_null(parse_next_log_line(fixture, &at));
+    tear_down_fixture(fixture);
     free(fixture);
 }
 
@@ -151,12 +153,12 @@ TEST(blocked_reader_costs_lines_and_no_time)
 TEST(lost_reader_is_no_error)
 {
     struct fixture *fixture = malloc(sizeof *fixture);
-    start(fixture);
+    set_up_fixture(fixture);
     (void)close(fixture->ends[0]);
     for (int i = 0; i < 10000; i++) {
         write_line(fixture, RP_LOG_INFO, "nobody hears it");
     }
-    end(fixture);
+    tear_down_fixture(fixture);
     free(fixture);
 }
 
@@ -166,8 +168,8 @@ TEST(each_kind_of_warning_has_its_own_limit)
     struct fixture *fixture = malloc(sizeof *fixture);
     size_t at = 0;
     unsigned count = 0;
-    start(fixture);
-    fixture->port = real_log_limited_port(fixture->log);
+    set_up_fixture(fixture);
+    fixture->port = real_log_rate_limited_port(fixture->log);
     for (int i = 0; i < 40; i++) {
         real_log_printf(&fixture->port, RP_LOG_ERROR,
                         "cannot write %c.parquet: %d bytes are missing", 'A' + i, i);
@@ -178,14 +180,14 @@ TEST(each_kind_of_warning_has_its_own_limit)
     fixture->loop.time += REAL_LOG_REPEAT_MS;
     write_line(fixture, RP_LOG_ERROR, "cannot write b.parquet: 1 bytes are missing");
     write_line(fixture, RP_LOG_ERROR, "cannot write c.parquet: 1 bytes are missing");
-    read_all(fixture);
+    drain_log_pipe(fixture);
     json_int_t suppressed_count = 0;
-    for (json_t *line; (line = next_line(fixture, &at)) != NULL; json_decref(line)) {
+    for (json_t *line; (line = parse_next_log_line(fixture, &at)) != NULL; json_decref(line)) {
         suppressed_count += json_integer_value(json_object_get(line, "suppressed"));
         count += 1;
     }
     ck_assert_uint_eq(count, REAL_LOG_BURST_COUNT + 40 + 3);
     ck_assert_int_eq(suppressed_count, 40 - REAL_LOG_BURST_COUNT);
-    end(fixture);
+    tear_down_fixture(fixture);
     free(fixture);
 }

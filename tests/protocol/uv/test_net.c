@@ -20,7 +20,7 @@
 static bool is_slow; /* The argument "slow" selects the test that waits for real time limits. */
 
 /* One node's side of the port, which records the events that it receives. */
-struct end {
+struct net_endpoint {
     struct real_net *net;
     struct rp_net_port port;
     struct real_tls_context *tls;
@@ -40,7 +40,7 @@ struct fixture {
     uv_loop_t loop;
     uv_timer_t guard;
     struct scratch scratch;
-    struct end server, client;
+    struct net_endpoint server, client;
     char address[64]; /* the server's address */
 };
 
@@ -48,14 +48,14 @@ struct fixture {
 
 static void on_accepted(void *context, rp_conn conn)
 {
-    struct end *end = context;
+    struct net_endpoint *end = context;
     end->conn = conn;
     end->accepted_count += 1;
 }
 
 static void on_connected(void *context, rp_conn conn, int error)
 {
-    struct end *end = context;
+    struct net_endpoint *end = context;
     ck_assert_uint_ne(conn, end->closed);
     ck_assert_uint_eq(conn, end->conn);
     end->connected_error = error;
@@ -64,7 +64,7 @@ static void on_connected(void *context, rp_conn conn, int error)
 
 static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
 {
-    struct end *end = context;
+    struct net_endpoint *end = context;
     ck_assert_uint_ne(conn, end->closed);
     ck_assert_uint_gt(chunk.length_bytes, 0);
     for (size_t i = 0; i < chunk.length_bytes && !end->is_counting; i++) {
@@ -81,14 +81,14 @@ static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
 
 static void on_writable(void *context, rp_conn conn)
 {
-    struct end *end = context;
+    struct net_endpoint *end = context;
     ck_assert_uint_ne(conn, end->closed);
     end->writable_count += 1;
 }
 
 static void on_ended(void *context, rp_conn conn, int error)
 {
-    struct end *end = context;
+    struct net_endpoint *end = context;
     ck_assert_uint_ne(conn, end->closed);
     end->ended_count += 1;
     end->ended_error = error;
@@ -96,13 +96,13 @@ static void on_ended(void *context, rp_conn conn, int error)
 
 static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 {
-    struct end *end = state;
+    struct net_endpoint *end = state;
     (void)level;
     (void)snprintf(end->log, sizeof end->log, "%.*s", (int)text.length_bytes,
                    (const char *)text.bytes);
 }
 
-static void end_start(struct fixture *fixture, struct end *end, const char *address)
+static void start_endpoint(struct fixture *fixture, struct net_endpoint *end, const char *address)
 {
     struct real_net_spec spec = {rp_view_text(address), end->tls, {end, on_log}};
     struct rp_net_events events = {end,         on_accepted, on_connected,
@@ -113,7 +113,8 @@ static void end_start(struct fixture *fixture, struct end *end, const char *addr
     ck_assert_int_eq(end->port.listen(end->port.state), 0);
 }
 
-static void give_tls(struct fixture *fixture, struct end *end, const char *name, const char *ca)
+static void load_endpoint_tls(struct fixture *fixture, struct net_endpoint *end, const char *name,
+                              const char *ca)
 {
     char paths[3][256] = {"", "", ""};
     char note[160] = "";
@@ -127,7 +128,7 @@ static void give_tls(struct fixture *fixture, struct end *end, const char *name,
     ck_assert_msg(error == 0, "%s", note);
 }
 
-static void prepare(struct fixture *fixture)
+static void init_fixture(struct fixture *fixture)
 {
     memset(fixture, 0, sizeof *fixture);
     test_alloc_init(&fixture->test);
@@ -137,34 +138,34 @@ static void prepare(struct fixture *fixture)
     ck_assert_int_eq(uv_timer_init(&fixture->loop, &fixture->guard), 0);
 }
 
-static void begin(struct fixture *fixture)
+static void start_both_endpoints(struct fixture *fixture)
 {
-    end_start(fixture, &fixture->server, "127.0.0.1:0");
-    end_start(fixture, &fixture->client, "");
+    start_endpoint(fixture, &fixture->server, "127.0.0.1:0");
+    start_endpoint(fixture, &fixture->client, "");
     (void)snprintf(fixture->address, sizeof fixture->address, "127.0.0.1:%u",
                    real_net_listen_port(fixture->server.net));
 }
 
 /* Starts both ends. With `is_tls` (row 1 of the looped tests), they use certificates from one
  * CA. */
-static void start(struct fixture *fixture, int is_tls)
+static void set_up_fixture(struct fixture *fixture, int is_tls)
 {
-    prepare(fixture);
+    init_fixture(fixture);
     if (is_tls) {
         struct certificate ca = certificate_make(fixture->scratch.folder, "ca", NULL, NULL);
         struct certificate node =
             certificate_make(fixture->scratch.folder, "node", "DNS:localhost,IP:127.0.0.1", &ca);
-        give_tls(fixture, &fixture->server, "node", "ca");
-        give_tls(fixture, &fixture->client, "node", "ca");
+        load_endpoint_tls(fixture, &fixture->server, "node", "ca");
+        load_endpoint_tls(fixture, &fixture->client, "node", "ca");
         certificate_clear(&ca);
         certificate_clear(&node);
     }
-    begin(fixture);
+    start_both_endpoints(fixture);
 }
 
-static void finish(struct fixture *fixture)
+static void tear_down_fixture(struct fixture *fixture)
 {
-    struct end *ends[] = {&fixture->server, &fixture->client};
+    struct net_endpoint *ends[] = {&fixture->server, &fixture->client};
     for (int i = 0; i < 2; i++) {
         real_net_close(ends[i]->net);
         rp_block_release(ends[i]->kept);
@@ -177,16 +178,16 @@ static void finish(struct fixture *fixture)
     scratch_remove(&fixture->scratch);
 }
 
-static void nothing(uv_timer_t *timer)
+static void on_wakeup_timer(uv_timer_t *timer)
 {
     (void)timer;
 }
 
 /* Runs the loop until `*count` is `wanted`, for ten seconds at most. */
-static void wait_for(struct fixture *fixture, const int *count, int wanted)
+static void run_until_count(struct fixture *fixture, const int *count, int wanted)
 {
     uint64_t begin_ms = uv_hrtime() / 1000000;
-    ck_assert_int_eq(uv_timer_start(&fixture->guard, nothing, 20, 20), 0);
+    ck_assert_int_eq(uv_timer_start(&fixture->guard, on_wakeup_timer, 20, 20), 0);
     while (*count < wanted) {
         (void)uv_run(&fixture->loop, UV_RUN_ONCE);
         ck_assert_uint_lt(uv_hrtime() / 1000000 - begin_ms, 10000);
@@ -194,34 +195,35 @@ static void wait_for(struct fixture *fixture, const int *count, int wanted)
     ck_assert_int_eq(uv_timer_stop(&fixture->guard), 0);
 }
 
-static void run_for(struct fixture *fixture, uint64_t span_ms)
+static void run_loop_for_ms(struct fixture *fixture, uint64_t span_ms)
 {
     uint64_t begin_ms = uv_hrtime() / 1000000;
-    ck_assert_int_eq(uv_timer_start(&fixture->guard, nothing, 10, 10), 0);
+    ck_assert_int_eq(uv_timer_start(&fixture->guard, on_wakeup_timer, 10, 10), 0);
     while (uv_hrtime() / 1000000 - begin_ms < span_ms) {
         (void)uv_run(&fixture->loop, UV_RUN_ONCE);
     }
     ck_assert_int_eq(uv_timer_stop(&fixture->guard), 0);
 }
 
-static void dial(struct fixture *fixture, const char *address)
+static void dial_from_client(struct fixture *fixture, const char *address)
 {
-    struct end *client = &fixture->client;
+    struct net_endpoint *client = &fixture->client;
     ck_assert_int_eq(client->port.dial(client->port.state, rp_view_text(address), &client->conn),
                      0);
     ck_assert_int_eq(client->connected_count, 0); /* the callback must not run inside dial() */
 }
 
-static void connect_ends(struct fixture *fixture)
+static void connect_client_to_server(struct fixture *fixture)
 {
-    dial(fixture, fixture->address);
-    wait_for(fixture, &fixture->client.connected_count, 1);
+    dial_from_client(fixture, fixture->address);
+    run_until_count(fixture, &fixture->client.connected_count, 1);
     ck_assert_int_eq(fixture->client.connected_error, 0);
-    wait_for(fixture, &fixture->server.accepted_count, 1);
+    run_until_count(fixture, &fixture->server.accepted_count, 1);
 }
 
 /* Sends the bytes 0, 1, ... 255, 0, ... starting at `*sent`, as many as the port accepts. */
-static bool send_pattern(struct fixture *fixture, struct end *end, uint64_t *sent, uint64_t total)
+static bool send_pattern(struct fixture *fixture, struct net_endpoint *end, uint64_t *sent,
+                         uint64_t total)
 {
     struct rp_block *block;
     uint8_t *bytes;
@@ -242,19 +244,19 @@ static bool send_pattern(struct fixture *fixture, struct end *end, uint64_t *sen
     return is_room;
 }
 
-static void send_all(struct fixture *fixture, struct end *end, uint64_t total)
+static void send_whole_pattern(struct fixture *fixture, struct net_endpoint *end, uint64_t total)
 {
     uint64_t sent = 0;
     while (!send_pattern(fixture, end, &sent, total)) {
-        wait_for(fixture, &end->writable_count, end->writable_count + 1);
+        run_until_count(fixture, &end->writable_count, end->writable_count + 1);
     }
 }
 
-static void wait_for_bytes(struct fixture *fixture, const struct end *end, uint64_t bytes)
+static void wait_for_bytes(struct fixture *fixture, const struct net_endpoint *end, uint64_t bytes)
 {
     for (int turn = 0; end->received_bytes < bytes; turn++) {
         ck_assert_int_lt(turn, 1000);
-        run_for(fixture, 10);
+        run_loop_for_ms(fixture, 10);
     }
     ck_assert_uint_eq(end->received_bytes, bytes);
 }
@@ -265,16 +267,16 @@ static void wait_for_bytes(struct fixture *fixture, const struct end *end, uint6
 TEST(bytes_pass_in_order, .end = 2)
 {
     struct fixture fixture;
-    start(&fixture, _i);
+    set_up_fixture(&fixture, _i);
     fixture.server.is_keeping = true;
-    connect_ends(&fixture);
-    send_all(&fixture, &fixture.client, 5000001);
-    send_all(&fixture, &fixture.server, 3000000);
+    connect_client_to_server(&fixture);
+    send_whole_pattern(&fixture, &fixture.client, 5000001);
+    send_whole_pattern(&fixture, &fixture.server, 3000000);
     wait_for_bytes(&fixture, &fixture.server, 5000001);
     wait_for_bytes(&fixture, &fixture.client, 3000000);
     ck_assert_uint_eq(
         fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* A paused receiver blocks the sender, and gets no events until it resumes. */
@@ -282,13 +284,13 @@ TEST(paused_receiver_holds_the_sender_up, .end = 2)
 {
     struct fixture fixture;
     uint64_t sent = 0;
-    start(&fixture, _i);
-    connect_ends(&fixture);
-    struct end *server = &fixture.server;
+    set_up_fixture(&fixture, _i);
+    connect_client_to_server(&fixture);
+    struct net_endpoint *server = &fixture.server;
     server->port.pause(server->port.state, server->conn, true);
     for (int turn = 0; turn < 20; turn++) {
         (void)send_pattern(&fixture, &fixture.client, &sent, UINT64_C(1) << 30);
-        run_for(&fixture, 10);
+        run_loop_for_ms(&fixture, 10);
     }
     ck_assert_uint_eq(server->received_bytes, 0);
     ck_assert_uint_lt(sent, 32u << 20); /* bounded by the kernel's buffers */
@@ -296,7 +298,7 @@ TEST(paused_receiver_holds_the_sender_up, .end = 2)
         fixture.client.port.unsent_bytes(fixture.client.port.state, fixture.client.conn), 0);
     server->port.pause(server->port.state, server->conn, false);
     wait_for_bytes(&fixture, server, sent);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* Bytes accepted before a close arrive even if the closing side has unread bytes. Then the stream
@@ -305,21 +307,21 @@ TEST(close_delivers_what_was_taken, .end = 2)
 {
     struct fixture fixture;
     uint64_t sent = 0;
-    start(&fixture, _i);
-    connect_ends(&fixture);
-    struct end *server = &fixture.server;
+    set_up_fixture(&fixture, _i);
+    connect_client_to_server(&fixture);
+    struct net_endpoint *server = &fixture.server;
     server->port.pause(server->port.state, server->conn, true);
-    send_all(&fixture, &fixture.client, 100000);
-    run_for(&fixture, 20);
+    send_whole_pattern(&fixture, &fixture.client, 100000);
+    run_loop_for_ms(&fixture, 20);
     (void)send_pattern(&fixture, server, &sent, 20000000);
     ck_assert_uint_gt(sent, 200000);
     server->port.close(server->port.state, server->conn);
     server->closed = server->conn;
     ck_assert_uint_eq(server->port.unsent_bytes(server->port.state, server->conn), 0);
-    wait_for(&fixture, &fixture.client.ended_count, 1);
+    run_until_count(&fixture, &fixture.client.ended_count, 1);
     ck_assert_int_eq(fixture.client.ended_error, 0);
     ck_assert_uint_eq(fixture.client.received_bytes, sent);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* The node may close a connection inside a callback. No more events follow, and both ends are
@@ -327,17 +329,17 @@ TEST(close_delivers_what_was_taken, .end = 2)
 TEST(abort_resets_the_peer, .end = 2)
 {
     struct fixture fixture;
-    start(&fixture, _i);
-    connect_ends(&fixture);
-    struct end *server = &fixture.server;
+    set_up_fixture(&fixture, _i);
+    connect_client_to_server(&fixture);
+    struct net_endpoint *server = &fixture.server;
     server->port.abort(server->port.state, server->conn);
     server->closed = server->conn;
-    wait_for(&fixture, &fixture.client.ended_count, 1);
+    run_until_count(&fixture, &fixture.client.ended_count, 1);
     ck_assert_int_eq(fixture.client.ended_error, RP_ERR_RESET);
     uint64_t sent = 0; /* a closed handle accepts and discards everything */
     ck_assert(send_pattern(&fixture, &fixture.client, &sent, 1000000));
     fixture.client.port.close(fixture.client.port.state, fixture.client.conn);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* A dial that is closed before it completes causes no event, and the next dial gets a different
@@ -346,20 +348,20 @@ TEST(closed_dial_is_silent, .end = 2)
 {
     struct fixture fixture;
     static const char *const HOSTS[] = {"127.0.0.1", "localhost"};
-    start(&fixture, _i);
+    set_up_fixture(&fixture, _i);
     for (int i = 0; i < 2; i++) {
-        struct end *client = &fixture.client;
+        struct net_endpoint *client = &fixture.client;
         rp_conn before = client->closed;
         (void)snprintf(fixture.address, sizeof fixture.address, "%s:%u", HOSTS[i],
                        real_net_listen_port(fixture.server.net));
-        dial(&fixture, fixture.address);
+        dial_from_client(&fixture, fixture.address);
         ck_assert_uint_ne(client->conn, before);
         client->closed = client->conn;
         client->port.close(client->port.state, client->conn);
-        run_for(&fixture, 50);
+        run_loop_for_ms(&fixture, 50);
         ck_assert_int_eq(client->connected_count, 0);
     }
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 static const struct {
@@ -382,8 +384,8 @@ TEST(dialled_address_is_judged, .end = ROWS(ADDRESSES))
 {
     struct fixture fixture;
     char address[64];
-    start(&fixture, 0);
-    struct end *client = &fixture.client;
+    set_up_fixture(&fixture, 0);
+    struct net_endpoint *client = &fixture.client;
     (void)snprintf(address, sizeof address, "%s", ADDRESSES[_i].address);
     char *port = strstr(address, "%u");
     if (port != NULL) {
@@ -392,24 +394,24 @@ TEST(dialled_address_is_judged, .end = ROWS(ADDRESSES))
     ck_assert_int_eq(client->port.dial(client->port.state, rp_view_text(address), &client->conn),
                      ADDRESSES[_i].dial_error);
     if (ADDRESSES[_i].dial_error == 0) {
-        wait_for(&fixture, &client->connected_count, 1);
+        run_until_count(&fixture, &client->connected_count, 1);
         ck_assert(client->connected_error == ADDRESSES[_i].connected_error ||
                   (address[0] == '[' && client->connected_error == RP_ERR_UNREACHABLE));
     }
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* ":0" also listens on IPv4. A port in use gives an error that names the cause. */
 TEST(listener_tells_what_is_wrong)
 {
     struct fixture fixture;
-    prepare(&fixture);
-    end_start(&fixture, &fixture.server, ":0");
-    end_start(&fixture, &fixture.client, "");
+    init_fixture(&fixture);
+    start_endpoint(&fixture, &fixture.server, ":0");
+    start_endpoint(&fixture, &fixture.client, "");
     (void)snprintf(fixture.address, sizeof fixture.address, "127.0.0.1:%u",
                    real_net_listen_port(fixture.server.net));
-    connect_ends(&fixture);
-    struct end second = {0};
+    connect_client_to_server(&fixture);
+    struct net_endpoint second = {0};
     struct real_net_spec spec = {rp_view_text(fixture.address), NULL, {&second, on_log}};
     ck_assert_int_eq(real_net_new(&fixture.test.alloc, &fixture.loop, &spec, &second.net), 0);
     second.port = real_net_port(second.net);
@@ -419,19 +421,19 @@ TEST(listener_tells_what_is_wrong)
     spec.listen_address = rp_view_text("no port");
     ck_assert_int_eq(real_net_new(&fixture.test.alloc, &fixture.loop, &spec, &second.net),
                      RP_ERR_INVALID);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* A stopped listener refuses connections. */
 TEST(stopped_listener_refuses, .end = 2)
 {
     struct fixture fixture;
-    start(&fixture, _i);
+    set_up_fixture(&fixture, _i);
     fixture.server.port.listen_stop(fixture.server.port.state);
-    dial(&fixture, fixture.address);
-    wait_for(&fixture, &fixture.client.connected_count, 1);
+    dial_from_client(&fixture, fixture.address);
+    run_until_count(&fixture, &fixture.client.connected_count, 1);
     ck_assert_int_eq(fixture.client.connected_error, RP_ERR_REFUSED);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* If "localhost" resolves to ::1 before 127.0.0.1 and the first never accepts, the dial falls back
@@ -441,25 +443,25 @@ TEST(silent_address_is_left_for_the_next)
     struct fixture fixture;
     struct sockaddr_in6 first = {.sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT};
     int fds[4];
-    start(&fixture, 0);
+    set_up_fixture(&fixture, 0);
     unsigned port = real_net_listen_port(fixture.server.net);
     first.sin6_port = htons((uint16_t)port);
     for (int i = 0; i < 4; i++) {
         fds[i] = socket(AF_INET6, SOCK_STREAM, 0);
         if (i == 0 && (bind(fds[0], (struct sockaddr *)&first, sizeof first) != 0 ||
                        listen(fds[0], 0) != 0)) {
-            finish(&fixture); /* no IPv6 here */
+            tear_down_fixture(&fixture); /* no IPv6 here */
             return;
         }
         (void)fcntl(fds[i], F_SETFL, O_NONBLOCK);
         (void)(i == 0 ? 0 : connect(fds[i], (struct sockaddr *)&first, sizeof first));
     }
     (void)snprintf(fixture.address, sizeof fixture.address, "localhost:%u", port);
-    connect_ends(&fixture);
+    connect_client_to_server(&fixture);
     for (int i = 0; i < 4; i++) {
         (void)close(fds[i]);
     }
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* Fails each allocation of an exchange in turn. The connection may be lost, but the next connection works. */
@@ -467,8 +469,8 @@ TEST(missing_memory_costs_a_connection, .end = 2)
 {
     struct fixture fixture;
     bool is_over = false;
-    start(&fixture, _i);
-    struct end *client = &fixture.client, *server = &fixture.server;
+    set_up_fixture(&fixture, _i);
+    struct net_endpoint *client = &fixture.client, *server = &fixture.server;
     for (size_t fail_at = 1; !is_over; fail_at++) {
         for (int turn = 0; turn < 2; turn++) {
             client->connected_count = server->accepted_count = server->ended_count = 0;
@@ -480,22 +482,22 @@ TEST(missing_memory_costs_a_connection, .end = 2)
                 client->port.dial(client->port.state, rp_view_text(fixture.address), &client->conn);
             ck_assert(error == 0 || (turn == 0 && error == RP_ERR_FULL));
             if (turn == 0) {
-                run_for(&fixture, 5);
+                run_loop_for_ms(&fixture, 5);
                 is_over = fixture.test.call_count < fail_at;
                 fixture.test.fail_at = 0;
             } else {
-                wait_for(&fixture, &server->accepted_count, 1);
-                wait_for(&fixture, &client->connected_count, 1);
+                run_until_count(&fixture, &server->accepted_count, 1);
+                run_until_count(&fixture, &client->connected_count, 1);
                 ck_assert_int_eq(client->connected_error, 0);
-                send_all(&fixture, client, 1000);
+                send_whole_pattern(&fixture, client, 1000);
                 wait_for_bytes(&fixture, server, 1000);
             }
             client->port.close(client->port.state, error == 0 ? client->conn : 0);
-            wait_for(&fixture, &server->ended_count, turn);
+            run_until_count(&fixture, &server->ended_count, turn);
             server->port.close(server->port.state, server->conn);
         }
     }
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* Dials with a raw socket, to do things that the port never does. */
@@ -516,18 +518,18 @@ TEST(half_closed_peer_is_answered)
 {
     struct fixture fixture;
     uint8_t answer[2000];
-    start(&fixture, 0);
+    set_up_fixture(&fixture, 0);
     int fd = raw_dial(&fixture);
     ck_assert_int_eq(shutdown(fd, SHUT_WR), 0);
-    wait_for(&fixture, &fixture.server.ended_count, 1);
+    run_until_count(&fixture, &fixture.server.ended_count, 1);
     ck_assert_int_eq(fixture.server.ended_error, 0);
-    send_all(&fixture, &fixture.server, sizeof answer);
+    send_whole_pattern(&fixture, &fixture.server, sizeof answer);
     fixture.server.port.close(fixture.server.port.state, fixture.server.conn);
-    run_for(&fixture, 50);
+    run_loop_for_ms(&fixture, 50);
     ck_assert_int_eq(recv(fd, answer, sizeof answer, MSG_WAITALL), sizeof answer);
     ck_assert_int_eq(recv(fd, answer, sizeof answer, 0), 0);
     (void)close(fd);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* Bytes sent in one loop iteration arrive in one piece, together with the end of the stream. This
@@ -535,18 +537,18 @@ TEST(half_closed_peer_is_answered)
 TEST(small_pieces_come_together)
 {
     struct fixture fixture;
-    start(&fixture, 0);
-    connect_ends(&fixture);
+    set_up_fixture(&fixture, 0);
+    connect_client_to_server(&fixture);
     for (int i = 0; i < 3; i++) {
         uint64_t sent = (uint64_t)i * 10;
         ck_assert(send_pattern(&fixture, &fixture.client, &sent, sent + 10));
     }
     fixture.client.port.close(fixture.client.port.state, fixture.client.conn);
-    wait_for(&fixture, &fixture.server.ended_count, 1);
+    run_until_count(&fixture, &fixture.server.ended_count, 1);
     ck_assert_int_eq(fixture.server.ended_error, 0);
     ck_assert_uint_eq(fixture.server.received_bytes, 30);
     ck_assert_int_eq(fixture.server.received_count, 1);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* A process that is out of file descriptors lets connections wait without busy-looping, and accepts
@@ -555,7 +557,7 @@ TEST(callers_wait_for_a_free_file)
 {
     struct fixture fixture;
     struct rlimit files, few;
-    start(&fixture, 0);
+    set_up_fixture(&fixture, 0);
     int fd = raw_dial(&fixture);
     ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
     few = files;
@@ -563,7 +565,7 @@ TEST(callers_wait_for_a_free_file)
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
     unsigned turns = 0;
     for (uint64_t begin_ms = uv_hrtime() / 1000000; uv_hrtime() / 1000000 - begin_ms < 100;) {
-        ck_assert_int_eq(uv_timer_start(&fixture.guard, nothing, 20, 0), 0);
+        ck_assert_int_eq(uv_timer_start(&fixture.guard, on_wakeup_timer, 20, 0), 0);
         (void)uv_run(&fixture.loop, UV_RUN_ONCE);
         turns += 1;
     }
@@ -571,9 +573,9 @@ TEST(callers_wait_for_a_free_file)
     ck_assert_int_eq(fixture.server.accepted_count, 0);
     ck_assert_ptr_nonnull(strstr(fixture.server.log, "open files"));
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
-    wait_for(&fixture, &fixture.server.accepted_count, 1);
+    run_until_count(&fixture, &fixture.server.accepted_count, 1);
     (void)close(fd);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* With no descriptor free, the first client gets the reserved one, and the next client evicts the idle first. */
@@ -581,7 +583,7 @@ TEST(reserve_lets_callers_in_without_a_free_file)
 {
     struct fixture fixture;
     struct rlimit files, few;
-    start(&fixture, 0);
+    set_up_fixture(&fixture, 0);
     int first = raw_dial(&fixture), second = raw_dial(&fixture);
     int lowest_free = dup(first);
     ck_assert_int_eq(close(lowest_free), 0);
@@ -589,12 +591,12 @@ TEST(reserve_lets_callers_in_without_a_free_file)
     few = files;
     few.rlim_cur = (rlim_t)lowest_free;
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &few), 0);
-    wait_for(&fixture, &fixture.server.accepted_count, 2);
+    run_until_count(&fixture, &fixture.server.accepted_count, 2);
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
     ck_assert_ptr_nonnull(strstr(fixture.server.log, "idle connections"));
     (void)close(first);
     (void)close(second);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* ---- TLS -------------------------------------------------------------------------------------- */
@@ -641,23 +643,23 @@ static void make_certificates(const struct fixture *fixture)
 TEST(certificates_decide, .end = ROWS(TRUSTS))
 {
     struct fixture fixture;
-    prepare(&fixture);
+    init_fixture(&fixture);
     make_certificates(&fixture);
-    give_tls(&fixture, &fixture.server, TRUSTS[_i].server, TRUSTS[_i].server_ca);
-    give_tls(&fixture, &fixture.client, TRUSTS[_i].client, TRUSTS[_i].client_ca);
-    begin(&fixture);
+    load_endpoint_tls(&fixture, &fixture.server, TRUSTS[_i].server, TRUSTS[_i].server_ca);
+    load_endpoint_tls(&fixture, &fixture.client, TRUSTS[_i].client, TRUSTS[_i].client_ca);
+    start_both_endpoints(&fixture);
     (void)snprintf(fixture.address, sizeof fixture.address, "%s:%u", TRUSTS[_i].host,
                    real_net_listen_port(fixture.server.net));
-    dial(&fixture, fixture.address);
-    wait_for(&fixture, &fixture.client.connected_count, 1);
+    dial_from_client(&fixture, fixture.address);
+    run_until_count(&fixture, &fixture.client.connected_count, 1);
     ck_assert_msg((fixture.client.connected_error == 0) == TRUSTS[_i].is_dialled, "%s: %s",
                   TRUSTS[_i].name, fixture.client.log);
-    run_for(&fixture, 50);
+    run_loop_for_ms(&fixture, 50);
     ck_assert_msg(fixture.server.accepted_count == TRUSTS[_i].is_accepted, "%s", TRUSTS[_i].name);
     ck_assert_int_eq(fixture.client.ended_count, TRUSTS[_i].is_dialled && !TRUSTS[_i].is_accepted);
     ck_assert_msg(strstr(fixture.client.log, TRUSTS[_i].reason) != NULL, "%s: %s", TRUSTS[_i].name,
                   fixture.client.log);
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* The error for an unusable certificate or key names the file and the reason. */
@@ -666,7 +668,7 @@ TEST(unusable_files_are_named)
     struct fixture fixture;
     struct real_tls_context *tls = NULL;
     char cert[256], key[256], note[160];
-    prepare(&fixture);
+    init_fixture(&fixture);
     make_certificates(&fixture);
     (void)snprintf(cert, sizeof cert, "%s/node.crt", fixture.scratch.folder);
     (void)snprintf(key, sizeof key, "%s/other.key", fixture.scratch.folder);
@@ -677,13 +679,13 @@ TEST(unusable_files_are_named)
     ck_assert_int_eq(real_tls_context_new(&fixture.test.alloc, &files, &tls, note), RP_ERR_INVALID);
     ck_assert_ptr_nonnull(strstr(note, "tls_key_file"));
     ck_assert_ptr_nonnull(strstr(note, "key values mismatch"));
-    begin(&fixture);
-    finish(&fixture);
+    start_both_endpoints(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* Returns CPU time, since one thread does all the work and the host may be busy with other
  * tests. */
-static double used_ms(void)
+static double cpu_time_ms(void)
 {
     return (double)clock() * 1000 / CLOCKS_PER_SEC;
 }
@@ -691,25 +693,25 @@ static double used_ms(void)
 /* Times `count` sequential dials, each with a one-byte round trip. */
 static double time_dials(struct fixture *fixture, int count)
 {
-    double begin_ms = used_ms();
+    double begin_ms = cpu_time_ms();
     for (int i = 0; i < count; i++) {
-        struct end *client = &fixture->client, *server = &fixture->server;
+        struct net_endpoint *client = &fixture->client, *server = &fixture->server;
         client->connected_count = server->accepted_count = 0;
         client->next = server->next = 0;
         client->received_bytes = server->received_bytes = 0;
-        connect_ends(fixture);
-        send_all(fixture, client, 1);
+        connect_client_to_server(fixture);
+        send_whole_pattern(fixture, client, 1);
         while (server->received_bytes == 0) {
             (void)uv_run(&fixture->loop, UV_RUN_ONCE);
         }
-        send_all(fixture, server, 1);
+        send_whole_pattern(fixture, server, 1);
         while (client->received_bytes == 0) {
             (void)uv_run(&fixture->loop, UV_RUN_ONCE);
         }
         server->port.close(server->port.state, server->conn);
         client->port.close(client->port.state, client->conn);
     }
-    return used_ms() - begin_ms;
+    return cpu_time_ms() - begin_ms;
 }
 
 static bool is_reset(int fd)
@@ -730,7 +732,7 @@ TEST(strangers_do_not_delay_others)
     ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
     files.rlim_cur = files.rlim_max; /* both ends are in this process */
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
-    start(&fixture, 1);
+    set_up_fixture(&fixture, 1);
     (void)time_dials(&fixture, 20);
     double alone_ms = time_dials(&fixture, 100);
     size_t before_bytes = 0;
@@ -740,7 +742,7 @@ TEST(strangers_do_not_delay_others)
         fds[i] = raw_dial(&fixture);
         ck_assert_int_eq(send(fds[i], saying, strlen(saying), 0), (ssize_t)strlen(saying));
         if (i % 100 == 99) {
-            run_for(&fixture, 5);
+            run_loop_for_ms(&fixture, 5);
         }
     }
     double among_ms = time_dials(&fixture, 100);
@@ -758,7 +760,7 @@ TEST(strangers_do_not_delay_others)
     for (int i = 0; i < COUNT; i++) {
         (void)close(fds[i]);
     }
-    finish(&fixture);
+    tear_down_fixture(&fixture);
 }
 
 /* A peer is reset if it never finishes its handshake, or never reads what was sent before the node
@@ -767,20 +769,20 @@ TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
 {
     struct fixture shaking, reading;
     uint64_t sent = 0;
-    start(&shaking, 1);
-    start(&reading, 0);
+    set_up_fixture(&shaking, 1);
+    set_up_fixture(&reading, 0);
     int stranger = raw_dial(&shaking), peer = raw_dial(&reading);
-    wait_for(&reading, &reading.server.accepted_count, 1);
+    run_until_count(&reading, &reading.server.accepted_count, 1);
     (void)send_pattern(&reading, &reading.server, &sent, UINT64_C(1) << 30);
     reading.server.port.close(reading.server.port.state, reading.server.conn);
     for (unsigned turn = 0; turn < REAL_NET_SHAKE_MS / 100 - 10; turn++) {
-        run_for(&shaking, 50);
-        run_for(&reading, 50);
+        run_loop_for_ms(&shaking, 50);
+        run_loop_for_ms(&reading, 50);
     }
     ck_assert(!is_reset(stranger));
     for (int turn = 0; turn < 25; turn++) {
-        run_for(&shaking, 50);
-        run_for(&reading, 50);
+        run_loop_for_ms(&shaking, 50);
+        run_loop_for_ms(&reading, 50);
     }
     ck_assert(is_reset(stranger));
     char bytes[65536];
@@ -792,35 +794,35 @@ TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
     ck_assert_int_eq(errno, ECONNRESET);
     (void)close(stranger);
     (void)close(peer);
-    finish(&shaking);
-    finish(&reading);
+    tear_down_fixture(&shaking);
+    tear_down_fixture(&reading);
 }
 
 /* Run manually with: test_uv_net speed */
-static int measure(void)
+static int benchmark_throughput(void)
 {
     for (int is_tls = 0; is_tls < 2; is_tls++) {
         struct fixture fixture;
         const uint64_t total = UINT64_C(4) << 30;
-        start(&fixture, is_tls);
+        set_up_fixture(&fixture, is_tls);
         fixture.server.is_counting = true;
-        connect_ends(&fixture);
+        connect_client_to_server(&fixture);
         uint64_t begin_ns = uv_hrtime(), sent = 0;
-        double begin_ms = used_ms();
+        double begin_ms = cpu_time_ms();
         while (fixture.server.received_bytes < total) {
             (void)send_pattern(&fixture, &fixture.client, &sent, total);
             (void)uv_run(&fixture.loop, UV_RUN_ONCE);
         }
         printf("%s: %.2f GB/s; %.2f GB in a second of the processor, both ends\n",
                is_tls ? "TLS" : "TCP", (double)total / (double)(uv_hrtime() - begin_ns),
-               (double)total / 1e6 / (used_ms() - begin_ms));
-        finish(&fixture);
+               (double)total / 1e6 / (cpu_time_ms() - begin_ms));
+        tear_down_fixture(&fixture);
     }
     return EXIT_SUCCESS;
 }
 
 /* Some hosts have no /etc/hosts. */
-static bool knows_localhost(void)
+static bool can_resolve_localhost(void)
 {
     struct addrinfo *found = NULL;
     bool is_known = getaddrinfo("localhost", NULL, NULL, &found) == 0;
@@ -833,7 +835,7 @@ static bool knows_localhost(void)
 int test_prepare(int argument_count, char **arguments)
 {
     const char *mode = argument_count == 2 ? arguments[1] : "";
-    if (!knows_localhost()) {
+    if (!can_resolve_localhost()) {
         puts("SKIPPED: nothing here says where localhost is");
         return TEST_SKIPPED;
     }
@@ -841,5 +843,5 @@ int test_prepare(int argument_count, char **arguments)
     if (is_slow && setenv("CK_RUN_CASE", "silent_peers_are_given_up", 1) != 0) {
         return EXIT_FAILURE;
     }
-    return strcmp(mode, "speed") == 0 ? measure() : TEST_RUN;
+    return strcmp(mode, "speed") == 0 ? benchmark_throughput() : TEST_RUN;
 }

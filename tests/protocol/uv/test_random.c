@@ -33,7 +33,7 @@ TEST(draws_differ_and_fill_every_byte, .end = 2)
     ck_assert_int_ne(memcmp(much, much + 1500, 1500), 0);
 }
 
-static int no_bytes(unsigned char *bytes, int length)
+static int fail_random_bytes(unsigned char *bytes, int length)
 {
     memset(bytes, 0, (size_t)length);
     return 0;
@@ -42,7 +42,7 @@ static int no_bytes(unsigned char *bytes, int length)
 /* Without randomness the process ends, rather than sign with nonces that can be guessed. */
 TEST(no_randomness_ends_the_process, .signal = SIGABRT)
 {
-    static const RAND_METHOD NONE = {.bytes = no_bytes, .pseudorand = no_bytes};
+    static const RAND_METHOD NONE = {.bytes = fail_random_bytes, .pseudorand = fail_random_bytes};
     uint8_t draw[32];
     ck_assert_int_eq(RAND_set_rand_method(&NONE), 1);
     struct rp_random_port port = real_random_port();

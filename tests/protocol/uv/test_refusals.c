@@ -15,7 +15,7 @@ struct fixture {
     rp_time_ns now_ns;
     char line[512]; /* the last logged line */
     int line_count;
-    struct real_refusals refusals;
+    struct real_failure_log refusals;
 };
 
 static rp_time_ns now_ns(void *state)
@@ -29,7 +29,7 @@ static int64_t wall_unix_ns(void *state)
     return NOW_S * (int64_t)RP_NS_PER_S;
 }
 
-static void write_line(void *state, enum rp_log_level level, struct rp_view text)
+static void capture_log_line(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct fixture *fixture = state;
     (void)level;
@@ -39,23 +39,23 @@ static void write_line(void *state, enum rp_log_level level, struct rp_view text
     fixture->line_count += 1;
 }
 
-static void start(struct fixture *fixture)
+static void set_up_fixture(struct fixture *fixture)
 {
     memset(fixture, 0, sizeof *fixture);
     fixture->now_ns = RP_NS_PER_S;
     fixture->refusals.clock =
         (struct rp_clock_port){.state = fixture, .now_ns = now_ns, .wall_unix_ns = wall_unix_ns};
-    fixture->refusals.log = (struct rp_log_port){.state = fixture, .write = write_line};
+    fixture->refusals.log = (struct rp_log_port){.state = fixture, .write = capture_log_line};
 }
 
-static void refuse(struct fixture *fixture, int error, int64_t stamp_unix_s)
+static void observe_refused_join(struct fixture *fixture, int error, int64_t stamp_unix_s)
 {
     const struct rp_observation seen = {.kind = RP_SEE_REQUEST_REFUSED,
                                         .error = error,
                                         .code = rp_view_text("join"),
                                         .peer_id = rp_view_text("reader-1"),
                                         .lsn = (uint64_t)stamp_unix_s};
-    real_refusals_see(&fixture->refusals, &seen);
+    real_failure_log_observe(&fixture->refusals, &seen);
 }
 
 static const struct {
@@ -78,8 +78,8 @@ TEST(a_refusal_is_told_with_its_reason, .end = ROWS(REASONS))
 {
     struct fixture fixture;
     char expected[512];
-    start(&fixture);
-    refuse(&fixture, REASONS[_i].error, REASONS[_i].stamp_unix_s);
+    set_up_fixture(&fixture);
+    observe_refused_join(&fixture, REASONS[_i].error, REASONS[_i].stamp_unix_s);
     (void)snprintf(expected, sizeof expected, "refused a request (join) of reader-1: %s",
                    REASONS[_i].reason);
     ck_assert_msg(strcmp(fixture.line, expected) == 0, "%s: %s", REASONS[_i].name, fixture.line);
@@ -90,20 +90,21 @@ TEST(other_events_are_passed_over)
 {
     struct fixture fixture;
     const struct rp_observation accepted = {.kind = RP_SEE_REQUEST_ACCEPTED};
-    start(&fixture);
-    refuse(&fixture, 0, NOW_S);
-    real_refusals_see(&fixture.refusals, &accepted);
+    set_up_fixture(&fixture);
+    observe_refused_join(&fixture, 0, NOW_S);
+    real_failure_log_observe(&fixture.refusals, &accepted);
     ck_assert_int_eq(fixture.line_count, 0);
 }
 
-struct event {
+struct pull_event {
     enum rp_observation_kind kind;
     int error;
     const char *code;
     uint64_t value;
 };
 
-static void show(struct fixture *fixture, const char *path, const char *peer, struct event event)
+static void observe_pull_event(struct fixture *fixture, const char *path, const char *peer,
+                               struct pull_event event)
 {
     const struct rp_observation seen = {.kind = event.kind,
                                         .error = event.error,
@@ -112,14 +113,14 @@ static void show(struct fixture *fixture, const char *path, const char *peer, st
                                         .code = rp_view_text(event.code),
                                         .value = event.value,
                                         .value2 = event.kind == RP_SEE_PULL_END ? 3 : 0};
-    real_refusals_see(&fixture->refusals, &seen);
+    real_failure_log_observe(&fixture->refusals, &seen);
 }
 
-static const struct event GIVEN_UP = {RP_SEE_PULL_END, 0, "", RP_PULL_FAILED};
-static const struct event PULLED = {RP_SEE_PULL_END, 0, "", RP_PULL_PULLED};
+static const struct pull_event GIVEN_UP = {RP_SEE_PULL_END, 0, "", RP_PULL_FAILED};
+static const struct pull_event PULLED = {RP_SEE_PULL_END, 0, "", RP_PULL_PULLED};
 
 static const struct {
-    struct event event;
+    struct pull_event event;
     const char *cause;
 } CAUSES[] = {
     {{RP_SEE_FETCH_END, RP_ERR_REFUSED, "dial", RP_FETCH_FAILED}, "w: connection refused"},
@@ -138,9 +139,9 @@ TEST(a_failed_pull_names_its_cause, .end = ROWS(CAUSES))
 {
     struct fixture fixture;
     char expected[512];
-    start(&fixture);
-    show(&fixture, "a", "w", CAUSES[_i].event);
-    show(&fixture, "a", "", GIVEN_UP);
+    set_up_fixture(&fixture);
+    observe_pull_event(&fixture, "a", "w", CAUSES[_i].event);
+    observe_pull_event(&fixture, "a", "", GIVEN_UP);
     (void)snprintf(expected, sizeof expected, "gave up fetching a after 3 attempts: %s",
                    CAUSES[_i].cause);
     ck_assert_str_eq(fixture.line, expected);
@@ -150,36 +151,37 @@ TEST(a_failed_pull_names_its_cause, .end = ROWS(CAUSES))
 TEST(causes_are_kept_by_file_and_peer)
 {
     struct fixture fixture;
-    start(&fixture);
+    set_up_fixture(&fixture);
     for (int attempt = 0; attempt < 3; attempt += 1) {
-        show(&fixture, "a", "w", CAUSES[0].event);
-        show(&fixture, "b", "w", CAUSES[2].event);
-        show(&fixture, "a", "r", CAUSES[1].event);
+        observe_pull_event(&fixture, "a", "w", CAUSES[0].event);
+        observe_pull_event(&fixture, "b", "w", CAUSES[2].event);
+        observe_pull_event(&fixture, "a", "r", CAUSES[1].event);
     }
-    show(&fixture, "b", "", PULLED);
-    show(&fixture, "a", "", GIVEN_UP);
+    observe_pull_event(&fixture, "b", "", PULLED);
+    observe_pull_event(&fixture, "a", "", GIVEN_UP);
     ck_assert_int_eq(fixture.line_count, 1);
     ck_assert_str_eq(
         fixture.line,
         "gave up fetching a after 3 attempts: w: connection refused; r: does not have the file");
-    show(&fixture, "a", "r", CAUSES[1].event);
-    show(&fixture, "a", "", GIVEN_UP);
+    observe_pull_event(&fixture, "a", "r", CAUSES[1].event);
+    observe_pull_event(&fixture, "a", "", GIVEN_UP);
     ck_assert_str_eq(fixture.line,
                      "gave up fetching a after 3 attempts: r: does not have the file");
 }
 
 TEST(damage_and_repair_are_logged_once)
 {
-    const struct event missing = {RP_SEE_ABSENT, 0, "", 0}, damaged = {RP_SEE_ABSENT, 0, "", 1};
+    const struct pull_event missing = {RP_SEE_ABSENT, 0, "", 0},
+                            damaged = {RP_SEE_ABSENT, 0, "", 1};
     struct fixture fixture;
-    start(&fixture);
-    show(&fixture, "b", "", missing);
-    show(&fixture, "a", "", damaged);
-    show(&fixture, "a", "", damaged);
+    set_up_fixture(&fixture);
+    observe_pull_event(&fixture, "b", "", missing);
+    observe_pull_event(&fixture, "a", "", damaged);
+    observe_pull_event(&fixture, "a", "", damaged);
     ck_assert_ptr_nonnull(strstr(fixture.line, "copy of a is damaged"));
-    show(&fixture, "a", "", PULLED);
-    show(&fixture, "a", "", PULLED);
-    show(&fixture, "b", "", PULLED);
+    observe_pull_event(&fixture, "a", "", PULLED);
+    observe_pull_event(&fixture, "a", "", PULLED);
+    observe_pull_event(&fixture, "b", "", PULLED);
     ck_assert_str_eq(fixture.line, "repaired the damaged copy of a from a peer");
     ck_assert_int_eq(fixture.line_count, 2);
 }

@@ -13,7 +13,7 @@ static struct store_world world;
 static const char *failing; /* fsync fails for this folder (relative to the store) unless NULL */
 static unsigned sync_count;
 
-static const char *whole_name(const char *name, char text[400])
+static const char *build_store_path(const char *name, char text[400])
 {
     (void)snprintf(text, 400, "%s/%s", world.scratch.folder, name);
     return text;
@@ -27,7 +27,7 @@ int __wrap_fsync(int fd)
     struct stat synced, named;
     sync_count += 1;
     if (failing != NULL && fstat(fd, &synced) == 0 &&
-        stat(whole_name(failing, text), &named) == 0 && synced.st_ino == named.st_ino) {
+        stat(build_store_path(failing, text), &named) == 0 && synced.st_ino == named.st_ino) {
         errno = EIO;
         return -1;
     }
@@ -45,7 +45,7 @@ static void teardown(void)
     store_world_clear(&world);
 }
 
-static int publish(const char *content)
+static int write_and_publish_file(const char *content)
 {
     struct store_call call;
     struct rp_block *block = NULL;
@@ -55,30 +55,30 @@ static int publish(const char *content)
     memcpy(bytes, text.bytes, text.length_bytes);
     world.port.stage_open(world.port.state, store_call_begin(&call), rp_view_text(PATH), text,
                           RP_STAGE_TRUNCATE);
-    store_world_run(&world);
+    store_world_run_until_idle(&world);
     rp_store_handle writer = call.request.handle;
     world.port.stage_write(world.port.state, store_call_begin(&call), writer, rp_chunk_of(block));
-    store_world_run(&world);
+    store_world_run_until_idle(&world);
     rp_block_release(block);
     world.port.stage_publish(world.port.state, store_call_begin(&call), writer);
-    store_world_run(&world);
+    store_world_run_until_idle(&world);
     return call.error;
 }
 
 static void expect_content(const char *expected)
 {
     char text[400], content[16] = "";
-    int fd = open(whole_name(PATH, text), O_RDONLY);
+    int fd = open(build_store_path(PATH, text), O_RDONLY);
     ck_assert(fd < 0 || (read(fd, content, sizeof content - 1) > 0 && close(fd) == 0));
     ck_assert_str_eq(content, expected);
 }
 
 /* The store skips the syncs of files and of their own folder on tmpfs. */
-static bool is_in_memory(void)
+static bool is_store_on_tmpfs(void)
 {
     char text[400];
     struct disk disk;
-    ck_assert_int_eq(disk_open(whole_name("other", text), &disk), 0);
+    ck_assert_int_eq(disk_open(build_store_path("other", text), &disk), 0);
     disk_close(&disk);
     return disk.is_memory;
 }
@@ -91,44 +91,44 @@ static const char *const ANCESTORS[] = {"db", "db/cpu", "."};
 TEST(file_below_an_unsynced_folder_is_not_published, .end = ROWS(ANCESTORS))
 {
     failing = ANCESTORS[_i];
-    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
-    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
+    ck_assert_int_eq(write_and_publish_file("rows"), RP_ERR_IO);
+    ck_assert_int_eq(write_and_publish_file("rows"), RP_ERR_IO);
     store_world_close(&world);
     failing = NULL;
     store_world_open(&world);
     failing = ANCESTORS[_i];
-    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
+    ck_assert_int_eq(write_and_publish_file("rows"), RP_ERR_IO);
     expect_content("");
     failing = NULL;
-    ck_assert_int_eq(publish("rows"), 0);
+    ck_assert_int_eq(write_and_publish_file("rows"), 0);
     sync_count = 0;
-    ck_assert_int_eq(publish("more"), 0);
+    ck_assert_int_eq(write_and_publish_file("more"), 0);
     ck_assert_uint_le(sync_count, 2); /* the file and its own folder */
 }
 
 TEST(folder_that_is_made_again_is_synced_again)
 {
     struct store_call call;
-    ck_assert_int_eq(publish("rows"), 0);
+    ck_assert_int_eq(write_and_publish_file("rows"), 0);
     world.port.remove(world.port.state, store_call_begin(&call), rp_view_text(PATH));
-    store_world_run(&world);
+    store_world_run_until_idle(&world);
     failing = "db";
-    ck_assert_int_eq(publish("rows"), RP_ERR_IO);
+    ck_assert_int_eq(write_and_publish_file("rows"), RP_ERR_IO);
 }
 
 /* If the renamed file stayed after the failed fsync, the next check would take it for a durable copy. */
 TEST(rename_is_undone_when_its_folder_cannot_be_synced)
 {
-    if (is_in_memory()) {
+    if (is_store_on_tmpfs()) {
         return;
     }
     failing = "db/cpu/2026";
-    ck_assert_int_eq(publish("first"), RP_ERR_IO);
+    ck_assert_int_eq(write_and_publish_file("first"), RP_ERR_IO);
     expect_content("");
     failing = NULL;
-    ck_assert_int_eq(publish("confirmed"), 0);
+    ck_assert_int_eq(write_and_publish_file("confirmed"), 0);
     failing = "db/cpu/2026";
-    ck_assert_int_eq(publish("refused"), RP_ERR_IO);
+    ck_assert_int_eq(write_and_publish_file("refused"), RP_ERR_IO);
     expect_content("confirmed");
 }
 
@@ -136,7 +136,7 @@ TEST(new_data_folder_is_synced)
 {
     char text[400];
     failing = ".";
-    ck_assert_int_eq(disk_make_folders(whole_name("data/raft", text)), EIO);
+    ck_assert_int_eq(disk_make_folders(build_store_path("data/raft", text)), EIO);
     ck_assert_int_eq(disk_make_folders(text), EIO);
 }
 

@@ -40,12 +40,12 @@ static const struct vectors_rule RULES[] = {
 
 /* ---- Messages -------------------------------------------------------------------------------- */
 
-static struct rp_view text_of(const json_t *object, const char *key)
+static struct rp_view json_member_text(const json_t *object, const char *key)
 {
     return vectors_member(object, key, &arena);
 }
 
-static bool flag_of(const json_t *object, const char *key)
+static bool json_member_flag(const json_t *object, const char *key)
 {
     return json_is_true(vectors_get(object, key));
 }
@@ -54,24 +54,24 @@ static void make_join(const json_t *one_case, struct rp_message *message)
 {
     message->type = RP_MSG_JOIN_REQUEST;
     message->as.join_request = (struct rp_join_request){
-        .node_name = text_of(one_case, "node_name"),
-        .role = text_of(one_case, "role"),
-        .raft_addr = text_of(one_case, "raft_addr"),
-        .api_addr = text_of(one_case, "api_addr"),
-        .coord_addr = text_of(one_case, "coord_addr"),
-        .version = text_of(one_case, "version"),
+        .node_name = json_member_text(one_case, "node_name"),
+        .role = json_member_text(one_case, "role"),
+        .raft_addr = json_member_text(one_case, "raft_addr"),
+        .api_addr = json_member_text(one_case, "api_addr"),
+        .coord_addr = json_member_text(one_case, "coord_addr"),
+        .version = json_member_text(one_case, "version"),
         .core_count = vectors_int(vectors_get(one_case, "core_count")),
     };
 }
 
 /* If the case records the time as text, parses it as the receiver does. */
-static struct rp_wall_time time_of(const json_t *one_case)
+static struct rp_wall_time parse_case_wall_time(const json_t *one_case)
 {
     int64_t unix_ns = vectors_int(vectors_get(one_case, "unix_nano"));
     int64_t rest_ns = unix_ns % (int64_t)RP_NS_PER_S;
     struct rp_wall_time time = {.unix_s = unix_ns / (int64_t)RP_NS_PER_S, .nsec = (int32_t)rest_ns};
     if (vectors_text(one_case, "wall") != NULL) {
-        ck_assert_int_eq(rp_wall_time_parse(text_of(one_case, "wall"), &time), 0);
+        ck_assert_int_eq(rp_wall_time_parse(json_member_text(one_case, "wall"), &time), 0);
     } else if (rest_ns < 0) {
         time.unix_s -= 1;
         time.nsec += (int32_t)RP_NS_PER_S;
@@ -83,28 +83,28 @@ static void make_heartbeat(const json_t *one_case, struct rp_message *message)
 {
     message->type = RP_MSG_HEARTBEAT;
     message->as.heartbeat = (struct rp_heartbeat){
-        .state = text_of(one_case, "state"),
-        .is_leader = flag_of(one_case, "is_leader"),
-        .timestamp = time_of(one_case),
+        .state = json_member_text(one_case, "state"),
+        .is_leader = json_member_flag(one_case, "is_leader"),
+        .timestamp = parse_case_wall_time(one_case),
     };
 }
 
 static void make_leave(const json_t *one_case, struct rp_message *message)
 {
     message->type = RP_MSG_LEAVE_NOTIFY;
-    message->as.leave_notify.reason = text_of(one_case, "reason");
+    message->as.leave_notify.reason = json_member_text(one_case, "reason");
 }
 
-static struct rp_node_info node_of(const json_t *node)
+static struct rp_node_info parse_node_info(const json_t *node)
 {
     struct rp_node_info info = {
-        .id = text_of(node, "id"),
-        .name = text_of(node, "name"),
-        .role = text_of(node, "role"),
-        .state = text_of(node, "state"),
-        .raft_addr = text_of(node, "raft_addr"),
-        .api_addr = text_of(node, "api_addr"),
-        .coord_addr = text_of(node, "coord_addr"),
+        .id = json_member_text(node, "id"),
+        .name = json_member_text(node, "name"),
+        .role = json_member_text(node, "role"),
+        .state = json_member_text(node, "state"),
+        .raft_addr = json_member_text(node, "raft_addr"),
+        .api_addr = json_member_text(node, "api_addr"),
+        .coord_addr = json_member_text(node, "coord_addr"),
         .core_count = vectors_int(vectors_get(node, "core_count")),
     };
     return info;
@@ -117,15 +117,15 @@ static void make_join_response(const json_t *one_case, struct rp_message *messag
     struct rp_node_info *infos = rp_arena_allocate(&arena, (count + 1) * sizeof *infos);
     ck_assert_ptr_nonnull(infos);
     for (size_t row = 0; row < count; row += 1) {
-        infos[row] = node_of(json_array_get(nodes, row));
+        infos[row] = parse_node_info(json_array_get(nodes, row));
     }
     message->type = RP_MSG_JOIN_RESPONSE;
     message->as.join_response = (struct rp_join_response){
-        .is_success = flag_of(one_case, "success"),
-        .leader_id = text_of(one_case, "leader_id"),
-        .leader_addr = text_of(one_case, "leader_addr"),
-        .raft_leader = text_of(one_case, "raft_leader"),
-        .error = text_of(one_case, "error"),
+        .is_success = json_member_flag(one_case, "success"),
+        .leader_id = json_member_text(one_case, "leader_id"),
+        .leader_addr = json_member_text(one_case, "leader_addr"),
+        .raft_leader = json_member_text(one_case, "raft_leader"),
+        .error = json_member_text(one_case, "error"),
         .has_nodes = nodes != NULL,
         .nodes = infos,
         .node_count = count,
@@ -136,9 +136,9 @@ static void make_leader_info(const json_t *one_case, struct rp_message *message)
 {
     message->type = RP_MSG_LEADER_INFO;
     message->as.leader_info = (struct rp_leader_info){
-        .leader_id = text_of(one_case, "leader_id"),
-        .leader_coord_addr = text_of(one_case, "leader_coord_addr"),
-        .leader_raft_addr = text_of(one_case, "leader_raft_addr"),
+        .leader_id = json_member_text(one_case, "leader_id"),
+        .leader_coord_addr = json_member_text(one_case, "leader_coord_addr"),
+        .leader_raft_addr = json_member_text(one_case, "leader_raft_addr"),
     };
 }
 
@@ -146,9 +146,9 @@ static void make_forward_ack(const json_t *one_case, struct rp_message *message)
 {
     message->type = RP_MSG_FORWARD_APPLY_ACK;
     message->as.forward_apply_ack = (struct rp_forward_apply_ack){
-        .status = text_of(one_case, "status"),
-        .code = text_of(one_case, "code"),
-        .error = text_of(one_case, "error"),
+        .status = json_member_text(one_case, "status"),
+        .code = json_member_text(one_case, "code"),
+        .error = json_member_text(one_case, "error"),
     };
 }
 
@@ -170,20 +170,20 @@ static const struct {
 };
 #define KIND_COUNT (sizeof KINDS / sizeof KINDS[0])
 
-static struct rp_auth_tuple tuple_of(const json_t *one_case, size_t kind,
-                                     struct rp_message *message)
+static struct rp_auth_tuple build_auth_tuple(const json_t *one_case, size_t kind,
+                                             struct rp_message *message)
 {
     const char *command = vectors_text(one_case, "payload_hex");
     const json_t *last_seq = vectors_get(one_case, "seq");
     struct rp_auth_tuple tuple = {
         .kind = KINDS[kind].kind,
-        .nonce = text_of(one_case, "nonce"),
-        .node_id = text_of(one_case, "node_id"),
-        .cluster = text_of(one_case, "cluster"),
+        .nonce = json_member_text(one_case, "nonce"),
+        .node_id = json_member_text(one_case, "node_id"),
+        .cluster = json_member_text(one_case, "cluster"),
         .timestamp = vectors_int(vectors_get(one_case, "timestamp")),
-        .path = text_of(one_case, "path"),
+        .path = json_member_text(one_case, "path"),
         .last_seq = last_seq == NULL ? 0 : vectors_uint(last_seq),
-        .has_binary_entries = flag_of(one_case, "bin_entries"),
+        .has_binary_entries = json_member_flag(one_case, "bin_entries"),
         .message = message,
     };
     if (command != NULL) {
@@ -197,7 +197,7 @@ static struct rp_auth_tuple tuple_of(const json_t *one_case, size_t kind,
 
 /* ---- Tests ----------------------------------------------------------------------------------- */
 
-static bool agrees(const json_t *one_case)
+static bool mac_matches_vector(const json_t *one_case)
 {
     char mac[RP_SHA256_HEX];
     struct rp_auth *auth = NULL;
@@ -210,10 +210,10 @@ static bool agrees(const json_t *one_case)
     if (kind == KIND_COUNT) {
         return false;
     }
-    struct rp_auth_tuple tuple = tuple_of(one_case, kind, &message);
+    struct rp_auth_tuple tuple = build_auth_tuple(one_case, kind, &message);
     struct rp_view expected = rp_view_text(json_string_value(vectors_expect(one_case, "26.09")));
     ck_assert_int_eq(rp_auth_new(rp_release_traits(RP_RELEASE_ARC_26_09),
-                                 text_of(one_case, "secret"), &memory.alloc, &auth),
+                                 json_member_text(one_case, "secret"), &memory.alloc, &auth),
                      0);
     bool is_made = rp_auth_sign(auth, &tuple, mac) == 0 &&
                    rp_view_equal(rp_view_make(mac, sizeof mac), expected);
@@ -228,8 +228,9 @@ TEST(macs_are_made_and_accepted)
     vectors_tally_init(&tally, "hmac_messages", RULES, 1);
     for (size_t index = 0; index < vectors_count(&vectors); index += 1) {
         const json_t *one_case = vectors_case(&vectors, index);
-        ck_assert_msg(vectors_tally_add(&tally, one_case, RP_RELEASE_ARC_26_09, agrees(one_case)),
-                      "%s", vectors_id(one_case));
+        ck_assert_msg(
+            vectors_tally_add(&tally, one_case, RP_RELEASE_ARC_26_09, mac_matches_vector(one_case)),
+            "%s", vectors_id(one_case));
     }
     vectors_tally_print(&tally);
     ck_assert_uint_eq(tally.compared_count, 159);

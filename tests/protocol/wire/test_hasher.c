@@ -25,12 +25,12 @@ static void teardown(void)
 
 TEST(each_file_starts_anew)
 {
-    check_starts_anew(&port);
+    check_begin_resets_hash(&port);
 }
 
 TEST(files_are_kept_apart)
 {
-    check_keeps_files_apart(&port);
+    check_hashes_are_independent(&port);
 }
 
 TEST(pieces_do_not_matter)
@@ -40,15 +40,15 @@ TEST(pieces_do_not_matter)
         bytes[at] = (uint8_t)(at * 31 % 251);
     }
     struct rp_block block = {.reference_count = 1, .bytes = bytes, .length_bytes = sizeof bytes};
-    check_any_pieces(&port, rp_chunk_of(&block));
+    check_split_gives_same_hash(&port, rp_chunk_of(&block));
 }
 
 /* Memory depends on how many files are hashed concurrently, not on the total. */
 TEST(what_was_closed_is_used_again)
 {
-    rp_hash_close(contract_open(&port));
+    rp_hash_close(open_hash_or_fail(&port));
     size_t call_count = memory.call_count;
-    rp_hash_close(contract_open(&port));
+    rp_hash_close(open_hash_or_fail(&port));
     ck_assert_uint_eq(memory.call_count, call_count);
 }
 
@@ -62,7 +62,7 @@ TEST(lack_of_memory_is_told)
         ck_assert_ptr_null(hash);
     }
     memory.fail_at = 0;
-    rp_hash_close(contract_open(&port));
+    rp_hash_close(open_hash_or_fail(&port));
 }
 
 TEST_DEFAULTS(.setup = setup, .teardown = teardown)

@@ -9,7 +9,7 @@
 /* The limit exceeds three blocks, so that every padding case occurs. */
 #define LENGTH_MAX 200
 
-static void fill(uint8_t bytes[LENGTH_MAX], size_t step)
+static void fill_byte_pattern(uint8_t bytes[LENGTH_MAX], size_t step)
 {
     for (size_t index = 0; index < LENGTH_MAX; index += 1) {
         bytes[index] = (uint8_t)(index * step + 1);
@@ -24,7 +24,7 @@ TEST(hash_agrees_with_evp)
     uint8_t text[LENGTH_MAX], digest[RP_SHA256_SIZE];
     char hex[RP_SHA256_HEX], wanted[RP_SHA256_HEX];
     test_alloc_init(&memory);
-    fill(text, 37);
+    fill_byte_pattern(text, 37);
     ck_assert_int_eq(rp_sha256_new(&memory.alloc, &hash), 0);
     for (size_t length = 0; length <= LENGTH_MAX; length += 1) {
         size_t cut = length / 3;
@@ -40,7 +40,7 @@ TEST(hash_agrees_with_evp)
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-static bool mac_agrees(struct rp_hmac *hmac, struct rp_view key, struct rp_view text)
+static bool mac_matches_openssl(struct rp_hmac *hmac, struct rp_view key, struct rp_view text)
 {
     uint8_t mac[RP_SHA256_SIZE], wanted[RP_SHA256_SIZE];
     size_t cut = text.length_bytes / 3;
@@ -60,15 +60,15 @@ TEST(mac_agrees_with_openssl)
     struct test_alloc memory;
     uint8_t secret[LENGTH_MAX], text[LENGTH_MAX];
     test_alloc_init(&memory);
-    fill(secret, 101);
-    fill(text, 37);
+    fill_byte_pattern(secret, 101);
+    fill_byte_pattern(text, 37);
     for (size_t row = 0; row < sizeof KEY_LENGTHS / sizeof KEY_LENGTHS[0]; row += 1) {
         struct rp_view key = rp_view_make(secret, KEY_LENGTHS[row]);
         struct rp_hmac *hmac;
         ck_assert_int_eq(rp_hmac_new(&memory.alloc, key, &hmac), 0);
         rp_hmac_update(hmac, rp_view_text("abandoned"));
         for (size_t length = 0; length <= LENGTH_MAX; length += 1) {
-            ck_assert_msg(mac_agrees(hmac, key, rp_view_make(text, length)),
+            ck_assert_msg(mac_matches_openssl(hmac, key, rp_view_make(text, length)),
                           "key of %zu, message of %zu", key.length_bytes, length);
         }
         rp_hmac_free(hmac);

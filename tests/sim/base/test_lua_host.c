@@ -6,13 +6,13 @@
 #include "protocol/base/error.h"
 #include "tests/lib/test.h"
 
-struct chunk {
+struct lua_chunk_case {
     const char *name, *json, *source;
     int error;
     const char *message;
 };
 
-static const struct chunk chunks[] = {
+static const struct lua_chunk_case chunks[] = {
     {"members keep document order", "{\"z\":1,\"n\":null,\"a\":2.0}",
      "local text = '' for k, v in pairs(...) do text = text .. k .. tostring(v) end "
      "assert(text == 'z1nnila2.0', text)",
@@ -35,14 +35,14 @@ static const struct chunk chunks[] = {
     {"unknown module", "0", "require 'os'", RP_ERR_INVALID, "no embedded module os"},
 };
 
-struct call {
+struct lua_chunk_call {
     const char *source;
     json_t *argument;
 };
 
-static void call_chunk(lua_State *lua, void *context)
+static void run_lua_chunk(lua_State *lua, void *context)
 {
-    const struct call *call = context;
+    const struct lua_chunk_call *call = context;
     ck_assert_int_eq(luaL_loadstring(lua, call->source), LUA_OK);
     sim_lua_push_json(lua, call->argument);
     lua_call(lua, 1, 0);
@@ -50,10 +50,10 @@ static void call_chunk(lua_State *lua, void *context)
 
 TEST(chunk_ends_as_its_row_says, .end = ROWS(chunks))
 {
-    const struct chunk *chunk = &chunks[_i];
-    struct call call = {chunk->source, json_loads(chunk->json, JSON_DECODE_ANY, NULL)};
+    const struct lua_chunk_case *chunk = &chunks[_i];
+    struct lua_chunk_call call = {chunk->source, json_loads(chunk->json, JSON_DECODE_ANY, NULL)};
     struct sim_builder message = {0};
-    const int error = sim_lua_run(call_chunk, &call, &message);
+    const int error = sim_lua_run(run_lua_chunk, &call, &message);
     sim_builder_text(&message, "");
     ck_assert_msg(error == chunk->error && strstr(message.bytes, chunk->message) != NULL,
                   "%s: error %d: %s", chunk->name, error, message.bytes);
@@ -74,7 +74,7 @@ TEST(render_appends_the_text_or_the_error)
     json_decref(number);
 }
 
-static void convert_both_ways(lua_State *lua, void *context)
+static void round_trip_json_through_lua(lua_State *lua, void *context)
 {
     json_t **value = context;
     sim_lua_push_json(lua, *value);
@@ -88,7 +88,7 @@ TEST(json_keeps_its_order_and_types_through_lua)
     static const char text[] = "{\"z\":[1,2.0,[],\"a\"],\"none\":null,\"a\":{\"b\":false}}";
     json_t *value = json_loads(text, 0, NULL);
     struct sim_builder message = {0};
-    ck_assert_int_eq(sim_lua_run(convert_both_ways, (void *)&value, &message), RP_OK);
+    ck_assert_int_eq(sim_lua_run(round_trip_json_through_lua, (void *)&value, &message), RP_OK);
     char converted[sizeof text] = "";
     ck_assert_uint_eq(json_dumpb(value, converted, sizeof text - 1, JSON_COMPACT), sizeof text - 1);
     ck_assert_str_eq(converted, text);

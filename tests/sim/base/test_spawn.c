@@ -14,7 +14,7 @@
 static char output[256];
 
 /* Runs the program, stores what it printed in `output`, and returns its exit code. */
-static int run(struct process_spec spec)
+static int run_and_capture_output(struct process_spec spec)
 {
     FILE *file = tmpfile();
     ck_assert_ptr_nonnull(file);
@@ -31,7 +31,7 @@ static int run(struct process_spec spec)
 TEST(child_gets_its_folder_and_streams)
 {
     const char *const arguments[] = {"sh", "-c", "echo hidden; pwd >&2; exit 5", NULL};
-    ck_assert_int_eq(run((struct process_spec){
+    ck_assert_int_eq(run_and_capture_output((struct process_spec){
                          .arguments = arguments, .folder = "/", .output = PROCESS_DISCARD}),
                      5);
     ck_assert_str_eq(output, "/\n");
@@ -46,7 +46,9 @@ TEST(variables_are_set_removed_and_inherited)
     const char *const arguments[] = {
         "sh", "-c", "echo $T_SET ${T_GONE-none} $T_GONE_NOT ${U_ONE-none} $U_TWO", NULL};
     const char *const changes[] = {"T_SET=new", "T_GONE=", "U_", "U_TWO=new", NULL};
-    ck_assert_int_eq(run((struct process_spec){.arguments = arguments, .environment = changes}), 0);
+    ck_assert_int_eq(run_and_capture_output(
+                         (struct process_spec){.arguments = arguments, .environment = changes}),
+                     0);
     ck_assert_str_eq(output, "new none old none new\n");
 }
 
@@ -54,13 +56,13 @@ TEST(failure_to_start_shows_in_the_exit_code)
 {
     const char *const arguments[] = {"/nonexistent/program", NULL};
     struct process_spec spec = {.arguments = arguments};
-    ck_assert_int_eq(run(spec), PROCESS_EXIT_EXEC_FAILED);
+    ck_assert_int_eq(run_and_capture_output(spec), PROCESS_EXIT_EXEC_FAILED);
     ck_assert_str_eq(output, "");
     spec.prints_exec_error = true;
-    ck_assert_int_eq(run(spec), PROCESS_EXIT_EXEC_FAILED);
+    ck_assert_int_eq(run_and_capture_output(spec), PROCESS_EXIT_EXEC_FAILED);
     ck_assert_str_eq(output, "No such file or directory\n");
     spec.folder = "/nonexistent";
-    ck_assert_int_eq(run(spec), PROCESS_EXIT_SETUP_FAILED);
+    ck_assert_int_eq(run_and_capture_output(spec), PROCESS_EXIT_SETUP_FAILED);
 }
 
 TEST(temporary_files_are_removed_when_memory_runs_out)

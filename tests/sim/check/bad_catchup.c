@@ -4,8 +4,8 @@
 #include "protocol/limits.h"
 #include "tests/sim/check/bad_story.h"
 
-static void walk_over(struct sim_world *world, const struct fake_file *file,
-                      enum rp_announce_result result)
+static void announce_file_from_walk(struct sim_world *world, const struct fake_file *file,
+                                    enum rp_announce_result result)
 {
     fake_see_file(world, READER, RP_SEE_ANNOUNCED, file, result, RP_ANNOUNCE_WALK);
 }
@@ -13,12 +13,12 @@ static void walk_over(struct sim_world *world, const struct fake_file *file,
 /* ---- Changes that overtake the walk ----------------------------------------------------------- */
 
 /* The walk skips a rewritten file that the log has announced. A deletion makes the walk's counts match. */
-static void rewritten_file_passed_over(struct sim_world *world)
+static void walk_skips_rewritten_file(struct sim_world *world)
 {
     (void)story_flushed(world, "db/cpu/a");
     const struct fake_file *other = story_flushed(world, "db/cpu/b");
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 2, 2);
-    walk_over(world, other, RP_ANNOUNCE_DUPLICATE);
+    announce_file_from_walk(world, other, RP_ANNOUNCE_DUPLICATE);
     fake_delete(world, "db/cpu/b");
     story_announce(world, READER, story_flushed(world, "db/cpu/a"));
     fake_see_value(world, READER, RP_SEE_WALK_END, 1, 1);
@@ -31,12 +31,12 @@ static void new_file_announced_by_nobody(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_WALK_END, 0, 1);
 }
 
-static void old_version_announced_alone(struct sim_world *world)
+static void only_old_version_announced(struct sim_world *world)
 {
     const struct fake_file *old = story_flushed(world, "db/cpu/a");
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 1, 1);
     (void)story_flushed(world, "db/cpu/a");
-    walk_over(world, old, RP_ANNOUNCE_DUPLICATE);
+    announce_file_from_walk(world, old, RP_ANNOUNCE_DUPLICATE);
     fake_see_value(world, READER, RP_SEE_WALK_END, 1, 1);
 }
 
@@ -58,14 +58,14 @@ static void walk_without_waiting_for_a_leader(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
 }
 
-static void walk_beyond_the_mark(struct sim_world *world)
+static void walk_exceeds_queue_high_water(struct sim_world *world)
 {
     static const char *const PATHS[] = {"db/cpu/a", "db/cpu/b", "db/cpu/c", "db/cpu/d"};
     world->pods[READER].config.replication_queue_size = 4;
     world->pods[READER].config.replication_catchup_queue_high_water_ppm = 500000;
     for (size_t row = 0; row < 4; row += 1) {
         world->pods[READER].node.inspection.catchup.queue_depth += 1;
-        walk_over(world, story_flushed(world, PATHS[row]), RP_ANNOUNCE_QUEUED);
+        announce_file_from_walk(world, story_flushed(world, PATHS[row]), RP_ANNOUNCE_QUEUED);
     }
 }
 
@@ -76,7 +76,7 @@ static void manifest_copied_for_each_page(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 1, count);
     for (uint64_t row = 0; row < count; row += 1) {
         world->asked_bytes += row % RP_WALK_PAGE_MAX == 0 ? count * sizeof(void *) : 0;
-        walk_over(world, file, RP_ANNOUNCE_DUPLICATE);
+        announce_file_from_walk(world, file, RP_ANNOUNCE_DUPLICATE);
     }
     fake_see_value(world, READER, RP_SEE_WALK_END, count, 1);
 }
@@ -84,7 +84,7 @@ static void manifest_copied_for_each_page(struct sim_world *world)
 /* ---- Pulls ------------------------------------------------------------------------------------ */
 
 /* Newer files are pulled before the oldest one, although the pull queue is far from full. */
-static void newest_first(struct sim_world *world)
+static void newer_pulls_starve_oldest(struct sim_world *world)
 {
     static const char *const LATER[] = {"db/cpu/b", "db/cpu/c", "db/cpu/d"};
     world->pods[READER].config.replication_pull_workers = 1;
@@ -122,7 +122,7 @@ static void peer_asked_for_a_deleted_file(struct sim_world *world)
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
 }
 
-static void left_to_a_deleted_pull(struct sim_world *world)
+static void deduplicated_with_deleted_pull(struct sim_world *world)
 {
     story_first_attempt(world, READER, story_flushed(world, "db/cpu/a"));
     fake_delete(world, "db/cpu/a");
@@ -131,18 +131,18 @@ static void left_to_a_deleted_pull(struct sim_world *world)
 }
 
 const struct bad_story bad_of_catchup[] = {
-    {"rewritten file passed over", SIM_PROP_WALK_COMPLETE, rewritten_file_passed_over},
+    {"rewritten file passed over", SIM_PROP_WALK_COMPLETE, walk_skips_rewritten_file},
     {"new file announced by nobody", SIM_PROP_WALK_COMPLETE, new_file_announced_by_nobody},
-    {"old version announced alone", SIM_PROP_WALK_COMPLETE, old_version_announced_alone},
+    {"old version announced alone", SIM_PROP_WALK_COMPLETE, only_old_version_announced},
     {"walk before the barrier", SIM_PROP_WALK_COMPLETE, walk_before_the_barrier},
     {"walk without waiting for a leader", SIM_PROP_WALK_COMPLETE,
      walk_without_waiting_for_a_leader},
-    {"walk beyond the mark", SIM_PROP_BOUNDED_STATE, walk_beyond_the_mark},
+    {"walk beyond the mark", SIM_PROP_BOUNDED_STATE, walk_exceeds_queue_high_water},
     {"manifest copied for each page", SIM_PROP_STEP_BUDGET, manifest_copied_for_each_page},
-    {"newest first", SIM_PROP_NO_STARVATION, newest_first},
+    {"newest first", SIM_PROP_NO_STARVATION, newer_pulls_starve_oldest},
     {"next peer after a success", SIM_PROP_TRANSFER_BUDGET, next_peer_after_a_success},
     {"former version pulled", SIM_PROP_CANCEL_STOPS_WORK, former_version_pulled},
     {"peer asked for a deleted file", SIM_PROP_CANCEL_STOPS_WORK, peer_asked_for_a_deleted_file},
-    {"left to a deleted pull", SIM_PROP_OUTCOME_ACCOUNTING, left_to_a_deleted_pull},
+    {"left to a deleted pull", SIM_PROP_OUTCOME_ACCOUNTING, deduplicated_with_deleted_pull},
 };
 const size_t bad_of_catchup_count = sizeof bad_of_catchup / sizeof bad_of_catchup[0];

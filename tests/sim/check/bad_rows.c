@@ -3,7 +3,8 @@
 #include "tests/sim/check/bad_story.h"
 
 /* Merges the only file into an output file that only the writer has. */
-static const struct fake_file *merge(struct sim_world *world, const struct fake_file *source)
+static const struct fake_file *merge_file_on_writer(struct sim_world *world,
+                                                    const struct fake_file *source)
 {
     const struct fake_file *output = fake_made_from(world, "db/cpu/merged", source);
     fake_publish(world, WRITER, output);
@@ -14,16 +15,16 @@ static const struct fake_file *merge(struct sim_world *world, const struct fake_
 
 /* ---- What a query shows ------------------------------------------------------------------------ */
 
-static void source_gone_before_the_merged_file_came(struct sim_world *world)
+static void source_removed_before_output(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, READER, file);
     story_become_ready(world, READER);
-    (void)merge(world, file);
+    (void)merge_file_on_writer(world, file);
     fake_remove_by_node(world, READER, file);
 }
 
-static void merged_file_beside_its_source(struct sim_world *world)
+static void output_and_source_both_visible(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, READER, file);
@@ -60,7 +61,7 @@ static void deleted_rows_back_under_a_reused_name(struct sim_world *world)
     (void)story_flushed(world, "db/cpu/a");
 }
 
-static void merged_what_was_deleted(struct sim_world *world)
+static void merged_a_deleted_file(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
@@ -68,7 +69,7 @@ static void merged_what_was_deleted(struct sim_world *world)
     fake_commit(world, output);
 }
 
-static void replaced_what_it_had_not_read(struct sim_world *world)
+static void merge_replaced_unread_file(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     fake_commit(world, fake_made_from(world, "db/cpu/merged", file));
@@ -104,7 +105,7 @@ static void end_handover(struct sim_world *world, int number)
     story_end_stop(world, number, RP_NS_PER_MS);
 }
 
-static void left_early_without_a_peer(struct sim_world *world)
+static void handover_ended_without_a_peer(struct sim_world *world)
 {
     (void)story_flushed(world, "db/cpu/a");
     story_crash(world, READER);
@@ -138,7 +139,7 @@ static void unregistered_file_removed(struct sim_world *world)
     fake_remove_by_node(world, WRITER, file);
 }
 
-static void unregistered_file_at_rest(struct sim_world *world)
+static void unregistered_file_when_idle(struct sim_world *world)
 {
     (void)story_flush(world, "db/cpu/a");
     story_crash(world, WRITER);
@@ -167,7 +168,7 @@ static void missing_file_not_counted(struct sim_world *world)
     story_says_missing(world, READER, 0, true);
 }
 
-static void present_file_counted(struct sim_world *world)
+static void present_file_counted_missing(struct sim_world *world)
 {
     story_pull(world, READER, story_flushed(world, "db/cpu/a"));
     story_become_ready(world, READER);
@@ -182,24 +183,23 @@ static void complete_with_a_missing_file(struct sim_world *world)
 
 const struct bad_story bad_of_rows[] = {
     {"missing file not counted", SIM_PROP_QUERY_COMPLETE, missing_file_not_counted},
-    {"present file counted", SIM_PROP_QUERY_COMPLETE, present_file_counted},
+    {"present file counted", SIM_PROP_QUERY_COMPLETE, present_file_counted_missing},
     {"complete with a missing file", SIM_PROP_QUERY_COMPLETE, complete_with_a_missing_file},
-    {"source gone before the merged file came", SIM_PROP_ROWS_STAY,
-     source_gone_before_the_merged_file_came},
-    {"merged file beside its source", SIM_PROP_ROWS_STAY, merged_file_beside_its_source},
+    {"source gone before the merged file came", SIM_PROP_ROWS_STAY, source_removed_before_output},
+    {"merged file beside its source", SIM_PROP_ROWS_STAY, output_and_source_both_visible},
     {"merged an older version", SIM_PROP_MERGE_IS_CURRENT, merged_an_older_version},
     {"rewrote an older version", SIM_PROP_MERGE_IS_CURRENT, rewrote_an_older_version},
     {"deleted rows back under a reused name", SIM_PROP_ROWS_STAY,
      deleted_rows_back_under_a_reused_name},
-    {"merged what was deleted", SIM_PROP_MERGE_IS_CURRENT, merged_what_was_deleted},
-    {"replaced what it had not read", SIM_PROP_MERGE_IS_CURRENT, replaced_what_it_had_not_read},
+    {"merged what was deleted", SIM_PROP_MERGE_IS_CURRENT, merged_a_deleted_file},
+    {"replaced what it had not read", SIM_PROP_MERGE_IS_CURRENT, merge_replaced_unread_file},
     {"last copy removed", SIM_PROP_LAST_COPY, last_copy_removed},
     {"stopped with the last copy", SIM_PROP_LAST_COPY, stopped_with_the_last_copy},
-    {"left early without a peer", SIM_PROP_LAST_COPY, left_early_without_a_peer},
+    {"left early without a peer", SIM_PROP_LAST_COPY, handover_ended_without_a_peer},
     {"relied on a stopping peer", SIM_PROP_LAST_COPY, relied_on_a_stopping_peer},
     {"stopped before the recovery", SIM_PROP_NOTHING_FORGOTTEN, stopped_before_the_recovery},
     {"unregistered file removed", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_removed},
-    {"unregistered file at rest", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_at_rest},
+    {"unregistered file at rest", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_when_idle},
     {"ready without a file for long", SIM_PROP_STAYS_COMPLETE, ready_without_a_file_for_long},
 };
 const size_t bad_of_rows_count = sizeof bad_of_rows / sizeof bad_of_rows[0];

@@ -34,32 +34,32 @@ static void send_fetch(struct sim_world *world, const char *json)
     story_send(world, READER, 1, RP_MSG_FETCH_FILE, json);
 }
 
-static void length_without_the_type(struct sim_world *world)
+static void frame_length_omits_type(struct sim_world *world)
 {
     send_bytes(world, BYTES("\0\0\0\x0f\x06{\"node_id\":\"a\"}"));
 }
 
-static void length_with_itself(struct sim_world *world)
+static void frame_length_includes_prefix(struct sim_world *world)
 {
     send_bytes(world, BYTES("\0\0\0\x14\x06{\"node_id\":\"a\"}"));
 }
 
-static void length_with_the_low_byte_first(struct sim_world *world)
+static void frame_length_little_endian(struct sim_world *world)
 {
     send_bytes(world, BYTES("\x10\0\0\0\x06{\"node_id\":\"a\"}"));
 }
 
-static void type_of_no_message(struct sim_world *world)
+static void unknown_frame_type_sent(struct sim_world *world)
 {
     send_bytes(world, BYTES("\0\0\0\x10\x07{\"node_id\":\"a\"}"));
 }
 
-static void key_of_another_name(struct sim_world *world)
+static void wrong_json_key_sent(struct sim_world *world)
 {
     send_bytes(world, BYTES("\0\0\0\x0d\x06{\"node\":\"a\"}"));
 }
 
-static void answer_to_another_request(struct sim_world *world)
+static void wrong_answer_type_sent(struct sim_world *world)
 {
     story_message(world, READER, 1, RP_MSG_FETCH_FILE);
     story_send(world, READER, 1, RP_MSG_FORWARD_APPLY_ACK, "{\"status\":\"ok\"}");
@@ -86,7 +86,8 @@ static void second_mac_of_another_offset(struct sim_world *world)
 /* ---- What is received ------------------------------------------------------------------------ */
 
 /* `memory_bytes` is how much the node allocates while it receives. */
-static void receive(struct sim_world *world, struct rp_view bytes, size_t memory_bytes, bool closes)
+static void deliver_bytes_to_writer(struct sim_world *world, struct rp_view bytes,
+                                    size_t memory_bytes, bool closes)
 {
     struct check_pod *pod = world->pods[WRITER].checked;
     SIM_CHECK_PORT.conn_opened(pod, 1, true);
@@ -98,27 +99,27 @@ static void receive(struct sim_world *world, struct rp_view bytes, size_t memory
     SIM_CHECK_PORT.call_ends(pod);
 }
 
-static void piece_taken_for_the_end(struct sim_world *world)
+static void closed_on_partial_frame(struct sim_world *world)
 {
-    receive(world, BYTES("\0\0\0\x03\x20{"), 512, true);
+    deliver_bytes_to_writer(world, BYTES("\0\0\0\x03\x20{"), 512, true);
 }
 
-static void unknown_type_passed_over(struct sim_world *world)
+static void unknown_frame_type_ignored(struct sim_world *world)
 {
-    receive(world, BYTES("\0\0\0\x03\x77{}"), 512, false);
+    deliver_bytes_to_writer(world, BYTES("\0\0\0\x03\x77{}"), 512, false);
 }
 
-static void too_long_a_frame_awaited(struct sim_world *world)
+static void oversized_frame_awaited(struct sim_world *world)
 {
-    receive(world, BYTES("\0\x10\0\x01"), 512, false);
+    deliver_bytes_to_writer(world, BYTES("\0\x10\0\x01"), 512, false);
 }
 
-static void room_for_what_is_announced(struct sim_world *world)
+static void declared_length_preallocated(struct sim_world *world)
 {
-    receive(world, BYTES("\0\x10\0\0"), 1 << 20, false);
+    deliver_bytes_to_writer(world, BYTES("\0\x10\0\0"), 1 << 20, false);
 }
 
-static void true_fetch_refused(struct sim_world *world)
+static void valid_fetch_refused(struct sim_world *world)
 {
     struct check_pod *pod = world->pods[WRITER].checked;
     uint8_t frame[4 + sizeof TRUE_FETCH] = {0, 0, sizeof TRUE_FETCH >> 8, sizeof TRUE_FETCH & 0xff,
@@ -134,7 +135,7 @@ static void true_fetch_refused(struct sim_world *world)
 /* ---- The nonce cache ------------------------------------------------------------------------- */
 
 /* Accepts sixteen requests, `apart_s` apart. The node remembers at most `kept_max` of them. */
-static void accept_sixteen(struct sim_world *world, int64_t apart_s, size_t kept_max)
+static void accept_sixteen_requests(struct sim_world *world, int64_t apart_s, size_t kept_max)
 {
     struct sim_pod *pod = &world->pods[WRITER];
     for (size_t count = 1; count <= 16; count += 1) {
@@ -147,29 +148,29 @@ static void accept_sixteen(struct sim_world *world, int64_t apart_s, size_t kept
 /* The node forgets the first nonce when it is exactly 300 s old, which is too early. */
 static void nonce_forgotten_a_second_early(struct sim_world *world)
 {
-    accept_sixteen(world, 20, 15);
+    accept_sixteen_requests(world, 20, 15);
 }
 
 static void nonces_never_forgotten(struct sim_world *world)
 {
-    accept_sixteen(world, 30, 16);
+    accept_sixteen_requests(world, 30, 16);
 }
 
 const struct bad_story bad_of_wire[] = {
-    {"length without the type", SIM_PROP_EXACT_STREAM, length_without_the_type},
-    {"length with itself", SIM_PROP_EXACT_STREAM, length_with_itself},
-    {"length with the low byte first", SIM_PROP_EXACT_STREAM, length_with_the_low_byte_first},
-    {"type of no message", SIM_PROP_EXACT_STREAM, type_of_no_message},
-    {"key of another name", SIM_PROP_EXACT_STREAM, key_of_another_name},
-    {"answer to another request", SIM_PROP_EXACT_STREAM, answer_to_another_request},
+    {"length without the type", SIM_PROP_EXACT_STREAM, frame_length_omits_type},
+    {"length with itself", SIM_PROP_EXACT_STREAM, frame_length_includes_prefix},
+    {"length with the low byte first", SIM_PROP_EXACT_STREAM, frame_length_little_endian},
+    {"type of no message", SIM_PROP_EXACT_STREAM, unknown_frame_type_sent},
+    {"key of another name", SIM_PROP_EXACT_STREAM, wrong_json_key_sent},
+    {"answer to another request", SIM_PROP_EXACT_STREAM, wrong_answer_type_sent},
     {"two fetches on a connection", SIM_PROP_EXACT_STREAM, two_fetches_on_a_connection},
     {"MAC of another path", SIM_PROP_MAC_BINDS_ALL, mac_of_another_path},
     {"second MAC of another offset", SIM_PROP_MAC_BINDS_ALL, second_mac_of_another_offset},
-    {"piece taken for the end", SIM_PROP_EXACT_STREAM, piece_taken_for_the_end},
-    {"unknown type passed over", SIM_PROP_NO_LEAKS, unknown_type_passed_over},
-    {"too long a frame awaited", SIM_PROP_NO_LEAKS, too_long_a_frame_awaited},
-    {"room for what is announced", SIM_PROP_BOUNDED_ALLOCATION, room_for_what_is_announced},
-    {"true fetch refused", SIM_PROP_STAYS_AVAILABLE, true_fetch_refused},
+    {"piece taken for the end", SIM_PROP_EXACT_STREAM, closed_on_partial_frame},
+    {"unknown type passed over", SIM_PROP_NO_LEAKS, unknown_frame_type_ignored},
+    {"too long a frame awaited", SIM_PROP_NO_LEAKS, oversized_frame_awaited},
+    {"room for what is announced", SIM_PROP_BOUNDED_ALLOCATION, declared_length_preallocated},
+    {"true fetch refused", SIM_PROP_STAYS_AVAILABLE, valid_fetch_refused},
     {"nonce forgotten a second early", SIM_PROP_NO_REPLAY, nonce_forgotten_a_second_early},
     {"nonces never forgotten", SIM_PROP_BOUNDED_STATE, nonces_never_forgotten},
 };

@@ -133,16 +133,16 @@ bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
     return pod->number != WRITER && sim_truth_holds(&world->truth, &world->pods[WRITER], file);
 }
 
-enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct sim_pod *pod,
+enum sim_recover_file sim_recover_file_for(struct sim_world *world, const struct sim_pod *asker,
                                            const struct sim_truth_file *file)
 {
     (void)world;
-    (void)pod;
+    (void)asker;
     (void)file;
     return SIM_RECOVER_FILE_HELD;
 }
 
-bool sim_room_is_short(const struct sim_pod *pod)
+bool sim_pod_lacks_disk_space(const struct sim_pod *pod)
 {
     (void)pod;
     return false;
@@ -193,7 +193,7 @@ rp_time_ns sim_world_converge_at(struct sim_world *world, uint64_t bytes_per_s)
 /* ---- sim/cluster/room.h: the volumes of a fake cluster are never too small ------------------------- */
 
 // NOLINTNEXTLINE(readability-non-const-parameter): the header says so
-void sim_room_explain(struct sim_pod *pod, char *text, size_t text_bytes)
+void sim_pod_explain_disk_shortage(struct sim_pod *pod, char *text, size_t text_bytes)
 {
     (void)pod;
     (void)text;

@@ -20,7 +20,7 @@ static void merged_and_rewritten(struct sim_world *world)
     story_stop(world, WRITER, RP_NS_PER_S);
 }
 
-static void deleted_on_purpose(struct sim_world *world)
+static void file_deleted_on_purpose(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_pull(world, READER, file);
@@ -32,7 +32,7 @@ static void deleted_on_purpose(struct sim_world *world)
 }
 
 /* The writer stops with the last copy of a file, which is allowed because no peer is left to take it. */
-static void stopped_last(struct sim_world *world)
+static void last_running_node_stops(struct sim_world *world)
 {
     story_stop(world, OTHER, RP_NS_PER_S);
     story_crash(world, READER);
@@ -41,7 +41,7 @@ static void stopped_last(struct sim_world *world)
 }
 
 /* A delay of one minute is allowed, and a node that has the file is no longer behind. */
-static void new_files_on_their_way(struct sim_world *world)
+static void new_files_arrive_after_delay(struct sim_world *world)
 {
     story_become_ready(world, READER);
     for (int minute = 0; minute < 20; minute += 1) {
@@ -54,7 +54,7 @@ static void new_files_on_their_way(struct sim_world *world)
 
 /* An input changed while the output's registration was in flight. No node needs a pending
  * output. */
-static void merge_given_up(struct sim_world *world)
+static void merge_abandoned(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
@@ -78,9 +78,9 @@ static void missing_file_counted(struct sim_world *world)
 const struct good_story good_of_rows[] = {
     {"missing file counted", missing_file_counted},
     {"merged and rewritten", merged_and_rewritten},
-    {"deleted on purpose", deleted_on_purpose},
-    {"stopped last", stopped_last},
-    {"new files on their way", new_files_on_their_way},
-    {"merge given up", merge_given_up},
+    {"deleted on purpose", file_deleted_on_purpose},
+    {"stopped last", last_running_node_stops},
+    {"new files on their way", new_files_arrive_after_delay},
+    {"merge given up", merge_abandoned},
 };
 const size_t good_of_rows_count = sizeof good_of_rows / sizeof good_of_rows[0];

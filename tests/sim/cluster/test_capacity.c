@@ -8,7 +8,7 @@
 #include "tests/lib/test.h"
 
 /* Runs a scenario in which reader-1 (`n` in Lua) has disk space for two of the three flushed files. */
-static void run(const char *story, struct script_outcome *outcome)
+static void run_small_volume_scenario(const char *story, struct script_outcome *outcome)
 {
     char text[2048];
     (void)snprintf(text, sizeof text,
@@ -49,7 +49,7 @@ TEST(a_node_holds_what_fits_its_volume, .end = ROWS(sizes))
     (void)snprintf(story, sizeof story,
                    "%s\nlocal count = held(n) assert(count == %d, count) n:resize('1MB')",
                    sizes[_i].story, sizes[_i].held_count);
-    run(story, &outcome);
+    run_small_volume_scenario(story, &outcome);
     ck_assert_msg(outcome.end == SCRIPT_END_PASS, "%s: %s", sizes[_i].name, outcome.error);
     script_outcome_clear(&outcome);
 }
@@ -71,7 +71,7 @@ static const struct {
 TEST(a_violation_names_the_volume_that_is_too_small, .end = ROWS(failures))
 {
     struct script_outcome outcome;
-    run(failures[_i].story, &outcome);
+    run_small_volume_scenario(failures[_i].story, &outcome);
     ck_assert_msg(outcome.result != NULL && outcome.result->violation_count > 0, "row %d: %s", _i,
                   outcome.error);
     const struct sim_violation *first = &outcome.result->violations[0];

@@ -8,12 +8,12 @@
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
-struct story {
+struct history_case {
     const char *name;
     const char *sets[2]; /* unused entries are NULL */
 };
 
-static void run(const struct story *story, struct script_outcome *outcome)
+static void run_history_case(const struct history_case *story, struct script_outcome *outcome)
 {
     char word[64];
     const char *sets[3] = {word, story->sets[0], story->sets[1]};
@@ -30,7 +30,7 @@ static void run(const struct story *story, struct script_outcome *outcome)
 /* ---- What is lost ------------------------------------------------------------------------------ */
 
 static const struct {
-    struct story story;
+    struct history_case story;
     const char *cause, *reason; /* for the one lost file, or NULL if none is lost */
 } passes[] = {
     {{"unknown_file", {"with=writer-1"}}, NULL, NULL},
@@ -55,7 +55,7 @@ TEST(run_passes_and_tells_what_is_lost, .end = ROWS(passes))
 {
     struct script_outcome outcome;
     const char *name = passes[_i].story.name;
-    run(&passes[_i].story, &outcome);
+    run_history_case(&passes[_i].story, &outcome);
     const struct sim_result *result = outcome.result;
     ck_assert_msg(result != NULL, "%s: %s", name, outcome.error);
     ck_assert_msg(result->violation_count == 0, "%s: %s", name,
@@ -73,7 +73,7 @@ TEST(run_passes_and_tells_what_is_lost, .end = ROWS(passes))
 /* ---- What stays a violation -------------------------------------------------------------------- */
 
 static const struct {
-    struct story story;
+    struct history_case story;
     const char *property, *detail;
 } violations[] = {
     {{"two_clusters", {NULL}}, "consensus-safe", "there are two clusters"},
@@ -85,7 +85,7 @@ static const struct {
     {{"majority_lost", {NULL}}, "liveness", "restart a survivor with force_new_cluster = true"},
 };
 
-static bool violates(const struct sim_result *result, const char *property, const char *detail)
+static bool has_violation(const struct sim_result *result, const char *property, const char *detail)
 {
     size_t row = 0;
     while (row < result->violation_count &&
@@ -99,31 +99,31 @@ static bool violates(const struct sim_result *result, const char *property, cons
 TEST(checkers_still_fire, .end = ROWS(violations))
 {
     struct script_outcome outcome;
-    run(&violations[_i].story, &outcome);
+    run_history_case(&violations[_i].story, &outcome);
     ck_assert_msg(outcome.result != NULL, "%s", outcome.error);
-    ck_assert_msg(violates(outcome.result, violations[_i].property, violations[_i].detail),
+    ck_assert_msg(has_violation(outcome.result, violations[_i].property, violations[_i].detail),
                   "%s: no %s", violations[_i].story.name, violations[_i].property);
     script_outcome_clear(&outcome);
 }
 
-static const struct story splits[] = {{"two_clusters", {NULL}}, {"rivals", {NULL}}};
+static const struct history_case splits[] = {{"two_clusters", {NULL}}, {"rivals", {NULL}}};
 
 /* A split cluster is a violation, even though it is repaired. */
 TEST(two_clusters_become_one, .end = ROWS(splits))
 {
     struct script_outcome outcome;
-    run(&splits[_i], &outcome);
+    run_history_case(&splits[_i], &outcome);
     ck_assert_msg(outcome.result != NULL, "%s", outcome.error);
-    ck_assert(violates(outcome.result, "consensus-safe", ""));
-    ck_assert(!violates(outcome.result, "converges", ""));
-    ck_assert(!violates(outcome.result, "liveness", ""));
+    ck_assert(has_violation(outcome.result, "consensus-safe", ""));
+    ck_assert(!has_violation(outcome.result, "converges", ""));
+    ck_assert(!has_violation(outcome.result, "liveness", ""));
     script_outcome_clear(&outcome);
 }
 
 /* ---- Mistakes of a scenario -------------------------------------------------------------------- */
 
 static const struct {
-    struct story story;
+    struct history_case story;
     const char *error;
 } mistakes[] = {
     {{"mistake", {"with=up"}}, "n:restore_volume: reader-1 is up"},
@@ -140,7 +140,7 @@ static const struct {
 TEST(mistake_is_named, .end = ROWS(mistakes))
 {
     struct script_outcome outcome;
-    run(&mistakes[_i].story, &outcome);
+    run_history_case(&mistakes[_i].story, &outcome);
     ck_assert_msg(strstr(outcome.error, mistakes[_i].error) != NULL, "%s: %s",
                   mistakes[_i].story.sets[0], outcome.error);
     script_outcome_clear(&outcome);

@@ -15,13 +15,13 @@
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
 /* The state at the end of a run. */
-struct seen {
+struct final_cluster_state {
     char *state; /* owned; the state of each running node */
     size_t founder_count, stopped_count;
 };
 
 /* Returns -1 if `other` is not a member. */
-static int rank_at(struct sim_pod *pod, const struct sim_pod *other)
+static int member_rank_seen_by(struct sim_pod *pod, const struct sim_pod *other)
 {
     struct rp_member_view members[NODES_MAX];
     size_t count = rp_bridge_members(sim_consensus_raft_bridge(pod->raft), members, NODES_MAX);
@@ -34,17 +34,18 @@ static int rank_at(struct sim_pod *pod, const struct sim_pod *other)
     return -1;
 }
 
-static void tell_view(FILE *stream, struct sim_pod *pod, const struct sim_pod *other)
+static void check_member_and_print_rank(FILE *stream, struct sim_pod *pod,
+                                        const struct sim_pod *other)
 {
     const struct rp_node_record *record =
         rp_manifest_node(rp_node_manifest(pod->node), sim_pod_id(other));
     ck_assert_ptr_nonnull(record);
     ck_assert(rp_view_equal(record->address, sim_pod_address(other)));
     ck_assert_uint_eq(record->raft_id, sim_raft_folder_raft_id(other->folder));
-    (void)fprintf(stream, " %d", rank_at(pod, other));
+    (void)fprintf(stream, " %d", member_rank_seen_by(pod, other));
 }
 
-static void tell_roles(FILE *stream, const struct rp_manifest *manifest)
+static void print_role_holders(FILE *stream, const struct rp_manifest *manifest)
 {
     const struct rp_node_record *holders[] = {rp_manifest_primary_writer(manifest),
                                               rp_manifest_active_compactor(manifest)};
@@ -54,7 +55,7 @@ static void tell_roles(FILE *stream, const struct rp_manifest *manifest)
     }
 }
 
-static void tell_peers(FILE *stream, struct sim_pod *pod)
+static void print_peer_counts(FILE *stream, struct sim_pod *pod)
 {
     size_t cursor = 0, healthy_count = 0, reached_count = 0;
     for (const struct rp_peer *peer; (peer = rp_node_next_listed(pod->node, &cursor)) != NULL;) {
@@ -64,7 +65,7 @@ static void tell_peers(FILE *stream, struct sim_pod *pod)
     (void)fprintf(stream, " healthy %zu, reached %zu, ranks", healthy_count, reached_count);
 }
 
-static void tell_node(FILE *stream, struct sim_pod *pod)
+static void print_node_state(FILE *stream, struct sim_pod *pod)
 {
     const struct rp_consensus_status status =
         pod->ports.consensus.status(pod->ports.consensus.state);
@@ -74,16 +75,16 @@ static void tell_node(FILE *stream, struct sim_pod *pod)
                   pod->id, sim_pod_is_ready(pod), inspection.is_joined,
                   (unsigned long long)status.term, (unsigned long long)status.leader_raft_id,
                   status.applied_index == sim_raft_folder_last_index(pod->folder));
-    tell_roles(stream, rp_node_manifest(pod->node));
-    tell_peers(stream, pod);
+    print_role_holders(stream, rp_node_manifest(pod->node));
+    print_peer_counts(stream, pod);
     for (size_t index = 0; index < pod->world->pod_count; index += 1) {
-        tell_view(stream, pod, pod->world->pods[index]);
+        check_member_and_print_rank(stream, pod, pod->world->pods[index]);
     }
 }
 
-static void world_ends(void *context, struct sim_world *world)
+static void capture_final_state(void *context, struct sim_world *world)
 {
-    struct seen *seen = context;
+    struct final_cluster_state *seen = context;
     size_t state_bytes = 0;
     FILE *stream = open_memstream(&seen->state, &state_bytes);
     ck_assert_ptr_nonnull(stream);
@@ -91,7 +92,7 @@ static void world_ends(void *context, struct sim_world *world)
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *pod = world->pods[index];
         if (sim_pod_is_up(pod)) {
-            tell_node(stream, pod);
+            print_node_state(stream, pod);
         } else {
             seen->stopped_count += pod->was_stopped;
         }
@@ -99,11 +100,12 @@ static void world_ends(void *context, struct sim_world *world)
     ck_assert_int_eq(fclose(stream), 0);
 }
 
-static struct seen run(const char *keys, const char *cluster, const char *more, const char *story,
-                       enum script_end end)
+static struct final_cluster_state run_and_capture_state(const char *keys, const char *cluster,
+                                                        const char *more, const char *story,
+                                                        enum script_end end)
 {
     char text[1024];
-    struct seen seen = {0};
+    struct final_cluster_state seen = {0};
     struct script_outcome outcome;
     (void)snprintf(text, sizeof text,
                    "return { name = 'x', %s cluster = { %s, %s }, run = function(c) %s end }", keys,
@@ -112,7 +114,7 @@ static struct seen run(const char *keys, const char *cluster, const char *more, 
                                            .text = text,
                                            .seed = 5,
                                            .watch_context = &seen,
-                                           .world_ends = world_ends};
+                                           .world_ends = capture_final_state};
     ck_assert_int_eq(script_run_file(&options, &outcome), 0);
     bool has_any = outcome.result != NULL && outcome.result->violation_count > 0;
     ck_assert_msg(outcome.end == end && !has_any, "%s",
@@ -122,9 +124,10 @@ static struct seen run(const char *keys, const char *cluster, const char *more, 
 }
 
 /* A failing scenario skips the final checks, so the nodes stay as set-up left them. */
-static struct seen set_up(const char *keys, const char *cluster, const char *more)
+static struct final_cluster_state capture_state_after_set_up(const char *keys, const char *cluster,
+                                                             const char *more)
 {
-    return run(keys, cluster, more, "error('enough')", SCRIPT_END_ERROR);
+    return run_and_capture_state(keys, cluster, more, "error('enough')", SCRIPT_END_ERROR);
 }
 
 /* ---- Tests -------------------------------------------------------------------------------------- */
@@ -139,8 +142,10 @@ static const struct {
 
 TEST(founders_begin_as_if_they_had_come_one_by_one, .end = ROWS(founded))
 {
-    struct seen at_once = set_up(founded[_i].keys, founded[_i].cluster, "");
-    struct seen one_by_one = set_up(founded[_i].keys, founded[_i].cluster, ONE_BY_ONE);
+    struct final_cluster_state at_once =
+        capture_state_after_set_up(founded[_i].keys, founded[_i].cluster, "");
+    struct final_cluster_state one_by_one =
+        capture_state_after_set_up(founded[_i].keys, founded[_i].cluster, ONE_BY_ONE);
     ck_assert_uint_eq(at_once.founder_count, 32);
     ck_assert_uint_eq(one_by_one.founder_count, 0);
     ck_assert_ptr_nonnull(strstr(at_once.state, "reader-29: ready 1"));
@@ -154,8 +159,8 @@ TEST(founders_begin_as_if_they_had_come_one_by_one, .end = ROWS(founded))
  * running. */
 TEST(large_cluster_closes_in_good_order)
 {
-    struct seen seen =
-        run("", "readers = 39", "", "c:flush{ files = 2 } c:settle()", SCRIPT_END_PASS);
+    struct final_cluster_state seen = run_and_capture_state(
+        "", "readers = 39", "", "c:flush{ files = 2 } c:settle()", SCRIPT_END_PASS);
     ck_assert_uint_eq(seen.stopped_count, 40);
     free(seen.state);
 }

@@ -8,7 +8,7 @@
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
-static void run(const char *story, const char *set, struct script_outcome *outcome)
+static void run_loss_scenario(const char *story, const char *set, struct script_outcome *outcome)
 {
     char word[64];
     const char *sets[2] = {word, set};
@@ -54,7 +54,7 @@ static const struct {
 TEST(loss_is_known_with_its_reason, .end = ROWS(rows))
 {
     struct script_outcome outcome;
-    run(rows[_i].story, rows[_i].set, &outcome);
+    run_loss_scenario(rows[_i].story, rows[_i].set, &outcome);
     const struct sim_result *result = outcome.result;
     ck_assert_msg(result->lost_count == rows[_i].count, "%s: %llu lost", rows[_i].story,
                   (unsigned long long)result->lost_count);
@@ -76,7 +76,7 @@ TEST(loss_is_known_with_its_reason, .end = ROWS(rows))
 TEST(loss_names_its_cluster)
 {
     struct script_outcome outcome;
-    run("elsewhere", NULL, &outcome);
+    run_loss_scenario("elsewhere", NULL, &outcome);
     ck_assert_uint_eq(outcome.result->lost_count, 2);
     ck_assert_str_eq(outcome.result->lost[0].cluster, "");
     ck_assert_str_eq(outcome.result->lost[1].cluster, "staging");
@@ -97,7 +97,7 @@ static const struct {
 TEST(settle_leaves_out_what_is_lost, .end = ROWS(settle_rows))
 {
     struct script_outcome outcome;
-    run(settle_rows[_i].story, settle_rows[_i].set, &outcome);
+    run_loss_scenario(settle_rows[_i].story, settle_rows[_i].set, &outcome);
     ck_assert_msg(
         outcome.result->verdict == settle_rows[_i].verdict, "%s: %s", settle_rows[_i].story,
         outcome.result->violation_count == 0 ? "passes" : outcome.result->violations[0].detail);

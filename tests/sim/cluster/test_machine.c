@@ -11,7 +11,7 @@
 
 /* ---- The port ----------------------------------------------------------------------------------- */
 
-static void count(void *context, size_t length_bytes)
+static void count_hashed_bytes(void *context, size_t length_bytes)
 {
     *(size_t *)context += length_bytes;
 }
@@ -25,12 +25,12 @@ TEST(port_keeps_its_contract_and_tells_each_byte)
     struct rp_block block = {.reference_count = 1, .bytes = bytes, .length_bytes = sizeof bytes};
     test_alloc_init(&memory);
     bodies = sim_bodies_new(&memory.alloc);
-    struct sim_hasher hasher = {bodies, &hashed_bytes, count};
+    struct sim_hasher hasher = {bodies, &hashed_bytes, count_hashed_bytes};
     const struct rp_hash_port port = sim_hasher_port(&hasher);
-    check_starts_anew(&port);
-    check_keeps_files_apart(&port);
+    check_begin_resets_hash(&port);
+    check_hashes_are_independent(&port);
     hashed_bytes = 0;
-    check_any_pieces(&port, rp_chunk_of(&block));
+    check_split_gives_same_hash(&port, rp_chunk_of(&block));
     ck_assert_uint_eq(hashed_bytes, (1 + 130 + 201) * sizeof bytes);
     sim_bodies_free(bodies);
     ck_assert_uint_eq(memory.live_count, 0);
@@ -38,7 +38,8 @@ TEST(port_keeps_its_contract_and_tells_each_byte)
 
 /* ---- Runs --------------------------------------------------------------------------------------- */
 
-static void run(const char *storage, const char *story, struct script_outcome *outcome)
+static void run_storage_scenario(const char *storage, const char *story,
+                                 struct script_outcome *outcome)
 {
     char text[2048];
     (void)snprintf(text, sizeof text,
@@ -89,7 +90,7 @@ static const struct {
 TEST(takes_the_time_that_the_figures_demand, .end = ROWS(costs))
 {
     struct script_outcome outcome;
-    run(costs[_i].storage, costs[_i].story, &outcome);
+    run_storage_scenario(costs[_i].storage, costs[_i].story, &outcome);
     script_outcome_clear(&outcome);
 }
 
@@ -98,9 +99,9 @@ TEST(two_runs_are_alike)
     static const char story[] = "c:flush{ files = 20, bytes = '1KiB..300KiB' }"
                                 " n:kill() n:start() c:settle()";
     struct script_outcome outcomes[3];
-    run("{ hash = '20MB/s', sync = '1ms..9ms' }", story, &outcomes[0]);
-    run("{ hash = '20MB/s', sync = '1ms..9ms' }", story, &outcomes[1]);
-    run("{}", story, &outcomes[2]);
+    run_storage_scenario("{ hash = '20MB/s', sync = '1ms..9ms' }", story, &outcomes[0]);
+    run_storage_scenario("{ hash = '20MB/s', sync = '1ms..9ms' }", story, &outcomes[1]);
+    run_storage_scenario("{}", story, &outcomes[2]);
     const struct sim_fingerprint *first = &outcomes[0].result->fingerprint;
     ck_assert_mem_eq(first, &outcomes[1].result->fingerprint, sizeof *first);
     ck_assert_mem_ne(first, &outcomes[2].result->fingerprint, sizeof *first);
@@ -113,10 +114,10 @@ TEST(two_runs_are_alike)
 TEST(an_ordinary_run_makes_no_bytes_and_hashes_each_file_once)
 {
     struct script_outcome outcome;
-    run("{}",
-        "c:flush{ files = 5, bytes = 300000 } c:settle()"
-        " n:kill() n:start() c:settle() n:scrub() c:sleep('30s')",
-        &outcome);
+    run_storage_scenario("{}",
+                         "c:flush{ files = 5, bytes = 300000 } c:settle()"
+                         " n:kill() n:start() c:settle() n:scrub() c:sleep('30s')",
+                         &outcome);
     ck_assert_uint_ge(outcome.result->bytes_hashed, UINT64_C(4) * 5 * 300000);
     ck_assert_uint_eq(sim_bodies_made_bytes(outcome.world->bodies), 0);
     ck_assert_uint_eq(sim_bodies_hashed_bytes(outcome.world->bodies), UINT64_C(5) * 300000);

@@ -8,15 +8,15 @@
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
-static void trust(void *context, struct sim_world *world)
+static void disable_consensus_auth(void *context, struct sim_world *world)
 {
     (void)context;
     sim_world_trust_consensus(world);
 }
 
 /* All nodes sign with 'a' and accept 'b' too. `n` is reader-2. */
-static void run(const char *release, const char *story, bool is_trusting,
-                struct script_outcome *outcome)
+static void run_two_secret_scenario(const char *release, const char *story, bool is_trusting,
+                                    struct script_outcome *outcome)
 {
     char text[2048];
     (void)snprintf(
@@ -28,8 +28,11 @@ static void run(const char *release, const char *story, bool is_trusting,
         "local function sign(own, second) n:restart{ config = { shared_secret = own,\n"
         "  second_shared_secret = second } } end\n%s\nend }",
         release, story);
-    const struct script_options options = {
-        .path = "x.lua", .text = text, .seed = 1, .world_begins = is_trusting ? trust : NULL};
+    const struct script_options options = {.path = "x.lua",
+                                           .text = text,
+                                           .seed = 1,
+                                           .world_begins =
+                                               is_trusting ? disable_consensus_auth : NULL};
     ck_assert_int_eq(script_run_file(&options, outcome), 0);
     ck_assert_msg(outcome->result != NULL, "%s", outcome->error);
 }
@@ -62,7 +65,7 @@ TEST(two_nodes_must_accept_each_other, .end = ROWS(members))
                    "sign('%s', '%s') c:sleep('20s') local paths = c:flush{} c:sleep('20s')\n"
                    "assert(n:has(paths[1]) == %s)",
                    members[_i].own, members[_i].second, members[_i].is_let_in ? "true" : "false");
-    run(members[_i].release, story, false, &outcome);
+    run_two_secret_scenario(members[_i].release, story, false, &outcome);
     assert_passes(&outcome, members[_i].name);
     ck_assert_msg((outcome.result->cut_off_count == 0) == members[_i].is_let_in, "%s",
                   members[_i].name);
@@ -75,7 +78,8 @@ TEST(two_nodes_must_accept_each_other, .end = ROWS(members))
 TEST(request_of_the_second_secret_counts_once)
 {
     struct script_outcome outcome;
-    run("current",
+    run_two_secret_scenario(
+        "current",
         "sign('b', 'a') c:settle('1m')\n"
         "local w, cap = c:node('writer-1') local a = c:attacker{ on_path = { w, n } }\n"
         "c:go(function() cap = a:capture{ type = 'FetchFile', from = n, to = w } end)\n"
@@ -92,7 +96,8 @@ TEST(consensus_with_a_third_secret_is_found_out, .end = 2)
 {
     struct script_outcome outcome;
     bool is_seen = false;
-    run("current", _i == 0 ? "sign('b', 'a') c:sleep('20s')" : "sign('c', 'a') c:sleep('20s')",
+    run_two_secret_scenario(
+        "current", _i == 0 ? "sign('b', 'a') c:sleep('20s')" : "sign('c', 'a') c:sleep('20s')",
         true, &outcome);
     for (size_t row = 0; row < outcome.result->violation_count; row += 1) {
         is_seen = is_seen || strstr(outcome.result->violations[row].detail,

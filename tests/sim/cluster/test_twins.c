@@ -10,14 +10,14 @@
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
-static void run_text(const char *text, FILE *record, struct script_outcome *outcome)
+static void run_scenario_text(const char *text, FILE *record, struct script_outcome *outcome)
 {
     struct script_options options = {.path = "case.lua", .text = text, .seed = 3, .record = record};
     ck_assert_int_eq(script_run_file(&options, outcome), 0);
 }
 
-static void run_story(const char *cluster, const char *story, FILE *record,
-                      struct script_outcome *outcome)
+static void run_twin_scenario(const char *cluster, const char *story, FILE *record,
+                              struct script_outcome *outcome)
 {
     char text[3000];
     (void)snprintf(text, sizeof text,
@@ -26,7 +26,7 @@ static void run_story(const char *cluster, const char *story, FILE *record,
                    "return { name = 'x', closing = 'short', cluster = { readers = 2, %s }, "
                    "run = function(c) %s end }",
                    cluster, story);
-    run_text(text, record, outcome);
+    run_scenario_text(text, record, outcome);
 }
 
 static void expect_pass(const char *name, const struct script_outcome *outcome)
@@ -38,7 +38,7 @@ static void expect_pass(const char *name, const struct script_outcome *outcome)
 
 /* ---- Tables ------------------------------------------------------------------------------------- */
 
-struct story_row {
+struct twin_scenario_row {
     const char *name, *cluster, *story;
 };
 
@@ -46,7 +46,7 @@ struct story_row {
     "c:always('the name stays', function() "                                                       \
     "return c:node('reader-1'):members()['reader-2'] ~= 'leaving' end) "
 
-static const struct story_row holding[] = {
+static const struct twin_scenario_row holding[] = {
     {"names", "",
      "local old = c:node('reader-2') c:check(c:node('reader-2#1') == old, 'without a twin') "
      "local new = c:add{ id = 'reader-2', zone = 'b' } "
@@ -106,11 +106,11 @@ static const struct story_row holding[] = {
      "c:check(old.goes_by ~= 'reader-2', 'an alias')"},
 };
 
-struct refused_row {
+struct refused_call_row {
     const char *story, *expected;
 };
 
-static const struct refused_row refusals[] = {
+static const struct refused_call_row refusals[] = {
     {"c:add{ id = 'reader-2', role = 'writer' }", "c:add: the id is taken by a reader"},
     {"c:add{ id = 'reader-2' } c:add{ id = 'reader-2#1' }", "c:add: the id is taken"},
     {"c:add{ id = 'reader-2#2' } c:add{ id = 'reader-2' }", "c:add: the id is taken"},
@@ -125,7 +125,7 @@ static const struct refused_row refusals[] = {
 TEST(story_with_twins_holds, .end = ROWS(holding))
 {
     struct script_outcome outcome;
-    run_story(holding[_i].cluster, holding[_i].story, NULL, &outcome);
+    run_twin_scenario(holding[_i].cluster, holding[_i].story, NULL, &outcome);
     expect_pass(holding[_i].name, &outcome);
     script_outcome_clear(&outcome);
 }
@@ -133,14 +133,14 @@ TEST(story_with_twins_holds, .end = ROWS(holding))
 TEST(wrong_call_is_refused, .end = ROWS(refusals))
 {
     struct script_outcome outcome;
-    run_story("", refusals[_i].story, NULL, &outcome);
+    run_twin_scenario("", refusals[_i].story, NULL, &outcome);
     ck_assert_msg(outcome.end == SCRIPT_END_ERROR && strstr(outcome.error, refusals[_i].expected),
                   "%s: '%s'", refusals[_i].story, outcome.error);
     script_outcome_clear(&outcome);
 }
 
-static uint64_t files_served(const struct sim_result *result, const char *server,
-                             const char *puller)
+static uint64_t count_files_served(const struct sim_result *result, const char *server,
+                                   const char *puller)
 {
     for (size_t row = 0; row < result->lag.transfer_count; row += 1) {
         const struct sim_lag_transfer *transfer = &result->lag.transfers[row];
@@ -155,19 +155,19 @@ static uint64_t files_served(const struct sim_result *result, const char *server
 TEST(results_tell_twins_by_their_labels)
 {
     struct script_outcome outcome;
-    run_story("",
-              "local old, new = c:node('writer-1'), twin(c, 'writer-1') c:sleep('10s') "
-              "old:flush{ files = 2 } new:flush{ files = 3 } c:settle('1m')",
-              NULL, &outcome);
+    run_twin_scenario("",
+                      "local old, new = c:node('writer-1'), twin(c, 'writer-1') c:sleep('10s') "
+                      "old:flush{ files = 2 } new:flush{ files = 3 } c:settle('1m')",
+                      NULL, &outcome);
     expect_pass("labels", &outcome);
     ck_assert_str_eq(outcome.result->counters[3].node, "writer-1#2");
-    ck_assert_uint_eq(files_served(outcome.result, "writer-1", "writer-1#2"), 2);
-    ck_assert_uint_eq(files_served(outcome.result, "writer-1#2", "writer-1"), 3);
-    ck_assert_uint_eq(files_served(outcome.result, "writer-1#2", "reader-1"), 3);
+    ck_assert_uint_eq(count_files_served(outcome.result, "writer-1", "writer-1#2"), 2);
+    ck_assert_uint_eq(count_files_served(outcome.result, "writer-1#2", "writer-1"), 3);
+    ck_assert_uint_eq(count_files_served(outcome.result, "writer-1#2", "reader-1"), 3);
     script_outcome_clear(&outcome);
 }
 
-static bool is_decided_on(const struct sim_result *result, const char *name)
+static bool was_nemesis_target(const struct sim_result *result, const char *name)
 {
     for (size_t row = 0; row < result->decision_count; row += 1) {
         const struct sim_decision *decision = &result->decisions[row];
@@ -181,14 +181,15 @@ static bool is_decided_on(const struct sim_result *result, const char *name)
 TEST(random_trouble_names_either_twin)
 {
     struct script_outcome outcome;
-    run_story("",
-              "twin(c, 'reader-2') c:sleep('10s') "
-              "c:nemesis{ faults = { 'pause' }, every = '1s', heal = '100ms' } c:sleep('1m')",
-              NULL, &outcome);
+    run_twin_scenario(
+        "",
+        "twin(c, 'reader-2') c:sleep('10s') "
+        "c:nemesis{ faults = { 'pause' }, every = '1s', heal = '100ms' } c:sleep('1m')",
+        NULL, &outcome);
     expect_pass("nemesis", &outcome);
-    ck_assert(is_decided_on(outcome.result, "reader-2#1"));
-    ck_assert(is_decided_on(outcome.result, "reader-2#2"));
-    ck_assert(!is_decided_on(outcome.result, "reader-2"));
+    ck_assert(was_nemesis_target(outcome.result, "reader-2#1"));
+    ck_assert(was_nemesis_target(outcome.result, "reader-2#2"));
+    ck_assert(!was_nemesis_target(outcome.result, "reader-2"));
     script_outcome_clear(&outcome);
 }
 
@@ -197,16 +198,16 @@ TEST(recording_names_either_twin)
     struct script_outcome outcome;
     FILE *record = tmpfile();
     ck_assert_ptr_nonnull(record);
-    run_story("",
-              "local old, new = c:node('reader-2'), twin(c, 'reader-2') "
-              "old:pause('1s') c.net:isolate(new, { for_ = '1s' }) c:sleep('5s')",
-              record, &outcome);
+    run_twin_scenario("",
+                      "local old, new = c:node('reader-2'), twin(c, 'reader-2') "
+                      "old:pause('1s') c.net:isolate(new, { for_ = '1s' }) c:sleep('5s')",
+                      record, &outcome);
     script_outcome_clear(&outcome);
     char *calls = shrink_take_record(record);
     char *text = shrink_evaluate(calls, "return retell.scenario(recording.read(text), {})");
     ck_assert_msg(strstr(text, "c:node(\"reader-2#1\"):pause") != NULL, "%s", text);
     ck_assert_msg(strstr(text, "isolate(\"reader-2#2\"") != NULL, "%s", text);
-    run_text(text, NULL, &outcome);
+    run_scenario_text(text, NULL, &outcome);
     expect_pass("told again", &outcome);
     free(text);
     free(calls);
@@ -217,7 +218,8 @@ TEST(recording_names_either_twin)
 TEST(shared_name_breaks_lists_members)
 {
     struct script_outcome outcome;
-    run_story("release = 'arc-26.09'", "c:add{ id = 'reader-2' } c:sleep('30s')", NULL, &outcome);
+    run_twin_scenario("release = 'arc-26.09'", "c:add{ id = 'reader-2' } c:sleep('30s')", NULL,
+                      &outcome);
     bool is_found = false;
     for (size_t row = 0; row < outcome.result->violation_count; row += 1) {
         const struct sim_violation *violation = &outcome.result->violations[row];

@@ -15,24 +15,24 @@ static int first_seed = 1, last_seed = 60; /* Command-line arguments override bo
 #define ROUNDS 150
 #define BURST  20
 
-struct story {
+struct random_fault_run {
     struct cluster cluster;
     struct sim_rng random;
     struct outcome outcomes[ROUNDS], bursts[ROUNDS][BURST];
 };
 
-static struct node *any_node(struct story *story)
+static struct node *pick_random_node(struct random_fault_run *story)
 {
     return &story->cluster.nodes[sim_rng_below(&story->random, NODES)];
 }
 
-static struct rp_bridge *bridge_of(const struct node *node)
+static struct rp_bridge *node_raft_bridge(const struct node *node)
 {
     return sim_consensus_raft_bridge(node->member);
 }
 
 /* Sets one of a few disk faults, or none. */
-static void trouble_disk(struct story *story, struct node *node)
+static void inject_disk_fault(struct random_fault_run *story, struct node *node)
 {
     struct sim_rng *random = &story->random;
     const struct fault_disk_spec rows[] = {
@@ -46,7 +46,7 @@ static void trouble_disk(struct story *story, struct node *node)
     node_set_disk(node, rows[sim_rng_below(random, sizeof rows / sizeof rows[0])]);
 }
 
-static void trouble_process(struct story *story, struct node *node)
+static void kill_or_restart_node(struct random_fault_run *story, struct node *node)
 {
     if (node->member == NULL) {
         node_start(node);
@@ -55,7 +55,7 @@ static void trouble_process(struct story *story, struct node *node)
     }
 }
 
-static void connect_all(struct cluster *cluster)
+static void reconnect_all_nodes(struct cluster *cluster)
 {
     for (unsigned at = 0; at < NODES; at += 1) {
         cluster->nodes[at].is_isolated = false;
@@ -63,7 +63,7 @@ static void connect_all(struct cluster *cluster)
     }
 }
 
-static void trouble_network(struct story *story, struct node *node)
+static void inject_network_fault(struct random_fault_run *story, struct node *node)
 {
     switch (sim_rng_below(&story->random, 6)) {
     case 0: node->is_isolated = !node->is_isolated; break;
@@ -71,23 +71,24 @@ static void trouble_network(struct story *story, struct node *node)
     case 2:
         story->cluster.latency_ns.high = (1 + sim_rng_below(&story->random, 40)) * RP_NS_PER_MS;
         break;
-    case 3: connect_all(&story->cluster); break;
+    case 3: reconnect_all_nodes(&story->cluster); break;
     default: break;
     }
 }
 
-static void trouble_log(struct story *story, struct node *node, unsigned round)
+static void inject_raft_event(struct random_fault_run *story, struct node *node, unsigned round)
 {
     struct node *leader = cluster_leader(&story->cluster);
     switch (sim_rng_below(&story->random, 8)) {
     case 0:
         if (node->member != NULL) {
-            rp_bridge_snapshot_soon(bridge_of(node), (uint32_t)sim_rng_below(&story->random, 4));
+            rp_bridge_snapshot_soon(node_raft_bridge(node),
+                                    (uint32_t)sim_rng_below(&story->random, 4));
         }
         break;
     case 1:
         if (leader != NULL) { /* a refused leadership transfer is harmless */
-            int error = rp_bridge_hand_over(bridge_of(leader), 0);
+            int error = rp_bridge_hand_over(node_raft_bridge(leader), 0);
             (void)error;
         }
         break;
@@ -100,9 +101,9 @@ static void trouble_log(struct story *story, struct node *node, unsigned round)
     }
 }
 
-static void heal(struct cluster *cluster)
+static void heal_all_faults(struct cluster *cluster)
 {
-    connect_all(cluster);
+    reconnect_all_nodes(cluster);
     for (unsigned at = 0; at < NODES; at += 1) {
         node_set_disk(&cluster->nodes[at], (struct fault_disk_spec){.is_full = false});
         if (cluster->nodes[at].member == NULL) {
@@ -111,7 +112,7 @@ static void heal(struct cluster *cluster)
     }
 }
 
-static void assert_nothing_acknowledged_is_lost(struct story *story)
+static void assert_nothing_acknowledged_is_lost(struct random_fault_run *story)
 {
     for (unsigned round = 0; round < ROUNDS; round += 1) {
         const struct outcome *outcome = &story->outcomes[round];
@@ -126,7 +127,7 @@ static void assert_nothing_acknowledged_is_lost(struct story *story)
 
 TEST(nothing_acknowledged_is_lost, .first = first_seed, .end = last_seed + 1)
 {
-    struct story *story = calloc(1, sizeof *story);
+    struct random_fault_run *story = calloc(1, sizeof *story);
     struct cluster *cluster = &story->cluster;
     sim_rng_init(&story->random, (uint64_t)_i, "trouble", rp_view_text(""), 0);
     cluster_open(cluster, (uint64_t)_i, 3);
@@ -135,16 +136,16 @@ TEST(nothing_acknowledged_is_lost, .first = first_seed, .end = last_seed + 1)
     for (unsigned round = 0; round < ROUNDS; round += 1) {
         char text[HARNESS_COMMAND_MAX];
         snprintf(text, sizeof text, "file %u", round);
-        trouble_disk(story, any_node(story));
-        trouble_process(story, any_node(story));
-        trouble_network(story, any_node(story));
-        trouble_log(story, any_node(story), round);
+        inject_disk_fault(story, pick_random_node(story));
+        kill_or_restart_node(story, pick_random_node(story));
+        inject_network_fault(story, pick_random_node(story));
+        inject_raft_event(story, pick_random_node(story), round);
         if (cluster_leader(cluster) != NULL) {
             outcome_propose(cluster_leader(cluster), &story->outcomes[round], text);
         }
         cluster_run(cluster, sim_rng_below(&story->random, 2 * RP_NS_PER_S));
     }
-    heal(cluster);
+    heal_all_faults(cluster);
     cluster_run(cluster, 5 * RP_NS_PER_S);
     ck_assert(cluster_run_until(cluster, cluster_has_leader, 30 * RP_NS_PER_S));
     cluster_commit(cluster, "again");

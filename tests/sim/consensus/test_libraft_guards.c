@@ -12,17 +12,17 @@
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
-static struct rp_bridge *bridge_of(const struct node *node)
+static struct rp_bridge *node_raft_bridge(const struct node *node)
 {
     return sim_consensus_raft_bridge(node->member);
 }
 
-static struct node *follower_of(struct cluster *cluster)
+static struct node *pick_follower(struct cluster *cluster)
 {
     return &cluster->nodes[cluster_leader(cluster) == &cluster->nodes[2] ? 1 : 2];
 }
 
-static void open_settled(struct cluster *cluster, int seed, unsigned count)
+static void open_stable_cluster(struct cluster *cluster, int seed, unsigned count)
 {
     cluster_open(cluster, (uint64_t)seed, count);
     cluster_boot(cluster, count);
@@ -31,7 +31,7 @@ static void open_settled(struct cluster *cluster, int seed, unsigned count)
     cluster_run(cluster, RP_NS_PER_S);
 }
 
-static void commit_many(struct cluster *cluster, unsigned count)
+static void commit_commands(struct cluster *cluster, unsigned count)
 {
     for (unsigned at = 0; at < count; at += 1) {
         cluster_commit(cluster, "file");
@@ -39,11 +39,11 @@ static void commit_many(struct cluster *cluster, unsigned count)
 }
 
 /* Truncates the logs of the other nodes, so that this node needs a snapshot. */
-static void cut_logs_of_others(struct cluster *cluster, const struct node *node)
+static void truncate_logs_of_others(struct cluster *cluster, const struct node *node)
 {
     for (unsigned at = 0; at < cluster->node_count; at += 1) {
         if (&cluster->nodes[at] != node) {
-            rp_bridge_snapshot_soon(bridge_of(&cluster->nodes[at]), 0);
+            rp_bridge_snapshot_soon(node_raft_bridge(&cluster->nodes[at]), 0);
         }
     }
     cluster_commit(cluster, "cut");
@@ -53,12 +53,12 @@ static void cut_logs_of_others(struct cluster *cluster, const struct node *node)
 static void assert_same_members(const struct node *left, const struct node *right)
 {
     struct rp_member_view views[2][MEMBERS_MAX] = {0};
-    const size_t count = rp_bridge_members(bridge_of(left), views[0], MEMBERS_MAX);
-    ck_assert_uint_eq(rp_bridge_members(bridge_of(right), views[1], MEMBERS_MAX), count);
+    const size_t count = rp_bridge_members(node_raft_bridge(left), views[0], MEMBERS_MAX);
+    ck_assert_uint_eq(rp_bridge_members(node_raft_bridge(right), views[1], MEMBERS_MAX), count);
     ck_assert_mem_eq(views[0], views[1], sizeof views[0]);
 }
 
-static void assert_gets_level(struct cluster *cluster)
+static void assert_members_converge(struct cluster *cluster)
 {
     cluster_commit(cluster, "together");
     ck_assert(cluster_run_until(cluster, cluster_is_level, 5 * RP_NS_PER_S));
@@ -71,19 +71,19 @@ static void assert_gets_level(struct cluster *cluster)
 TEST(failed_write_is_no_write, .first = 1, .end = 4)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *follower = follower_of(&cluster);
-    const uint64_t before = rp_bridge_last_index(bridge_of(follower));
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *follower = pick_follower(&cluster);
+    const uint64_t before = rp_bridge_last_index(node_raft_bridge(follower));
     node_set_disk(follower, (struct fault_disk_spec){.write_error = FAULT_CHANCE_ALWAYS});
-    commit_many(&cluster, 3);
+    commit_commands(&cluster, 3);
     cluster_run(&cluster, 3 * RP_NS_PER_S);
-    ck_assert_uint_eq(rp_bridge_last_index(bridge_of(follower)), before);
+    ck_assert_uint_eq(rp_bridge_last_index(node_raft_bridge(follower)), before);
     node_set_disk(follower, (struct fault_disk_spec){.write_error = 0});
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     node_kill(follower, true);
     node_start(follower);
     cluster_run(&cluster, 2 * RP_NS_PER_S);
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
@@ -92,22 +92,22 @@ TEST(failed_write_is_no_write, .first = 1, .end = 4)
 TEST(commit_index_never_falls, .first = 1, .end = 4)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *leader = cluster_leader(&cluster), *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *leader = cluster_leader(&cluster), *follower = pick_follower(&cluster);
     follower->is_mute = true;
-    commit_many(&cluster, 4);
-    rp_bridge_snapshot_soon(bridge_of(leader), 0);
-    commit_many(&cluster, 7);
+    commit_commands(&cluster, 4);
+    rp_bridge_snapshot_soon(node_raft_bridge(leader), 0);
+    commit_commands(&cluster, 7);
     uint64_t known = 0;
     for (int at = 0; at < 400 && cluster_leader(&cluster) == leader; at += 1) {
         cluster_commit(&cluster, "file");
         cluster_run(&cluster, 2 * RP_NS_PER_MS);
-        const uint64_t now = rp_bridge_commit_index(bridge_of(follower));
+        const uint64_t now = rp_bridge_commit_index(node_raft_bridge(follower));
         ck_assert_uint_ge(now, known);
         known = now;
     }
     follower->is_mute = false;
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
@@ -116,22 +116,22 @@ TEST(commit_index_never_falls, .first = 1, .end = 4)
 TEST(entries_of_a_snapshot_are_known, .first = 1, .end = 5)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *follower = follower_of(&cluster);
-    ck_assert_int_eq(rp_bridge_hand_over(bridge_of(cluster_leader(&cluster)), 0), 0);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *follower = pick_follower(&cluster);
+    ck_assert_int_eq(rp_bridge_hand_over(node_raft_bridge(cluster_leader(&cluster)), 0), 0);
     follower->is_mute = true;
     cluster_run(&cluster, 500 * RP_NS_PER_MS);
     ck_assert_ptr_ne(cluster_leader(&cluster), follower);
-    commit_many(&cluster, 5);
+    commit_commands(&cluster, 5);
     cluster_run(&cluster, 300 * RP_NS_PER_MS);
-    rp_bridge_snapshot_soon(bridge_of(follower), 0);
-    commit_many(&cluster, 5);
+    rp_bridge_snapshot_soon(node_raft_bridge(follower), 0);
+    commit_commands(&cluster, 5);
     cluster_run(&cluster, 300 * RP_NS_PER_MS);
     follower->is_mute = false;
     const uint64_t cut_index = sim_raft_folder_first_index(follower->folder);
     ck_assert_uint_gt(cut_index, 1);
     cluster_run(&cluster, RP_NS_PER_S);
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     ck_assert_uint_eq(sim_raft_folder_first_index(follower->folder), cut_index);
     ck_assert_uint_eq(sim_raft_folder_last_index(follower->folder),
                       sim_raft_folder_last_index(cluster_leader(&cluster)->folder));
@@ -145,10 +145,10 @@ TEST(entries_of_a_snapshot_are_known, .first = 1, .end = 5)
 TEST(change_behind_an_entry_counts, .first = 1, .end = 5)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *follower = pick_follower(&cluster);
     follower->is_isolated = true;
-    commit_many(&cluster, 2);
+    commit_commands(&cluster, 2);
     node_start(cluster_add(&cluster, "reader"));
     cluster_run(&cluster, 700 * RP_NS_PER_MS);
     cluster_commit(&cluster, "behind the change");
@@ -156,14 +156,15 @@ TEST(change_behind_an_entry_counts, .first = 1, .end = 5)
     cluster_run(&cluster, 10 * RP_NS_PER_S);
     if (cluster_leader(&cluster) != follower) {
         const uint64_t raft_id = sim_raft_folder_raft_id(follower->folder);
-        ck_assert_int_eq(rp_bridge_hand_over(bridge_of(cluster_leader(&cluster)), raft_id), 0);
+        ck_assert_int_eq(rp_bridge_hand_over(node_raft_bridge(cluster_leader(&cluster)), raft_id),
+                         0);
         cluster_run(&cluster, RP_NS_PER_S);
     }
     ck_assert_ptr_eq(cluster_leader(&cluster), follower);
     node_start(cluster_add(&cluster, "reader"));
     cluster_run(&cluster, 5 * RP_NS_PER_S);
     struct rp_member_view views[MEMBERS_MAX];
-    ck_assert_uint_eq(rp_bridge_members(bridge_of(follower), views, MEMBERS_MAX), 5);
+    ck_assert_uint_eq(rp_bridge_members(node_raft_bridge(follower), views, MEMBERS_MAX), 5);
     cluster_close(&cluster);
 }
 
@@ -173,18 +174,18 @@ TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
 {
     struct cluster cluster;
     struct outcome admit = {.error = 0};
-    open_settled(&cluster, _i, 5);
-    struct node *leader = cluster_leader(&cluster), *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 5);
+    struct node *leader = cluster_leader(&cluster), *follower = pick_follower(&cluster);
     const struct rp_member member = {.node_id = rp_view_text("nowhere"),
                                      .raft_address = rp_view_text("10.0.77.1:9200"),
                                      .role = rp_view_text("reader"),
                                      .raft_id = 4711,
                                      .is_reached = true};
-    const uint64_t before = rp_bridge_commit_index(bridge_of(leader));
+    const uint64_t before = rp_bridge_commit_index(node_raft_bridge(leader));
     admit.request = (struct rp_consensus_request){.done = outcome_done, .context = &admit};
     leader->port.admit(leader->port.state, &admit.request, &member,
                        sim_clock_now(leader->clock) + RP_NS_PER_S);
-    while (rp_bridge_commit_index(bridge_of(leader)) == before) {
+    while (rp_bridge_commit_index(node_raft_bridge(leader)) == before) {
         cluster_run(&cluster, STEP_NS);
     }
     for (unsigned at = 0; at < 5; at += 1) {
@@ -192,7 +193,7 @@ TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
         node->is_isolated = node != leader && node != follower;
     }
     cluster_run(&cluster, 50 * RP_NS_PER_MS);
-    ck_assert_uint_eq(rp_bridge_last_index(bridge_of(follower)), before + 2);
+    ck_assert_uint_eq(rp_bridge_last_index(node_raft_bridge(follower)), before + 2);
     for (unsigned at = 0; at < 5; at += 1) {
         cluster.nodes[at].is_isolated = !cluster.nodes[at].is_isolated;
     }
@@ -213,11 +214,11 @@ TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
 TEST(snapshot_holds_the_last_members, .first = 1, .end = 4)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *follower = pick_follower(&cluster);
     node_kill(follower, false);
     node_start(follower);
-    rp_bridge_snapshot_soon(bridge_of(follower), 0);
+    rp_bridge_snapshot_soon(node_raft_bridge(follower), 0);
     cluster_run(&cluster, RP_NS_PER_S);
     ck_assert_uint_gt(sim_raft_folder_snapshot_index(follower->folder), 0);
     node_kill(follower, false);
@@ -234,22 +235,22 @@ TEST(snapshot_holds_the_last_members, .first = 1, .end = 4)
 TEST(snapshots_may_meet, .first = 1, .end = 5)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *follower = pick_follower(&cluster);
     node_set_disk(follower, (struct fault_disk_spec){.slow_ns = 3 * RP_NS_PER_S});
-    rp_bridge_snapshot_soon(bridge_of(follower), 0);
+    rp_bridge_snapshot_soon(node_raft_bridge(follower), 0);
     cluster_commit(&cluster, "for a snapshot");
     cluster_run(&cluster, 200 * RP_NS_PER_MS);
     follower->is_isolated = true;
-    commit_many(&cluster, 3);
-    cut_logs_of_others(&cluster, follower);
+    commit_commands(&cluster, 3);
+    truncate_logs_of_others(&cluster, follower);
     follower->is_isolated = false;
     cluster_run(&cluster, RP_NS_PER_S);
     ck_assert_uint_eq(sim_raft_folder_snapshot_index(follower->folder), 0);
     cluster_run(&cluster, 5 * RP_NS_PER_S);
     node_set_disk(follower, (struct fault_disk_spec){.slow_ns = 0});
     cluster_run(&cluster, 5 * RP_NS_PER_S);
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     ck_assert_uint_gt(follower->restore_count, 0);
     cluster_close(&cluster);
 }
@@ -259,22 +260,22 @@ TEST(snapshots_may_meet, .first = 1, .end = 5)
 TEST(lost_snapshot_is_sent_again, .first = 1, .end = 4)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *follower = pick_follower(&cluster);
     follower->is_isolated = true;
-    commit_many(&cluster, 3);
-    cut_logs_of_others(&cluster, follower);
+    commit_commands(&cluster, 3);
+    truncate_logs_of_others(&cluster, follower);
     cluster.lost_kind = RP_RAFT_SNAPSHOT;
     follower->is_isolated = false;
     while (cluster.lost_kind != 0) {
         cluster_run(&cluster, STEP_NS);
     }
     follower->is_mute = true;
-    rp_bridge_snapshot_soon(bridge_of(cluster_leader(&cluster)), 0);
-    commit_many(&cluster, 2);
+    rp_bridge_snapshot_soon(node_raft_bridge(cluster_leader(&cluster)), 0);
+    commit_commands(&cluster, 2);
     cluster_run(&cluster, 5 * RP_NS_PER_MS);
     follower->is_mute = false;
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
@@ -283,22 +284,22 @@ TEST(lost_snapshot_is_sent_again, .first = 1, .end = 4)
 TEST(snapshot_has_its_own_term, .first = 1, .end = 5)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *follower = pick_follower(&cluster);
     follower->is_isolated = true;
-    commit_many(&cluster, 3);
-    cut_logs_of_others(&cluster, follower);
-    ck_assert_int_eq(rp_bridge_hand_over(bridge_of(cluster_leader(&cluster)), 0), 0);
+    commit_commands(&cluster, 3);
+    truncate_logs_of_others(&cluster, follower);
+    ck_assert_int_eq(rp_bridge_hand_over(node_raft_bridge(cluster_leader(&cluster)), 0), 0);
     cluster_run(&cluster, 3 * RP_NS_PER_S);
     struct node *leader = cluster_leader(&cluster);
-    commit_many(&cluster, 2);
-    rp_bridge_snapshot_soon(bridge_of(leader), 0);
+    commit_commands(&cluster, 2);
+    rp_bridge_snapshot_soon(node_raft_bridge(leader), 0);
     cluster_commit(&cluster, "in the new term");
     node_set_disk(leader, (struct fault_disk_spec){.slow_ns = 400 * RP_NS_PER_MS});
     follower->is_isolated = false;
     cluster_run(&cluster, 3 * RP_NS_PER_S);
     node_set_disk(leader, (struct fault_disk_spec){.slow_ns = 0});
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
@@ -306,24 +307,24 @@ TEST(snapshot_has_its_own_term, .first = 1, .end = 5)
 TEST(reader_of_a_snapshot_may_die, .first = 1, .end = 4)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct node *leader = cluster_leader(&cluster), *follower = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *leader = cluster_leader(&cluster), *follower = pick_follower(&cluster);
     follower->is_isolated = true;
-    commit_many(&cluster, 3);
-    cut_logs_of_others(&cluster, follower);
+    commit_commands(&cluster, 3);
+    truncate_logs_of_others(&cluster, follower);
     node_set_disk(leader, (struct fault_disk_spec){.stuck_ns = 3600 * RP_NS_PER_S});
     follower->is_isolated = false;
     cluster_run(&cluster, 500 * RP_NS_PER_MS);
     node_kill(leader, false);
     node_set_disk(leader, (struct fault_disk_spec){.stuck_ns = 0});
     node_start(leader);
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
 /* ---- Terms ----------------------------------------------------------------------------------- */
 
-static int refuse_term(struct raft_io *io, raft_term term)
+static int fail_set_term(struct raft_io *io, raft_term term)
 {
     (void)io;
     (void)term;
@@ -332,8 +333,8 @@ static int refuse_term(struct raft_io *io, raft_term term)
 
 /* Delivers a message with that term from an unknown sender. An answer makes a leader step down, and
  * a vote request advances a follower's term. */
-static void tell_later_term(struct cluster *cluster, const struct node *node,
-                            enum rp_raft_kind kind, uint64_t term)
+static void deliver_higher_term_message(struct cluster *cluster, const struct node *node,
+                                        enum rp_raft_kind kind, uint64_t term)
 {
     struct sim_raft_message *message;
     const struct sim_raft_arrival arrival = {.is_authentic = true, .session = node->life};
@@ -358,18 +359,18 @@ TEST(only_voter_begins_a_term, .first = 1, .end = 3)
     cluster_open(&cluster, (uint64_t)_i, 1);
     cluster_boot(&cluster, 2);
     struct node *voter = cluster_leader(&cluster);
-    struct raft_io *io = bridge_of(voter)->params.io;
+    struct raft_io *io = node_raft_bridge(voter)->params.io;
     int (*set_term)(struct raft_io *, raft_term) = io->set_term;
-    tell_later_term(&cluster, voter, RP_RAFT_APPEND_RESULT, 100);
+    deliver_higher_term_message(&cluster, voter, RP_RAFT_APPEND_RESULT, 100);
     ck_assert_ptr_null(cluster_leader(&cluster));
-    io->set_term = refuse_term;
+    io->set_term = fail_set_term;
     cluster_run(&cluster, 5 * RP_NS_PER_S);
     ck_assert_ptr_null(cluster_leader(&cluster));
     io->set_term = set_term;
     cluster_run(&cluster, 3 * RP_NS_PER_S);
     ck_assert_ptr_eq(cluster_leader(&cluster), voter);
     ck_assert_uint_eq(voter->port.status(voter->port.state).term, 101);
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
@@ -378,8 +379,8 @@ TEST(longest_log_learns_the_term, .first = 1, .end = 5)
 {
     struct cluster cluster;
     struct outcome outcome;
-    open_settled(&cluster, _i, 3);
-    struct node *longest = cluster_leader(&cluster), *shortest = follower_of(&cluster);
+    open_stable_cluster(&cluster, _i, 3);
+    struct node *longest = cluster_leader(&cluster), *shortest = pick_follower(&cluster);
     shortest->is_isolated = true;
     cluster_commit(&cluster, "on two of three");
     cluster_run(&cluster, 200 * RP_NS_PER_MS);
@@ -388,7 +389,7 @@ TEST(longest_log_learns_the_term, .first = 1, .end = 5)
     for (unsigned at = 0; at < 3; at += 1) {
         struct node *node = &cluster.nodes[at];
         if (node != longest) {
-            tell_later_term(&cluster, node, RP_RAFT_VOTE, node == shortest ? 200 : 100);
+            deliver_higher_term_message(&cluster, node, RP_RAFT_VOTE, node == shortest ? 200 : 100);
             node->is_isolated = true;
         }
     }
@@ -398,12 +399,12 @@ TEST(longest_log_learns_the_term, .first = 1, .end = 5)
         cluster.nodes[at].is_isolated = false;
     }
     ck_assert(cluster_run_until(&cluster, cluster_has_leader, 20 * RP_NS_PER_S));
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
 /* Starts one more node, and isolates it as soon as the leader counts it as a voter. */
-static struct node *add_voter_unawares(struct cluster *cluster)
+static struct node *add_voter_and_isolate_it(struct cluster *cluster)
 {
     const unsigned voter_count = cluster_count(cluster, RP_MEMBER_VOTER);
     struct node *node = cluster_add(cluster, "writer");
@@ -424,15 +425,15 @@ TEST(new_voter_votes_before_it_knows, .first = 1, .end = 5)
     cluster_open(&cluster, (uint64_t)_i, 5);
     cluster_boot(&cluster, count);
     cluster_run(&cluster, 3 * RP_NS_PER_S);
-    struct node *node = add_voter_unawares(&cluster);
+    struct node *node = add_voter_and_isolate_it(&cluster);
     if (count == 3) {
-        node_kill(follower_of(&cluster), false);
+        node_kill(pick_follower(&cluster), false);
     }
     cluster_run(&cluster, 5 * RP_NS_PER_S);
     ck_assert_ptr_null(cluster_leader(&cluster));
     node->is_isolated = false;
     ck_assert(cluster_run_until(&cluster, cluster_has_leader, 20 * RP_NS_PER_S));
-    assert_gets_level(&cluster);
+    assert_members_converge(&cluster);
     cluster_close(&cluster);
 }
 
@@ -440,14 +441,14 @@ TEST(new_voter_votes_before_it_knows, .first = 1, .end = 5)
 TEST(standby_stays_with_its_leader, .first = 1, .end = 2)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
+    open_stable_cluster(&cluster, _i, 3);
     struct node *standby = cluster_add(&cluster, "reader");
     node_start(standby);
     cluster_run(&cluster, 5 * RP_NS_PER_S);
     ck_assert_uint_eq(cluster_count(&cluster, RP_MEMBER_STANDBY), 1);
-    struct rp_bridge *bridge = bridge_of(standby);
+    struct rp_bridge *bridge = node_raft_bridge(standby);
     const raft_term term = bridge->raft.current_term;
-    const raft_id candidate = bridge_of(follower_of(&cluster))->raft.id;
+    const raft_id candidate = node_raft_bridge(pick_follower(&cluster))->raft.id;
     struct raft_message message = {
         .type = RAFT_REQUEST_VOTE,
         .server_id = candidate,
@@ -467,7 +468,7 @@ TEST(idle_leader_commits_at_once, .first = 1, .end = 3)
 {
     enum { COUNT = 40 };
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
+    open_stable_cluster(&cluster, _i, 3);
     unsigned slow_count = 0;
     for (unsigned at = 0; at < COUNT; at += 1) {
         cluster_run(&cluster, (300 + at * 7 % 100) * RP_NS_PER_MS);
@@ -485,7 +486,7 @@ TEST(burst_needs_few_round_trips, .first = 1, .end = 3)
     enum { COUNT = 4000 };
     static struct outcome outcomes[COUNT];
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
+    open_stable_cluster(&cluster, _i, 3);
     cluster.latency_ns = (struct sim_range){22 * RP_NS_PER_MS, 23 * RP_NS_PER_MS};
     cluster_run(&cluster, RP_NS_PER_S);
     for (unsigned at = 0; at < COUNT; at += 1) {
@@ -500,8 +501,8 @@ TEST(burst_needs_few_round_trips, .first = 1, .end = 3)
 TEST(late_vote_changes_no_term, .first = 1, .end = 3)
 {
     struct cluster cluster;
-    open_settled(&cluster, _i, 3);
-    struct rp_bridge *bridge = bridge_of(follower_of(&cluster));
+    open_stable_cluster(&cluster, _i, 3);
+    struct rp_bridge *bridge = node_raft_bridge(pick_follower(&cluster));
     struct raft *raft = &bridge->raft;
     char *address = raft->follower_state.current_leader.address;
     const raft_term term = raft->current_term;

@@ -8,17 +8,18 @@
 #define NODES   5
 #define STEP_NS (10 * RP_NS_PER_US)
 
-struct story {
+struct old_term_scenario {
     struct cluster cluster;
     struct node *first, *second; /* the leaders, in that order */
 };
 
-static struct rp_bridge *bridge_of(const struct node *node)
+static struct rp_bridge *node_raft_bridge(const struct node *node)
 {
     return sim_consensus_raft_bridge(node->member);
 }
 
-static void isolate_all_but(struct story *story, const struct node *left, const struct node *right)
+static void isolate_all_but(struct old_term_scenario *story, const struct node *left,
+                            const struct node *right)
 {
     for (unsigned at = 0; at < NODES; at += 1) {
         struct node *node = &story->cluster.nodes[at];
@@ -26,14 +27,14 @@ static void isolate_all_but(struct story *story, const struct node *left, const 
     }
 }
 
-static void isolate_only(struct story *story, const struct node *one)
+static void isolate_only(struct old_term_scenario *story, const struct node *one)
 {
     for (unsigned at = 0; at < NODES; at += 1) {
         story->cluster.nodes[at].is_isolated = &story->cluster.nodes[at] == one;
     }
 }
 
-static struct node *await_leader_among_connected(struct story *story)
+static struct node *await_leader_among_connected(struct old_term_scenario *story)
 {
     struct cluster *cluster = &story->cluster;
     while (cluster_leader(cluster) == NULL || cluster_leader(cluster)->is_isolated) {
@@ -53,21 +54,21 @@ static bool has_old_entry(const struct node *node)
 }
 
 /* The founder is missing from the member table until it joins under another leader. */
-static void open_five(struct story *story, uint64_t seed)
+static void open_five_voter_cluster(struct old_term_scenario *story, uint64_t seed)
 {
     struct cluster *cluster = &story->cluster;
     cluster_open(cluster, seed, NODES);
     cluster_boot(cluster, NODES);
     cluster_run(cluster, RP_NS_PER_S);
     const uint64_t heir = sim_raft_folder_raft_id(cluster->nodes[1].folder);
-    ck_assert_int_eq(rp_bridge_hand_over(bridge_of(&cluster->nodes[0]), heir), 0);
+    ck_assert_int_eq(rp_bridge_hand_over(node_raft_bridge(&cluster->nodes[0]), heir), 0);
     cluster_run(cluster, 10 * RP_NS_PER_S);
     ck_assert_uint_eq(cluster_count(cluster, RP_MEMBER_VOTER), NODES);
 }
 
 /* (a) The first leader has an entry on two disks. (b) The second one, elected by the other three, has another entry at
  * the same index, on its own. */
-static void leave_two_entries(struct story *story, struct outcome outcomes[2])
+static void create_conflicting_entries(struct old_term_scenario *story, struct outcome outcomes[2])
 {
     struct cluster *cluster = &story->cluster;
     story->first = cluster_leader(cluster);
@@ -89,14 +90,14 @@ static void leave_two_entries(struct story *story, struct outcome outcomes[2])
  * elected. */
 TEST(old_entry_is_not_committed_by_counting, .first = 1, .end = 9)
 {
-    struct story story = {.first = NULL};
+    struct old_term_scenario story = {.first = NULL};
     struct outcome outcomes[2];
     struct cluster *cluster = &story.cluster;
-    open_five(&story, (uint64_t)_i);
-    leave_two_entries(&story, outcomes);
+    open_five_voter_cluster(&story, (uint64_t)_i);
+    create_conflicting_entries(&story, outcomes);
     isolate_only(&story, story.second);
     const struct node *leader = await_leader_among_connected(&story);
-    const uint64_t old_index = rp_bridge_last_index(bridge_of(story.second));
+    const uint64_t old_index = rp_bridge_last_index(node_raft_bridge(story.second));
     while (!has_old_entry(leader)) {
         cluster_run(cluster, STEP_NS);
         ck_assert(cluster_leader(cluster) == leader);

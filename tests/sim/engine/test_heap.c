@@ -5,13 +5,13 @@
 
 #define BLOCK_COUNT 3000
 
-struct block {
+struct filled_block {
     uint8_t *bytes;
     size_t size_bytes;
     uint8_t filling;
 };
 
-static bool is_intact(const struct block *block, size_t size_bytes)
+static bool is_block_intact(const struct filled_block *block, size_t size_bytes)
 {
     size_t at = 0;
     while (at < size_bytes && block->bytes[at] == block->filling) {
@@ -31,12 +31,14 @@ static size_t draw_size(struct sim_rng *rng)
     return (size_t)sim_rng_range(rng, RANGES[sim_rng_below(rng, 4)]);
 }
 
-static void resize(const struct rp_alloc *alloc, struct block *block, struct sim_rng *rng)
+static void resize_and_refill_block(const struct rp_alloc *alloc, struct filled_block *block,
+                                    struct sim_rng *rng)
 {
     size_t size_bytes = draw_size(rng);
     block->bytes = rp_resize(alloc, block->bytes, size_bytes);
-    ck_assert(block->bytes != NULL && (uintptr_t)block->bytes % _Alignof(max_align_t) == 0 &&
-              is_intact(block, size_bytes < block->size_bytes ? size_bytes : block->size_bytes));
+    ck_assert(
+        block->bytes != NULL && (uintptr_t)block->bytes % _Alignof(max_align_t) == 0 &&
+        is_block_intact(block, size_bytes < block->size_bytes ? size_bytes : block->size_bytes));
     block->size_bytes = size_bytes;
     block->filling = (uint8_t)sim_rng_next(rng);
     memset(block->bytes, block->filling, size_bytes);
@@ -45,23 +47,23 @@ static void resize(const struct rp_alloc *alloc, struct block *block, struct sim
 /* Blocks are made, resized and released at random. Each is filled, so an overlap would show. */
 TEST(blocks_are_aligned_apart_and_keep_their_bytes)
 {
-    static struct block blocks[BLOCK_COUNT];
+    static struct filled_block blocks[BLOCK_COUNT];
     struct sim_rng rng;
     struct sim_heap *heap = sim_heap_new();
     const struct rp_alloc *alloc = sim_heap_alloc(heap);
     sim_rng_init(&rng, 1, "heap", rp_view_text(""), 0);
     for (int round = 0; round < TEST_ROUNDS(20000, 2000); round += 1) {
-        struct block *block = &blocks[sim_rng_below(&rng, BLOCK_COUNT)];
+        struct filled_block *block = &blocks[sim_rng_below(&rng, BLOCK_COUNT)];
         if (sim_rng_below(&rng, 3) > 0) {
-            resize(alloc, block, &rng);
+            resize_and_refill_block(alloc, block, &rng);
             continue;
         }
-        ck_assert(is_intact(block, block->size_bytes));
+        ck_assert(is_block_intact(block, block->size_bytes));
         rp_release(alloc, block->bytes);
-        *block = (struct block){0};
+        *block = (struct filled_block){0};
     }
     for (size_t index = 0; index < BLOCK_COUNT; index += 1) {
-        ck_assert(is_intact(&blocks[index], blocks[index].size_bytes));
+        ck_assert(is_block_intact(&blocks[index], blocks[index].size_bytes));
         rp_release(alloc, blocks[index].bytes);
     }
     sim_heap_free(heap);

@@ -93,14 +93,14 @@ TEST(a_dense_array_has_what_was_put_and_not_taken)
     ck_assert_ptr_null(memory.blocks);
 }
 
-struct record {
+struct numbered_record {
     struct check_link link;
     uint32_t step; /* the test step that added this record */
 };
 
 TEST(numbered_records_are_found_and_keep_their_order)
 {
-    struct record *plain[KEY_COUNT] = {0};
+    struct numbered_record *plain[KEY_COUNT] = {0};
     struct check_numbered table = {0};
     size_t count = 0;
     for (uint32_t step = 1; step <= STEP_COUNT; step += 1) {
@@ -120,8 +120,8 @@ TEST(numbered_records_are_found_and_keep_their_order)
     ck_assert_uint_eq(table.handles.count, count);
     uint32_t step = 0;
     for (const struct check_link *link = table.first; link != NULL; link = link->next) {
-        ck_assert_uint_gt(((const struct record *)link)->step, step);
-        step = ((const struct record *)link)->step;
+        ck_assert_uint_gt(((const struct numbered_record *)link)->step, step);
+        step = ((const struct numbered_record *)link)->step;
         count -= 1;
     }
     ck_assert_uint_eq(count, 0);

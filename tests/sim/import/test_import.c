@@ -16,7 +16,7 @@
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
-static struct import_file file_of(const char *name, struct rp_view text)
+static struct import_file open_memory_file(const char *name, struct rp_view text)
 {
     FILE *stream = fmemopen(NULL, text.length_bytes + 1, "w+");
     ck_assert_ptr_nonnull(stream);
@@ -26,12 +26,12 @@ static struct import_file file_of(const char *name, struct rp_view text)
 }
 
 /* Imports manifests if `pods` is NULL, and events otherwise. "" stands for no file of pods. */
-static struct import_result import_view(struct rp_view text, const char *pods,
-                                        struct import_options options)
+static struct import_result import_with_options(struct rp_view text, const char *pods,
+                                                struct import_options options)
 {
     struct import_result result;
-    struct import_file first = file_of("in", text);
-    struct import_file second = file_of("pods", rp_view_text(pods == NULL ? "" : pods));
+    struct import_file first = open_memory_file("in", text);
+    struct import_file second = open_memory_file("pods", rp_view_text(pods == NULL ? "" : pods));
     bool is_imported =
         pods == NULL ? import_manifests(&first, 1, &options, &result)
                      : import_incident(&first, *pods == '\0' ? NULL : &second, &options, &result);
@@ -42,12 +42,13 @@ static struct import_result import_view(struct rp_view text, const char *pods,
     return result;
 }
 
-static struct import_result import_plain(const char *text, const char *pods)
+static struct import_result import_with_defaults(const char *text, const char *pods)
 {
-    return import_view(rp_view_text(text), pods, (struct import_options){.container = NULL});
+    return import_with_options(rp_view_text(text), pods,
+                               (struct import_options){.container = NULL});
 }
 
-static struct sim_text sample(const char *path)
+static struct sim_text read_sample_file(const char *path)
 {
     struct sim_text text;
     ck_assert_int_eq(sim_text_read_any(path, SIM_TEXT_BYTES_MAX, &text), 0);
@@ -265,7 +266,7 @@ static const struct {
      "", "00:04 stop 00:09 replace(new_pod)"},
 };
 
-static void write_call(FILE *calls, const char *line)
+static void print_call_summary(FILE *calls, const char *line)
 {
     static const char *const words[] = {"kill{ host = true }",
                                         "kill",
@@ -289,14 +290,14 @@ static void write_call(FILE *calls, const char *line)
 
 TEST(events_become_calls, .end = ROWS(incidents))
 {
-    struct import_result result = import_plain(incidents[_i].events, incidents[_i].pods);
+    struct import_result result = import_with_defaults(incidents[_i].events, incidents[_i].pods);
     ck_assert_msg(result.scenario != NULL, "%s: %s", incidents[_i].name, result.error);
     char text[1024] = "  ";
     FILE *calls = fmemopen(text, sizeof text, "w");
     for (char *rest = NULL, *line = strtok_r(result.scenario, "\n", &rest); line != NULL;
          line = strtok_r(NULL, "\n", &rest)) {
-        if (import_begins(line, "    c:at(")) {
-            write_call(calls, line);
+        if (import_starts_with(line, "    c:at(")) {
+            print_call_summary(calls, line);
         }
     }
     ck_assert_int_eq(fclose(calls), 0);
@@ -390,17 +391,17 @@ static const struct {
 
 TEST(errors_name_file_line_and_cause, .end = ROWS(errors))
 {
-    struct import_result result = import_plain(errors[_i].text, errors[_i].pods);
-    ck_assert_msg(import_begins(result.error, errors[_i].error), "%s", result.error);
+    struct import_result result = import_with_defaults(errors[_i].text, errors[_i].pods);
+    ck_assert_msg(import_starts_with(result.error, errors[_i].error), "%s", result.error);
 }
 
 /* A truncated list is never mistaken for a complete one. */
 TEST(every_truncation_is_refused)
 {
-    struct sim_text text = sample(DATA "crash_loop.events.json");
+    struct sim_text text = read_sample_file(DATA "crash_loop.events.json");
     for (size_t length = 1; length + 1 < text.length_bytes; length += TEST_ROUNDS(3, 17)) {
-        struct import_result result = import_view(rp_view_make(text.bytes, length), "",
-                                                  (struct import_options){.container = NULL});
+        struct import_result result = import_with_options(
+            rp_view_make(text.bytes, length), "", (struct import_options){.container = NULL});
         ck_assert_msg(strstr(result.error, "it was cut off") != NULL, "%zu: %s", length,
                       result.error);
     }
@@ -415,8 +416,8 @@ TEST(kept_objects_are_limited)
         sim_builder_text(&text, "---\nkind: Service\na: &a " TEN("1") "b: &b " TEN(
                                     "*a") "c: &c " TEN("*b") "d: &d " TEN("*c") "e: " TEN("*d"));
     }
-    struct import_result result = import_plain(text.bytes, NULL);
-    ck_assert_msg(import_begins(result.error, "in:") &&
+    struct import_result result = import_with_defaults(text.bytes, NULL);
+    ck_assert_msg(import_starts_with(result.error, "in:") &&
                       strstr(result.error, "more than 128 MiB") != NULL,
                   "%s", result.error);
     sim_builder_clear(&text);
@@ -432,9 +433,9 @@ TEST(pod_at_the_nesting_limit_is_refused)
     memset(sim_builder_extend(&pod, 2047), ']', 2047);
     sim_builder_text(&pod, "}}");
     struct import_result result =
-        import_plain("{\"regarding\": {\"kind\": \"Pod\", \"name\": \"db-0\"}, "
-                     "\"reason\": \"Killing\", \"eventTime\": \"2026-03-14T10:00:00Z\"}",
-                     pod.bytes);
+        import_with_defaults("{\"regarding\": {\"kind\": \"Pod\", \"name\": \"db-0\"}, "
+                             "\"reason\": \"Killing\", \"eventTime\": \"2026-03-14T10:00:00Z\"}",
+                             pod.bytes);
     ck_assert_str_eq(result.error, "pods:1: the pod is nested too deeply");
     sim_builder_clear(&pod);
 }
@@ -485,7 +486,7 @@ static const struct {
 };
 
 /* Replaces a value, or sometimes an arbitrary piece. The buffer must have room for the replacement. */
-static void mutate(struct sim_rng *rng, char *text)
+static void mutate_input_text(struct sim_rng *rng, char *text)
 {
     char *at = text + sim_rng_next(rng) % strlen(text);
     size_t length = sim_rng_next(rng) % 8;
@@ -502,15 +503,15 @@ static void mutate(struct sim_rng *rng, char *text)
     }
 }
 
-static void check_scenario(const char *scenario)
+static void assert_scenario_is_safe_lua(const char *scenario)
 {
     lua_State *lua = luaL_newstate();
     int error = luaL_dostring(lua, scenario);
     ck_assert_msg(error == 0 && lua_istable(lua, -1), "%s", lua_tostring(lua, -1));
     lua_close(lua);
     for (const char *at = scenario, *end = at + strlen(at); at < end;) {
-        const char *behind = sim_text_skip(at, end);
-        if (behind == at && import_begins(at, "ESCAPED")) {
+        const char *behind = sim_text_skip_string_or_comment(at, end);
+        if (behind == at && import_starts_with(at, "ESCAPED")) {
             ck_abort_msg("text has become code: %.80s", at);
         }
         at = behind == at ? at + 1 : behind;
@@ -522,7 +523,7 @@ static void check_scenario(const char *scenario)
 /* A warning in the scenario quotes the container's workingDir, which must not become Lua code. */
 TEST(working_directory_cannot_break_the_scenario)
 {
-    struct import_result result = import_plain(
+    struct import_result result = import_with_defaults(
         SET("  template:\n    spec:\n      volumes: [{name: c, configMap: {name: c}}]\n"
             "      containers:\n      - image: arc:26.09.1\n"
             "        workingDir: \"/x\\nESCAPED()\\e\"\n"
@@ -531,15 +532,15 @@ TEST(working_directory_cannot_break_the_scenario)
         NULL);
     ck_assert_msg(result.scenario != NULL, "%s", result.error);
     ck_assert_ptr_nonnull(strstr(result.scenario, "It reads only /x ESCAPED()"));
-    check_scenario(result.scenario);
+    assert_scenario_is_safe_lua(result.scenario);
     import_result_clear(&result);
 }
 
 TEST(mutations_give_a_scenario_or_one_error, .end = ROWS(samples))
 {
-    struct sim_text text = sample(samples[_i].path);
+    struct sim_text text = read_sample_file(samples[_i].path);
     struct sim_text events =
-        sample(samples[_i].other == NULL ? samples[_i].path : samples[_i].other);
+        read_sample_file(samples[_i].other == NULL ? samples[_i].path : samples[_i].other);
     char *mutated = malloc(text.length_bytes + 256);
     ck_assert_ptr_nonnull(mutated);
     struct sim_rng rng;
@@ -548,13 +549,14 @@ TEST(mutations_give_a_scenario_or_one_error, .end = ROWS(samples))
     for (int round = 0; round < rounds; round += 1) {
         memcpy(mutated, text.bytes, text.length_bytes + 1);
         for (int count = 0; count <= round % 3; count += 1) {
-            mutate(&rng, mutated);
+            mutate_input_text(&rng, mutated);
         }
         struct import_result result =
-            samples[_i].other != NULL ? import_plain(events.bytes, mutated)
-                                      : import_plain(mutated, samples[_i].is_manifest ? NULL : "");
+            samples[_i].other != NULL
+                ? import_with_defaults(events.bytes, mutated)
+                : import_with_defaults(mutated, samples[_i].is_manifest ? NULL : "");
         if (result.scenario != NULL) {
-            check_scenario(result.scenario);
+            assert_scenario_is_safe_lua(result.scenario);
             imported_count += 1;
         }
         ck_assert_ptr_null(strpbrk(result.error, "\n\r\x1b"));

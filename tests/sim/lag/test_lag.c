@@ -10,14 +10,14 @@
 #include "tests/lib/test.h"
 
 /* These macros allocate in the variable `report`. */
-#define REPORT_TEXT(text)              sim_lag_report_text(&report, rp_view_text(text))
-#define REPORT_ROWS(count, size_bytes) sim_lag_report_rows(&report, count, size_bytes)
+#define REPORT_TEXT(text)              sim_lag_report_copy_text(&report, rp_view_text(text))
+#define REPORT_ROWS(count, size_bytes) sim_lag_report_alloc_rows(&report, count, size_bytes)
 
 /* ---- The report as JSON ------------------------------------------------------------------------ */
 
 /* Asserts that the member `key` of the report's JSON equals `expected`. */
-static void assert_member(const struct sim_lag_report *report, const char *key,
-                          const char *expected)
+static void assert_json_member(const struct sim_lag_report *report, const char *key,
+                               const char *expected)
 {
     json_t *members = sim_lag_report_json(report);
     json_t *wanted = json_loads(expected, 0, NULL);
@@ -35,15 +35,16 @@ TEST(nothing_measured_has_every_key_and_no_zero_lag)
     struct sim_lag_report report = {
         .all = {.p50_s = NAN, .p90_s = NAN, .p99_s = NAN, .max_s = NAN},
     };
-    assert_member(&report, "lag_seconds",
-                  "{\"count\":0,\"unbounded\":0,\"p50\":null,\"p90\":null,\"p99\":null,"
-                  "\"max\":null,\"arrived\":0,\"after_story\":0,\"superseded\":0,\"deleted\":0,"
-                  "\"missing\":0,\"retired\":0}");
-    assert_member(&report, "staleness", "{}");
+    assert_json_member(
+        &report, "lag_seconds",
+        "{\"count\":0,\"unbounded\":0,\"p50\":null,\"p90\":null,\"p99\":null,"
+        "\"max\":null,\"arrived\":0,\"after_story\":0,\"superseded\":0,\"deleted\":0,"
+        "\"missing\":0,\"retired\":0}");
+    assert_json_member(&report, "staleness", "{}");
     static const char *const lists[] = {"windows", "lag_parts", "transfers", "stages",
                                         "slow_copies"};
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i += 1) {
-        assert_member(&report, lists[i], "[]");
+        assert_json_member(&report, lists[i], "[]");
     }
 }
 
@@ -60,7 +61,7 @@ TEST(rows_have_the_keys_of_the_contract)
     report.windows[0] = (struct sim_lag_window){REPORT_TEXT(""), 0, 9};
     report.windows[1] = (struct sim_lag_window){REPORT_TEXT("update"), 4, 9};
     report.parts = REPORT_ROWS(1, sizeof report.parts[0]);
-    report.parts[0] = (struct sim_lag_part){
+    report.parts[0] = (struct sim_lag_node_window_stats){
         .window = 1,
         .node = REPORT_TEXT("reader-1"),
         .kind = SIM_LAG_FILL,
@@ -91,28 +92,32 @@ TEST(rows_have_the_keys_of_the_contract)
         .last_code = REPORT_TEXT("file_not_on_peer"),
         .stages_s = {0, 1, 2, 3, 4, 5},
     };
-    assert_member(&report, "windows",
-                  "[{\"name\":\"\",\"from_s\":0.0,\"to_s\":9.0},"
-                  "{\"name\":\"update\",\"from_s\":4.0,\"to_s\":9.0}]");
-    assert_member(&report, "lag_parts",
-                  "[{\"window\":\"update\",\"node\":\"reader-1\",\"kind\":\"fill\",\"arrived\":2,"
-                  "\"after_story\":0,\"superseded\":0,\"deleted\":0,\"missing\":1,\"retired\":0,"
-                  "\"p50\":0.5,\"p90\":null,\"p99\":null,\"max\":null,\"buckets\":[[0.5,2]]}]");
-    assert_member(&report, "staleness",
-                  "{\"reader-1\":{\"max\":3.0,\"max_at\":8.0,\"ready_max\":1.5,\"behind\":2.0,"
-                  "\"not_ready\":1.0,"
-                  "\"down\":0.5}}");
-    assert_member(&report, "transfers",
-                  "[{\"server\":\"writer-1\",\"puller\":\"reader-1\",\"files\":2,\"bytes\":2048,"
-                  "\"wasted_bytes\":24,\"refused\":1,\"broken\":2,\"retries\":3}]");
-    assert_member(&report, "stages",
-                  "[{\"window\":\"update\",\"node\":\"reader-1\",\"stage\":\"queued\",\"copies\":2,"
-                  "\"seconds\":0.25}]");
-    assert_member(&report, "slow_copies",
-                  "[{\"node\":\"reader-1\",\"path\":\"db/\\\\xff\",\"committed_s\":4.5,"
-                  "\"lag_s\":null,\"server\":null,\"attempts\":3,"
-                  "\"last_code\":\"file_not_on_peer\",\"down\":0.0,\"unheard\":1.0,\"queued\":2.0,"
-                  "\"failed\":3.0,\"transfer\":4.0,\"verify\":5.0}]");
+    assert_json_member(&report, "windows",
+                       "[{\"name\":\"\",\"from_s\":0.0,\"to_s\":9.0},"
+                       "{\"name\":\"update\",\"from_s\":4.0,\"to_s\":9.0}]");
+    assert_json_member(
+        &report, "lag_parts",
+        "[{\"window\":\"update\",\"node\":\"reader-1\",\"kind\":\"fill\",\"arrived\":2,"
+        "\"after_story\":0,\"superseded\":0,\"deleted\":0,\"missing\":1,\"retired\":0,"
+        "\"p50\":0.5,\"p90\":null,\"p99\":null,\"max\":null,\"buckets\":[[0.5,2]]}]");
+    assert_json_member(&report, "staleness",
+                       "{\"reader-1\":{\"max\":3.0,\"max_at\":8.0,\"ready_max\":1.5,\"behind\":2.0,"
+                       "\"not_ready\":1.0,"
+                       "\"down\":0.5}}");
+    assert_json_member(
+        &report, "transfers",
+        "[{\"server\":\"writer-1\",\"puller\":\"reader-1\",\"files\":2,\"bytes\":2048,"
+        "\"wasted_bytes\":24,\"refused\":1,\"broken\":2,\"retries\":3}]");
+    assert_json_member(
+        &report, "stages",
+        "[{\"window\":\"update\",\"node\":\"reader-1\",\"stage\":\"queued\",\"copies\":2,"
+        "\"seconds\":0.25}]");
+    assert_json_member(
+        &report, "slow_copies",
+        "[{\"node\":\"reader-1\",\"path\":\"db/\\\\xff\",\"committed_s\":4.5,"
+        "\"lag_s\":null,\"server\":null,\"attempts\":3,"
+        "\"last_code\":\"file_not_on_peer\",\"down\":0.0,\"unheard\":1.0,\"queued\":2.0,"
+        "\"failed\":3.0,\"transfer\":4.0,\"verify\":5.0}]");
     sim_lag_report_clear(&report);
     ck_assert_uint_eq(report.part_count, 0);
 }
@@ -121,75 +126,77 @@ TEST(rows_have_the_keys_of_the_contract)
 
 enum { WRITER, READER, LATER };
 
-struct record {
+struct lag_fixture {
     struct sim_paths *paths;
     struct sim_lag_copies *copies;
     const struct sim_lag_version *version; /* the last committed file version */
     uint64_t index;
 };
 
-static rp_time_ns s(double seconds)
+static rp_time_ns seconds_to_ns(double seconds)
 {
     return (rp_time_ns)(seconds * 1e9);
 }
 
-static void born(struct record *record, uint64_t node, const char *id, double at_s)
+static void start_node(struct lag_fixture *record, uint64_t node, const char *id, double at_s)
 {
     struct rp_view name = rp_view_text(id);
-    ck_assert(sim_lag_life_begins(record->copies, node, name, name, s(at_s)));
+    ck_assert(sim_lag_life_begins(record->copies, node, name, name, seconds_to_ns(at_s)));
 }
 
 /* Creates a writer and a reader. The scenario starts at 10 s. */
-static struct record begun(void)
+static struct lag_fixture new_lag_fixture(void)
 {
-    struct record record = {.paths = malloc(sizeof *record.paths), .index = 1};
+    struct lag_fixture record = {.paths = malloc(sizeof *record.paths), .index = 1};
     ck_assert_ptr_nonnull(record.paths);
     sim_paths_init(record.paths, sim_libc_alloc());
     record.copies = sim_lag_copies_new(sim_libc_alloc(), record.paths);
-    born(&record, WRITER, "writer-1", 1);
-    born(&record, READER, "reader-1", 1);
-    sim_lag_story_begins(record.copies, s(10));
+    start_node(&record, WRITER, "writer-1", 1);
+    start_node(&record, READER, "reader-1", 1);
+    sim_lag_story_begins(record.copies, seconds_to_ns(10));
     return record;
 }
 
-static void see(struct record *record, uint64_t node, enum rp_observation_kind kind,
-                const char *path, uint64_t value, double at_s)
+static void observe_pull_event(struct lag_fixture *record, uint64_t node,
+                               enum rp_observation_kind kind, const char *path, uint64_t value,
+                               double at_s)
 {
     struct rp_observation seen = {.kind = kind,
                                   .path = rp_view_text(path),
                                   .peer_id = rp_view_text("writer-1"),
                                   .code = rp_view_text(value == RP_FETCH_OK ? "" : "refused"),
                                   .value = value};
-    sim_lag_sees(record->copies, node, &seen, s(at_s));
+    sim_lag_sees(record->copies, node, &seen, seconds_to_ns(at_s));
 }
 
 /* Commits a file from the writer. The reader needs it, and so does any node that joins later. */
-static void commits(struct record *record, const char *path, double at_s)
+static void commit_file(struct lag_fixture *record, const char *path, double at_s)
 {
     struct rp_view name = rp_view_text(path);
     record->index += 1;
-    record->version = sim_lag_commits(record->copies, name, record->index, s(at_s));
+    record->version = sim_lag_commits(record->copies, name, record->index, seconds_to_ns(at_s));
     for (uint64_t node = READER; node <= LATER; node += 1) {
         sim_lag_lapses(record->copies, name, node, SIM_LAG_SUPERSEDED);
-        sim_lag_owes(record->copies, record->version, node, s(at_s));
+        sim_lag_owes(record->copies, record->version, node, seconds_to_ns(at_s));
     }
 }
 
-static void arrives(struct record *record, const char *path, uint64_t node, double at_s)
+static void record_copy_arrival(struct lag_fixture *record, const char *path, uint64_t node,
+                                double at_s)
 {
-    sim_lag_arrives(record->copies, rp_view_text(path), node, s(at_s));
+    sim_lag_arrives(record->copies, rp_view_text(path), node, seconds_to_ns(at_s));
 }
 
 /* Ends the scenario at 100 s. The cluster is idle at 200 s. */
-static struct sim_lag_report closed(struct record *record)
+static struct sim_lag_report close_and_build_report(struct lag_fixture *record)
 {
     struct sim_lag_report report = {0};
-    sim_lag_closes(record->copies, s(200));
+    sim_lag_closes(record->copies, seconds_to_ns(200));
     sim_lag_copies_report(record->copies, &report);
     return report;
 }
 
-static void done(struct record *record, struct sim_lag_report *report)
+static void free_fixture_and_report(struct lag_fixture *record, struct sim_lag_report *report)
 {
     sim_lag_report_clear(report);
     sim_lag_copies_free(record->copies);
@@ -197,7 +204,7 @@ static void done(struct record *record, struct sim_lag_report *report)
     free(record->paths);
 }
 
-static void assert_csv(const struct record *record, const char *rows)
+static void assert_csv(const struct lag_fixture *record, const char *rows)
 {
     char *text = NULL, expected[2048];
     size_t length = 0;
@@ -212,11 +219,12 @@ static void assert_csv(const struct record *record, const char *rows)
     free(text);
 }
 
-static const struct sim_lag_part *part_of(const struct sim_lag_report *report, size_t window,
-                                          const char *node, enum sim_lag_kind kind)
+static const struct sim_lag_node_window_stats *find_report_part(const struct sim_lag_report *report,
+                                                                size_t window, const char *node,
+                                                                enum sim_lag_kind kind)
 {
     for (size_t row = 0; row < report->part_count; row += 1) {
-        const struct sim_lag_part *part = &report->parts[row];
+        const struct sim_lag_node_window_stats *part = &report->parts[row];
         if (part->window == window && part->kind == kind && strcmp(part->node, node) == 0) {
             return part;
         }
@@ -228,19 +236,19 @@ static const struct sim_lag_part *part_of(const struct sim_lag_report *report, s
  * infinite. */
 TEST(each_copy_ends_in_one_way)
 {
-    struct record record = begun();
-    commits(&record, "a", 11);
-    arrives(&record, "a", READER, 11.5);
-    commits(&record, "b", 12);
-    commits(&record, "b", 13); /* before the first version of "b" arrived */
-    arrives(&record, "b", READER, 13.25);
-    commits(&record, "c", 14);
+    struct lag_fixture record = new_lag_fixture();
+    commit_file(&record, "a", 11);
+    record_copy_arrival(&record, "a", READER, 11.5);
+    commit_file(&record, "b", 12);
+    commit_file(&record, "b", 13); /* before the first version of "b" arrived */
+    record_copy_arrival(&record, "b", READER, 13.25);
+    commit_file(&record, "c", 14);
     sim_lag_lapses(record.copies, rp_view_text("c"), READER, SIM_LAG_DELETED);
-    commits(&record, "d", 15);
-    commits(&record, "e", 16);
-    sim_lag_story_ends(record.copies, s(100));
-    arrives(&record, "e", READER, 101);
-    struct sim_lag_report report = closed(&record);
+    commit_file(&record, "d", 15);
+    commit_file(&record, "e", 16);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    record_copy_arrival(&record, "e", READER, 101);
+    struct sim_lag_report report = close_and_build_report(&record);
     static const uint64_t ends[SIM_LAG_END_COUNT] = {
         [SIM_LAG_ARRIVED] = 2, [SIM_LAG_AFTER_STORY] = 1, [SIM_LAG_SUPERSEDED] = 1,
         [SIM_LAG_DELETED] = 1, [SIM_LAG_MISSING] = 1,
@@ -260,117 +268,119 @@ TEST(each_copy_ends_in_one_way)
                         "reader-1,d,5.000000000,,5.000000000,lag,missing,,,,,,\n"
                         "reader-1,e,6.000000000,85.000000000,6.000000000,lag,after_story,0."
                         "000000000,85.000000000,0.000000000,0.000000000,0.000000000,0.000000000\n");
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* For a node that joins later, the lag of existing files counts from its creation, not from their
  * commit. */
 TEST(filling_counts_from_birth)
 {
-    struct record record = begun();
-    commits(&record, "a", 11);
-    arrives(&record, "a", READER, 11);
-    born(&record, LATER, "reader-2", 50);
-    sim_lag_lacks(record.copies, record.version, LATER, s(50));
-    arrives(&record, "a", LATER, 52);
-    sim_lag_story_ends(record.copies, s(100));
-    struct sim_lag_report report = closed(&record);
-    ck_assert_double_eq(part_of(&report, 0, "reader-2", SIM_LAG_FILL)->sums.max_s, 2);
+    struct lag_fixture record = new_lag_fixture();
+    commit_file(&record, "a", 11);
+    record_copy_arrival(&record, "a", READER, 11);
+    start_node(&record, LATER, "reader-2", 50);
+    sim_lag_lacks(record.copies, record.version, LATER, seconds_to_ns(50));
+    record_copy_arrival(&record, "a", LATER, 52);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = close_and_build_report(&record);
+    ck_assert_double_eq(find_report_part(&report, 0, "reader-2", SIM_LAG_FILL)->sums.max_s, 2);
     ck_assert_double_eq(report.all.max_s, 2);
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* A node loses its disk while it is down: the refill counts from its next start, and the copy is not counted twice. */
 TEST(lost_disk_is_refilled_and_counted_apart)
 {
-    struct record record = begun();
-    commits(&record, "a", 11);
-    arrives(&record, "a", READER, 12);
-    sim_lag_life_ends(record.copies, READER, s(20));
-    sim_lag_lacks(record.copies, record.version, READER, s(20));
+    struct lag_fixture record = new_lag_fixture();
+    commit_file(&record, "a", 11);
+    record_copy_arrival(&record, "a", READER, 12);
+    sim_lag_life_ends(record.copies, READER, seconds_to_ns(20));
+    sim_lag_lacks(record.copies, record.version, READER, seconds_to_ns(20));
     ck_assert(sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
-                                  rp_view_text("reader-1"), s(30)));
-    sim_lag_lacks(record.copies, record.version, READER, s(30));
-    arrives(&record, "a", READER, 33);
-    sim_lag_life_ends(record.copies, READER, s(40)); /* this time the disk stays */
+                                  rp_view_text("reader-1"), seconds_to_ns(30)));
+    sim_lag_lacks(record.copies, record.version, READER, seconds_to_ns(30));
+    record_copy_arrival(&record, "a", READER, 33);
+    sim_lag_life_ends(record.copies, READER, seconds_to_ns(40)); /* this time the disk stays */
     ck_assert(!sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
-                                   rp_view_text("reader-1"), s(41)));
-    sim_lag_story_ends(record.copies, s(100));
-    struct sim_lag_report report = closed(&record);
-    const struct sim_lag_part *refill = part_of(&report, 0, "reader-1", SIM_LAG_REFILL);
+                                   rp_view_text("reader-1"), seconds_to_ns(41)));
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = close_and_build_report(&record);
+    const struct sim_lag_node_window_stats *refill =
+        find_report_part(&report, 0, "reader-1", SIM_LAG_REFILL);
     ck_assert_uint_eq(refill->sums.ends[SIM_LAG_ARRIVED], 1);
     ck_assert_double_eq(refill->sums.max_s, 3);
     ck_assert_uint_eq(sim_lag_count(&report.all), 1);
     ck_assert_double_eq(report.all.max_s, 1);
     assert_csv(&record, "reader-1,a,1.000000000,1.000000000,1.000000000,lag,arrived,0.000000000,1."
                         "000000000,0.000000000,0.000000000,0.000000000,0.000000000\n");
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* A node is stopped permanently. Its outstanding copies count as retired, not lost, and it needs no
  * new files. */
 TEST(node_stopped_for_good_owes_nothing_more)
 {
-    struct record record = begun();
-    commits(&record, "a", 11);
-    sim_lag_life_ends(record.copies, READER, s(12));
-    commits(&record, "b", 13);
-    sim_lag_story_ends(record.copies, s(100));
+    struct lag_fixture record = new_lag_fixture();
+    commit_file(&record, "a", 11);
+    sim_lag_life_ends(record.copies, READER, seconds_to_ns(12));
+    commit_file(&record, "b", 13);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
     sim_lag_retires(record.copies, READER);
-    struct sim_lag_report report = closed(&record);
+    struct sim_lag_report report = close_and_build_report(&record);
     ck_assert_uint_eq(report.all.ends[SIM_LAG_RETIRED], 1);
     ck_assert_uint_eq(sim_lag_count(&report.all), 1);
     ck_assert(isnan(report.all.p50_s));
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* A copy that was committed or became due in a window counts for that window, and for the whole
  * scenario. */
 TEST(windows_divide_the_story)
 {
-    struct record record = begun();
-    commits(&record, "a", 11);
-    arrives(&record, "a", READER, 12);
-    sim_lag_window_begins(record.copies, "update", s(20));
-    commits(&record, "b", 20);
-    arrives(&record, "b", READER, 23);
-    sim_lag_window_begins(record.copies, "after", s(30));
-    sim_lag_story_ends(record.copies, s(100));
-    struct sim_lag_report report = closed(&record);
+    struct lag_fixture record = new_lag_fixture();
+    commit_file(&record, "a", 11);
+    record_copy_arrival(&record, "a", READER, 12);
+    sim_lag_window_begins(record.copies, "update", seconds_to_ns(20));
+    commit_file(&record, "b", 20);
+    record_copy_arrival(&record, "b", READER, 23);
+    sim_lag_window_begins(record.copies, "after", seconds_to_ns(30));
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = close_and_build_report(&record);
     ck_assert_uint_eq(report.window_count, 3);
     ck_assert_str_eq(report.windows[1].name, "update");
     ck_assert(report.windows[0].from_s == 0 && report.windows[0].to_s == 90);
     ck_assert(report.windows[1].from_s == 10 && report.windows[1].to_s == 20);
     ck_assert(report.windows[2].from_s == 20 && report.windows[2].to_s == 90);
-    ck_assert_uint_eq(part_of(&report, 0, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 2);
-    ck_assert_uint_eq(part_of(&report, 1, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 1);
+    ck_assert_uint_eq(find_report_part(&report, 0, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 2);
+    ck_assert_uint_eq(find_report_part(&report, 1, "reader-1", SIM_LAG_ORDINARY)->sums.ends[0], 1);
     ck_assert_uint_eq(report.part_count, 2);
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* After a refused attempt, a restart and a second attempt, each second belongs to one stage, and
  * the stages add up. */
 TEST(stages_add_up_to_the_lag)
 {
-    struct record record = begun();
-    commits(&record, "a", 11);
-    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 11.5); /* for an earlier version */
-    see(&record, READER, RP_SEE_DIAL, "a", 1, 11.5);
-    see(&record, READER, RP_SEE_FILE_REGISTERED, "a", record.index, 12);
-    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 14);
-    see(&record, READER, RP_SEE_ATTEMPT_BEGIN, "a", 1, 14);
-    see(&record, READER, RP_SEE_DIAL, "a", 1, 14);
-    see(&record, READER, RP_SEE_FETCH_END, "a", RP_FETCH_NOT_ON_PEER, 15);
-    sim_lag_life_ends(record.copies, READER, s(17));
+    struct lag_fixture record = new_lag_fixture();
+    commit_file(&record, "a", 11);
+    observe_pull_event(&record, READER, RP_SEE_PULL_BEGIN, "a", 0,
+                       11.5); /* for an earlier version */
+    observe_pull_event(&record, READER, RP_SEE_DIAL, "a", 1, 11.5);
+    observe_pull_event(&record, READER, RP_SEE_FILE_REGISTERED, "a", record.index, 12);
+    observe_pull_event(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 14);
+    observe_pull_event(&record, READER, RP_SEE_ATTEMPT_BEGIN, "a", 1, 14);
+    observe_pull_event(&record, READER, RP_SEE_DIAL, "a", 1, 14);
+    observe_pull_event(&record, READER, RP_SEE_FETCH_END, "a", RP_FETCH_NOT_ON_PEER, 15);
+    sim_lag_life_ends(record.copies, READER, seconds_to_ns(17));
     (void)sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
-                              rp_view_text("reader-1"), s(27));
-    see(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 28);
-    see(&record, READER, RP_SEE_ATTEMPT_BEGIN, "a", 1, 28);
-    see(&record, READER, RP_SEE_DIAL, "a", 1, 28);
-    see(&record, READER, RP_SEE_FETCH_END, "a", RP_FETCH_OK, 32);
-    arrives(&record, "a", READER, 32.5);
-    sim_lag_story_ends(record.copies, s(100));
-    struct sim_lag_report report = closed(&record);
+                              rp_view_text("reader-1"), seconds_to_ns(27));
+    observe_pull_event(&record, READER, RP_SEE_PULL_BEGIN, "a", 0, 28);
+    observe_pull_event(&record, READER, RP_SEE_ATTEMPT_BEGIN, "a", 1, 28);
+    observe_pull_event(&record, READER, RP_SEE_DIAL, "a", 1, 28);
+    observe_pull_event(&record, READER, RP_SEE_FETCH_END, "a", RP_FETCH_OK, 32);
+    record_copy_arrival(&record, "a", READER, 32.5);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = close_and_build_report(&record);
     static const double stages_s[SIM_LAG_STAGE_COUNT] = {
         [SIM_LAG_DOWN] = 10,  [SIM_LAG_UNHEARD] = 1,  [SIM_LAG_QUEUED] = 2,
         [SIM_LAG_FAILED] = 4, [SIM_LAG_TRANSFER] = 4, [SIM_LAG_VERIFY] = 0.5,
@@ -386,49 +396,49 @@ TEST(stages_add_up_to_the_lag)
     ck_assert_str_eq(slow->server, "writer-1");
     ck_assert_str_eq(slow->last_code, "refused");
     ck_assert_uint_eq(slow->attempts, 2);
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* Among thirty copies of increasing lag and one missing copy, the missing one is listed first. */
 TEST(slowest_copies_come_first)
 {
-    struct record record = begun();
+    struct lag_fixture record = new_lag_fixture();
     char paths[31][8];
     for (int i = 0; i <= 30; i += 1) {
         snprintf(paths[i], sizeof paths[i], "%d", i);
-        commits(&record, paths[i], 11);
+        commit_file(&record, paths[i], 11);
         if (i < 30) {
-            arrives(&record, paths[i], READER, 12 + i);
+            record_copy_arrival(&record, paths[i], READER, 12 + i);
         }
     }
-    sim_lag_story_ends(record.copies, s(100));
-    struct sim_lag_report report = closed(&record);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = close_and_build_report(&record);
     ck_assert_uint_eq(report.slow_copy_count, 20);
     ck_assert_str_eq(report.slow_copies[0].path, "30");
     ck_assert_double_infinite(report.slow_copies[0].lag_s);
     for (int i = 1; i < 20; i += 1) {
         ck_assert_double_eq(report.slow_copies[i].lag_s, 31 - i);
     }
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* Rows are sorted by commit, node and path. Commas, quotes and newlines do not break a row. */
 TEST(csv_is_sorted_and_quoted)
 {
-    struct record record = begun();
-    born(&record, LATER, "reader-0", 10);
-    commits(&record, "db/z", 11.25);
-    commits(&record, "db/a,b\"c\n", 11.25);
-    arrives(&record, "db/z", READER, 11.25);
-    sim_lag_story_ends(record.copies, s(100));
-    struct sim_lag_report report = closed(&record);
+    struct lag_fixture record = new_lag_fixture();
+    start_node(&record, LATER, "reader-0", 10);
+    commit_file(&record, "db/z", 11.25);
+    commit_file(&record, "db/a,b\"c\n", 11.25);
+    record_copy_arrival(&record, "db/z", READER, 11.25);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = close_and_build_report(&record);
     assert_csv(&record, "reader-0,\"db/a,b\"\"c\n\",1.250000000,,1.250000000,lag,missing,,,,,,\n"
                         "reader-0,db/z,1.250000000,,1.250000000,lag,missing,,,,,,\n"
                         "reader-1,\"db/a,b\"\"c\n\",1.250000000,,1.250000000,lag,missing,,,,,,\n"
                         "reader-1,db/"
                         "z,1.250000000,0.000000000,1.250000000,lag,arrived,0.000000000,0.000000000,"
                         "0.000000000,0.000000000,0.000000000,0.000000000\n");
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }
 
 /* ---- Quantiles and buckets --------------------------------------------------------------------- */
@@ -468,17 +478,18 @@ TEST(quantiles_are_nearest_rank, .end = ROWS(quantile_rows))
  * which overstates the lag by at most 2.2 %. */
 TEST(buckets_are_narrow_and_complete)
 {
-    struct record record = begun();
+    struct lag_fixture record = new_lag_fixture();
     char paths[200][8];
     double lag_s = 1e-3;
     for (int i = 0; i < 200; i += 1, lag_s *= 1.05) {
         snprintf(paths[i], sizeof paths[i], "%d", i);
-        commits(&record, paths[i], 11);
-        arrives(&record, paths[i], READER, 11 + lag_s);
+        commit_file(&record, paths[i], 11);
+        record_copy_arrival(&record, paths[i], READER, 11 + lag_s);
     }
-    sim_lag_story_ends(record.copies, s(100));
-    struct sim_lag_report report = closed(&record);
-    const struct sim_lag_part *part = part_of(&report, 0, "reader-1", SIM_LAG_ORDINARY);
+    sim_lag_story_ends(record.copies, seconds_to_ns(100));
+    struct sim_lag_report report = close_and_build_report(&record);
+    const struct sim_lag_node_window_stats *part =
+        find_report_part(&report, 0, "reader-1", SIM_LAG_ORDINARY);
     ck_assert_uint_eq(part->bucket_count, 200); /* lags are 5 % apart: one bucket each */
     lag_s = 1e-3;
     for (int i = 0; i < 200; i += 1, lag_s *= 1.05) {
@@ -487,5 +498,5 @@ TEST(buckets_are_narrow_and_complete)
         ck_assert_msg(bound_s >= lag_s * 0.999999 && bound_s <= lag_s * 1.022, "%d: %g, %g", i,
                       lag_s, bound_s);
     }
-    done(&record, &report);
+    free_fixture_and_report(&record, &report);
 }

@@ -24,7 +24,7 @@
 
 enum step_kind { END, LACKS, HAS, SAYS, RETIRES };
 
-struct step {
+struct staleness_step {
     enum step_kind kind;
     uint32_t at_s;
     uint32_t what; /* a file, or the state that the node reports */
@@ -32,7 +32,7 @@ struct step {
 
 static const struct {
     const char *name;
-    struct step steps[STEP_ROWS_MAX]; /* the scenario lasts 20 s */
+    struct staleness_step steps[STEP_ROWS_MAX]; /* the scenario lasts 20 s */
     double max_s, max_at_s, ready_max_s, behind_s, not_ready_s, down_s;
     const char *curve; /* times without trailing zeros */
 } rows[] = {
@@ -125,14 +125,14 @@ static const struct {
      .curve = "0,0 20,0"},
 };
 
-static struct sim_staleness *record(const struct step *steps)
+static struct sim_staleness *replay_staleness_steps(const struct staleness_step *steps)
 {
     struct sim_staleness *stale = sim_staleness_new(sim_libc_alloc());
-    for (const struct step *step = steps; step->kind != END; step += 1) {
+    for (const struct staleness_step *step = steps; step->kind != END; step += 1) {
         if (step->kind == SAYS) {
             sim_staleness_says(stale, 0, (enum sim_node_says)step->what, step->at_s * S);
         } else if (step->kind == RETIRES) {
-            sim_staleness_retire(stale, 0);
+            sim_staleness_retire_node(stale, 0);
         } else {
             sim_staleness_lacks(stale, 0, step->what, step->kind == LACKS, step->at_s * S);
         }
@@ -143,7 +143,7 @@ static struct sim_staleness *record(const struct step *steps)
 }
 
 /* Returns the curve's vertices as "TIME,STALENESS ...". The caller frees the result. */
-static char *curve_of(const struct sim_staleness *stale)
+static char *format_staleness_curve(const struct sim_staleness *stale)
 {
     const struct rp_view name = rp_view_text("n");
     char *text = NULL, *short_text = NULL;
@@ -168,7 +168,7 @@ static char *curve_of(const struct sim_staleness *stale)
 
 TEST(staleness_is_that_of_the_oldest_file, .end = ROWS(rows))
 {
-    struct sim_staleness *stale = record(rows[_i].steps);
+    struct sim_staleness *stale = replay_staleness_steps(rows[_i].steps);
     struct sim_lag_report report = {.staleness_count = 0};
     const struct rp_view name = rp_view_text("n");
     sim_staleness_report(stale, &name, &report);
@@ -182,7 +182,7 @@ TEST(staleness_is_that_of_the_oldest_file, .end = ROWS(rows))
         found->max_s, found->ready_max_s, found->behind_s, found->not_ready_s, found->down_s);
     ck_assert_msg(found->max_at_s == rows[_i].max_at_s || found->max_s == 0, "%s: at %g s",
                   rows[_i].name, found->max_at_s);
-    char *curve = curve_of(stale);
+    char *curve = format_staleness_curve(stale);
     ck_assert_msg(strcmp(curve, rows[_i].curve) == 0, "%s: %s", rows[_i].name, curve);
     free(curve);
     sim_lag_report_clear(&report);
@@ -192,7 +192,7 @@ TEST(staleness_is_that_of_the_oldest_file, .end = ROWS(rows))
 /* Covers all four states. Each interval appears once, and node names are escaped. */
 TEST(lanes_say_what_a_node_said)
 {
-    static const struct step steps[] = {
+    static const struct staleness_step steps[] = {
         {SAYS, 1, SIM_NODE_NOT_READY},
         {SAYS, 2, SIM_NODE_READY},
         {LACKS, 3, 0},
@@ -203,12 +203,12 @@ TEST(lanes_say_what_a_node_said)
         {SAYS, 10, SIM_NODE_READY},
         {END, 0, 0},
     };
-    struct sim_staleness *stale = record(steps);
+    struct sim_staleness *stale = replay_staleness_steps(steps);
     const struct rp_view name = rp_view_text("a,b");
     char *text = NULL;
     size_t length = 0;
     FILE *file = open_memstream(&text, &length);
-    ck_assert_int_eq(sim_staleness_write_lanes(stale, &name, file), 0);
+    ck_assert_int_eq(sim_staleness_write_timelines(stale, &name, file), 0);
     ck_assert_int_eq(fclose(file), 0);
     ck_assert_str_eq(text, LANES_HEADER "\"a,b\",1.000000000,2.000000000,not-ready\n"
                                         "\"a,b\",2.000000000,4.000000000,ready\n"
@@ -278,7 +278,7 @@ TEST(faults_last_until_their_end)
     sim_faults_record(
         faults, &(struct sim_fault_record){SIM_FAULT_CLOCK, .node = rp_view_text("b")}, 21 * S);
     FILE *file = open_memstream(&text, &length);
-    ck_assert_int_eq(sim_faults_write(faults, file), 0);
+    ck_assert_int_eq(sim_faults_write_csv(faults, file), 0);
     ck_assert_int_eq(fclose(file), 0);
     ck_assert_str_eq(text, "fault,node,detail,from_s,to_s\n"
                            "disk,a,\"\",1.000000000,9.000000000\n"
@@ -293,8 +293,8 @@ TEST(faults_last_until_their_end)
 }
 
 /* Records a fault after writing it to a trace line and parsing it back, as reports of stored traces do. */
-static void record_from_trace(struct sim_faults *faults, const struct sim_fault_record *fault,
-                              rp_time_ns now_ns)
+static void record_fault_via_trace(struct sim_faults *faults, const struct sim_fault_record *fault,
+                                   rp_time_ns now_ns)
 {
     struct sim_builder line = {0};
     struct sim_trace_entry entry;
@@ -319,15 +319,15 @@ TEST(each_fault_has_its_own_row)
     struct sim_fault_record disk = {SIM_FAULT_DISK, .node = rp_view_text("a")};
     struct sim_fault_settings storage;
     sim_fault_set_value(&disk, &storage, "slow", FAULT_VALUE_DURATION, 50 * RP_NS_PER_MS);
-    record_from_trace(faults, &disk, 1 * S);
+    record_fault_via_trace(faults, &disk, 1 * S);
     sim_fault_set_value(&disk, &storage, "torn", FAULT_VALUE_CHANCE, FAULT_CHANCE_ALWAYS / 10);
-    record_from_trace(faults, &disk, 2 * S);
+    record_fault_via_trace(faults, &disk, 2 * S);
     disk.setting_count = 0;
     sim_fault_unset(&disk, &storage, "slow");
-    record_from_trace(faults, &disk, 3 * S);
+    record_fault_via_trace(faults, &disk, 3 * S);
     for (uint64_t id = 1; id <= 2; id += 1) {
-        record_from_trace(faults, &(struct sim_fault_record){SIM_FAULT_PARTITION, .id = id},
-                          (3 + id) * S);
+        record_fault_via_trace(faults, &(struct sim_fault_record){SIM_FAULT_PARTITION, .id = id},
+                               (3 + id) * S);
     }
     sim_faults_record(
         faults, &(struct sim_fault_record){SIM_FAULT_PARTITION, .is_end = true, .id = 1}, 6 * S);
@@ -336,7 +336,7 @@ TEST(each_fault_has_its_own_row)
     char *text = NULL;
     size_t length = 0;
     FILE *file = open_memstream(&text, &length);
-    ck_assert_int_eq(sim_faults_write(faults, file), 0);
+    ck_assert_int_eq(sim_faults_write_csv(faults, file), 0);
     ck_assert_int_eq(fclose(file), 0);
     ck_assert_str_eq(text, "fault,node,detail,from_s,to_s\n"
                            "disk,a,\"slow = \"\"50ms\"\"\",1.000000000,3.000000000\n"
@@ -349,7 +349,7 @@ TEST(each_fault_has_its_own_row)
 
 /* ---- Whole runs -------------------------------------------------------------------------------------- */
 
-static void run(const char *story, struct script_outcome *outcome)
+static void run_staleness_scenario(const char *story, struct script_outcome *outcome)
 {
     char word[64];
     const char *sets[1] = {word};
@@ -365,8 +365,8 @@ static void run(const char *story, struct script_outcome *outcome)
 }
 
 /* Returns NULL if the node never ran in the scenario. */
-static const struct sim_lag_staleness *staleness_of(const struct sim_result *result,
-                                                    const char *node)
+static const struct sim_lag_staleness *find_node_staleness(const struct sim_result *result,
+                                                           const char *node)
 {
     for (size_t row = 0; row < result->lag.staleness_count; row += 1) {
         if (strcmp(result->lag.staleness[row].node, node) == 0) {
@@ -393,8 +393,9 @@ static const struct {
 TEST(run_tells_how_far_each_node_was_behind, .end = ROWS(story_rows), .timeout_s = 60)
 {
     struct script_outcome outcome;
-    run(story_rows[_i].story, &outcome);
-    const struct sim_lag_staleness *found = staleness_of(outcome.result, story_rows[_i].node);
+    run_staleness_scenario(story_rows[_i].story, &outcome);
+    const struct sim_lag_staleness *found =
+        find_node_staleness(outcome.result, story_rows[_i].node);
     ck_assert_ptr_nonnull(found);
     bool is_right =
         found->max_s >= story_rows[_i].max_low_s && found->max_s <= story_rows[_i].max_high_s &&

@@ -13,25 +13,26 @@
 
 static struct sim_paths paths, pullers; /* `pullers` numbers the pulling nodes */
 
-static void see(struct sim_transfers *transfers, const char *puller,
-                const struct rp_observation *seen)
+static void observe_puller_event(struct sim_transfers *transfers, const char *puller,
+                                 const struct rp_observation *seen)
 {
     const struct sim_path *named = sim_paths_get(&pullers, rp_view_text(puller));
     sim_transfers_see(transfers, named->number, named->text, seen);
 }
 
-static void dial(struct sim_transfers *transfers, const char *puller, const char *server,
-                 const char *path, uint64_t offset)
+static void observe_dial(struct sim_transfers *transfers, const char *puller, const char *server,
+                         const char *path, uint64_t offset)
 {
     const struct rp_observation seen = {.kind = RP_SEE_DIAL,
                                         .path = rp_view_text(path),
                                         .peer_id = rp_view_text(server),
                                         .value2 = offset};
-    see(transfers, puller, &seen);
+    observe_puller_event(transfers, puller, &seen);
 }
 
-static void end(struct sim_transfers *transfers, const char *puller, const char *server,
-                const char *path, enum rp_fetch_class class, uint64_t bytes)
+static void observe_fetch_end(struct sim_transfers *transfers, const char *puller,
+                              const char *server, const char *path, enum rp_fetch_class class,
+                              uint64_t bytes)
 {
     static const enum rp_fetch_outcome outcomes[] = {
 #define OUTCOME(name, text, outcome) [name] = (outcome),
@@ -44,16 +45,16 @@ static void end(struct sim_transfers *transfers, const char *puller, const char 
                                         .code = rp_view_text(rp_fetch_class_name(class)),
                                         .value = (uint64_t)outcomes[class],
                                         .value2 = bytes};
-    see(transfers, puller, &seen);
+    observe_puller_event(transfers, puller, &seen);
 }
 
-static void publish(struct sim_transfers *transfers, const char *puller, const char *path)
+static void observe_publish(struct sim_transfers *transfers, const char *puller, const char *path)
 {
     const struct rp_observation seen = {.kind = RP_SEE_PUBLISHED, .path = rp_view_text(path)};
-    see(transfers, puller, &seen);
+    observe_puller_event(transfers, puller, &seen);
 }
 
-static struct sim_transfers *make(void)
+static struct sim_transfers *new_transfers_fixture(void)
 {
     struct sim_transfers *transfers = NULL;
     sim_paths_init(&paths, sim_libc_alloc());
@@ -62,7 +63,7 @@ static struct sim_transfers *make(void)
     return transfers;
 }
 
-static void done(struct sim_transfers *transfers)
+static void free_transfers_fixture(struct sim_transfers *transfers)
 {
     sim_transfers_free(transfers);
     sim_paths_clear(&paths);
@@ -70,8 +71,8 @@ static void done(struct sim_transfers *transfers)
 }
 
 /* `wanted`: files, bytes, wasted bytes, refused, broken, retries. */
-static void assert_row(const struct sim_lag_report *report, size_t row, const char *server,
-                       const char *puller, const uint64_t wanted[6])
+static void assert_transfer_row(const struct sim_lag_report *report, size_t row, const char *server,
+                                const char *puller, const uint64_t wanted[6])
 {
     ck_assert_uint_lt(row, report->transfer_count);
     const struct sim_lag_transfer *found = &report->transfers[row];
@@ -89,71 +90,74 @@ static void assert_row(const struct sim_lag_report *report, size_t row, const ch
  * start. */
 TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
 {
-    struct sim_transfers *transfers = make();
+    struct sim_transfers *transfers = new_transfers_fixture();
     struct sim_lag_report report = {.transfer_count = 0};
-    dial(transfers, "n", "a", "p", 0);
-    end(transfers, "n", "a", "p", RP_FETCH_CLASS_BODY_STREAM, 60);
-    dial(transfers, "n", "b", "p", 50);
-    end(transfers, "n", "b", "p", RP_FETCH_CLASS_OK, 50);
-    publish(transfers, "n", "p");
-    dial(transfers, "n", "a", "q", 0);
-    end(transfers, "n", "a", "q", RP_FETCH_CLASS_BODY_STREAM, 20);
-    dial(transfers, "n", "b", "q", 20);
-    end(transfers, "n", "b", "q", RP_FETCH_CLASS_CHECKSUM, 80);
-    dial(transfers, "n", "c", "q", 0);
-    end(transfers, "n", "c", "q", RP_FETCH_CLASS_OK, 100);
-    publish(transfers, "n", "q");
+    observe_dial(transfers, "n", "a", "p", 0);
+    observe_fetch_end(transfers, "n", "a", "p", RP_FETCH_CLASS_BODY_STREAM, 60);
+    observe_dial(transfers, "n", "b", "p", 50);
+    observe_fetch_end(transfers, "n", "b", "p", RP_FETCH_CLASS_OK, 50);
+    observe_publish(transfers, "n", "p");
+    observe_dial(transfers, "n", "a", "q", 0);
+    observe_fetch_end(transfers, "n", "a", "q", RP_FETCH_CLASS_BODY_STREAM, 20);
+    observe_dial(transfers, "n", "b", "q", 20);
+    observe_fetch_end(transfers, "n", "b", "q", RP_FETCH_CLASS_CHECKSUM, 80);
+    observe_dial(transfers, "n", "c", "q", 0);
+    observe_fetch_end(transfers, "n", "c", "q", RP_FETCH_CLASS_OK, 100);
+    observe_publish(transfers, "n", "q");
     sim_transfers_report(transfers, &report);
     ck_assert_uint_eq(report.transfer_count, 3);
-    assert_row(&report, 0, "b", "n", (const uint64_t[6]){1, 130, 80, 0, 1, 2});
-    assert_row(&report, 1, "c", "n", (const uint64_t[6]){1, 100, 0, 0, 0, 1});
-    assert_row(&report, 2, "a", "n", (const uint64_t[6]){0, 80, 30, 0, 2, 0});
+    assert_transfer_row(&report, 0, "b", "n", (const uint64_t[6]){1, 130, 80, 0, 1, 2});
+    assert_transfer_row(&report, 1, "c", "n", (const uint64_t[6]){1, 100, 0, 0, 0, 1});
+    assert_transfer_row(&report, 2, "a", "n", (const uint64_t[6]){0, 80, 30, 0, 2, 0});
     sim_lag_report_clear(&report);
-    done(transfers);
+    free_transfers_fixture(transfers);
 }
 
 /* Bytes that are never published are wasted. A refusal is not a broken transfer. */
 TEST(an_attempt_ends_in_one_way)
 {
-    struct sim_transfers *transfers = make();
+    struct sim_transfers *transfers = new_transfers_fixture();
     struct sim_lag_report report = {.transfer_count = 0};
     static const enum rp_fetch_class ends[] = {
         RP_FETCH_CLASS_NOT_ON_PEER, RP_FETCH_CLASS_REJECTED, RP_FETCH_CLASS_BAD_OFFSET,
         RP_FETCH_CLASS_DIAL,        RP_FETCH_CLASS_CHECKSUM,
     };
     for (size_t row = 0; row < sizeof ends / sizeof ends[0]; row += 1) {
-        dial(transfers, "staging/n", "a", "p", 0);
-        end(transfers, "staging/n", "a", "p", ends[row], ends[row] == RP_FETCH_CLASS_CHECKSUM);
+        observe_dial(transfers, "staging/n", "a", "p", 0);
+        observe_fetch_end(transfers, "staging/n", "a", "p", ends[row],
+                          ends[row] == RP_FETCH_CLASS_CHECKSUM);
     }
     sim_transfers_report(transfers, &report);
     ck_assert_uint_eq(report.transfer_count, 1);
-    assert_row(&report, 0, "staging/a", "staging/n", (const uint64_t[6]){0, 1, 1, 3, 2, 4});
+    assert_transfer_row(&report, 0, "staging/a", "staging/n",
+                        (const uint64_t[6]){0, 1, 1, 3, 2, 4});
     sim_lag_report_clear(&report);
-    done(transfers);
+    free_transfers_fixture(transfers);
 }
 
 /* The server-puller pairs with the most bytes keep their own rows; the other pairs are summed in one row. */
 TEST(pairs_beyond_the_largest_are_one_row)
 {
-    struct sim_transfers *transfers = make();
+    struct sim_transfers *transfers = new_transfers_fixture();
     struct sim_lag_report report = {.transfer_count = 0};
     uint64_t bytes = 0;
     for (uint64_t number = 1; number <= SIM_TRANSFER_ROWS_MAX + 3; number += 1) {
         char server[32];
         (void)snprintf(server, sizeof server, "s%llu", (unsigned long long)number);
-        dial(transfers, "n", server, "p", 0);
-        end(transfers, "n", server, "p", RP_FETCH_CLASS_OK, number);
-        publish(transfers, "n", "p");
+        observe_dial(transfers, "n", server, "p", 0);
+        observe_fetch_end(transfers, "n", server, "p", RP_FETCH_CLASS_OK, number);
+        observe_publish(transfers, "n", "p");
     }
     sim_transfers_report(transfers, &report);
     ck_assert_uint_eq(report.transfer_count, SIM_TRANSFER_ROWS_MAX + 1);
-    assert_row(&report, SIM_TRANSFER_ROWS_MAX, "", "", (const uint64_t[6]){3, 6, 0, 0, 0, 0});
+    assert_transfer_row(&report, SIM_TRANSFER_ROWS_MAX, "", "",
+                        (const uint64_t[6]){3, 6, 0, 0, 0, 0});
     for (size_t row = 0; row < report.transfer_count; row += 1) {
         bytes += report.transfers[row].bytes;
     }
     ck_assert_uint_eq(bytes, (SIM_TRANSFER_ROWS_MAX + 3) * (SIM_TRANSFER_ROWS_MAX + 4) / 2);
     sim_lag_report_clear(&report);
-    done(transfers);
+    free_transfers_fixture(transfers);
 }
 
 /* ---- Whole runs ---------------------------------------------------------------------------------------- */

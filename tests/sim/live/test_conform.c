@@ -25,7 +25,7 @@ static void hang_up(void *state, int connection)
     (void)connection;
 }
 
-static bool take(void *state, int connection, struct rp_view bytes)
+static bool discard_sent_bytes(void *state, int connection, struct rp_view bytes)
 {
     (void)state;
     (void)connection;
@@ -33,8 +33,9 @@ static bool take(void *state, int connection, struct rp_view bytes)
     return true;
 }
 
-static enum conform_received give(void *state, int connection, rp_time_ns patience_ns,
-                                  uint8_t *room, size_t room_bytes, size_t *length_out)
+static enum conform_received trickle_answer_bytes(void *state, int connection,
+                                                  rp_time_ns patience_ns, uint8_t *room,
+                                                  size_t room_bytes, size_t *length_out)
 {
     struct slow_peer *peer = state;
     (void)connection;
@@ -57,7 +58,7 @@ static enum conform_received give(void *state, int connection, rp_time_ns patien
     return CONFORM_RECEIVED;
 }
 
-static void pause_for(void *state, rp_time_ns span_ns)
+static void advance_virtual_time(void *state, rp_time_ns span_ns)
 {
     ((struct slow_peer *)state)->now_ns += span_ns;
 }
@@ -73,7 +74,8 @@ static int64_t wall_unix_s(void *state)
     return 1800000000;
 }
 
-static void fill(void *state, enum rp_random_purpose purpose, uint8_t *bytes, size_t length_bytes)
+static void fill_fixed_random_bytes(void *state, enum rp_random_purpose purpose, uint8_t *bytes,
+                                    size_t length_bytes)
 {
     (void)state;
     (void)purpose;
@@ -81,7 +83,8 @@ static void fill(void *state, enum rp_random_purpose purpose, uint8_t *bytes, si
 }
 
 /* `length_bytes` is the length that the frame declares. */
-static void answer_with(struct slow_peer *peer, uint8_t type, const char *json, size_t length_bytes)
+static void set_answer_frame(struct slow_peer *peer, uint8_t type, const char *json,
+                             size_t length_bytes)
 {
     const uint8_t head[] = {(uint8_t)(length_bytes >> 24), (uint8_t)(length_bytes >> 16),
                             (uint8_t)(length_bytes >> 8), (uint8_t)length_bytes, type};
@@ -90,10 +93,18 @@ static void answer_with(struct slow_peer *peer, uint8_t type, const char *json, 
     peer->answer_bytes = sizeof head + strlen(json);
 }
 
-static void check_item(struct slow_peer *peer, const char *name, struct conform_result *result)
+static void run_conformance_check(struct slow_peer *peer, const char *name,
+                                  struct conform_result *result)
 {
-    const struct conform_port port = {peer,      dial,   hang_up,     take,        give,
-                                      pause_for, now_ns, wall_unix_s, {NULL, fill}};
+    const struct conform_port port = {peer,
+                                      dial,
+                                      hang_up,
+                                      discard_sent_bytes,
+                                      trickle_answer_bytes,
+                                      advance_virtual_time,
+                                      now_ns,
+                                      wall_unix_s,
+                                      {NULL, fill_fixed_random_bytes}};
     const struct conform_spec spec = {.port = &port,
                                       .release = RP_RELEASE_CURRENT,
                                       .secret = rp_view_text("secret"),
@@ -101,10 +112,10 @@ static void check_item(struct slow_peer *peer, const char *name, struct conform_
                                       .file = {"db/a.parquet", NULL, -1}};
     struct conform_session *session = conform_session_new(&spec);
     size_t index = 0;
-    while (strcmp(conform_at(index)->name, name) != 0) {
+    while (strcmp(conform_item_at(index)->name, name) != 0) {
         index += 1;
     }
-    ck_assert_int_eq(conform_check(session, index, result), 0);
+    ck_assert_int_eq(conform_run_item(session, index, result), 0);
     conform_session_free(session);
 }
 
@@ -113,8 +124,8 @@ TEST(a_trickling_answer_is_given_up)
 {
     struct slow_peer peer = {.now_ns = 0};
     struct conform_result result;
-    answer_with(&peer, 0x05, "{", 1048576);
-    check_item(&peer, "heartbeat", &result);
+    set_answer_frame(&peer, 0x05, "{", 1048576);
+    run_conformance_check(&peer, "heartbeat", &result);
     ck_assert_int_eq(result.verdict, CONFORM_FAILED);
     ck_assert_uint_le(result.took_ns, 6 * RP_NS_PER_S);
 }
@@ -127,8 +138,8 @@ TEST(a_trickling_body_is_given_up)
     char json[256];
     (void)snprintf(json, sizeof json,
                    "{\"status\":\"ok\",\"size_bytes\":1000000,\"sha256\":\"%064d\"}", 0);
-    answer_with(&peer, 0x21, json, strlen(json) + 1);
-    check_item(&peer, "fetch-body", &result);
+    set_answer_frame(&peer, 0x21, json, strlen(json) + 1);
+    run_conformance_check(&peer, "fetch-body", &result);
     ck_assert_int_eq(result.verdict, CONFORM_FAILED);
     ck_assert_ptr_nonnull(strstr(result.note, "fewer bytes came within 60 s"));
     ck_assert_uint_le(result.took_ns, 61 * RP_NS_PER_S);

@@ -6,7 +6,7 @@
 #include "sim/script/declare/script_declare.h"
 #include "tests/lib/test.h"
 
-static bool fits_member(const struct script_option *option)
+static bool option_fits_struct_member(const struct script_option *option)
 {
     const size_t size_bytes = option->to.size_bytes;
     switch (option->type) {
@@ -38,8 +38,8 @@ static const char *find_wrong_option(const struct script_option *option)
     for (; option != NULL && option->key != NULL; option += 1) {
         const bool needs_words = option->type >= SCRIPT_WORD && option->type <= SCRIPT_CHOICE;
         const bool has_reader = option->is_manual || option->read != NULL;
-        if ((!has_reader && !fits_member(option)) || needs_words != (option->words != NULL) ||
-            option->given.size_bytes > sizeof(bool)) {
+        if ((!has_reader && !option_fits_struct_member(option)) ||
+            needs_words != (option->words != NULL) || option->given.size_bytes > sizeof(bool)) {
             return option->key;
         }
         const char *inner = find_wrong_option(option->options);

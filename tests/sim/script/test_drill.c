@@ -6,8 +6,8 @@
 
 /* ---- Helpers ----------------------------------------------------------------------------------- */
 
-static int read_story(const char *story, uint64_t seed, struct script_drill *drill_out,
-                      char error_out[SCRIPT_TEXT_MAX])
+static int compile_drill_scenario(const char *story, uint64_t seed, struct script_drill *drill_out,
+                                  char error_out[SCRIPT_TEXT_MAX])
 {
     struct scratch scratch;
     char path[256];
@@ -24,7 +24,7 @@ static int read_story(const char *story, uint64_t seed, struct script_drill *dri
 }
 
 /* Writes one line per step, such as "1.5 disk slow = 50ms (drill.lua:3)", and then the end. */
-static void narrate(const struct script_drill *drill, char text_out[2000])
+static void format_drill_steps(const struct script_drill *drill, char text_out[2000])
 {
     size_t length = 0;
     for (size_t index = 0; index < drill->step_count; index += 1) {
@@ -97,9 +97,9 @@ TEST(story_becomes_steps, .end = ROWS(stories))
 {
     struct script_drill drill;
     char error[SCRIPT_TEXT_MAX] = "", text[2000];
-    ck_assert_msg(read_story(stories[_i].story, 1, &drill, error) == 0, "%s: %s", stories[_i].name,
-                  error);
-    narrate(&drill, text);
+    ck_assert_msg(compile_drill_scenario(stories[_i].story, 1, &drill, error) == 0, "%s: %s",
+                  stories[_i].name, error);
+    format_drill_steps(&drill, text);
     ck_assert_msg(strcmp(text, stories[_i].steps) == 0, "%s:\n%s", stories[_i].name, text);
     script_drill_clear(&drill);
 }
@@ -108,7 +108,8 @@ TEST(what_no_real_node_can_do_is_refused, .end = ROWS(refusals))
 {
     struct script_drill drill;
     char error[SCRIPT_TEXT_MAX] = "";
-    ck_assert_msg(read_story(refusals[_i].story, 1, &drill, error) != 0, "%s", refusals[_i].name);
+    ck_assert_msg(compile_drill_scenario(refusals[_i].story, 1, &drill, error) != 0, "%s",
+                  refusals[_i].name);
     ck_assert_msg(strstr(error, refusals[_i].error) != NULL, "%s: %s", refusals[_i].name, error);
     ck_assert_uint_eq(drill.step_count, 0);
 }
@@ -120,7 +121,8 @@ TEST(seed_decides_what_is_drawn)
     char error[SCRIPT_TEXT_MAX];
     const uint64_t seeds[3] = {7, 7, 8};
     for (int row = 0; row < 3; row += 1) {
-        ck_assert_int_eq(read_story("c:sleep('1s..5s')", seeds[row], &drills[row], error), 0);
+        ck_assert_int_eq(
+            compile_drill_scenario("c:sleep('1s..5s')", seeds[row], &drills[row], error), 0);
     }
     ck_assert_uint_eq(drills[0].end_ns, drills[1].end_ns);
     ck_assert_uint_ne(drills[0].end_ns, drills[2].end_ns);
@@ -130,9 +132,10 @@ TEST(paths_are_kept)
 {
     struct script_drill drill;
     char error[SCRIPT_TEXT_MAX];
-    ck_assert_int_eq(read_story("n:hostile{ kind = 'stall', paths = { 'a', 'b' } } c:sleep(1)", 1,
-                                &drill, error),
-                     0);
+    ck_assert_int_eq(
+        compile_drill_scenario("n:hostile{ kind = 'stall', paths = { 'a', 'b' } } c:sleep(1)", 1,
+                               &drill, error),
+        0);
     ck_assert_uint_eq(drill.steps[0].path_count, 2);
     ck_assert_str_eq(drill.steps[0].paths[1], "b");
     script_drill_clear(&drill);

@@ -12,14 +12,14 @@ static const char prelude[] =
     "end }) "
     "local tree = units.analyze(text) ";
 
-struct evaluation {
+struct lua_evaluation {
     const char *text;
     struct sim_builder chunk, result;
 };
 
-static void evaluate(lua_State *lua, void *context)
+static void run_lua_chunk(lua_State *lua, void *context)
 {
-    struct evaluation *evaluation = context;
+    struct lua_evaluation *evaluation = context;
     shrink_lua_open_native(lua);
     if (luaL_loadstring(lua, evaluation->chunk.bytes) != LUA_OK) {
         (void)lua_error(lua);
@@ -31,13 +31,13 @@ static void evaluate(lua_State *lua, void *context)
 
 char *shrink_evaluate(const char *text, const char *chunk_format, ...)
 {
-    struct evaluation evaluation = {.text = text};
+    struct lua_evaluation evaluation = {.text = text};
     va_list arguments;
     sim_builder_text(&evaluation.chunk, prelude);
     va_start(arguments, chunk_format);
     sim_builder_vformat(&evaluation.chunk, chunk_format, arguments);
     va_end(arguments);
-    int error = sim_lua_run(evaluate, &evaluation, &evaluation.result);
+    int error = sim_lua_run(run_lua_chunk, &evaluation, &evaluation.result);
     ck_assert_msg(error == 0, "%s", evaluation.result.bytes);
     sim_builder_clear(&evaluation.chunk);
     return sim_builder_take(&evaluation.result);

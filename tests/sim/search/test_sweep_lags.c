@@ -8,7 +8,8 @@
 #include "tests/sim/search/sweep_runs.h"
 
 /* `lag` is the JSON of the result's lag metrics. */
-static void add(struct sweep_lags *lags, const char *name, uint64_t seed, const char *lag)
+static void add_run_with_lag(struct sweep_lags *lags, const char *name, uint64_t seed,
+                             const char *lag)
 {
     struct made_run made;
     run_make(&made, name, seed, SWEEP_END_PASS);
@@ -21,15 +22,22 @@ static void add(struct sweep_lags *lags, const char *name, uint64_t seed, const 
 TEST(the_median_run_stands_for_all)
 {
     struct sweep_lags lags = {.count = 0};
-    add(&lags, "a", 1, "{\"count\":9,\"unbounded\":0,\"p50\":5.0,\"p99\":50,\"max\":60}");
-    add(&lags, "a", 2, "{\"count\":9,\"unbounded\":0,\"p50\":1.0,\"p99\":10,\"max\":20}");
-    add(&lags, "a", 3, "{\"count\":0,\"unbounded\":0,\"p50\":null,\"p99\":null,\"max\":null}");
-    add(&lags, "a", 4, "{\"count\":9,\"unbounded\":0,\"p50\":2.0,\"p99\":20,\"max\":60}");
-    add(&lags, "b", 1, "{\"count\":9,\"unbounded\":1,\"p50\":2.0,\"p99\":null,\"max\":null}");
-    add(&lags, "b", 2, "{\"count\":9,\"unbounded\":2,\"p50\":2.0,\"p99\":null,\"max\":null}");
-    add(&lags, "c", 1, "{\"count\":0}");
-    add(&lags, "c", 2, "null");
-    add(&lags, "c", 3, /* no lag: its nodes were stopped permanently */
+    add_run_with_lag(&lags, "a", 1,
+                     "{\"count\":9,\"unbounded\":0,\"p50\":5.0,\"p99\":50,\"max\":60}");
+    add_run_with_lag(&lags, "a", 2,
+                     "{\"count\":9,\"unbounded\":0,\"p50\":1.0,\"p99\":10,\"max\":20}");
+    add_run_with_lag(&lags, "a", 3,
+                     "{\"count\":0,\"unbounded\":0,\"p50\":null,\"p99\":null,\"max\":null}");
+    add_run_with_lag(&lags, "a", 4,
+                     "{\"count\":9,\"unbounded\":0,\"p50\":2.0,\"p99\":20,\"max\":60}");
+    add_run_with_lag(&lags, "b", 1,
+                     "{\"count\":9,\"unbounded\":1,\"p50\":2.0,\"p99\":null,\"max\":null}");
+    add_run_with_lag(&lags, "b", 2,
+                     "{\"count\":9,\"unbounded\":2,\"p50\":2.0,\"p99\":null,\"max\":null}");
+    add_run_with_lag(&lags, "c", 1, "{\"count\":0}");
+    add_run_with_lag(&lags, "c", 2, "null");
+    add_run_with_lag(
+        &lags, "c", 3, /* no lag: its nodes were stopped permanently */
         "{\"count\":3,\"unbounded\":0,\"p50\":null,\"p99\":null,\"max\":null,\"arrived\":0,"
         "\"after_story\":0,\"missing\":0,\"retired\":3}");
     sweep_lags_end(&lags);
@@ -60,7 +68,7 @@ TEST(many_runs_are_summed_up)
         char text[128];
         (void)snprintf(text, sizeof text, "{\"count\":1,\"p50\":%d,\"p99\":%d,\"max\":%d}",
                        (int)seed, (int)seed, (int)seed);
-        add(&lags, "a", seed, text);
+        add_run_with_lag(&lags, "a", seed, text);
     }
     sweep_lags_end(&lags);
     ck_assert_double_eq(lags.list[0].p50_s, 101);

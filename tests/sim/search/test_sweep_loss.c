@@ -7,7 +7,8 @@
 #include "tests/lib/test.h"
 #include "tests/sim/search/sweep_runs.h"
 
-static void add(struct sweep_losses *losses, const char *name, uint64_t seed, int file_count)
+static void add_run_with_lost_files(struct sweep_losses *losses, const char *name, uint64_t seed,
+                                    int file_count)
 {
     struct made_run made;
     run_make(&made, name, seed, SWEEP_END_PASS);
@@ -29,12 +30,12 @@ static void add(struct sweep_losses *losses, const char *name, uint64_t seed, in
 TEST(losses_add_up_by_scenario)
 {
     struct sweep_losses losses = {.count = 0};
-    add(&losses, "a", 1, 0);
-    add(&losses, "a", 2, -1);
+    add_run_with_lost_files(&losses, "a", 1, 0);
+    add_run_with_lost_files(&losses, "a", 2, -1);
     for (uint64_t seed = 0; seed < SWEEP_LOSS_SEEDS_MAX + 2; seed += 1) {
-        add(&losses, "b", UINT64_MAX - seed, 2);
+        add_run_with_lost_files(&losses, "b", UINT64_MAX - seed, 2);
     }
-    add(&losses, "c", 7, 1);
+    add_run_with_lost_files(&losses, "c", 7, 1);
     ck_assert_uint_eq(losses.count, 2);
     ck_assert_uint_eq(losses.run_count, SWEEP_LOSS_SEEDS_MAX + 3);
     ck_assert_uint_eq(losses.file_count, 2 * (SWEEP_LOSS_SEEDS_MAX + 2) + 1);

@@ -34,7 +34,7 @@ static void set_up(void)
     bodies = sim_bodies_new(&memory.alloc);
     hasher = (struct sim_hasher){.bodies = bodies};
     const struct rp_hash_port port = sim_hasher_port(&hasher);
-    hash = contract_open(&port);
+    hash = open_hash_or_fail(&port);
     for (uint64_t row = 0; row < LITERAL; row += 1) {
         keys[row] = sim_body_key_make(1, rp_view_text("test"), row, row == SPARSE);
     }
@@ -54,13 +54,13 @@ static void tear_down(void)
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
-static void begin(void)
+static void restart_hash(void)
 {
     rp_buffer_clear(&fed);
     rp_hash_begin(hash);
 }
 
-static void expect_hash_of_fed(void)
+static void expect_hash_of_fed_bytes(void)
 {
     uint8_t digest[SHA256_DIGEST_LENGTH];
     char hex[RP_SHA256_HEX + 1];
@@ -68,11 +68,11 @@ static void expect_hash_of_fed(void)
     for (size_t at = 0; at < sizeof digest; at += 1) {
         (void)snprintf(hex + 2 * at, 3, "%02x", digest[at]);
     }
-    contract_ends(hash, hex);
+    assert_final_digest(hash, hex);
 }
 
 /* Returns a referenced chunk, which may be shorter than requested, and adds its bytes to `fed`. */
-static struct rp_chunk take(sim_body_key key, uint64_t offset_bytes, size_t length_bytes)
+static struct rp_chunk take_body_chunk(sim_body_key key, uint64_t offset_bytes, size_t length_bytes)
 {
     struct rp_chunk chunk;
     uint8_t *bytes = NULL;
@@ -84,14 +84,14 @@ static struct rp_chunk take(sim_body_key key, uint64_t offset_bytes, size_t leng
     return chunk;
 }
 
-static void feed(struct rp_chunk chunk)
+static void hash_and_release_chunk(struct rp_chunk chunk)
 {
     rp_hash_update(hash, chunk);
     rp_block_release(chunk.block);
 }
 
 /* Concatenates two chunks. The result takes over the references to both. */
-static struct rp_chunk join(struct rp_chunk first, struct rp_chunk second)
+static struct rp_chunk join_chunks(struct rp_chunk first, struct rp_chunk second)
 {
     struct rp_block *block;
     RP_ASSERT(sim_joined_new(&memory.alloc, &block) == 0);
@@ -102,7 +102,7 @@ static struct rp_chunk join(struct rp_chunk first, struct rp_chunk second)
 }
 
 /* Replaces the last chunk taken by a copy in its own block, with the bits of `mask` flipped. */
-static struct rp_chunk copy(struct rp_chunk chunk, uint8_t mask)
+static struct rp_chunk copy_chunk_flipping_bits(struct rp_chunk chunk, uint8_t mask)
 {
     struct rp_block *block;
     uint8_t *bytes;
@@ -116,7 +116,7 @@ static struct rp_chunk copy(struct rp_chunk chunk, uint8_t mask)
     return rp_chunk_of(block);
 }
 
-static uint64_t below(uint64_t bound)
+static uint64_t draw_below(uint64_t bound)
 {
     return sim_rng_below(&rng, bound);
 }
@@ -125,31 +125,32 @@ static uint64_t below(uint64_t bound)
 static struct rp_chunk draw_chunk(sim_body_key key, uint64_t *offset_bytes)
 {
     enum { GAP, REPETITION, ANOTHER_BODY, DAMAGE, COPY, EMPTY, KIND_COUNT };
-    uint64_t kind = below(4 * (uint64_t)KIND_COUNT);
+    uint64_t kind = draw_below(4 * (uint64_t)KIND_COUNT);
     if (kind == GAP) {
-        *offset_bytes += 1 + below(2);
+        *offset_bytes += 1 + draw_below(2);
     } else if (kind == REPETITION) {
-        *offset_bytes = below(*offset_bytes + 1);
+        *offset_bytes = draw_below(*offset_bytes + 1);
     }
-    struct rp_chunk chunk = take(kind == ANOTHER_BODY ? keys[below(KEY_COUNT)] : key, *offset_bytes,
-                                 kind == EMPTY ? 0 : below(STEP_BYTES));
+    struct rp_chunk chunk =
+        take_body_chunk(kind == ANOTHER_BODY ? keys[draw_below(KEY_COUNT)] : key, *offset_bytes,
+                        kind == EMPTY ? 0 : draw_below(STEP_BYTES));
     *offset_bytes += chunk.length_bytes;
-    return kind == DAMAGE || kind == COPY ? copy(chunk, kind == DAMAGE) : chunk;
+    return kind == DAMAGE || kind == COPY ? copy_chunk_flipping_bits(chunk, kind == DAMAGE) : chunk;
 }
 
-static void feed_a_mixture(void)
+static void hash_random_chunks(void)
 {
-    sim_body_key key = keys[below(KEY_COUNT)];
-    uint64_t offset_bytes = below(10) == 0 ? below(STEP_BYTES) : 0;
-    for (uint64_t step_count = below(STEP_MAX); step_count > 0; step_count -= 1) {
+    sim_body_key key = keys[draw_below(KEY_COUNT)];
+    uint64_t offset_bytes = draw_below(10) == 0 ? draw_below(STEP_BYTES) : 0;
+    for (uint64_t step_count = draw_below(STEP_MAX); step_count > 0; step_count -= 1) {
         struct rp_chunk chunk = draw_chunk(key, &offset_bytes);
-        for (int joins = 0; joins < 2 && below(4) == 0 && offset_bytes < LITERAL_BYTES / 2;
+        for (int joins = 0; joins < 2 && draw_below(4) == 0 && offset_bytes < LITERAL_BYTES / 2;
              joins += 1) {
-            chunk = join(chunk, draw_chunk(key, &offset_bytes));
+            chunk = join_chunks(chunk, draw_chunk(key, &offset_bytes));
         }
-        size_t split = below(chunk.length_bytes + 1);
+        size_t split = draw_below(chunk.length_bytes + 1);
         rp_hash_update(hash, rp_chunk_slice(chunk, 0, split));
-        feed(rp_chunk_slice(chunk, split, chunk.length_bytes - split));
+        hash_and_release_chunk(rp_chunk_slice(chunk, split, chunk.length_bytes - split));
     }
 }
 
@@ -162,10 +163,10 @@ TEST(any_mixture_has_the_hash_of_its_bytes, .end = 4)
     check->is_on = _i % 2 == 1;
     sim_rng_init(&rng, (uint64_t)_i, "test", rp_view_text("mixture"), 0);
     for (int file = 0; file < 1000; file += 1) {
-        begin();
-        feed_a_mixture();
-        if (below(10) != 0) { /* otherwise the hash is abandoned */
-            expect_hash_of_fed();
+        restart_hash();
+        hash_random_chunks();
+        if (draw_below(10) != 0) { /* otherwise the hash is abandoned */
+            expect_hash_of_fed_bytes();
         }
     }
     ck_assert_uint_eq(check->differing_count, 0);
@@ -178,20 +179,23 @@ TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes, .first = GENERATED, .en
 {
     const uint64_t length_bytes = 2 * SIM_BODY_PIECE_BYTES + 100;
     for (size_t round = 0; round < 3; round += 1) {
-        begin();
+        restart_hash();
         while (fed.length_bytes < length_bytes) {
             size_t rest = length_bytes - fed.length_bytes;
             size_t wanted = rest < 50000 * (round + 1) ? rest : 50000 * (round + 1);
-            struct rp_chunk chunk = take(keys[_i], fed.length_bytes, wanted);
+            struct rp_chunk chunk = take_body_chunk(keys[_i], fed.length_bytes, wanted);
             size_t missing = wanted - chunk.length_bytes;
-            feed(round == 2 ? join(chunk, take(keys[_i], fed.length_bytes, missing)) : chunk);
+            hash_and_release_chunk(
+                round == 2
+                    ? join_chunks(chunk, take_body_chunk(keys[_i], fed.length_bytes, missing))
+                    : chunk);
         }
-        expect_hash_of_fed();
+        expect_hash_of_fed_bytes();
     }
     ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), length_bytes);
-    begin();
-    feed(take(keys[_i], 0, 100));
-    expect_hash_of_fed();
+    restart_hash();
+    hash_and_release_chunk(take_body_chunk(keys[_i], 0, 100));
+    expect_hash_of_fed_bytes();
     ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), length_bytes + 100);
     ck_assert_uint_eq(sim_bodies_made_bytes(bodies), 0);
 }
@@ -199,10 +203,10 @@ TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes, .first = GENERATED, .en
 /* Feeds the first piece twice. That equals a sparse body, but not a generated one. */
 TEST(a_repeated_piece_has_the_hash_of_its_bytes, .first = GENERATED, .end = LITERAL)
 {
-    begin();
-    feed(take(keys[_i], 0, SIM_BODY_PIECE_BYTES));
-    feed(take(keys[_i], 0, SIM_BODY_PIECE_BYTES));
-    expect_hash_of_fed();
+    restart_hash();
+    hash_and_release_chunk(take_body_chunk(keys[_i], 0, SIM_BODY_PIECE_BYTES));
+    hash_and_release_chunk(take_body_chunk(keys[_i], 0, SIM_BODY_PIECE_BYTES));
+    expect_hash_of_fed_bytes();
 }
 
 /* If the allocation for caching a digest fails, the digest is still right, and is recomputed next
@@ -210,10 +214,10 @@ TEST(a_repeated_piece_has_the_hash_of_its_bytes, .first = GENERATED, .end = LITE
 TEST(a_digest_needs_no_memory)
 {
     for (size_t round = 1; round <= 2; round += 1) {
-        begin();
-        feed(take(keys[GENERATED], 0, 100));
+        restart_hash();
+        hash_and_release_chunk(take_body_chunk(keys[GENERATED], 0, 100));
         memory.fail_at = memory.call_count + round;
-        expect_hash_of_fed();
+        expect_hash_of_fed_bytes();
         ck_assert_uint_eq(sim_bodies_hashed_bytes(bodies), 100 * round);
     }
 }

@@ -52,14 +52,14 @@ static void tear_down(void)
 
 /* ---- Helpers ------------------------------------------------------------------------------------ */
 
-static struct rp_view name_of(size_t row)
+static struct rp_view file_name_at(size_t row)
 {
     return rp_view_text(names[row]);
 }
 
-static void put(int disk, size_t row, sim_body_key key)
+static void put_file(int disk, size_t row, sim_body_key key)
 {
-    RP_ASSERT(sim_store_put(stores[disk], name_of(row), key, FILE_BYTES, 0) == 0);
+    RP_ASSERT(sim_store_put(stores[disk], file_name_at(row), key, FILE_BYTES, 0) == 0);
 }
 
 static void on_done(struct rp_store_request *request, int error)
@@ -68,7 +68,7 @@ static void on_done(struct rp_store_request *request, int error)
     RP_ASSERT(error == 0);
 }
 
-static void run(void)
+static void drain_event_queue(void)
 {
     while (sim_event_queue_step(queue)) {
     }
@@ -79,12 +79,12 @@ static void run(void)
 static sim_body_key held[DISK_COUNT][NAME_COUNT];
 
 /* A listing must return the rows from `row` up to `end` that the disk holds. */
-struct listing {
+struct expected_listing {
     int disk;
     size_t row, end;
 };
 
-static bool skip_absent(struct listing *listing)
+static bool skip_absent_files(struct expected_listing *listing)
 {
     while (listing->row < listing->end && held[listing->disk][listing->row] == 0) {
         listing->row += 1;
@@ -94,38 +94,39 @@ static bool skip_absent(struct listing *listing)
 
 static void on_page(struct rp_store_request *request, int error)
 {
-    struct listing *listing = request->context;
+    struct expected_listing *listing = request->context;
     RP_ASSERT(error == 0);
     for (size_t index = 0; index < request->item_count; index += 1) {
-        RP_ASSERT(skip_absent(listing));
-        RP_ASSERT(rp_view_equal(request->items[index].path, name_of(listing->row)));
+        RP_ASSERT(skip_absent_files(listing));
+        RP_ASSERT(rp_view_equal(request->items[index].path, file_name_at(listing->row)));
         listing->row += 1;
     }
-    RP_ASSERT(request->has_more == skip_absent(listing));
+    RP_ASSERT(request->has_more == skip_absent_files(listing));
     RP_ASSERT(!request->has_more || request->item_count == PAGE_MAX);
 }
 
 /* Checks one page of the listing of the row's folder, starting after that row. */
-static void expect_page(int disk, size_t row)
+static void expect_listing_page(int disk, size_t row)
 {
-    struct listing listing = {disk, row + 1, (row / 100 + 1) * 100};
+    struct expected_listing listing = {disk, row + 1, (row / 100 + 1) * 100};
     struct rp_store_request request = {.done = on_page, .context = &listing};
-    ports[disk]->list(ports[disk]->state, &request, rp_view_make(names[row], 2), name_of(row),
+    ports[disk]->list(ports[disk]->state, &request, rp_view_make(names[row], 2), file_name_at(row),
                       PAGE_MAX);
-    run();
+    drain_event_queue();
 }
 
-static void expect_all(int disk)
+static void expect_disk_matches_model(int disk)
 {
     struct rp_view found[NAME_COUNT];
     size_t found_count = sim_store_names(stores[disk], rp_view_text(NULL), found, NAME_COUNT);
     size_t count = 0;
     for (size_t row = 0; row < NAME_COUNT; row += 1) {
         bool is_held = held[disk][row] != 0;
-        RP_ASSERT(sim_store_stat(stores[disk], name_of(row)).is_present == is_held);
+        RP_ASSERT(sim_store_stat(stores[disk], file_name_at(row)).is_present == is_held);
         RP_ASSERT(!is_held ||
-                  sim_store_verify(stores[disk], name_of(row), held[disk][row], FILE_BYTES));
-        RP_ASSERT(!is_held || (count < found_count && rp_view_equal(found[count], name_of(row))));
+                  sim_store_verify(stores[disk], file_name_at(row), held[disk][row], FILE_BYTES));
+        RP_ASSERT(!is_held ||
+                  (count < found_count && rp_view_equal(found[count], file_name_at(row))));
         count += is_held;
     }
     ck_assert_uint_eq(found_count, count);
@@ -134,7 +135,7 @@ static void expect_all(int disk)
 }
 
 /* Replaces the disk's files with an image of another disk, or with nothing. */
-static void replace(int disk, int source)
+static void restore_or_wipe_disk(int disk, int source)
 {
     struct sim_store_image *image = sim_store_image_new(stores[source]);
     sim_store_detach(stores[disk]);
@@ -163,17 +164,17 @@ TEST(each_disk_shows_what_was_done_to_it, .end = 4)
         uint64_t what = sim_rng_below(&rng, 200);
         if (what < 10 * ((uint64_t)_i + 1)) {
             held[disk][row] = 1 + sim_rng_below(&rng, 2);
-            put(disk, row, held[disk][row]);
+            put_file(disk, row, held[disk][row]);
         } else if (what < 170) {
-            int error = sim_store_remove(stores[disk], name_of(row));
+            int error = sim_store_remove(stores[disk], file_name_at(row));
             RP_ASSERT(error == (held[disk][row] == 0 ? RP_ERR_NOT_FOUND : 0));
             held[disk][row] = 0;
         } else if (what < 197) {
-            expect_page(disk, row);
+            expect_listing_page(disk, row);
         } else if (what < 199) {
-            expect_all(disk);
+            expect_disk_matches_model(disk);
         } else {
-            replace(disk, (int)sim_rng_below(&rng, DISK_COUNT));
+            restore_or_wipe_disk(disk, (int)sim_rng_below(&rng, DISK_COUNT));
         }
     }
 }
@@ -182,11 +183,11 @@ TEST(each_disk_shows_what_was_done_to_it, .end = 4)
 TEST(disks_that_are_filled_alike_share_their_memory)
 {
     for (size_t row = 0; row < NAME_COUNT; row += 1) {
-        put(0, row, 1 + row);
+        put_file(0, row, 1 + row);
     }
     size_t live_count = memory.live_count;
     for (size_t row = 0; row < NAME_COUNT; row += 1) {
-        put(1, row, 1 + row);
+        put_file(1, row, 1 + row);
     }
     ck_assert_uint_eq(memory.live_count, live_count + 1);
 }
@@ -196,13 +197,13 @@ TEST(objects_that_differ_are_not_shared, .end = 4)
 {
     const sim_body_key key = _i == 0 ? 2 : 1;
     const uint64_t length_bytes = _i == 1 ? 2 * FILE_BYTES : FILE_BYTES;
-    put(0, 0, 1);
+    put_file(0, 0, 1);
     if (_i == 3) {
-        put(1, 1, 1);
+        put_file(1, 1, 1);
     }
-    ck_assert_int_eq(sim_store_put(stores[1], name_of(0), key, length_bytes, _i == 2), 0);
-    const struct rp_store_stat stat = sim_store_stat(stores[1], name_of(0));
-    ck_assert(sim_store_verify(stores[1], name_of(0), key, length_bytes));
+    ck_assert_int_eq(sim_store_put(stores[1], file_name_at(0), key, length_bytes, _i == 2), 0);
+    const struct rp_store_stat stat = sim_store_stat(stores[1], file_name_at(0));
+    ck_assert(sim_store_verify(stores[1], file_name_at(0), key, length_bytes));
     ck_assert_int_eq(stat.mtime_unix_ns, _i == 2);
     ck_assert_uint_eq(stat.identity, _i == 3 ? 2 : 1);
 }
@@ -212,22 +213,22 @@ TEST(objects_that_differ_are_not_shared, .end = 4)
 TEST(a_change_stays_on_its_disk, .end = 3)
 {
     struct rp_store_request request = {.done = on_done};
-    put(0, 0, 1);
-    put(1, 0, 1);
+    put_file(0, 0, 1);
+    put_file(1, 0, 1);
     if (_i == 0) {
-        ck_assert_int_eq(sim_store_damage(stores[0], name_of(0), SIM_STORE_FLIP), 0);
+        ck_assert_int_eq(sim_store_damage(stores[0], file_name_at(0), SIM_STORE_FLIP), 0);
     } else if (_i == 1) {
-        ports[0]->file_open(ports[0]->state, &request, name_of(0), RP_STAGE_TRUNCATE);
+        ports[0]->file_open(ports[0]->state, &request, file_name_at(0), RP_STAGE_TRUNCATE);
     } else {
-        ports[0]->file_rename(ports[0]->state, &request, name_of(0), name_of(1));
+        ports[0]->file_rename(ports[0]->state, &request, file_name_at(0), file_name_at(1));
     }
-    run();
-    put(2, 0, 1);
-    ck_assert(!sim_store_verify(stores[0], name_of(0), 1, FILE_BYTES));
+    drain_event_queue();
+    put_file(2, 0, 1);
+    ck_assert(!sim_store_verify(stores[0], file_name_at(0), 1, FILE_BYTES));
     for (int disk = 1; disk < DISK_COUNT; disk += 1) {
-        ck_assert(sim_store_verify(stores[disk], name_of(0), 1, FILE_BYTES));
+        ck_assert(sim_store_verify(stores[disk], file_name_at(0), 1, FILE_BYTES));
         ck_assert(sim_store_is_all_durable(stores[disk]));
-        ck_assert_uint_eq(sim_store_stat(stores[disk], name_of(0)).identity, 1);
+        ck_assert_uint_eq(sim_store_stat(stores[disk], file_name_at(0)).identity, 1);
     }
 }
 
@@ -235,16 +236,16 @@ TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
 {
     struct rp_store_request requests[2] = {{.done = on_done}, {.done = on_done}};
     for (int disk = 0; disk < 2; disk += 1) {
-        put(disk, 0, 1);
-        ports[disk]->read_open(ports[disk]->state, &requests[disk], name_of(0));
+        put_file(disk, 0, 1);
+        ports[disk]->read_open(ports[disk]->state, &requests[disk], file_name_at(0));
     }
-    run();
-    ck_assert_int_eq(sim_store_damage(stores[0], name_of(0), SIM_STORE_TRUNCATE), 0);
+    drain_event_queue();
+    ck_assert_int_eq(sim_store_damage(stores[0], file_name_at(0), SIM_STORE_TRUNCATE), 0);
     for (int disk = 0; disk < 2; disk += 1) {
         ports[disk]->read(ports[disk]->state, &requests[disk], requests[disk].handle, 0,
                           FILE_BYTES);
     }
-    run();
+    drain_event_queue();
     ck_assert_uint_lt(requests[0].chunk.length_bytes, FILE_BYTES);
     ck_assert_uint_eq(requests[1].chunk.length_bytes, FILE_BYTES);
 }
@@ -253,13 +254,13 @@ TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
 TEST(a_put_without_memory_leaves_nothing, .first = 1, .end = 9)
 {
     memory.fail_at = memory.call_count + (size_t)_i;
-    int error = sim_store_put(stores[0], name_of(0), 1, FILE_BYTES, 0);
+    int error = sim_store_put(stores[0], file_name_at(0), 1, FILE_BYTES, 0);
     ck_assert_int_eq(error, memory.call_count >= memory.fail_at ? RP_ERR_NOMEM : 0);
     ck_assert_uint_eq(sim_store_count(stores[0]), error == 0);
     ck_assert_uint_eq(sim_store_used_bytes(stores[0]), error == 0 ? FILE_BYTES : 0);
     memory.fail_at = 0;
-    put(0, 0, 1);
-    ck_assert(sim_store_verify(stores[0], name_of(0), 1, FILE_BYTES));
+    put_file(0, 0, 1);
+    ck_assert(sim_store_verify(stores[0], file_name_at(0), 1, FILE_BYTES));
 }
 
 TEST_DEFAULTS(.setup = set_up, .teardown = tear_down, .timeout_s = 60)

@@ -10,7 +10,8 @@
 #define SETS_MAX 4
 
 /* Returns what the scenario reports. The caller frees it. */
-static char *tell(const char *full, const char *const *sets, struct script_outcome *outcome)
+static char *run_fill_and_capture_log(const char *full, const char *const *sets,
+                                      struct script_outcome *outcome)
 {
     const char *all[SETS_MAX + 1] = {full};
     char *text = NULL;
@@ -43,7 +44,8 @@ static const char *const rows[][SETS_MAX] = {
 TEST(begins_as_if_files_had_been_flushed, .end = ROWS(rows))
 {
     struct script_outcome full, flushed;
-    char *begun = tell("full=true", rows[_i], &full), *got = tell("full=false", rows[_i], &flushed);
+    char *begun = run_fill_and_capture_log("full=true", rows[_i], &full),
+         *got = run_fill_and_capture_log("full=false", rows[_i], &flushed);
     ck_assert_msg(full.end == SCRIPT_END_PASS, "%s%s", full.error,
                   full.result != NULL && full.result->violation_count > 0
                       ? full.result->violations[0].detail

@@ -21,7 +21,7 @@ static const int SIGNALS[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 #define SIGNAL_COUNT (sizeof SIGNALS / sizeof SIGNALS[0])
 
 /* The node under test, or one of --voters. */
-struct member {
+struct cluster_member {
     char address[ADDRESS_BYTES];
     struct conform_peer peer;
     struct conform_port port;
@@ -30,9 +30,9 @@ struct member {
     char node_id[CONFORM_NOTE_BYTES]; /* empty if the member is down */
 };
 
-struct run {
+struct listener_run {
     const struct conform_socket_options *options;
-    struct member members[1 + VOTER_COUNT_MAX]; /* the first is the node under test */
+    struct cluster_member members[1 + VOTER_COUNT_MAX]; /* the first is the node under test */
     size_t member_count;
     uv_loop_t loop;
     uv_signal_t signals[SIGNAL_COUNT];
@@ -47,8 +47,8 @@ struct run {
 /* ---- The majority --------------------------------------------------------------------------------- */
 
 /* Errors: RP_ERR_NOMEM, or RP_ERR_IO after printing an error. */
-static int add_member(struct run *run, const struct conform_spec *spec, struct rp_view address,
-                      bool is_own)
+static int add_member(struct listener_run *run, const struct conform_spec *spec,
+                      struct rp_view address, bool is_own)
 {
     char note[CONFORM_NOTE_BYTES];
     if (run->member_count > VOTER_COUNT_MAX || address.length_bytes >= ADDRESS_BYTES) {
@@ -56,31 +56,31 @@ static int add_member(struct run *run, const struct conform_spec *spec, struct r
                                  VOTER_COUNT_MAX, (int)ADDRESS_BYTES - 1);
         return RP_ERR_IO;
     }
-    struct member *member = &run->members[run->member_count++];
+    struct cluster_member *member = &run->members[run->member_count++];
     (void)snprintf(member->address, sizeof member->address, "%.*s", (int)address.length_bytes,
                    (const char *)address.bytes);
-    if (conform_peer_find(member->address, is_own, getaddrinfo, &member->peer, note) !=
+    if (conform_peer_resolve(member->address, is_own, getaddrinfo, &member->peer, note) !=
         CONFORM_PEER_FOUND) {
         run->options->on_message("--voters \"%s\": %s", member->address, note);
         return RP_ERR_IO;
     }
-    member->port = conform_peer_port(&member->peer);
+    member->port = conform_peer_io_interface(&member->peer);
     member->spec = *spec;
     member->spec.port = &member->port;
     member->session = conform_session_new(&member->spec);
-    return conform_ask_name(member->session, member->node_id);
+    return conform_query_node_id(member->session, member->node_id);
 }
 
-static bool says_no_vote(const struct conform_socket_options *options)
+static bool is_voters_option_none(const struct conform_socket_options *options)
 {
     return options->voters != NULL && strcmp(options->voters, "none") == 0;
 }
 
-static int add_members(struct run *run, const struct conform_spec *spec,
+static int add_members(struct listener_run *run, const struct conform_spec *spec,
                        const struct conform_socket_options *options)
 {
     int error = add_member(run, spec, rp_view_text(options->peer_address), options->is_own);
-    const char *rest = says_no_vote(options) ? NULL : options->voters;
+    const char *rest = is_voters_option_none(options) ? NULL : options->voters;
     while (error == 0 && rest != NULL) {
         rest += strspn(rest, " ");
         size_t length = strcspn(rest, ",");
@@ -91,9 +91,9 @@ static int add_members(struct run *run, const struct conform_spec *spec,
 }
 
 /* Several addresses may lead to one node. */
-static bool is_listed_before(const struct run *run, size_t index)
+static bool is_duplicate_member(const struct listener_run *run, size_t index)
 {
-    const struct member *member = &run->members[index];
+    const struct cluster_member *member = &run->members[index];
     for (size_t i = 0; i < index; i++) {
         if (strcmp(run->members[i].address, member->address) == 0 ||
             (member->node_id[0] != '\0' && strcmp(run->members[i].node_id, member->node_id) == 0)) {
@@ -104,11 +104,11 @@ static bool is_listed_before(const struct run *run, size_t index)
 }
 
 /* Checks that the healthy voters keep a quorum after the suite joins. Returns false after printing an error. */
-static bool keeps_majority(const struct run *run)
+static bool keeps_quorum_after_join(const struct listener_run *run)
 {
     size_t voter_count = 0, up_count = 0;
     for (size_t i = 0; i < run->member_count; i++) {
-        if (!is_listed_before(run, i)) {
+        if (!is_duplicate_member(run, i)) {
             voter_count += 1;
             up_count += run->members[i].node_id[0] != '\0';
         }
@@ -136,16 +136,17 @@ static bool keeps_majority(const struct run *run)
 
 /* The peer channel reveals the members only to a node that has joined, so the user must name them.
  * Errors: RP_ERR_NOMEM, or RP_ERR_IO after printing an error. */
-static int check_join_is_safe(struct run *run, const struct conform_socket_options *options)
+static int check_join_is_safe(struct listener_run *run,
+                              const struct conform_socket_options *options)
 {
     enum conform_vote vote = CONFORM_VOTE_UNKNOWN;
-    int error = conform_ask_vote(run->members[0].session, &vote);
+    int error = conform_query_voter_status(run->members[0].session, &vote);
     if (error != 0 || vote == CONFORM_VOTE_NONE ||
-        (vote == CONFORM_VOTE_UNKNOWN && says_no_vote(options))) {
+        (vote == CONFORM_VOTE_UNKNOWN && is_voters_option_none(options))) {
         return error;
     }
     if (run->member_count > 1) {
-        return keeps_majority(run) ? 0 : RP_ERR_IO;
+        return keeps_quorum_after_join(run) ? 0 : RP_ERR_IO;
     }
     bool is_arc = vote == CONFORM_VOTE_GIVEN;
     run->options->on_message(
@@ -159,11 +160,11 @@ static int check_join_is_safe(struct run *run, const struct conform_socket_optio
 }
 
 /* Only the leader removes a member, and leadership may have moved, so every voter gets the leave notice. */
-static void leave(const struct run *run)
+static void send_leave_notices(const struct listener_run *run)
 {
     for (size_t i = 0; i < run->member_count; i++) {
-        const struct member *member = &run->members[i];
-        if (!is_listed_before(run, i) && !conform_leave(member->session) &&
+        const struct cluster_member *member = &run->members[i];
+        if (!is_duplicate_member(run, i) && !conform_send_leave_notice(member->session) &&
             member->node_id[0] != '\0') {
             run->options->on_message("%s did not take the leave notice. If its cluster still "
                                      "lists " CONFORM_NODE_ID ", remove that member (Arc: DELETE "
@@ -175,15 +176,15 @@ static void leave(const struct run *run)
 
 /* ---- Events --------------------------------------------------------------------------------------- */
 
-static void on_judged(void *context, size_t index, const struct conform_result *result)
+static void on_item_result(void *context, size_t index, const struct conform_result *result)
 {
-    const struct run *run = context;
+    const struct listener_run *run = context;
     run->options->on_result(run->options->context, index, result);
 }
 
 static void on_done(void *context, int error)
 {
-    struct run *run = context;
+    struct listener_run *run = context;
     run->error = error;
     run->is_over = true;
 }
@@ -191,7 +192,7 @@ static void on_done(void *context, int error)
 /* Further signals are ignored: every step of the clean-up has a time limit. */
 static void on_signal(uv_signal_t *handle, int number)
 {
-    struct run *run = handle->data;
+    struct listener_run *run = handle->data;
     (void)number;
     if (!run->is_interrupted && !run->is_over) {
         run->is_interrupted = true;
@@ -203,7 +204,7 @@ static void on_signal(uv_signal_t *handle, int number)
 /* The network port logs only why it cannot listen. */
 static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 {
-    const struct run *run = state;
+    const struct listener_run *run = state;
     (void)level;
     run->options->on_message("--listen: %.*s", (int)text.length_bytes, (const char *)text.bytes);
 }
@@ -211,7 +212,7 @@ static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 /* ---- The run -------------------------------------------------------------------------------------- */
 
 /* A SIGHUP that nohup ignores stays ignored. */
-static void open_signals(struct run *run)
+static void install_signal_handlers(struct listener_run *run)
 {
     for (size_t i = 0; i < SIGNAL_COUNT; i++) {
         struct sigaction former;
@@ -225,7 +226,7 @@ static void open_signals(struct run *run)
 }
 
 /* Blocks signals while leaving the cluster, since they would interrupt the waits for the leave notices. */
-static void leave_and_close_signals(struct run *run)
+static void leave_and_close_signals(struct listener_run *run)
 {
     sigset_t blocked, former;
     (void)sigemptyset(&blocked);
@@ -233,18 +234,18 @@ static void leave_and_close_signals(struct run *run)
         (void)sigaddset(&blocked, SIGNALS[i]);
     }
     (void)pthread_sigmask(SIG_BLOCK, &blocked, &former);
-    leave(run);
+    send_leave_notices(run);
     (void)pthread_sigmask(SIG_SETMASK, &former, NULL);
     for (size_t i = 0; i < SIGNAL_COUNT; i++) {
         uv_close((uv_handle_t *)&run->signals[i], NULL);
     }
 }
 
-static int check(struct run *run, const struct conform_listen_spec *spec)
+static int run_listener_until_done(struct listener_run *run, const struct conform_listen_spec *spec)
 {
     run->listener = conform_listener_new(spec);
-    open_signals(run);
-    real_net_attach(run->net, conform_listener_events(run->listener));
+    install_signal_handlers(run);
+    real_net_attach(run->net, conform_listener_net_events(run->listener));
     conform_listener_start(run->listener);
     while (!run->is_over) {
         (void)uv_run(&run->loop, UV_RUN_ONCE);
@@ -252,7 +253,7 @@ static int check(struct run *run, const struct conform_listen_spec *spec)
     int error = run->error;
     if (error == RP_ERR_NOT_LEADER) {
         run->options->on_message("--listen needs the node that leads the cluster: name %s instead",
-                                 conform_listener_leader(run->listener));
+                                 conform_listener_leader_address(run->listener));
         error = RP_ERR_IO;
     }
     conform_listener_free(run->listener);
@@ -260,7 +261,7 @@ static int check(struct run *run, const struct conform_listen_spec *spec)
     return error;
 }
 
-static int listen_and_check(struct run *run, const struct conform_spec *spec)
+static int listen_and_check(struct listener_run *run, const struct conform_spec *spec)
 {
     const struct conform_socket_options *options = run->options;
     struct conform_listen_spec listen_spec = {
@@ -274,7 +275,7 @@ static int listen_and_check(struct run *run, const struct conform_spec *spec)
         .peer_address = rp_view_text(options->peer_address),
         .is_quick = spec->is_quick,
         .context = run,
-        .judged = on_judged,
+        .judged = on_item_result,
         .done = on_done,
     };
     int error = listen_spec.net.listen(listen_spec.net.state);
@@ -288,12 +289,12 @@ static int listen_and_check(struct run *run, const struct conform_spec *spec)
         (void)snprintf(address, sizeof address, "%.*s:%u", (int)(strrchr(given, ':') - given),
                        given, real_net_listen_port(run->net));
         listen_spec.own_address = rp_view_text(address);
-        error = check(run, &listen_spec);
+        error = run_listener_until_done(run, &listen_spec);
     }
     return error;
 }
 
-static int run_loop(struct run *run, const struct conform_spec *spec)
+static int run_loop(struct listener_run *run, const struct conform_spec *spec)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
     const struct real_net_spec net = {.listen_address = rp_view_text(run->options->own_address),
@@ -319,7 +320,7 @@ static int run_loop(struct run *run, const struct conform_spec *spec)
 int conform_listen_on_socket(const struct conform_spec *spec,
                              const struct conform_socket_options *options)
 {
-    struct run run = {.options = options};
+    struct listener_run run = {.options = options};
     int error = add_members(&run, spec, options);
     if (error == 0) {
         error = run_loop(&run, spec);

@@ -61,9 +61,10 @@ static bool is_all_loopback(const struct addrinfo *list)
     return true;
 }
 
-enum conform_peer_result conform_peer_find(const char *address, bool is_own,
-                                           conform_resolver resolve, struct conform_peer *peer_out,
-                                           char note_out[CONFORM_NOTE_BYTES])
+enum conform_peer_result conform_peer_resolve(const char *address, bool is_own,
+                                              conform_resolver resolve,
+                                              struct conform_peer *peer_out,
+                                              char note_out[CONFORM_NOTE_BYTES])
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct real_address parts;
@@ -195,7 +196,7 @@ static void pause_for(void *state, rp_time_ns span_ns)
     (void)nanosleep(&span, NULL);
 }
 
-struct conform_port conform_peer_port(struct conform_peer *peer)
+struct conform_port conform_peer_io_interface(struct conform_peer *peer)
 {
     return (struct conform_port){
         .state = peer,

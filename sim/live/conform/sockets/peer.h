@@ -21,9 +21,10 @@ enum conform_peer_result { CONFORM_PEER_FOUND, CONFORM_PEER_UNKNOWN, CONFORM_PEE
 
 /* Resolves an address such as "localhost:9100" or "[::1]:9100", without dialling it. The result is FOREIGN if any
  * address is not loopback and `is_own` is false. `note_out` explains each result but FOUND. */
-enum conform_peer_result conform_peer_find(const char *address, bool is_own,
-                                           conform_resolver resolve, struct conform_peer *peer_out,
-                                           char note_out[CONFORM_NOTE_BYTES]);
+enum conform_peer_result conform_peer_resolve(const char *address, bool is_own,
+                                              conform_resolver resolve,
+                                              struct conform_peer *peer_out,
+                                              char note_out[CONFORM_NOTE_BYTES]);
 void conform_peer_clear(struct conform_peer *peer);
 
 #define CONFORM_PEER_ADDRESS_BYTES 80
@@ -31,7 +32,7 @@ void conform_peer_clear(struct conform_peer *peer);
 bool conform_peer_connected_address(int connection, char address_out[CONFORM_PEER_ADDRESS_BYTES]);
 
 /* Returns the network, clock and randomness that the suite uses. The peer is borrowed. */
-struct conform_port conform_peer_port(struct conform_peer *peer);
+struct conform_port conform_peer_io_interface(struct conform_peer *peer);
 /* Returns true if the peer answers a TLS ClientHello with a TLS record. */
 bool conform_peer_speaks_tls(struct conform_peer *peer);
 

@@ -13,7 +13,7 @@ _Static_assert(SWEEP_NOTE_BYTES >= REPORT_NOTE_BYTES, "error messages are passed
 
 /* Returns the options as a sweep stores its parameters, as JSON text that the caller frees. The seed is taken from the
  * options too, because a JSON number cannot hold every seed. */
-static char *params_of(const json_t *options, uint64_t *seed_out)
+static char *options_to_params_json(const json_t *options, uint64_t *seed_out)
 {
     json_t *params = json_array();
     for (size_t i = 0; i < json_array_size(options); i++) {
@@ -35,10 +35,10 @@ static char *params_of(const json_t *options, uint64_t *seed_out)
 }
 
 /* Stores the run in a new temporary database. */
-static int store(struct sweep_run *run, const json_t *options, struct sweep_db **db_out,
-                 char note_out[SWEEP_NOTE_BYTES])
+static int store_run_in_temporary_db(struct sweep_run *run, const json_t *options,
+                                     struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
 {
-    char *params_json = params_of(options, &run->seed);
+    char *params_json = options_to_params_json(options, &run->seed);
     const struct sweep_identity identity = {.program = "",
                                             .scenarios_json = "[]",
                                             .params_json = params_json,
@@ -52,7 +52,7 @@ static int store(struct sweep_run *run, const json_t *options, struct sweep_db *
     return status == SWEEP_OK ? SWEEP_OK : SWEEP_ERR_WRITE;
 }
 
-static bool has_result(const char *folder)
+static bool folder_has_result_json(const char *folder)
 {
     char *file = sim_format("%s/result.json", folder);
     const bool exists = access(file, F_OK) == 0;
@@ -63,7 +63,7 @@ static bool has_result(const char *folder)
 static int load_folder(const char *folder, struct sweep_db **db_out,
                        char note_out[SWEEP_NOTE_BYTES])
 {
-    if (!has_result(folder)) {
+    if (!folder_has_result_json(folder)) {
         snprintf(note_out, SWEEP_NOTE_BYTES,
                  "%.300s: a folder without result.json; replisim run --out makes one with it",
                  folder);
@@ -85,7 +85,8 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
                             .line = text};
     int status = SWEEP_ERR_READ;
     if (path != NULL && sweep_end_parse(report_text(result, "verdict", ""), &run.end)) {
-        status = store(&run, json_object_get(arguments, "options"), db_out, note_out);
+        status = store_run_in_temporary_db(&run, json_object_get(arguments, "options"), db_out,
+                                           note_out);
     } else {
         snprintf(note_out, SWEEP_NOTE_BYTES, "%.300s/result.json: is no result of a run", folder);
     }
@@ -97,7 +98,7 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
 
 bool sweep_load_is_traces(const char *path)
 {
-    return sweep_is_folder(path) ? !has_result(path) : sim_traces_is_one(path);
+    return sweep_is_folder(path) ? !folder_has_result_json(path) : sim_traces_is_trace_file(path);
 }
 
 int sweep_load(const char *path, const struct sim_traces_progress *progress,

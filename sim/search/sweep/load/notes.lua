@@ -4,7 +4,7 @@ local words = require "reports.lag.words"
 
 local notes = {}
 
-local function add_node(add, node)
+local function add_node_caveats(add, node)
   local name = node.name:sub(1, 100)
   if not node.has_trace then
     add("%s ran too, and has no trace here: its copies are not counted.", name)
@@ -29,7 +29,7 @@ function notes.render(about)
   local lines, uncompared, traced_count = {}, {}, 0
   local function add(template, ...) lines[#lines + 1] = template:format(...) .. "\0" end
   for _, node in ipairs(about.nodes) do
-    add_node(add, node)
+    add_node_caveats(add, node)
     if node.has_trace then traced_count = traced_count + 1 end
     if node.has_trace and not node.is_compared then uncompared[#uncompared + 1] = node.name end
   end

@@ -18,11 +18,11 @@ _Static_assert(SWEEP_NOTE_BYTES >= SIM_TRACE_NOTE_BYTES, "error messages are pas
 
 /* ---- Folders ----------------------------------------------------------------------------------- */
 
-struct listing {
+struct folder_listing {
     SIM_ARRAY(char *) files, folders; /* owned paths, sorted */
 };
 
-static void listing_clear(struct listing *listing)
+static void folder_listing_clear(struct folder_listing *listing)
 {
     for (size_t i = 0; i < listing->files.count; i++) {
         free(listing->files.items[i]);
@@ -34,7 +34,7 @@ static void listing_clear(struct listing *listing)
     free((void *)listing->folders.items);
 }
 
-static int refuse(const char *path, const char *cause, char note_out[SWEEP_NOTE_BYTES])
+static int report_path_error(const char *path, const char *cause, char note_out[SWEEP_NOTE_BYTES])
 {
     snprintf(note_out, SWEEP_NOTE_BYTES, "%.250s: %.240s", path, cause);
     return SWEEP_ERR_READ;
@@ -46,22 +46,23 @@ bool sweep_is_folder(const char *path)
     return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
 }
 
-static int order_of_entries(const struct dirent **left, const struct dirent **right)
+static int compare_dirent_names(const struct dirent **left, const struct dirent **right)
 {
     return strcmp((*left)->d_name, (*right)->d_name);
 }
 
 /* Lists a folder without its hidden and special files. Any other path lists itself as the only file. */
-static int list(const char *path, struct listing *listing, char note_out[SWEEP_NOTE_BYTES])
+static int list_folder(const char *path, struct folder_listing *listing,
+                       char note_out[SWEEP_NOTE_BYTES])
 {
     if (!sweep_is_folder(path)) {
         *SIM_APPEND(listing->files) = sim_copy_text(path);
         return SWEEP_OK;
     }
     struct dirent **entries = NULL;
-    const int count = scandir(path, &entries, NULL, order_of_entries);
+    const int count = scandir(path, &entries, NULL, compare_dirent_names);
     if (count < 0) {
-        return refuse(path, strerror(errno), note_out);
+        return report_path_error(path, strerror(errno), note_out);
     }
     for (int i = 0; i < count; i++) {
         const char *name = entries[i]->d_name;
@@ -81,7 +82,7 @@ static int list(const char *path, struct listing *listing, char note_out[SWEEP_N
     return SWEEP_OK;
 }
 
-static const char *name_of(const char *path)
+static const char *path_basename(const char *path)
 {
     const char *slash = strrchr(path, '/');
     return slash != NULL && slash[1] != '\0' ? slash + 1 : path;
@@ -90,42 +91,44 @@ static const char *name_of(const char *path)
 /* ---- The result of one run --------------------------------------------------------------------- */
 
 /* The traces of one cluster, after they were read. */
-struct cluster {
+struct cluster_traces {
     struct sim_replay *replay; /* owned */
-    struct sim_traces_about about;
+    struct sim_traces_metadata about;
 };
 
-static void cluster_clear(struct cluster *cluster)
+static void cluster_traces_clear(struct cluster_traces *cluster)
 {
     sim_replay_free(cluster->replay);
-    sim_traces_about_clear(&cluster->about);
+    sim_traces_metadata_clear(&cluster->about);
 }
 
-static int read_cluster(const char *path, const struct sim_traces_progress *progress,
-                        struct cluster *cluster, char note_out[SWEEP_NOTE_BYTES])
+static int read_cluster_traces(const char *path, const struct sim_traces_progress *progress,
+                               struct cluster_traces *cluster, char note_out[SWEEP_NOTE_BYTES])
 {
-    struct listing listing = {0};
-    int status = list(path, &listing, note_out);
+    struct folder_listing listing = {0};
+    int status = list_folder(path, &listing, note_out);
     if (status == SWEEP_OK && listing.files.count == 0) {
-        status = refuse(path,
-                        "a folder without result.json, as `replisim run --out` makes them, and "
-                        "without traces of `replisim node --trace`",
-                        note_out);
+        status = report_path_error(
+            path,
+            "a folder without result.json, as `replisim run --out` makes them, and "
+            "without traces of `replisim node --trace`",
+            note_out);
     } else if (status == SWEEP_OK && listing.folders.count > 0) {
-        status = refuse(listing.folders.items[0],
-                        "a folder beside files; traces are in a folder with one file a node, or in "
-                        "one with such a folder a run",
-                        note_out);
+        status = report_path_error(
+            listing.folders.items[0],
+            "a folder beside files; traces are in a folder with one file a node, or in "
+            "one with such a folder a run",
+            note_out);
     } else if (status == SWEEP_OK &&
                sim_traces_read((const char *const *)listing.files.items, listing.files.count,
                                progress, &cluster->replay, &cluster->about, note_out) != 0) {
         status = SWEEP_ERR_READ;
     }
-    listing_clear(&listing);
+    folder_listing_clear(&listing);
     return status;
 }
 
-static json_t *make_notes(const struct sim_traces_about *about)
+static json_t *trace_caveats_json(const struct sim_traces_metadata *about)
 {
     json_t *nodes = json_array(), *notes = json_array();
     for (size_t i = 0; i < about->node_count; i++) {
@@ -150,7 +153,7 @@ static json_t *make_notes(const struct sim_traces_about *about)
 }
 
 /* Returns the greatest uncertainty of a clock, or null if no two clocks could be compared. */
-static json_t *make_clocks(const struct sim_traces_about *about)
+static json_t *max_clock_uncertainty_json(const struct sim_traces_metadata *about)
 {
     double within_s = 0;
     size_t compared = 0;
@@ -162,7 +165,7 @@ static json_t *make_clocks(const struct sim_traces_about *about)
 }
 
 /* Returns the command that reports this run alone. It quotes the path only if a shell would interpret it. */
-static json_t *make_repeat(const char *path)
+static json_t *report_command_json(const char *path)
 {
     json_t *arguments = sim_arguments_new("report", path);
     char *line = strpbrk(path, " \t\n\r;&|<>()$`\"'*?[]{}~#!\\") != NULL
@@ -174,23 +177,24 @@ static json_t *make_repeat(const char *path)
     return repeat;
 }
 
-static json_t *make_result(const char *path, const char *scenario, uint64_t seed,
-                           const struct cluster *cluster)
+static json_t *build_result_json(const char *path, const char *scenario, uint64_t seed,
+                                 const struct cluster_traces *cluster)
 {
-    const struct sim_traces_about *about = &cluster->about;
+    const struct sim_traces_metadata *about = &cluster->about;
     struct sim_lag_report report;
     struct sim_replay_totals totals;
     sim_replay_report(cluster->replay, &report, &totals);
     json_t *result = sim_lag_report_json(&report);
     sim_lag_report_clear(&report);
-    json_t *more = json_pack("{so sI ss so ss so sf sI sI sI so so ss si}", "scenario",
-                             sim_json_text(scenario), "seed", (json_int_t)seed, "verdict", "pass",
-                             "fingerprint", json_sprintf("%032" PRIx64, about->digest), "closing",
-                             "short", "repeat", make_repeat(path), "virtual_seconds",
-                             totals.seconds, "nodes", (json_int_t)totals.nodes, "files",
-                             (json_int_t)totals.files, "bytes_replicated", (json_int_t)totals.bytes,
-                             "notes", make_notes(about), "clocks_within_s", make_clocks(about),
-                             "traced", about->is_simulated ? "simulated" : "real", "version", 1);
+    json_t *more =
+        json_pack("{so sI ss so ss so sf sI sI sI so so ss si}", "scenario",
+                  sim_json_text(scenario), "seed", (json_int_t)seed, "verdict", "pass",
+                  "fingerprint", json_sprintf("%032" PRIx64, about->digest), "closing", "short",
+                  "repeat", report_command_json(path), "virtual_seconds", totals.seconds, "nodes",
+                  (json_int_t)totals.nodes, "files", (json_int_t)totals.files, "bytes_replicated",
+                  (json_int_t)totals.bytes, "notes", trace_caveats_json(about), "clocks_within_s",
+                  max_clock_uncertainty_json(about), "traced",
+                  about->is_simulated ? "simulated" : "real", "version", 1);
     RP_ASSERT(more != NULL);
     json_object_update_new(result, more);
     json_object_update_new(result,
@@ -203,10 +207,10 @@ static json_t *make_result(const char *path, const char *scenario, uint64_t seed
 static int add_run(struct sweep_db *db, const char *path, struct sweep_run run,
                    const struct sim_traces_progress *progress, char note_out[SWEEP_NOTE_BYTES])
 {
-    struct cluster cluster = {0};
-    int status = read_cluster(path, progress, &cluster, note_out);
+    struct cluster_traces cluster = {0};
+    int status = read_cluster_traces(path, progress, &cluster, note_out);
     if (status == SWEEP_OK) {
-        json_t *result = make_result(path, run.scenario, run.seed, &cluster);
+        json_t *result = build_result_json(path, run.scenario, run.seed, &cluster);
         char *line = sim_must(json_dumps(result, JSON_COMPACT | JSON_REAL_PRECISION(15)));
         run.result = result;
         run.line = line;
@@ -214,15 +218,15 @@ static int add_run(struct sweep_db *db, const char *path, struct sweep_run run,
         free(line);
         json_decref(result);
     }
-    cluster_clear(&cluster);
+    cluster_traces_clear(&cluster);
     return status;
 }
 
 int sweep_traces_load(const char *path, const struct sim_traces_progress *progress,
                       struct sweep_db **db_out, char note_out[SWEEP_NOTE_BYTES])
 {
-    struct listing listing = {0};
-    int status = list(path, &listing, note_out);
+    struct folder_listing listing = {0};
+    int status = list_folder(path, &listing, note_out);
     const bool is_one_run = listing.files.count > 0 || listing.folders.count == 0;
     const struct sweep_identity identity = {.program = "",
                                             .scenarios_json = "[]",
@@ -239,7 +243,7 @@ int sweep_traces_load(const char *path, const struct sim_traces_progress *progre
         sim_copy_view(rp_view_make(path, length - (length > 1 && path[length - 1] == '/')));
     char *absolute = realpath(path, NULL);
     struct sweep_run run = {.path = path,
-                            .scenario = name_of(absolute != NULL ? absolute : path),
+                            .scenario = path_basename(absolute != NULL ? absolute : path),
                             .end = SWEEP_END_PASS};
     for (run.seed = 1; run.seed <= identity.seed_last && status == SWEEP_OK; run.seed++) {
         const char *folder = is_one_run ? trimmed : listing.folders.items[run.seed - 1];
@@ -247,7 +251,7 @@ int sweep_traces_load(const char *path, const struct sim_traces_progress *progre
     }
     free(absolute);
     free(trimmed);
-    listing_clear(&listing);
+    folder_listing_clear(&listing);
     return status == SWEEP_OK ? sweep_db_finish(*db_out, 0, 0, true, note_out) : status;
 }
 
@@ -263,18 +267,18 @@ static bool write_table(const struct sim_replay *replay, size_t table, const cha
 bool sweep_traces_write(const char *path, const char *folder)
 {
     char ignored[SWEEP_NOTE_BYTES];
-    struct cluster cluster = {0};
-    bool is_written = read_cluster(path, NULL, &cluster, ignored) == SWEEP_OK;
+    struct cluster_traces cluster = {0};
+    bool is_written = read_cluster_traces(path, NULL, &cluster, ignored) == SWEEP_OK;
     for (size_t table = 0; table < SIM_REPLAY_TABLES && is_written; table++) {
         is_written = write_table(cluster.replay, table, folder);
     }
     if (is_written) {
         char *file = sim_format("%s/result.json", folder);
-        json_t *result = make_result(path, name_of(path), 1, &cluster);
+        json_t *result = build_result_json(path, path_basename(path), 1, &cluster);
         is_written = json_dump_file(result, file, JSON_COMPACT | JSON_REAL_PRECISION(15)) == 0;
         json_decref(result);
         free(file);
     }
-    cluster_clear(&cluster);
+    cluster_traces_clear(&cluster);
     return is_written;
 }

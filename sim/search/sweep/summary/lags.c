@@ -12,7 +12,7 @@ static const char *const quantile_keys[2] = {"p50", "p99"};
 /* ---- One run ----------------------------------------------------------------------------------- */
 
 /* Returns the number of copies that have a lag, even an infinite one. */
-static uint64_t late_count_of(const json_t *lag)
+static uint64_t count_copies_with_lag(const json_t *lag)
 {
     bool is_by_end = json_object_get(lag, "arrived") != NULL; /* absent in older databases */
     return is_by_end ? sim_json_get_count(lag, "arrived") + sim_json_get_count(lag, "after_story") +
@@ -21,7 +21,7 @@ static uint64_t late_count_of(const json_t *lag)
 }
 
 /* Returns a lag in seconds. A JSON null means that the file copies never arrived, and gives INFINITY. */
-static double seconds_of(const json_t *lag, const char *key)
+static double lag_seconds_or_infinity(const json_t *lag, const char *key)
 {
     const json_t *value = json_object_get(lag, key);
     return json_is_number(value) ? json_number_value(value) : INFINITY;
@@ -29,7 +29,7 @@ static double seconds_of(const json_t *lag, const char *key)
 
 /* ---- All runs ---------------------------------------------------------------------------------- */
 
-static int order_of_numbers(const void *left_pointer, const void *right_pointer)
+static int compare_doubles(const void *left_pointer, const void *right_pointer)
 {
     double left = *(const double *)left_pointer, right = *(const double *)right_pointer;
     return (left > right) - (left < right);
@@ -38,7 +38,7 @@ static int order_of_numbers(const void *left_pointer, const void *right_pointer)
 /* Returns the median, or the lower of the two middle values. */
 static double median(double *values, size_t count)
 {
-    qsort(values, count, sizeof *values, order_of_numbers);
+    qsort(values, count, sizeof *values, compare_doubles);
     return values[(count - 1) / 2];
 }
 
@@ -55,7 +55,7 @@ void sweep_lags_add(struct sweep_lags *lags, const struct sweep_run *run)
 {
     const json_t *measured = json_object_get(run->result, "lag_seconds");
     uint64_t missing_count = sim_json_get_count(measured, "unbounded");
-    if (late_count_of(measured) == 0) {
+    if (count_copies_with_lag(measured) == 0) {
         return;
     }
     if (lags->count == 0 || strcmp(lags->list[lags->count - 1].path, run->path) != 0) {
@@ -69,9 +69,10 @@ void sweep_lags_add(struct sweep_lags *lags, const struct sweep_run *run)
         lags->quantiles[which] =
             sim_dense_reserve(sim_libc_alloc(), lags->quantiles[which], &lags->quantile_max[which],
                               lag->run_count + 1, sizeof(double));
-        lags->quantiles[which][lag->run_count] = seconds_of(measured, quantile_keys[which]);
+        lags->quantiles[which][lag->run_count] =
+            lag_seconds_or_infinity(measured, quantile_keys[which]);
     }
-    const double max_s = missing_count > 0 ? INFINITY : seconds_of(measured, "max");
+    const double max_s = missing_count > 0 ? INFINITY : lag_seconds_or_infinity(measured, "max");
     if (lag->repeat == NULL || !(max_s <= lag->max_s)) {
         free(lag->repeat);
         lag->repeat = sim_copy_text(sim_json_get_text(run->result, "repeat"));

@@ -74,7 +74,7 @@ void sweep_losses_clear(struct sweep_losses *losses)
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
-static json_t *make_seeds(const struct sweep_loss *loss)
+static json_t *loss_seeds_json(const struct sweep_loss *loss)
 {
     json_t *seeds = json_array();
     for (size_t i = 0; i < loss->run_count && i < SWEEP_LOSS_SEEDS_MAX; i++) {
@@ -91,7 +91,7 @@ json_t *sweep_losses_json(const struct sweep_losses *losses)
         json_t *row =
             json_pack("{so so so so so ss ss}", "scenario", sim_json_text(loss->scenario), "path",
                       sim_json_text(loss->path), "runs", sim_json_count(loss->run_count), "files",
-                      sim_json_count(loss->file_count), "seeds", make_seeds(loss), "example",
+                      sim_json_count(loss->file_count), "seeds", loss_seeds_json(loss), "example",
                       loss->example, "repeat", loss->repeat);
         json_array_append_new(list, row);
     }
