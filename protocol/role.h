@@ -7,8 +7,8 @@
 
 #define RP_ROLE_NAMES "standalone, writer, reader, compactor"
 
-/* Returns the role of a node that declares `text`, either as a constant or as `text` itself. Returns an empty view
- * if the release does not accept such a node. */
+/* Returns the role of a node that declares the role `text`. The result points to a constant or into `text`. Returns an
+ * empty view if the release does not accept such a node. */
 struct rp_view rp_role_of(const struct rp_traits *traits, struct rp_view text);
 
 #endif

@@ -16,8 +16,8 @@ void rp_handles_clear(struct rp_handles *handles)
     rp_handles_init(handles, handles->alloc);
 }
 
-/* Ports keep their connections in arrays, and the lower bits of a handle are its index there. So these bits seldom
- * collide, and the few places that are used again and again stay in the cache. */
+/* Uses the low bits of the handle as the hash. They are the connection's index in its port's array, so they seldom
+ * collide, and the few buckets that are reused all the time stay in the CPU cache. */
 static struct rp_handle **hash_bucket_for(const struct rp_handles *handles, uint64_t number)
 {
     return &handles->chains[number & (handles->chain_count - 1)];
@@ -71,7 +71,7 @@ void rp_handles_remove(struct rp_handles *handles, struct rp_handle *handle)
     }
     *place = handle->next;
     handles->count -= 1;
-    /* Shrink after a burst, or each later entry would touch another cold part of a large table. */
+    /* Shrink the table once it is empty, because a large, sparse table causes cache misses. */
     if (handles->count == 0 && handles->chain_count > CHAIN_COUNT_MIN) {
         rp_handles_clear(handles);
     }

@@ -1,5 +1,5 @@
-/* Finds structs by a number, such as the handle of a connection. Each struct embeds its entry, so a search reads
- * one pointer and then the struct that it wants anyway. There is no order and no iteration. */
+/* An intrusive hash table that finds structs by a number, such as the handle of a connection. Each struct embeds its
+ * entry, so a lookup reads only one bucket pointer and the struct itself. There is no order and no iteration. */
 #ifndef REPLISIM_PROTOCOL_BASE_HANDLES_H
 #define REPLISIM_PROTOCOL_BASE_HANDLES_H
 

@@ -188,7 +188,7 @@ int rp_quantity_flag(struct rp_view text, bool *flag_out)
 #define MINUTE_NS (60 * RP_NS_PER_S)
 #define HOUR_NS   (60 * MINUTE_NS)
 
-/* A name must come before any name that is its prefix. */
+/* Unit names are matched in order, so each must come before any shorter name that is its prefix. */
 static const struct {
     const char *name;
     uint64_t ns;
@@ -258,7 +258,7 @@ int rp_quantity_duration(struct rp_view text, uint64_t plain_ns, int64_t *durati
 
 /* ---- Sizes and rates ------------------------------------------------------------------------- */
 
-/* A name must come before any name that is its prefix. */
+/* Unit names are matched in order, so each must come before any shorter name that is its prefix. */
 static const struct {
     const char *name;
     uint64_t factor;

@@ -16,7 +16,7 @@
  * alone counts units of `plain_ns`. Rounded to the nearest nanosecond. */
 RP_MUST_USE int rp_quantity_duration(struct rp_view text, uint64_t plain_ns,
                                      int64_t *duration_ns_out);
-/* Parses a size: "100M" or "100MB" is 10^8 bytes, "64Ki" or "64KiB" is 65536. A bare number counts
+/* Parses a size: "100M" or "100MB" is 10^8 bytes, "64Ki" or "64KiB" is 65536. A number without a unit is multiplied by
  * `plain_bytes`. */
 RP_MUST_USE int rp_quantity_size(struct rp_view text, uint64_t plain_bytes,
                                  uint64_t *size_bytes_out);

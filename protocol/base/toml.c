@@ -464,7 +464,7 @@ static bool parse_assignment(struct rp_toml_parser *toml, struct rp_toml_entry *
     return true;
 }
 
-/* Characters that word processors substitute for plain ones are reported by number, because they look correct. */
+/* Formats the error. Typographic characters such as curly quotes are reported by number, because they look correct. */
 static void format_syntax_error(const struct rp_toml_parser *toml, char note[NOTE_BYTES])
 {
     static const struct {

@@ -52,8 +52,8 @@ RP_MUST_USE int rp_toml_next_entry(struct rp_toml_parser *toml, struct rp_toml_e
 
 /* The entry is borrowed for the call. An error ends the reading, and `note_out` then says why. */
 typedef int (*rp_toml_take)(void *context, const struct rp_toml_entry *entry, char note_out[160]);
-/* Calls `take_entry` for each assignment. Errors: RP_ERR_NOMEM, RP_ERR_SYNTAX and its own. `note_out` then begins
- * with the line number, as in "12: ...". */
+/* Calls `take_entry` for each assignment. Errors: RP_ERR_NOMEM, RP_ERR_SYNTAX and those of `take_entry`. `note_out`
+ * then begins with the line number, as in "12: ...". */
 RP_MUST_USE int rp_toml_read(struct rp_view text, const struct rp_alloc *alloc,
                              rp_toml_take take_entry, void *context,
                              char note_out[RP_TOML_NOTE_BYTES]);

@@ -66,7 +66,7 @@ struct manifest_change {
     struct rp_effects *effects;
     const struct rp_traits *traits;
     uint64_t index;
-    bool has_untold; /* something has changed that no callback reports */
+    bool has_untold; /* the state changed in a way that no callback reports */
 };
 
 /* Since Arc's commit fd4a73a, the whole batch is validated before any of it is applied. */
@@ -84,8 +84,8 @@ static int validate_file_operations(const struct rp_command *command,
     return 0;
 }
 
-/* Starts a merge if the operation replaces files. A repeated registration does not get here and leaves its merge
- * unchanged, because its sender only missed the answer. */
+/* Starts a merge if the operation replaces files. A duplicate registration, retried after a lost reply, does not get
+ * here and leaves its merge unchanged. */
 static int begin_merge(struct manifest_change *change, const struct rp_command_operation *operation)
 {
     struct rp_view path = operation->entry->path;
@@ -251,8 +251,8 @@ static int delete_merge_sources(struct manifest_change *change, struct rp_view o
     return error;
 }
 
-/* Makes a merge current. The output's callback comes first, so that whatever waited for a source waits for the
- * output. */
+/* Replaces a merge's sources by its output. The output's callback runs first, so that anything waiting for a source can
+ * wait for the output instead. */
 static int commit_merge(struct manifest_change *change, struct rp_view output,
                         struct rp_view reason)
 {
@@ -438,7 +438,7 @@ static int apply_by_type(struct manifest_change *change, const struct rp_command
     }
 }
 
-/* A leader also applies every command type that it accepts from others, however high its number. */
+/* A release supports the command types below its first unknown one, and any type that it accepts when forwarded. */
 static bool is_command_type_supported(const struct rp_traits *traits, uint8_t type)
 {
     return type < traits->first_command_type_unknown ||
@@ -461,8 +461,8 @@ static void return_unchanged_state(struct rp_state *state, int refusal,
     applied_out->refusal = refusal;
 }
 
-/* A promotion changes two nodes at most. An operation changes one file, or completes a merge: of files
- * that take part already, and of an output that the same command may have registered. */
+/* Returns an upper bound on a command's effects. A promotion changes at most two nodes. A file operation changes one
+ * file, or completes a merge, which changes the files already in the merge and perhaps a newly registered output. */
 static size_t max_effect_count(const struct rp_state *state, const struct rp_command *command)
 {
     size_t count = 2 * command->operation_count + rp_tree_count(state->merging);

@@ -20,7 +20,7 @@ bool rp_merge_is_known(const struct rp_traits *traits);
 bool rp_merge_is_waiting(const struct rp_state *state, struct rp_view path);
 /* Returns the path of the merge output that will replace this registered file, or an empty view. */
 struct rp_view rp_merge_successor(const struct rp_state *state, struct rp_view path);
-/* Returns the first waiting output after `cursor` in path order, or NULL. */
+/* Returns the first pending merge output after `cursor` in path order, or NULL. */
 const struct rp_file_entry *rp_merge_next(const struct rp_state *state, struct rp_view cursor);
 
 /* These functions modify a manifest state in place, so it must not be shared yet. Errors: RP_ERR_NOMEM. */
@@ -28,8 +28,8 @@ RP_MUST_USE int rp_merge_begin(struct rp_state *state, struct rp_view path, uint
                                uint64_t index);
 RP_MUST_USE int rp_merge_add_source(struct rp_state *state, struct rp_view path,
                                     struct rp_view successor, uint64_t index);
-/* Takes a path out of its merge because it was registered again or deleted. If the path is an output, the files that
- * named it leave the merge too. */
+/* Removes a path from its merge because it was registered again or deleted. If the path is a merge output, its source
+ * files leave the merge too. */
 RP_MUST_USE int rp_merge_remove_path(struct rp_state *state, struct rp_view path);
 /* Returns true if all source files of this merge output have been marked as replaced by it. */
 bool rp_merge_is_complete(const struct rp_state *state, struct rp_view path);

@@ -1,6 +1,7 @@
 /* Decides whether a data folder may take part in the cluster that its seeds lead to (behaviour.md 17).
  *
- * Consensus messages name a random raft id, so two clusters exchange none until a leader admits a member of the other.
+ * Raft messages are addressed to a random raft id, so two clusters can mix only if a leader admits a member of the
+ * other cluster.
  * A join therefore carries a claim: the cluster id and some members that the folder knows, and the session of its
  * process. The peer answers with a verdict.
  *
@@ -30,7 +31,8 @@ enum rp_folder_verdict {
     RP_FOLDER_VERDICT_COUNT
 };
 
-/* Unused numbers are 0. Of two cluster ids the higher one belongs to the cluster that was formed later. */
+/* Identifies a data folder in a join. Unused fields are 0. A higher cluster id means a cluster that was formed
+ * later. */
 struct rp_data_folder_identity {
     uint64_t cluster_id, session;
     uint64_t raft_ids[RP_FOLDER_MEMBER_MAX - 1];
@@ -45,22 +47,24 @@ struct rp_folder_node_record {
 
 /* The state of the data folder check. A zeroed struct is the initial state. */
 struct rp_folder_check {
-    uint64_t applied_id, applied_index; /* the cluster id of the latest applied record with one */
-    uint64_t tentative_id; /* read from the stored log or drawn, so perhaps never committed */
+    uint64_t applied_id, applied_index; /* from the latest applied node record with a cluster id */
+    /* A cluster id from the stored log or newly generated; maybe uncommitted. */
+    uint64_t tentative_id;
     /* The node's own record comes first, followed by the latest records of others. */
     struct {
         uint64_t index, raft_id;
         char address[RP_FOLDER_ADDRESS_BYTES_MAX];
     } members[RP_FOLDER_MEMBER_MAX];
     bool has_records, is_cleared;
-    /* A folder without a cluster id skips redirects in its first round of seeds, and then repeats the round. */
+    /* A node whose folder has no cluster id ignores redirects on its first pass over the seed addresses, then tries
+     * again. */
     enum {
         RP_FOLDER_REDIRECT_NONE,
         RP_FOLDER_REDIRECT_SKIPPED,
         RP_FOLDER_REDIRECT_FOLLOWED
     } redirects;
-    uint32_t rounds_due;   /* join rounds without a rejection until the folder passes */
-    rp_time_ns refusal_ns; /* when a final verdict refuses the folder; 0 if none came */
+    uint32_t rounds_due;   /* passes over the seed addresses left before the folder is accepted */
+    rp_time_ns refusal_ns; /* when a peer's rejection takes effect; 0 if none came */
 };
 
 void rp_folder_check_add_node_record(struct rp_folder_check *check,
@@ -71,14 +75,15 @@ uint64_t rp_folder_check_id(const struct rp_folder_check *check);
 void rp_folder_generate_cluster_id(struct rp_folder_check *check, int64_t wall_unix_ns,
                                    uint64_t raft_id);
 
-/* Returns the `version` text in `text`: the whole claim for a join, or only the cluster id if `session` is 0. */
+/* Writes the `version` text into `text`: the cluster id, session and member ids for a join, or only the cluster id if
+ * `session` is 0. */
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
                                        char text[RP_FOLDER_VERSION_BYTES]);
 /* Parses the cluster id, session and member ids from the `version` text of a join. Any bytes are accepted. */
 struct rp_data_folder_identity rp_folder_claim_parse(struct rp_view version);
 
-/* Returns true if the folder is refused now. `is_active`: the node leads, or consensus has received a message since
- * the start, so the folder's own cluster is running. */
+/* Applies a peer's verdict, and returns true if the data folder is now refused. `is_active` means that the folder's own
+ * cluster is running: this node leads, or has received a Raft message since it started. */
 bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
                                    bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns);
 void rp_folder_check_round_ended(struct rp_folder_check *check);

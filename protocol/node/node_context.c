@@ -72,7 +72,7 @@ uint64_t node_random_u64(struct rp_node *node, enum rp_random_purpose purpose)
     return value;
 }
 
-/* behaviour.md 6.2, 5.1: the release decides whether running transfers react to cancellation. */
+/* behaviour.md 6.2, 5.1: returns true if running transfers can be cancelled, which depends on the release. */
 bool node_transfers_hear_cancel(const struct rp_node *node, bool is_stop)
 {
     enum rp_cancel_rule rule = node->traits->cancel_rule;

@@ -40,7 +40,8 @@ bool rp_bridge_may_send_snapshot(struct rp_bridge *bridge, const struct raft_buf
 static void on_entry_applied(struct raft_barrier *request, int status)
 {
     struct rp_bridge *bridge = request->data;
-    (void)status; /* If no snapshot results, the next attempt to send the old one retries. */
+    /* If no snapshot is taken, the next attempt to send the damaged one triggers a retry.. */
+    (void)status;
     bridge->stored.is_entry_pending = false;
 }
 

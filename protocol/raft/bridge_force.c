@@ -96,8 +96,8 @@ static int build_snapshot_state(const struct rp_bridge *bridge, const struct rp_
     return error;
 }
 
-/* Up to ten members get different histories by their position in the list. The time also contributes, since a restored
- * volume has the same position again. */
+/* Returns the history number of the forced cluster (generation.h). Up to ten members get distinct numbers from their
+ * position in the member list. The time also contributes, since a restored volume has the same position. */
 static uint64_t choose_term_and_index_range(const struct rp_bridge *bridge,
                                             const struct raft_configuration *members)
 {
@@ -176,7 +176,7 @@ static int store_snapshot(struct rp_bridge *bridge, const struct rp_stored_log *
 
 /* ---- Deciding -------------------------------------------------------------------------------- */
 
-/* An option that was left in a Kubernetes manifest must not split the cluster at each restart. */
+/* Ignores the force option: if it is left in a Kubernetes manifest, it must not split the cluster at each restart. */
 static void start_without_forcing(struct rp_bridge *bridge, uint64_t generation)
 {
     char text[TEXT_BYTES];

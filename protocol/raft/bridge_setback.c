@@ -5,7 +5,7 @@
  * the member again instead, if it can. */
 #include "protocol/raft/bridge_internal.h"
 
-/* Only one member is watched at a time, because ending the leadership helps all of them. */
+/* Watches one member at a time for a log that has gone back, because a change of leader repairs all such members. */
 static void watch_for_log_rollback(struct rp_bridge *bridge, uint64_t raft_id,
                                    rp_time_ns patience_ns)
 {
@@ -60,7 +60,7 @@ void rp_bridge_watch_answer(struct rp_bridge *bridge, uint64_t raft_id,
         return;
     }
     setback->heard_ns = rp_bridge_now(bridge);
-    if (!is_behind) { /* the refusal was outdated */
+    if (!is_behind) { /* the rejected AppendEntries was an old one */
         memset(setback, 0, sizeof *setback);
     } else if (setback->heard_ns - setback->since_ns >= patience_ns &&
                !rp_members_renew(bridge->members, raft_id)) {

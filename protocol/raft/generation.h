@@ -6,7 +6,8 @@
  *
  *   history = (generation - 1) * 100 + branch      first term = history * 10^5      first index = history * 10^9
  *
- * The branch keeps two nodes apart that are forced at the same time: the higher one wins. The numbers cannot be larger:
+ * The branch number separates two nodes that force a cluster at the same time: the higher branch wins.
+ * The numbers cannot be larger:
  * libraft aborts at a start when a term and an index have more than 20 digits together (libraft_guards.c, 16). */
 #ifndef REPLISIM_PROTOCOL_RAFT_GENERATION_H
 #define REPLISIM_PROTOCOL_RAFT_GENERATION_H
@@ -17,7 +18,8 @@
 #define RP_GENERATION_MAX          10u
 
 #define RP_GENERATION_HISTORIES 100u
-/* The remaining branches are headroom: each generation has at least a million terms and 10^10 entries. */
+/* Branch numbers in use, out of 100. The rest is headroom: each generation has at least a million terms and 10^10
+ * entries. */
 #define RP_BRANCH_COUNT    90u
 #define RP_HISTORY_TERMS   UINT64_C(100000)
 #define RP_HISTORY_INDEXES UINT64_C(1000000000)
@@ -40,7 +42,7 @@ static inline uint64_t rp_generation_latest_known(uint64_t term, uint64_t last_i
     return of_term > of_log ? of_term : of_log;
 }
 
-/* Returns the history of a log index. The whole first generation is history 0. */
+/* Returns the history number (see above) that a log index belongs to. The whole first generation is history 0. */
 static inline uint64_t rp_history_of(uint64_t index)
 {
     return rp_generation_of_index(index) == 1 ? 0 : index / RP_HISTORY_INDEXES;

@@ -2,11 +2,11 @@
  * defects. Each guard can go when the library that the build asks for has the defect fixed; then its test in
  * tests/sim/consensus/test_libraft_guards.c passes without the guard.
  *
- *  1 A write that failed is forgotten: the member says later that it has the entry.
- *    An io never reports a failed write. It tries again (sim/consensus/raft_disk.c), or the process ends.
+ *  1 libraft forgets a failed disk write: the member later claims to have the entry.
+ *    So our raft_io never reports a failed write. It retries (sim/consensus/raft_disk.c), or the process ends.
  *  2 A follower lowers its commit index when the leader's request ends before it, and applies entries again after a
  *    restart. So no request names a commit index beyond its own end.
- *  3 A change of the members gets a wrong index unless it is the first new entry of its request, and members that are
+ *  3 A membership change gets a wrong index unless it is the first new entry of its request, and members that are
  *    given up are replaced by those that were last known to be committed, not by those before. So each change begins a
  *    request of its own, and the one before it is committed first.
  *  4 A leader's snapshot that comes while the member stores one of its own crashes it, and one that comes while another
@@ -20,23 +20,23 @@
  *  9 A snapshot taken between two changes of the members that were committed at once holds the members of before. So
  *    none is taken while a change that was applied counts as not committed.
  * 10 A read of a snapshot that fails frees memory that was never set. So an io completes each read that it has begun.
- * 11 An only voter leads without an election, in the term that it is in. Others may have entries of that term which its
+ * 11 A sole voter leads without an election, in the term that it is in. Others may have entries of that term which its
  *    own disk never had. So it begins a new term first.
- * 12 A member that has cut its log takes entries from before the cut for new ones, and appends them. So what its
+ * 12 After compacting its log, a member mistakes older entries for new ones, and appends them. So what its
  *    snapshot has is taken out of each request: it is committed, and the leader has the same.
  * 13 A member that refuses a candidate for its low term answers with that low term. When the member with the best log
  *    has the lowest term, nobody is ever elected. So the answer names the term of its sender.
  * 14 A leader sends all entries that a member has not confirmed yet with each heartbeat, and with each new one. On a
- *    slow link the repetitions keep the answers away for good. So a request goes on behind what was sent before, until
+ *    slow link the resends delay the answers indefinitely. So a request skips the entries already sent, until
  *    the member says that it lacks something, or an election time-out is over. (Its test: the slow links of sim.world.)
- * 15 A follower that gets an answer to its former candidacy looks up in which round of the election it is, where its
- *    leader's address lies by then: one time in 256 it takes over the answer's term. So answers reach candidates only.
+ * 15 A follower that gets a late vote reply reads its election round from memory that by then holds its
+ *    leader's address: one time in 256 it adopts the reply's term. So vote replies reach candidates only.
  * 16 A start writes the first and the last entry's index and term into 64 bytes, and aborts when they do not fit. So a
  *    forced cluster jumps no further than to 12 and 8 digits (generation.h; its test: sim.history).
  * 17 A request that contradicts what the member knows to be committed is freed twice. Leaders send such requests when a
  *    majority has forgotten entries, on volumes that were restored. So they are dropped (its test: sim.history).
  * 18 A leader that gets entries or a snapshot of its own term writes the sender's address over its own state, and later
- *    beyond the end of a block. An only voter sends them at its start (11). So they are dropped, and the leader steps
+ *    beyond the end of a block. A sole voter sends them at its start (11). So they are dropped, and the leader steps
  *    down: else two could lead in one term for ever (its test: sim.history).
  * 19 A member gives no vote until its own log says that it has one, and till then believes in its last leader for ever.
  *    If the leader steps down before the member has heard of its vote, and a majority needs it, nobody is ever elected.
@@ -48,7 +48,7 @@
 
 #include <string.h>
 
-/* With a gap of 1 ms, a snapshot would be sent twice. */
+/* The minimum time between heartbeats. With 1 ms, libraft would send a snapshot twice. */
 #define HEARTBEAT_GAP_MS         5
 #define ENTRIES_ON_THEIR_WAY_MAX 1024
 
@@ -77,7 +77,7 @@ raft_term rp_guards_term_of(const struct raft *raft, raft_index index)
     return index == trail->snapshot.index ? trail->snapshot.term : 0;
 }
 
-/* The snapshot of a forced cluster has a later term than the stored one. */
+/* Starts a new term. After a forced new cluster, the snapshot's term is higher than the stored term. */
 static int begin_new_term(struct raft *raft)
 {
     const raft_term snapshot_term = raft->trail.snapshot.term;
@@ -125,7 +125,7 @@ void rp_guards_tick(const struct rp_guards *guards)
 
 /* ---- Completed requests ---------------------------------------------------------------------- */
 
-/* All requests share one header. The library's public header defines no type for a transfer. */
+/* The request type of a leadership transfer, which libraft's public header does not define. */
 enum { TRANSFER_TYPE = RAFT_CHANGE + 1 };
 
 static void invoke_request_callback(struct raft_apply *request)
@@ -143,7 +143,7 @@ static void invoke_request_callback(struct raft_apply *request)
     }
 }
 
-/* The completed requests form a ring of {next, previous} links, whose head is in the library. */
+/* Drains libraft's circular list of completed requests, whose links are {next, previous} pointer pairs. */
 void rp_guards_call_back(const struct rp_guards *guards)
 {
     void **head = guards->raft->legacy.requests;
@@ -232,8 +232,8 @@ static void deliver_entries_to_libraft(struct rp_guards *guards, struct raft_mes
     guards->receive(guards->raft->io, message);
 }
 
-/* Members change one at a time: the last change that is in the log before this one is committed, whether the
- * leader knows it or not. */
+/* Commits the previous membership change before a new one is delivered. Raft changes members one at a time, so the
+ * previous change must be committed, whether or not the leader knows it yet. */
 static void commit_previous_config_change(struct rp_guards *guards,
                                           const struct raft_message *message)
 {
@@ -394,8 +394,8 @@ static void receive_vote_request_no_log(struct rp_guards *guards, struct raft_me
     }
 }
 
-/* The library promotes a member only once it has caught up. It does submit whatever remains of its configuration after
- * a removal, so the vote is written there, beside an extra server that is then removed. */
+/* libraft promotes a member only once it has caught up, but a removal submits the in-memory configuration unchecked. So
+ * this marks the member as a voter there, adds a dummy server, and asks libraft to remove the dummy. */
 int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id id,
                          raft_change_cb done)
 {
@@ -491,7 +491,7 @@ void rp_guards_drop(struct raft_message *message)
     }
 }
 
-/* The library has no call for this, but it steps down on any message with a later term. */
+/* libraft has no call to step down, so it is given a message with a later term, which has that effect. */
 void rp_guards_step_down(struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;

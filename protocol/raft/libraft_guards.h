@@ -1,5 +1,5 @@
-/* Guards against defects of libraft, 0.22.1 and later (libraft_guards.c says which). They stand between the
- * library and its io, inside the bridge. */
+/* Workarounds for defects of libraft 0.22.1 and later (libraft_guards.c lists them). They sit between libraft and its
+ * raft_io, inside the bridge (bridge.h). */
 #ifndef REPLISIM_PROTOCOL_RAFT_LIBRAFT_GUARDS_H
 #define REPLISIM_PROTOCOL_RAFT_LIBRAFT_GUARDS_H
 
@@ -9,13 +9,13 @@
 
 struct rp_guards {
     struct raft *raft; /* borrowed */
-    /* The latest entries sent to each member, and when. Members whose ids share a slot are sent them again. */
+    /* The latest entries sent to each member, and when. A slot collision between two ids only causes a resend. */
     struct {
         raft_id id;
         raft_index last_index;
         raft_time at;
     } sent[RP_GUARDS_SENT_MAX];
-    raft_time leader_heard_at; /* the last message from a current leader */
+    raft_time leader_heard_at; /* when a current leader last sent a message */
     bool votes_without_log;    /* vote even with an empty log, as Arc does (behaviour.md 15.1) */
     raft_io_tick_cb tick;      /* the library's tick callback */
     raft_io_recv_cb receive;
@@ -31,12 +31,12 @@ int rp_guards_started(const struct rp_guards *guards);
 void rp_guards_tick(const struct rp_guards *guards);
 /* Passes a received message to libraft, which takes ownership of its payload. */
 void rp_guards_receive(struct rp_guards *guards, struct raft_message *message);
-/* As raft_assign with RAFT_VOTER, but the change is submitted at once, whatever the member's log lacks. */
+/* Like raft_assign with RAFT_VOTER, but submits the change at once, without waiting for the member to catch up. */
 int rp_guards_grant_vote(struct raft *raft, struct raft_change *request, raft_id id,
                          raft_change_cb done);
 /* Makes a leader a follower in a new term. It must not be called from inside the library. */
 void rp_guards_step_down(struct rp_guards *guards);
-/* Returns true if a leader sends entries that contradict committed ones. The library must not get them. */
+/* Returns true if a leader's message has entries that contradict committed ones. Do not pass it to libraft. */
 bool rp_guards_is_contradiction(const struct rp_guards *guards, const struct raft_message *message);
 /* Frees the payload of a message that is withheld from the library. */
 void rp_guards_drop(struct raft_message *message);

@@ -304,7 +304,7 @@ bool rp_raft_is_authentic(struct rp_raft_signer *signer, struct rp_view bytes)
 
 /* ---- Bytes, both ways -------------------------------------------------------------------------- */
 
-/* One pass over a message, which either writes or reads it. */
+/* The state of one pass over a message. The same code encodes and decodes. */
 struct message_codec {
     struct rp_buffer *out; /* NULL when reading */
     struct rp_view in;

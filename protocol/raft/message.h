@@ -1,7 +1,7 @@
 /* Consensus messages as bytes (docs/wire.md, 9): the envelope, the library's fields, the payload, and a MAC over all of
  * it with the shared secret, as 64 hex digits.
  *
- * Bytes may come from anybody. Reading them takes memory in proportion to their number. */
+ * The input is untrusted. Decoding uses memory only in proportion to the size of the input. */
 #ifndef REPLISIM_PROTOCOL_RAFT_MESSAGE_H
 #define REPLISIM_PROTOCOL_RAFT_MESSAGE_H
 
@@ -19,12 +19,12 @@ struct rp_raft_message {
     struct rp_view source_address, cluster_name;
     /* The library's message. Its ids and address are unused, and the bytes of a snapshot are in `data`. */
     struct raft_message body;
-    struct rp_view data; /* a snapshot, or the payload of our own kinds */
+    struct rp_view data; /* a snapshot, or the payload of a non-libraft message kind */
 };
 
 /* Returns the kind of a message that the library sends. */
 enum rp_raft_kind rp_raft_kind_of(const struct raft_message *body);
-/* Returns the kind of the non-empty bytes that a member passed to `send_aux` (bridge.h). */
+/* Returns the message kind of a non-empty payload that a member passed to `send_aux` (bridge.h). */
 enum rp_raft_kind rp_raft_kind_of_aux(struct rp_view bytes);
 /* Returns true for the kinds that are not libraft's, whose payload is `data`. */
 bool rp_raft_kind_is_ours(enum rp_raft_kind kind);
@@ -34,7 +34,7 @@ void rp_raft_message_init(struct rp_raft_message *message, enum rp_raft_kind kin
 
 /* ---- Fields ---------------------------------------------------------------------------------- */
 
-/* These functions access the numbers and flags of a message, starting with the envelope. */
+/* These functions access a message's numeric and boolean fields by index, starting with those of the envelope. */
 size_t rp_raft_field_count(const struct rp_raft_message *message);
 const char *rp_raft_field_name(const struct rp_raft_message *message, size_t field);
 bool rp_raft_field_is_flag(const struct rp_raft_message *message, size_t field);
@@ -48,7 +48,8 @@ struct rp_raft_signer;
 /* Creates a signer, which keeps no pointer to the secret. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int rp_raft_signer_new(const struct rp_alloc *alloc, struct rp_view secret,
                                    struct rp_raft_signer **signer_out);
-/* Accepts MACs of a second secret too, but never signs with it. An empty secret means none. Keeps no view. */
+/* Also accepts MACs made with a second secret, but never signs with it. An empty secret means none. Keeps no
+ * pointer. */
 void rp_raft_signer_accept_second(struct rp_raft_signer *signer, struct rp_view secret);
 void rp_raft_signer_free(struct rp_raft_signer *signer); /* NULL is fine */
 void rp_raft_sign(struct rp_raft_signer *signer, struct rp_view bytes, char mac_out[RP_SHA256_HEX]);
@@ -70,8 +71,8 @@ void rp_raft_message_seal(uint8_t *head, size_t head_bytes, struct rp_view data,
 
 /* Returns true if the MAC at the end of the bytes is valid. */
 bool rp_raft_is_authentic(struct rp_raft_signer *signer, struct rp_view bytes);
-/* Decodes bytes without authenticating them. Texts and `data` are borrowed from them; entries and members are the library's
- * own memory. Errors: RP_ERR_INVALID, RP_ERR_NOMEM; then there is nothing to clear. */
+/* Decodes bytes without authenticating them. Texts and `data` are borrowed from them; entries and members come
+ * from libraft's allocator. Errors: RP_ERR_INVALID, RP_ERR_NOMEM; then there is nothing to clear. */
 RP_MUST_USE int rp_raft_message_decode(struct rp_view bytes, struct rp_raft_message *message_out);
 /* Frees the payload of a decoded message that the library did not take over. */
 void rp_raft_message_clear(struct rp_raft_message *message);

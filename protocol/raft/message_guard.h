@@ -41,7 +41,7 @@ struct rp_raft_guard {
 
 /* Returns the number for the next message to that member, or 0 if memory is short. */
 uint64_t rp_raft_guard_next(struct rp_raft_guard *guard, uint64_t target, enum rp_raft_kind kind);
-/* Returns true if the message names our cluster, our raft id and our session. */
+/* Returns true if the message is addressed to this cluster, this raft id and this process (session). */
 bool rp_raft_guard_is_meant(const struct rp_raft_guard *guard,
                             const struct rp_raft_message *message);
 /* Returns false if the message was accepted before, comes from an earlier process of its sender, or is too old to

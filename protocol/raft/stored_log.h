@@ -17,8 +17,8 @@ struct rp_stored_log {
 void rp_stored_log_clear(struct rp_stored_log *log);
 /* Returns the index of the last entry or of the snapshot, or 0 if the log is empty. */
 uint64_t rp_stored_log_last_index(const struct rp_stored_log *log);
-/* Brings an empty manifest to the end of the log, as if all of it were committed. Errors: RP_ERR_NOMEM; others: the
- * snapshot is damaged. */
+/* Applies the snapshot and all log entries to an empty manifest, as if all were committed. Errors: RP_ERR_NOMEM; any
+ * other error means that the snapshot is damaged. */
 RP_MUST_USE int rp_stored_log_replay(const struct rp_stored_log *log, struct rp_manifest *manifest);
 
 /* Wraps the node's snapshot for the library: it prepends a version and the snapshot's index, because libraft

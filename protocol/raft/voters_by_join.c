@@ -1,6 +1,6 @@
-/* The voter policy of Arc's releases (behaviour.md 15.2). A node gets its vote when it joins, whether or not consensus can reach
- * it, and keeps it until its leave notice or an operator removes it from the node table. The leader never reacts to
- * silence, and no vote moves from one node to another. */
+/* The voter policy of Arc's releases (behaviour.md 15.2). A node gets its vote when it joins, whether or not consensus
+ * can reach it, and keeps it until its leave notice or an operator removes it from the node table. The leader never
+ * reacts to silence, and no vote moves from one node to another. */
 #include "protocol/raft/voters_internal.h"
 
 /* Removes a member that has lost its log, and adds it again. hashicorp/raft would resend the log to such a member, but
@@ -38,7 +38,7 @@ static bool continue_readding_member(struct rp_members *members)
            members_add(members, raft_id, member.raft_address);
 }
 
-/* Gives the server the rank that the node table implies. A vote that a node already has stays with it. */
+/* Gives the server the Raft role that the node table implies. A voter is never demoted. */
 static bool sync_role_with_node_table(struct rp_members *members, const struct raft_server *server)
 {
     struct rp_member member;

@@ -1,9 +1,10 @@
-/* A flush leaves a note if the next process could not see from its file that it must be registered: the path
- * has a history, or does not say what the file is (behaviour.md 2, invariants.md registers-all).
+/* A flush writes a small state file (a note) if the next process could not tell from the flushed file alone that it
+ * must be registered: the path was used before, or does not name the database and measurement
+ * (behaviour.md 2, invariants.md registers-all).
  *
  * JSON {"path","sha256","size_bytes","database","measurement","partition_time","known_index",
- * "rewrites","unregistered","request_id"}, an ordinary object of the own store for each version, under a name that is
- * never registrable (a colon, no "/"). Its content is untrusted, and invalid notes are refused. */
+ * "rewrites","unregistered","request_id"}, one file per version in the node's store, under a name that cannot enter
+ * the manifest (it has a colon and no "/"). Its content is untrusted, and invalid notes are refused. */
 #ifndef REPLISIM_PROTOCOL_REGISTRATION_FLUSH_NOTE_H
 #define REPLISIM_PROTOCOL_REGISTRATION_FLUSH_NOTE_H
 
@@ -20,7 +21,8 @@ struct rp_flush_note {
     int64_t size_bytes;
     struct rp_view database, measurement;
     struct rp_wall_time partition_time;
-    uint64_t known_index;      /* the log's index at the flush; the registration comes later */
+    /* The log index at the time of the flush; the registration has a later one. */
+    uint64_t known_index;
     struct rp_lineage lineage; /* as in struct rp_file_record */
     uint64_t request_id;       /* as in struct rp_file_record */
 };

@@ -1,11 +1,11 @@
 /* Saves the progress of the file check that runs at each start (behaviour.md 7.3).
  *
  * A process that is killed before it is ready would otherwise leave all of that work to the next one, and a pod
- * whose probe does not wait for the whole volume would never be ready. So which files were read goes into a note,
- * each with the stamps of what was read, and the next process skips unchanged files.
+ * whose probe does not wait for the whole volume would never be ready. So a state file (the note) lists the files
+ * that were hashed, each with its identity and mtime, and the next process skips unchanged files.
  *
- * JSON {"files":[{"path","sha256","size_bytes","identity","mtime_unix_ns"}]}, an ordinary object of the own store
- * under a name that is never registrable. Its content is untrusted. */
+ * JSON {"files":[{"path","sha256","size_bytes","identity","mtime_unix_ns"}]}, an ordinary file in the node's store,
+ * under a name that cannot enter the manifest. Its content is untrusted. */
 #ifndef REPLISIM_PROTOCOL_REPLICATION_PROGRESS_H
 #define REPLISIM_PROTOCOL_REPLICATION_PROGRESS_H
 
@@ -28,8 +28,8 @@ void rp_progress_free(struct rp_progress *progress);
  * next process reads the file again. */
 void rp_progress_add(struct rp_progress *progress, const struct rp_file_entry *entry,
                      const struct rp_store_stat *stat);
-/* Returns true if an earlier process has hashed this very file. It returns true only once, because a caller that asks
- * again suspects damage and should read the file. */
+/* Returns true if an earlier process hashed this file and it is unchanged. It returns true only once per file, because
+ * a caller that asks again suspects damage and should read the file. */
 bool rp_progress_take(struct rp_progress *progress, const struct rp_file_entry *entry,
                       const struct rp_store_stat *stat);
 /* Returns how many files the note would list. */
@@ -37,8 +37,8 @@ size_t rp_progress_count(const struct rp_progress *progress);
 
 /* Errors: RP_ERR_NOMEM, RP_ERR_TOO_LARGE, RP_ERR_UNENCODABLE. */
 RP_MUST_USE int rp_progress_write(const struct rp_progress *progress, struct rp_buffer *json);
-/* Loads what an earlier process wrote, which also stays in the note. Errors, after which a part may be loaded:
- * RP_ERR_SYNTAX, RP_ERR_TYPE, RP_ERR_INVALID, RP_ERR_NOMEM. */
+/* Loads the list that an earlier process saved; its files stay in the list. Errors, after which some files may be
+ * loaded: RP_ERR_SYNTAX, RP_ERR_TYPE, RP_ERR_INVALID, RP_ERR_NOMEM. */
 RP_MUST_USE int rp_progress_read(struct rp_progress *progress, struct rp_view json);
 
 #endif

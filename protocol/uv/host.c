@@ -24,7 +24,7 @@
 #include "protocol/wire/hasher.h"
 
 #define ADDRESS_BYTES (REAL_HOST_BYTES + 16)
-#define ORDER_NS      RP_NS_PER_S /* signals this close together count as one */
+#define ORDER_NS      RP_NS_PER_S /* stop signals this close together count as one */
 /* A new node whose seed turns out to be Arc has this long to join a cluster through another seed address. */
 #define OTHER_SEEDS_NS RP_NS_PER_S
 #define SIGNAL_COUNT   3
@@ -45,7 +45,8 @@ struct host {
     struct real_lag *lag;
     struct real_failure_log refusals;
     struct real_milestones milestones;
-    struct rp_observer observer; /* the node's observer, which feeds the three members above */
+    struct rp_observer
+        observer; /* the node's observer; forwards its events to the three fields above */
     struct rp_entry_pool *pool;
     struct rp_node *node;
     struct real_control *control; /* NULL if there is no control address */
@@ -53,7 +54,7 @@ struct host {
     struct rp_ports node_ports; /* the same ports, as the caller has wrapped them */
     bool is_surrounded;         /* the hook `opened` was called */
     struct real_random_pool random;
-    struct rp_timer end; /* ends the run from the loop, outside the node */
+    struct rp_timer end; /* runs the shutdown from the event loop, outside any call into the node */
     bool is_stopping, is_closed;
     rp_time_ns stopping_ns; /* when the stop began */
     int error;              /* the result of the run */
@@ -133,8 +134,8 @@ static int set_default_node_id(struct host *host)
 
 /* ---- Shutdown ---------------------------------------------------------------------------------- */
 
-/* Closes everything that was opened. The clock comes first, because a freed node does not disarm its timers. The
- * loop then runs empty. */
+/* Closes everything that was opened, after which the event loop exits. The clock is closed first, because a freed node
+ * does not disarm its timers. */
 static void close_all_components(struct host *host)
 {
     if (host->is_closed) {
@@ -167,7 +168,7 @@ static void close_all_components(struct host *host)
     for (size_t row = 0; row < SIGNAL_COUNT; row += 1) {
         uv_close((uv_handle_t *)&host->signals[row], NULL);
     }
-    (void)signal(SIGHUP, SIG_IGN); /* libuv has restored the default, which ends the process */
+    (void)signal(SIGHUP, SIG_IGN); /* libuv has restored the default action, which would exit */
 }
 
 static void on_shutdown_timer(void *context)
@@ -203,7 +204,7 @@ static void on_signal(uv_signal_t *handle, int number)
     rp_time_ns now_ns = host->ports.clock.now_ns(host->ports.clock.state);
     (void)number;
     if (host->is_stopping && now_ns - host->stopping_ns < ORDER_NS) {
-        return; /* timeout(1) signals the process and then its group */
+        return; /* ignore the duplicate: timeout(1) signals the process and then its group */
     }
     if (host->is_stopping) {
         host->error = RP_ERR_CANCELLED;
@@ -483,7 +484,8 @@ static void on_foreign_peer(struct host *host, struct rp_view address)
     }
 }
 
-/* behaviour.md 17: exit without a graceful stop, since peers would mistake our leave notice for a member's. */
+/* Exits because a peer refused this node's data folder (behaviour.md 17). The stop is not graceful, since peers would
+ * mistake our leave notice for a member's. */
 static void on_folder_refused(struct host *host, const struct rp_observation *seen)
 {
     host->error = RP_ERR_INVALID;
@@ -516,7 +518,8 @@ static int wrap_ports_with_hooks(struct host *host)
     const struct real_host_hooks *around = &host->spec->around;
     host->node_ports = host->ports;
     host->is_surrounded = true;
-    host->node_ports.log = host->unlimited_log; /* a drill logs each fault, however many */
+    host->node_ports.log =
+        host->unlimited_log; /* no rate limit: a hook that injects faults logs each one */
     int error = around->opened == NULL
                     ? 0
                     : around->opened(around->context, &host->config, &host->node_ports);
@@ -626,7 +629,8 @@ static int check_force_new_cluster(const struct real_host_spec *spec, char note_
     return 0;
 }
 
-/* behaviour.md 13.1, 13.2. A process without a cluster to take part in would have nothing to do. */
+/* Validates the configuration (behaviour.md 13.1, 13.2). Standalone mode is refused: without a cluster the process
+ * would have nothing to do. */
 static int validate_host_spec(const struct real_host_spec *spec, char note_out[160])
 {
     const struct rp_traits *traits = rp_release_traits(spec->release);

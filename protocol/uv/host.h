@@ -18,14 +18,14 @@ struct real_host_hooks {
     const struct rp_net_events *(*net_events)(void *context,
                                               const struct rp_net_events *node_events);
     void (*see)(void *context, const struct rp_observation *seen);
-    /* Called when the node is gone and no timer fires any more, even after `opened` failed. The log still works. */
+    /* Called after the node is freed and all timers have stopped, even if `opened` failed. The log still works. */
     void (*closed)(void *context);
 };
 
 struct real_host_spec {
     const struct rp_alloc *alloc; /* used by several threads */
     const struct rp_config
-        *config; /* copied; an empty node id, or address for peers, is filled in */
+        *config; /* copied; an empty node id or advertised address gets a default */
     enum rp_release release;
     uint32_t forced_generation; /* forces a new cluster (behaviour.md 15.5), unless 0 */
     int log_fd;

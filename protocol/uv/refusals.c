@@ -108,7 +108,7 @@ static void record_fetch_failure(struct real_failure_log *refusals,
         seen->error != 0 ? rp_strerror(seen->error) : "sent an invalid or incomplete response";
     if (seen->value == RP_FETCH_OK || seen->value == RP_FETCH_NOT_ON_PEER ||
         has_fetch_class(seen, RP_FETCH_CLASS_REJECTED)) {
-        return; /* any cause was already recorded from the ack */
+        return; /* the cause, if any, was recorded when the peer's ack arrived */
     }
     if (has_fetch_class(seen, RP_FETCH_CLASS_SINK)) {
         add_disk_failure_cause(refusals, seen);
@@ -119,7 +119,7 @@ static void record_fetch_failure(struct real_failure_log *refusals,
     } else if (has_fetch_class(seen, RP_FETCH_CLASS_SIZE_MISMATCH)) {
         cause = "has a damaged copy or another version (size mismatch)";
     } else if (seen->value == RP_FETCH_CANCELLED) {
-        cause = "timed out"; /* a pull that is cancelled for another reason does not fail */
+        cause = "timed out"; /* only a timeout makes a cancelled pull count as failed */
     }
     add_pull_failure_cause(refusals, seen->path, seen->peer_id, cause);
 }

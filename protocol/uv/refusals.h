@@ -19,7 +19,7 @@ struct real_failure_log {
     struct rp_clock_port clock;
     struct rp_log_port log;
     struct real_failure_log_file
-        files[REAL_REFUSALS_FILE_COUNT]; /* a ring of the files that had a failure last */
+        files[REAL_REFUSALS_FILE_COUNT]; /* a ring buffer of the most recently failed files */
     size_t next_index;
 };
 

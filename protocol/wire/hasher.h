@@ -1,4 +1,4 @@
-/* The hash port (ports.h), implemented with OpenSSL. Real processes use it, and the simulator builds on it. */
+/* The hash port (ports.h): incremental SHA-256 with OpenSSL. Real processes use it, and the simulator wraps it. */
 #ifndef REPLISIM_PROTOCOL_WIRE_HASHER_H
 #define REPLISIM_PROTOCOL_WIRE_HASHER_H
 

@@ -24,7 +24,7 @@ static inline bool rp_lanes_any(rp_lanes marks)
     return (halves[0] | halves[1]) != 0;
 }
 
-/* Returns the index of the first nonzero lane, which must exist. */
+/* Returns the index of the first nonzero byte (lane) of the vector. There must be one. */
 static inline size_t rp_lanes_first(rp_lanes marks)
 {
     rp_lane_halves halves = (rp_lane_halves)marks;

@@ -27,7 +27,7 @@ int rp_probe_encode(unsigned step, int64_t now_unix_s, struct rp_buffer *frame_o
     };
     int error = rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), &message, frame_out);
     if (error == 0 && step_sends_invalid_raft_id(step)) {
-        /* The encoder writes no invalid value, so 11 is turned into -1 afterwards. */
+        /* The encoder cannot write an invalid raft_id, so the encoded "11" is patched to "-1". */
         uint8_t *end = frame_out->bytes + frame_out->length_bytes;
         RP_ASSERT(memcmp(end - (sizeof ENDING - 1), ENDING, sizeof ENDING - 1) == 0);
         end[-3] = '-';

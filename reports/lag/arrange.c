@@ -102,7 +102,7 @@ static void make_names_printable(struct many_result_set *set, struct many_run_gr
 /* The groups that share the name of a scenario. Each array is indexed by `is_traced`. */
 struct same_name_scenarios {
     struct rp_view name;
-    const char *paths[2]; /* one of their paths, or NULL */
+    const char *paths[2]; /* the file path of one scenario with this name, or NULL */
     bool has_several_paths[2];
 };
 

@@ -7,7 +7,8 @@
 #include "reports/lag/many_internal.h"
 
 #define DEFAULT_FACTOR 1.05
-/* Noise floors by unit: below them a change is reported as a difference, not a ratio. Smaller differences are 0. */
+/* The noise floor of each unit. If the old value is below it, a change is reported as a difference and not as a ratio.
+ * A difference below it counts as 0. */
 static const double floors[] = {
     [SIM_UNIT_SECONDS] = 1e-3, [SIM_UNIT_BYTES] = 1024, [SIM_UNIT_COUNT] = 1};
 /* The largest number of random seeds to suggest. A change that needs more is about as large as the gate's limit. */
@@ -44,7 +45,7 @@ static double to_gate_scale(const struct many_regression_gate *gate, double valu
     return gate->factor > 0 ? log(fmax(value, floors[sim_measure_unit(gate->measure)])) : value;
 }
 
-/* Runs of both groups are sorted by seed. */
+/* Pairs the old and new runs that have the same random seed. The runs of both groups are sorted by seed. */
 static void collect_pairs(const struct many_result_set *old_set,
                           const struct many_result_set *new_set,
                           const struct many_metric_change *change, struct old_new_samples *sides)
@@ -92,7 +93,7 @@ static void use_absolute_gate_if_tiny(struct many_regression_gate *gate, double 
     }
 }
 
-/* Treats a tiny difference as none, unless the limit is smaller still. */
+/* Returns 0 for a difference that is below both the noise floor and the gate's limit, else the difference. */
 static double zero_if_negligible(const struct many_regression_gate *gate, double difference)
 {
     double floor = fmin(floors[sim_measure_unit(gate->measure)], gate->amount);

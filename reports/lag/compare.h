@@ -13,7 +13,7 @@ const char *many_verdict_name(enum many_verdict verdict, enum sim_measure measur
 /* Limits how much worse a measure may get: by a factor (1.05 is 5 %), or by an amount in the measure's unit. */
 struct many_regression_gate {
     enum sim_measure measure;
-    double factor; /* Zero selects `amount`. */
+    double factor; /* the allowed ratio new / old; if 0, `amount` is the limit */
     double amount;
 };
 /* Parses "lag.p99=5%", "stale.max=200ms", "bytes=1MiB" or "missing=0". Returns false with the cause in `note_out`. */
@@ -26,11 +26,11 @@ struct many_metric_change {
     struct many_regression_gate gate;
     struct many_interval before, now; /* medians over the runs; sums for counts */
     struct many_interval change;      /* new / old if the gate has a factor, else new - old */
-    size_t pairs;       /* Without pairing, this counts the runs of the smaller side. */
+    size_t pairs; /* the number of run pairs; if unpaired, the run count of the smaller side */
     double probability; /* the p-value, corrected for the number of changes */
     enum many_verdict verdict;
     size_t
-        seeds_needed; /* Estimates the seeds for a verdict; 0 if the change is too near the limit. */
+        seeds_needed; /* estimated random seeds for a verdict; 0 if the change is too near the limit */
     bool fails_gate;
 };
 
@@ -44,7 +44,7 @@ struct many_comparison {
     size_t only_new, only_old; /* groups that the other side lacks */
     struct many_setting_difference differences[MANY_DIFFERENCES_MAX]; /* from all compared groups */
     size_t difference_count;
-    /* The mean real time of a run gets no verdict, since it depends on the host and its load. */
+    /* The mean wall-clock time of a run, old and new. It is not judged, since it depends on the host and its load. */
     double wall_before_s, wall_now_s;
 };
 
@@ -56,7 +56,8 @@ RP_MUST_USE int many_compare(const struct many_result_set *old, const struct man
                              bool is_unpaired, struct many_comparison *comparison_out,
                              char note_out[REPORT_NOTE_BYTES]);
 void many_comparison_clear(struct many_comparison *comparison);
-/* Returns the least number of seeds that can prove a change in time or bytes, or 0 if a scenario has that many. */
+/* Returns the least number of random seeds with which a change in time or bytes can be significant, or 0 if some
+ * scenario already has that many. */
 size_t many_comparison_seeds_required(const struct many_comparison *comparison);
 
 #endif

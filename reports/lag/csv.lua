@@ -4,7 +4,7 @@ local document = require "reports.lag.document"
 
 local csv = {}
 
---- Follows the rules of sim/base/csv.h: a spreadsheet must neither split the text nor take it for a formula.
+--- Escapes a field as sim/base/csv.h does, so that a spreadsheet neither splits it nor runs it as a formula.
 local function escape_field(text)
   local guarded = text:find("^'*[=+%-@\t]") and "'" .. text or text
   return text:find('[",;\t\r\n]') and '"' .. guarded:gsub('"', '""') .. '"' or guarded

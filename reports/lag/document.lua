@@ -1,4 +1,4 @@
--- Prepares the document of report.c, from which every form of a report over many runs is written.
+-- Loads the JSON document that report.c builds. Every output format of a multi-run report is written from it.
 --
 -- The document is that of `report --json` (docs/results.md), except that objects may have further members in `extra`,
 -- and that infinity is the largest finite number. After loading, those members are in the object itself, "never" is
@@ -39,7 +39,7 @@ local function expand_extras_and_infinity(object)
   for key, value in next, object.extra or {} do object[key] = value end
 end
 
---- A page keeps its name from one report to the next, so that links to it stay valid.
+--- Gives each scenario's HTML page a file name that is stable across reports, so that links stay valid.
 local function assign_page_file_names(scenarios)
   local counts = {}
   for _, scenario in ipairs(scenarios) do

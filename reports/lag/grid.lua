@@ -65,7 +65,7 @@ function grid.terminal(source, paint)
   return table.concat(lines, "\n")
 end
 
---- Returns text as Markdown code, in which nothing is markup, a link or a mention.
+--- Returns the text as a Markdown code span, so that nothing in it renders as markup, a link or an @mention.
 ---@param text string
 ---@return string
 function grid.code(text)
@@ -110,7 +110,7 @@ local function html_number(text)
   return value and html.fragment('%s<span class="gap"> </span>%s', value, interval) or text
 end
 
---- Adds the table to a page.
+--- Adds the table to an HTML page.
 ---@param page html.Page
 ---@param source grid.Grid
 function grid.put(page, source)

@@ -4,7 +4,8 @@
 
 #include "reports/lag/compare.h"
 
-/* Parses "lag.p99=10s" or "missing=0", but no percentage. Returns false with the cause in `note_out`. */
+/* Parses a limit such as "lag.p99=10s" or "missing=0". Percentages are rejected. On failure, returns false with the
+ * cause in `note_out`. */
 bool many_limit_parse(const char *text, struct many_regression_gate *limit_out,
                       char note_out[REPORT_NOTE_BYTES]);
 

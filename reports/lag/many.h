@@ -13,7 +13,7 @@
 #include "sim/base/lag_format.h"
 #include "sim/base/limit.h"
 
-#define MANY_QUANTILES 4 /* The first four measures are quantiles of lag. */
+#define MANY_QUANTILES 4 /* the first four values of enum sim_measure are lag quantiles */
 
 /* The number of one run's copies whose lag falls into one histogram bucket. */
 struct many_histogram_bin {
@@ -25,21 +25,21 @@ struct many_histogram_bin {
 struct many_run {
     uint64_t seed;
     double values[SIM_MEASURE_COUNT];
-    uint64_t copies; /* Counts the file copies that the lag quantiles cover, arrived or missing. */
+    uint64_t copies; /* the number of file copies behind the lag quantiles, arrived or missing */
     double wall_s;
     const char *repeat; /* the command that reproduces the run, or NULL */
     const char *loss;   /* the first lost file and how it was lost, or NULL */
     const char *reason; /* why the run failed, or NULL */
     size_t group;
-    size_t source;           /* Counts the databases that were read before the run's own. */
+    size_t source;           /* the index of the run's database, in the order of reading */
     const char *source_path; /* borrowed */
     int64_t id;              /* the row id in the run's database */
-    uint32_t number;         /* Numbers are unique within a group, and may have gaps. */
-    bool is_distributed;     /* The group's bins hold the lags of this run. */
+    uint32_t number;         /* identifies the run within its group; numbers may have gaps */
+    bool is_distributed;     /* The group's histogram (`bins`) includes this run's lags. */
     bool is_failed;          /* A property was violated. */
-    bool is_watched;         /* The result records whether ready nodes were behind. */
-    bool is_behind;          /* A ready node was behind. */
-    char fingerprint[33];    /* Empty if the run was interrupted. */
+    bool is_watched;         /* The run recorded whether ready nodes were too stale. */
+    bool is_behind;          /* A ready node was staler than the query's `fresh_s`. */
+    char fingerprint[33];    /* the run's hash; empty if the run was interrupted */
 };
 
 /* Sums and maxima for one node over all runs of a group. */
@@ -47,11 +47,11 @@ struct many_node_totals {
     const char *name;
     uint64_t ends[SIM_LAG_END_COUNT];
     double max_s;
-    size_t runs; /* Counts the runs that record the node's states. */
+    size_t runs; /* the number of runs that recorded this node's states */
     double down_s, not_ready_s, behind_s;
     double stalest_s, ready_stalest_s;
     double stages_s[SIM_LAG_STAGE_COUNT];
-    uint64_t *lags; /* a count for each merged bucket, or NULL if unknown */
+    uint64_t *lags; /* the lag histogram: a count per merged bucket, or NULL if unknown */
 };
 
 struct many_transfer_totals {
@@ -61,7 +61,7 @@ struct many_transfer_totals {
 
 #define MANY_SLOW_MAX 20
 struct many_slow_copy {
-    const char *node, *path, *server, *last_code; /* the last two may be NULL */
+    const char *node, *path, *server, *last_code; /* `server` and `last_code` may be NULL */
     uint64_t seed, attempts;
     double committed_s, lag_s, stages_s[SIM_LAG_STAGE_COUNT];
 };
@@ -81,25 +81,26 @@ struct many_setting {
 struct many_run_group {
     const char *scenario, *path;
     const char *params;            /* "files=10 release=arc", without the parameter of --by */
-    const char *value;             /* the value of the parameter of --by, or NULL */
-    const char *program;           /* the version that made the first run */
+    const char *value;             /* the value of the parameter that --by names, or NULL */
+    const char *program;           /* the replisim version that produced the group's first run */
     const char *commit_time;       /* orders the groups of `--by label`; may be NULL */
     struct many_setting *settings; /* owned; the settings of the first run */
     size_t setting_count, setting_capacity;
-    size_t first_run, run_count;   /* a range of the set's runs */
-    uint32_t number_end;           /* Every run's `number` is below this. */
-    size_t unmeasured;             /* Counts runs without a result: crashes, timeouts, errors. */
-    uint64_t unmeasured_seed;      /* the lowest seed among those runs */
-    const char *unmeasured_repeat; /* the command that reproduces that run, or NULL */
+    size_t first_run, run_count; /* a range of the set's runs */
+    uint32_t number_end;         /* Every run's `number` is below this. */
+    size_t unmeasured;           /* Counts runs without a result: crashes, timeouts, errors. */
+    uint64_t unmeasured_seed;    /* the lowest random seed among the runs without a result */
+    const char
+        *unmeasured_repeat; /* the command that reproduces the run of `unmeasured_seed`, or NULL */
     size_t unsorted_index;  /* the group's index before many_sort_and_validate sorted the groups */
-    bool has_namesake;      /* Another file of the same kind uses the name of this scenario. */
-    bool is_also_simulated; /* These are traces that have the name of a simulated scenario. */
+    bool has_namesake; /* Another scenario file (both simulated or both traced) has this name. */
+    bool is_also_simulated; /* The group is traced, and a simulated scenario has the same name. */
     bool is_traced;     /* The runs were computed from traces, and have names instead of seeds. */
     const char **notes; /* owned; caveats about the traces */
     size_t note_count, note_capacity;
     struct report_remarks remarks;
     struct many_histogram_bin
-        *bins; /* owned; without refills; empty if the results have no histograms */
+        *bins; /* owned; the lag histogram without refetched copies; may be empty */
     size_t bin_count, bin_capacity;
     struct many_node_totals *nodes; /* owned; sorted by name */
     size_t node_count, node_capacity;
@@ -125,11 +126,11 @@ struct many_result_set {
     const char *first_source_path;  /* borrowed */
     bool is_unfinished;             /* Some runs come from a sweep that has not ended. */
     bool is_traced;                 /* Some runs come from traces, and have no seeds. */
-    char windows[256], params[256]; /* Errors list these valid names for --window and --by. */
+    char windows[256], params[256]; /* The valid values of --window and --by, for error messages. */
 };
 
 struct many_query {
-    const char *window; /* NULL selects the whole run. */
+    const char *window; /* the time window to report on; NULL selects the whole run */
     const char *by;     /* a parameter whose values are compared, or NULL */
     double fresh_s;     /* A ready node counts as behind if it is staler than this. */
 };

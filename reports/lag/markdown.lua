@@ -8,10 +8,10 @@ local words = require "reports.lag.words"
 local markdown = {}
 
 local CHARACTERS_MAX = 65536 -- GitHub's limit for a comment
-local COMMAND_MAX = 4000 -- A longer command is of no use in a comment.
+local COMMAND_MAX = 4000 -- A longer command is omitted from the pull request comment.
 local INLINE_MAX = 1000 -- the limit for a command or a reason inside a sentence
-local WARNINGS_MAX = 6000 -- characters for the leading warnings, and again for the rest
-local HEADINGS_MAX = 4000 -- room for the text between tables
+local WARNINGS_MAX = 6000 -- character limit for the warnings above the verdict, and separately for those below
+local HEADINGS_MAX = 4000 -- characters reserved for the text between tables
 
 local function add_warnings(paragraphs, report, is_first)
   local used = 0
@@ -104,7 +104,7 @@ local function render_trimmed_tables(parts, room)
   return table.concat(blocks, "\n")
 end
 
---- Returns the width of the tables without any of their rows.
+--- Returns the number of characters that the tables need without any of their rows.
 local function empty_tables_length(parts)
   local width = 0
   for _, part in ipairs(parts) do
@@ -113,7 +113,7 @@ local function empty_tables_length(parts)
   return width
 end
 
---- Gives half of the room to the first tables of --by, which stay whole, and omits the others.
+--- Renders as many complete --by tables as fit into half of `room` characters, and omits the remaining --by tables.
 local function render_first_tables_only(parts, room)
   local others, blocks, used = {}, {}, 0
   for _, part in ipairs(parts) do

@@ -21,10 +21,11 @@ local function number(template, value)
   return math.abs(value) == math.huge and "+Inf" or template:format(value)
 end
 
---- The histogram has no sum, since a missing copy is infinitely late. The format then allows no count either.
+--- Writes only the buckets. `_sum` is omitted because a missing copy has infinite lag, and OpenMetrics then forbids
+--- `_count` too.
 local function add_histogram(lines, name, labels, node)
   for _, bucket in ipairs(node.histogram or {}) do
-    -- The canonical form of a whole number has a decimal point.
+    -- OpenMetrics writes a whole bucket bound with a decimal point, such as "1.0".
     local bound = number(bucket[1] % 1 == 0 and "%.1f" or "%g", bucket[1])
     lines[#lines + 1] = ('%s_bucket{%s,le="%s"} %d'):format(name, labels, bound, bucket[2])
   end

@@ -36,7 +36,7 @@ local function write_worst_run(page, report, scenario, output)
     else
       page:put("<p>It replicated no file. ")
     end
-    if scenario.seeds >= report.seeds_min then -- the statistical "rule of three"
+    if scenario.seeds >= report.seeds_min then -- "rule of three": an event unseen in n runs has probability below 3/n
       page:put("A new run is worse in at most %.2g %% of cases. ", 300 / scenario.seeds)
     end
     page:put("</p>\n")
@@ -181,7 +181,7 @@ function pages.write(source, output)
     write_page(scenario.page, scenario_page(report, scenario, output), scenario.name)
   end
   output.write("report.csv", csv.text(report))
-  for _, name in ipairs(script.files) do output.remove(name) end -- The pages contain them.
+  for _, name in ipairs(script.files) do output.remove(name) end -- The pages embed these plots.
   return warning
 end
 

@@ -1,5 +1,5 @@
-/* Decides which groups are compared. Runs belong together by scenario and seed; whatever else differs is the subject
- * of the comparison. */
+/* Pairs each group of new runs with the group of old runs to compare it with. Runs are matched by scenario and random
+ * seed. Any other difference between them is what the comparison measures. */
 #include <stdio.h>
 #include <string.h>
 
@@ -13,7 +13,8 @@ static const char *base_name_of(const char *path)
     return slash != NULL ? slash + 1 : path;
 }
 
-/* Compares scenario and file name, ignoring folders. Traces have no scenario file, so only their name counts. */
+/* Compares scenario and file name, ignoring folders. Traces of real nodes have no scenario file, so only their scenario
+ * name is compared. */
 static bool is_same_scenario(const struct many_run_group *left, const struct many_run_group *right)
 {
     if (left->is_traced || right->is_traced) {
@@ -23,8 +24,8 @@ static bool is_same_scenario(const struct many_run_group *left, const struct man
            strcmp(base_name_of(left->path), base_name_of(right->path)) == 0;
 }
 
-/* Returns 0 for equal settings and paths. A changed version or scenario text is ignored, since it affects all
- * candidates alike. */
+/* Returns a score for how much two groups differ, which is 0 for equal settings and paths. A changed replisim version
+ * or scenario text is ignored, since it affects all candidate groups alike. */
 static size_t settings_distance(const struct many_run_group *old, const struct many_run_group *new)
 {
     struct many_setting_difference list[MANY_DIFFERENCES_MAX];

@@ -1,4 +1,4 @@
--- The script for the plots of a report over many runs: lags-N for the Nth scenario, and change for a comparison.
+-- The script for the plots of a report over many runs: "lags-N" for the Nth scenario, and "change" for a comparison.
 local document = require "reports.lag.document"
 local gnuplot = require "reports.run.gnuplot"
 
@@ -15,7 +15,7 @@ local function add_lag_plot(script, scenario)
 end
 
 local CHANGES_MAX = 40
-local FACTOR_MAX = 16 -- A greater change is drawn at the edge.
+local FACTOR_MAX = 16 -- A change by a greater factor is drawn at the edge of the plot.
 local COLOURS = {
   slower = 0xc8372d, faster = 0x2a8f5b, same = 0x5f6c7b, ["cannot tell"] = 0xd06a00,
 }
@@ -24,7 +24,7 @@ local function clip(factor)
   return math.min(FACTOR_MAX, math.max(1 / FACTOR_MAX, factor or 0))
 end
 
---- Draws only the changes that are factors, since a difference would need another axis.
+--- Plots how each metric changed, as a ratio of new to old. Absolute differences are skipped: they need another axis.
 local function add_change_plot(script, report)
   local drawn, widest = {}, 1.25
   local changes = document.changes(report, { "slower", "faster", "same", "cannot tell" })

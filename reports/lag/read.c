@@ -20,7 +20,8 @@ void many_for_each_row(struct many_reader *reader, const char *sql, const char *
     int code = sqlite3_prepare_v2(handle, sql, -1, &row, NULL);
     if (code == SQLITE_OK) {
         (void)sqlite3_bind_text(row, 1, text, -1,
-                                SQLITE_STATIC); /* The query may have no parameter. */
+                                /* Fails harmlessly if the query has no parameter. */
+                                SQLITE_STATIC);
         while (reader->status == REPORT_OK && (code = sqlite3_step(row)) == SQLITE_ROW) {
             take(reader, row);
         }
@@ -67,7 +68,8 @@ bool many_has_column(const struct many_reader *reader, const char *table, const 
 
 /* ---- Groups ------------------------------------------------------------------------------------ */
 
-/* Joins the parameters of a run's sweep. Options that change no result are skipped, and so is the parameter of --by. */
+/* SQL that concatenates the parameters of a run's sweep. It skips options that do not affect results, and the parameter
+ * that --by names. */
 #define PARAMS                                                                                     \
     "(SELECT group_concat(value, ' ') FROM (SELECT value FROM json_each(sweep.params)"             \
     " WHERE value NOT LIKE '--memory %' AND value NOT LIKE '--without %' AND value <> '--no-loss'" \
@@ -75,8 +77,8 @@ bool many_has_column(const struct many_reader *reader, const char *table, const 
     " AND (?1 IS NULL OR substr(value, 1, instr(value, '=') - 1) NOT IN (?1, '--config ' || ?1))"  \
     " ORDER BY value))"
 
-/* Selects the first run of each scenario in each sweep. `--by label` separates sweeps by their label or program, in
- * the order of commits. Older files lack those columns. */
+/* Selects the first run of each scenario in each sweep. With `--by label`, sweeps are grouped by their label (or else
+ * their replisim version) and ordered by commit time. Older databases lack the columns for label and commit time. */
 #define GROUPS(label, since)                                                                       \
     "SELECT run.path, sweep.id, run.scenario, coalesce(" PARAMS                                    \
     ", ''), CASE ?1 WHEN 'label' THEN coalesce(" label ", nullif(sweep.program, '')) END,"         \
@@ -90,11 +92,11 @@ bool many_has_column(const struct many_reader *reader, const char *table, const 
     "SELECT json_extract(value, '$.path'), sweep.id, json_extract(value, '$.digest')"              \
     " FROM sweep, json_each(sweep.scenarios) WHERE sweep.id IN (SELECT sweep FROM run)"
 
-/* A record of the tables `files` and `group_indices`. */
+/* An entry of the hash tables many_reader.files and many_result_set.group_indices. */
 struct group_lookup_entry {
     struct rp_view key;
-    size_t group_end;   /* 1 + the index of the group, or 0 */
-    const char *digest; /* the digest of a file, or NULL */
+    size_t group_end;   /* 1 + the index of the group; 0 if no group is assigned yet */
+    const char *digest; /* the hash of the scenario file, or NULL */
 };
 
 /* Finds or adds the table entry for `key`, and frees `key`. */
@@ -132,7 +134,7 @@ static void read_group_row(struct many_reader *reader, sqlite3_stmt *row)
                                    .program = many_column_copy(reader, row, 5),
                                    .commit_time = many_column_copy_or_null(reader, row, 6)};
     many_read_settings(reader, &group, many_column_text(row, 7), file->digest);
-    /* The label of a sweep takes precedence. */
+    /* If the sweep's label gave no value for --by, take the value from the group's settings. */
     if (group.value == NULL && reader->query->by != NULL) {
         group.value = many_setting(&group, reader->query->by);
     }
@@ -162,13 +164,15 @@ static void read_group_row(struct many_reader *reader, sqlite3_stmt *row)
     "lag_count,"                                                                                   \
     " lag_unbounded, lag_p50, lag_p90, lag_p99, lag_max, end IN ('pass', 'fail'), end = "          \
     "'fail', " lost " FROM run"
-/* The first lost file is read from the result here, because the database's own views may not call functions. */
+/* SQL columns for the number of lost files and the first lost file. This query extracts that file from the result JSON,
+ * because views stored in the database are not allowed to call functions. */
 #define LOSS                                                                                       \
     "lost_files, CASE WHEN lost_files > 0 THEN (SELECT json_extract(result,"                       \
     " '$.lost.files[0].path') || ': ' || json_extract(result, '$.lost.files[0].reason')"           \
     " FROM document WHERE document.run = run.id) END"
 
-/* A missing copy is infinitely late, even where older results ignored it in their quantiles. */
+/* Reads a lag quantile. A copy that never arrived counts as infinite lag, although older results ignored such
+ * copies. */
 static double read_lag_quantile(sqlite3_stmt *row, int column, double share)
 {
     double count = many_column_number(row, 8, 0), missing = many_column_number(row, 9, 0);
@@ -200,7 +204,7 @@ static void read_run_row(struct many_reader *reader, sqlite3_stmt *row)
     struct many_result_set *set = reader->set;
     const size_t group_end = find_scenario_file_entry(reader, row, 2)->group_end;
     if (group_end == 0) {
-        return; /* The run's sweep is missing from a damaged file. */
+        return; /* The database is damaged: this run's sweep is missing. */
     }
     struct many_run_group *group = &set->groups[group_end - 1];
     uint64_t seed = strtoull(many_column_text(row, 3), NULL, 10);
@@ -227,7 +231,7 @@ static void read_run_row(struct many_reader *reader, sqlite3_stmt *row)
     run->number = group->number_end++;
 }
 
-/* Sorts the runs, and drops those that an earlier source had. */
+/* Sorts the runs, and drops duplicates of runs that were read from an earlier database. */
 static void sort_and_deduplicate_runs(struct many_reader *reader)
 {
     struct many_result_set *set = reader->set;
@@ -252,7 +256,7 @@ static void sort_and_deduplicate_runs(struct many_reader *reader)
     set->run_count = kept;
 }
 
-/* Maps the ids of this source to runs of the set. */
+/* Builds reader->runs, which maps this database's run ids to indices in the result set. */
 static void index_runs(struct many_reader *reader)
 {
     const struct many_result_set *set = reader->set;
@@ -261,7 +265,7 @@ static void index_runs(struct many_reader *reader)
         bool is_here = set->runs[i].source == set->source_count;
         highest = is_here && set->runs[i].id > highest ? set->runs[i].id : highest;
     }
-    /* Row ids are dense in every file that a sweep or merge wrote. */
+    /* Sweeps and merges number runs without large gaps, so a huge run id means that the database is damaged. */
     if (reader->status == REPORT_OK && highest > 100 * (int64_t)set->run_count + 1000000) {
         snprintf(reader->note, REPORT_NOTE_BYTES, "%.300s: is damaged: a run of number %lld",
                  reader->source->path, (long long)highest);
@@ -323,7 +327,8 @@ static void read_clock_skew_row(struct many_reader *reader, sqlite3_stmt *row)
     }
 }
 
-/* All runs of a source of traces form one group. A note that several runs share is kept once. */
+/* Reads the notes of runs that come from traces of real nodes. All such runs of a database form one group. A note that
+ * several runs share is kept once. */
 static void read_trace_notes(struct many_reader *reader)
 {
     if (!reader->source->is_traced || reader->first_group_end == 0) {
@@ -366,7 +371,8 @@ int many_read_database(struct many_result_set *set, const struct many_results_da
         rp_table_init(&set->group_indices, sim_libc_alloc());
     }
     rp_table_init(&reader.files, sim_libc_alloc());
-    (void)sqlite3_exec(source->handle, "BEGIN", NULL, NULL, NULL); /* A running sweep may write. */
+    /* Read in one transaction, because a running sweep may be writing to the database. */
+    (void)sqlite3_exec(source->handle, "BEGIN", NULL, NULL, NULL);
     const bool has_label = many_has_column(&reader, "sweep", "label");
     const bool has_lost = many_has_column(&reader, "run", "lost_files");
     many_for_each_row(&reader, DIGESTS, NULL, read_digest_row);

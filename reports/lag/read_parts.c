@@ -1,12 +1,13 @@
-/* Reads the tables that refer to runs: lags by node, presence, stages, transfers and slow copies. The rows of one run
- * are adjacent. */
+/* Reads the tables that refer to runs: lags by node, node availability, lag stages, transfers and slow copies.
+ * The rows of one run are adjacent. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "reports/lag/many_internal.h"
 
-/* Skips a row whose run, in column 0, is not in the set or was in an earlier source. */
+/* Passes a row to the reader's callback, with the run whose id is in column 0. Skips the row if that run is not in the
+ * result set or was read from an earlier database. */
 static void dispatch_row_to_its_run(struct many_reader *reader, sqlite3_stmt *row)
 {
     int64_t id = sqlite3_column_int64(row, 0);
@@ -15,7 +16,7 @@ static void dispatch_row_to_its_run(struct many_reader *reader, sqlite3_stmt *ro
     }
 }
 
-/* Like many_for_each_row, for a query whose first column is a run. */
+/* Like many_for_each_row, for a query whose first column is a run id. */
 static void for_each_row_by_run(struct many_reader *reader, const char *sql, const char *text,
                                 many_take_part *take)
 {
@@ -61,7 +62,7 @@ static double max_ignoring_nan(double left, double right)
 
 /* ---- Lags -------------------------------------------------------------------------------------- */
 
-/* Returns a quantile of the histogram and of `missing` infinitely late copies. */
+/* Returns a quantile of the lag histogram. The `missing` copies, which never arrived, count as infinite lag. */
 static double histogram_quantile_s(const uint64_t *lags, uint64_t missing, double share)
 {
     uint64_t count = missing, seen = 0;
@@ -176,7 +177,8 @@ static void read_legacy_lag_row(struct many_reader *reader, struct many_run *run
 
 /* ---- Presence, stages, transfers --------------------------------------------------------------- */
 
-/* The columns are run, node, down, not ready, behind, stalest, and stalest while ready. */
+/* Reads a row with the columns: run, node, seconds down, seconds not ready, seconds behind, maximum staleness, and
+ * maximum staleness while ready. */
 static void read_node_presence_row(struct many_reader *reader, struct many_run *run,
                                    sqlite3_stmt *row)
 {
@@ -232,7 +234,8 @@ static struct many_transfer_totals *find_or_add_transfer(struct many_reader *rea
     return pair;
 }
 
-/* The columns are run, server, puller, files, bytes, wasted bytes, refused, broken and retries. */
+/* Reads a row with the columns: run, serving node, pulling node, files, bytes, wasted bytes, and the numbers of refused
+ * fetches, broken fetches and retries. */
 static void read_transfer_row(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
     struct many_transfer_totals *pair =
@@ -248,7 +251,8 @@ static void read_transfer_row(struct many_reader *reader, struct many_run *run, 
 
 /* ---- Slow copies ------------------------------------------------------------------------------- */
 
-/* The columns are run, lag, committed, node, path, server, last code, attempts and the six stages. */
+/* Reads a row with the columns: run, lag, commit time, node, path, serving peer, result code of the last fetch,
+ * attempts, and the durations of the six lag stages. */
 static void read_slow_copy_row(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row)
 {
     struct many_run_group *group = &reader->set->groups[run->group];
@@ -279,8 +283,8 @@ static void read_slow_copy_row(struct many_reader *reader, struct many_run *run,
 
 /* ---- Remarks ----------------------------------------------------------------------------------- */
 
-/* The columns are run, reason, releases, warnings and warnings_first. Older results have nulls, and get the
- * release of their group. */
+/* The columns are run, reason, releases, warnings and warnings_first. In older results these are null, and
+ * the run is assumed to have the release of its group. */
 static void read_run_warnings_row(struct many_reader *reader, struct many_run *run,
                                   sqlite3_stmt *row)
 {
@@ -315,7 +319,7 @@ static void read_releases_and_warnings(struct many_reader *reader)
 
 /* ---- All tables -------------------------------------------------------------------------------- */
 
-/* Each query has the name of the window as its parameter. */
+/* The queries for the per-run tables. Each gets the name of the time window (--window) as its SQL parameter. */
 static const struct {
     const char *table, *sql;
     many_take_part *take;

@@ -39,7 +39,7 @@ static json_t *number_to_json(double value)
     return sim_json_real(isinf(value) ? copysign(DBL_MAX, value) : value);
 }
 
-/* Accepts NULL, and text that is not UTF-8: a command-line argument, or a name that was cut. */
+/* Converts text to JSON. Accepts NULL, and invalid UTF-8 such as a command-line argument or a truncated name. */
 static json_t *unchecked_text_to_json(const char *text)
 {
     return text != NULL ? json_string_nocheck(text) : json_null();
@@ -84,7 +84,8 @@ static char *scenario_base_name(const struct many_run_group *group)
                       group->has_namesake ? path : "");
 }
 
-/* Returns the base name, with the parameters if several groups come from one file. */
+/* Returns the scenario's display name: scenario_base_name, plus the parameters if several groups share a scenario
+ * file. */
 static json_t *scenario_name_to_json(const struct many_report *report,
                                      const struct many_run_group *group)
 {
@@ -109,7 +110,8 @@ static json_t *scenario_name_to_json(const struct many_report *report,
 
 /* ---- Scenarios --------------------------------------------------------------------------------- */
 
-/* Returns [lag bound, copies within it] pairs for the bucket bounds that metrics exporters commonly use. */
+/* Returns a cumulative histogram as pairs [lag bound, copies with at most that lag], for the bucket bounds that metrics
+ * exporters commonly use. */
 static json_t *lag_histogram_to_json(const struct many_node_totals *node)
 {
     static const double bounds_s[] = {0.001, 0.0025, 0.005, 0.01, 0.025, 0.05,   0.1,
@@ -165,7 +167,7 @@ static json_t *transfer_to_json(const struct many_transfer_totals *pair)
                      "retries", sim_json_count(pair->retries));
 }
 
-/* Adds one kind of failure, if any run had it. */
+/* Adds an entry for one kind of failure to `failures`, if any run had that failure. */
 static void add_failure(json_t *failures, const char *key, size_t runs, uint64_t files,
                         const struct many_run *example, bool is_loss)
 {
@@ -426,8 +428,9 @@ void many_report_print(const struct many_report *report, enum many_form form,
     free(text);
 }
 
-/* Returns the rows [bound, low, median, high] of a band, from the last bound within which no run has a copy to the
- * first beyond which none has one. Returns NULL if the results have no histograms. */
+/* Returns the result of many_compute_percentile_band as rows [lag bound, low, median, high]. The rows cover the range
+ * of lags that occur, from the bound just below the fastest copy to the bound that includes the slowest. Returns NULL
+ * if the results have no histograms. */
 static json_t *percentile_band_to_json(const struct many_result_set *set,
                                        const struct many_run_group *group)
 {

@@ -27,14 +27,16 @@ struct many_terminal_colours {
     const char *plain, *good, *bad, *warn;
 };
 
-/* Only MANY_TERMINAL needs `colours`. */
+/* Prints the report in the output format `form`. Only MANY_TERMINAL needs `colours`. */
 void many_report_print(const struct many_report *report, enum many_form form,
                        const struct many_terminal_colours *colours, FILE *file);
 
-/* The outcome of running a group's worst run again. Databases keep no curves, but runs are deterministic. */
+/* The outcome of rerunning a group's worst run to plot its staleness. Databases store no staleness curves, but runs are
+ * deterministic, so a rerun reproduces them. */
 struct many_worst_run_rerun {
     char folder[256]; /* Holds the plots of report_run_draw_staleness; empty if there are none. */
-    char note[256];   /* Why plots are absent, or that the run has changed; may be empty. */
+    /* Says why there are no plots, or that the rerun differed from the stored run; may be empty. */
+    char note[256];
 };
 
 /* Writes the pages and report.csv into `folder`, which must exist. `reruns` has an entry for each group. The other

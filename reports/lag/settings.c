@@ -65,7 +65,8 @@ static const char *find_setting_value(const struct many_run_group *group,
     return NULL;
 }
 
-/* An unset key has its default, unless the results are too old to record what the scenario set. */
+/* Returns a configuration key's value, or its default if it is unset. Returns NULL instead of the default for old
+ * results, which do not record the keys that the scenario set. */
 static const char *find_config_or_default(const struct many_run_group *group, const char *name)
 {
     const char *value = find_setting_value(group, MANY_CONFIG, name);
@@ -102,8 +103,8 @@ static const char *matching_setting_value(const struct many_run_group *group,
     }
 }
 
-/* A value that only one side has is a difference only for parameters and configuration, which the other side left
- * unset. Traces do not record those. */
+/* Returns true if a setting differs between two groups. A value that only one group has counts only for parameters
+ * and configuration keys, where absent means unset, and never for traces of real nodes, which record neither. */
 static bool is_different(const struct many_setting_difference *difference, bool is_traced)
 {
     if (difference->before == NULL || difference->now == NULL) {
@@ -122,7 +123,7 @@ size_t many_list_changed_settings(const struct many_run_group *old,
         for (size_t i = 0; i < group->setting_count && count < MANY_DIFFERENCES_MAX; i++) {
             const struct many_setting *setting = &group->settings[i];
             if (side == 1 && find_setting_value(new, setting->kind, setting->name) != NULL) {
-                continue; /* The first pass compared this setting. */
+                continue; /* Both groups have this setting, so side 0 compared it. */
             }
             list_out[count] =
                 (struct many_setting_difference){.kind = setting->kind,

@@ -51,7 +51,8 @@ static long median_interval_trim_count(size_t count, double risk)
 static double median_of_sorted(const double *sorted, size_t count)
 {
     double low = sorted[(count - 1) / 2], high = sorted[count / 2];
-    return low == high ? low : (low + high) / 2; /* The mean of equal values needs no sum. */
+    /* Return equal values directly, without adding them. */
+    return low == high ? low : (low + high) / 2;
 }
 
 static struct many_interval median_with_interval(const double *sorted, size_t count, double risk)
@@ -75,7 +76,7 @@ double many_subtract_allowing_inf(double from, double amount)
     return from == amount ? 0 : from - amount;
 }
 
-/* Each median gets a 97.5 % interval, so that both hold with at least 95 %. */
+/* Each median gets a 97.5 % confidence interval, so that both intervals together have at least 95 % confidence. */
 struct many_interval many_median_difference(const double *old, size_t old_count, const double *new,
                                             size_t new_count)
 {
@@ -189,7 +190,7 @@ void many_holm_correct(double *probabilities, size_t count)
     double *sorted = sim_calloc(count + 1, sizeof *sorted);
     memcpy(sorted, probabilities, count * sizeof *sorted);
     many_sort_ascending(sorted, count);
-    /* Equal values get the same correction, because the first of them has the greatest product. */
+    /* Equal p-values get the same corrected value: the first has the largest multiplier, and `highest` never falls. */
     double *corrected = sim_calloc(count + 1, sizeof *corrected), highest = 0;
     for (size_t k = 0; k < count; k++) {
         highest = fmax(highest, sorted[k] * (double)(count - k));

@@ -12,7 +12,7 @@
 
 struct many_interval {
     double value;
-    double low, high; /* NAN if there are too few values */
+    double low, high; /* bounds of the confidence interval; NAN if there are too few values */
 };
 
 /* Sorts ascending. */
@@ -21,7 +21,7 @@ void many_sort_ascending(double *values, size_t count);
 /* Returns the index of a quantile by nearest rank. `count` must be above 0. */
 size_t many_quantile_index(size_t count, double share);
 
-/* Returns `from - amount`, which is 0 for equal infinities. */
+/* Returns `from - amount`, but 0 instead of NAN if both are the same infinity. */
 double many_subtract_allowing_inf(double from, double amount);
 
 /* Returns the median of sorted values, with a confidence interval of at least 95 %. */

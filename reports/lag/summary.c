@@ -13,10 +13,13 @@ static const double shares[MANY_QUANTILES] = {0.5, 0.9, 0.99, 1};
 /* The histograms of all runs of a group. */
 struct pooled_histograms {
     const struct many_run_group *group; /* borrowed */
-    size_t *order;                      /* owned; the indices of the bins, sorted by bucket */
-    double *sizes;                      /* owned; the copies of each run, including missing ones */
-    double *arrived;                    /* owned; the copies of each run up to the current bucket */
-    size_t run_count;                   /* Counts the runs that have copies. */
+    /* Owned; indices into group->bins, sorted by histogram bucket. */
+    size_t *order;
+    /* Owned; each run's number of copies, including missing ones. */
+    double *sizes;
+    /* Owned; each run's number of copies in the buckets summed so far. */
+    double *arrived;
+    size_t run_count; /* Counts the runs that have copies. */
 };
 
 static void pooled_histograms_clear(struct pooled_histograms *pool)
@@ -63,7 +66,7 @@ static void pooled_histograms_init(struct pooled_histograms *pool,
     }
 }
 
-/* Returns the lowest bucket bound within which `count` copies arrived, or infinity. */
+/* Returns the lag within which `count` copies arrived, rounded up to a bucket bound, or infinity if fewer arrived. */
 static double lag_bound_for_copy_count(const struct pooled_histograms *pool, double count)
 {
     double sum = 0;

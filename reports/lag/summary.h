@@ -1,4 +1,4 @@
-/* The statistics of one group: quantiles over all of its copies, its median run, and its worst run. */
+/* The statistics of one group of runs: quantiles over all of its copies, its median run, and its worst run. */
 #ifndef REPLISIM_REPORTS_LAG_SUMMARY_H
 #define REPLISIM_REPORTS_LAG_SUMMARY_H
 
@@ -8,17 +8,21 @@
 struct many_summary {
     const struct many_run_group *group;             /* borrowed */
     struct many_interval median[SIM_MEASURE_COUNT]; /* each measure's median over the runs */
-    struct many_interval range[MANY_QUANTILES];     /* the median, least and greatest run */
-    /* Quantiles over all copies of all runs. The interval allows for correlation within a run. Without histograms
-     * these are the medians, and `is_distributed` is false. The last is the greatest lag, and has no interval. */
+    /* For each lag quantile: its median, minimum and maximum over the runs. */
+    struct many_interval range[MANY_QUANTILES];
+    /* Lag quantiles over all copies of all runs. Their confidence intervals allow for correlation within a run. If the
+     * results have no histograms, these are medians over the runs, and `is_distributed` is false. The last entry is the
+     * maximum lag, and has no interval. */
     struct many_interval lag[MANY_QUANTILES];
     bool is_distributed;
     uint64_t copies, missing;
-    uint64_t outdated;                /* copies that were replaced or deleted before they arrived */
-    const struct many_run *worst;     /* the run with the slowest copy; NULL if there are no runs */
-    double refill_p99;                /* NAN if no disk was lost */
-    size_t watched_runs, behind_runs; /* runs with `is_watched`, and runs with `is_behind` */
-    double ready_stalest_s;           /* the greatest staleness of a ready node */
+    uint64_t outdated;            /* copies that were replaced or deleted before they arrived */
+    const struct many_run *worst; /* the run with the slowest copy; NULL if there are no runs */
+    /* p99 lag of copies that replace lost files; NAN if no disk was lost. */
+    double refill_p99;
+    /* The number of runs that recorded staleness, and of those in which a ready node was behind. */
+    size_t watched_runs, behind_runs;
+    double ready_stalest_s; /* the greatest staleness of a ready node */
     uint64_t lost_files;
     size_t lost_runs, failed_runs;
     const struct many_run *most_lost, *first_failed; /* NULL if there is no such run */

@@ -15,7 +15,7 @@ local function bad_count(count) return bad_if(count > 0, words.count(count)) end
 local function seconds(value) return bad_if(value == math.huge, words.seconds(value)) end
 local function estimate_cell(value) return bad_if(value[1] == math.huge, words.estimate(value)) end
 
---- Returns a function that shows one member of an item.
+--- Returns a cell function that formats the field `key` of a row with `show`.
 local function member(key, show)
   return function(item) return show(item[key]) end
 end
@@ -91,7 +91,7 @@ function tables.by(report)
   return list
 end
 
---- Compares real and simulated runs: their median run, and the range of all runs.
+--- Returns a table that compares real and simulated runs, each by their median and their range over all runs.
 ---@param report lag.Report
 ---@return grid.Grid
 function tables.side_by_side(report)

@@ -1,10 +1,10 @@
--- The quantities and sentences that all formats of a report over many runs share. An unknown number gives "".
+-- The quantities and sentences that all formats of a report over many runs share. Unknown numbers are formatted as "".
 local document = require "reports.lag.document"
 local format = require "sim.base.lua.format"
 
 local words = {}
 
---- With fewer copies than this, p99 is the greatest lag.
+--- With fewer copies than this, the 99th percentile of lag equals the maximum.
 words.P99_COPIES_MIN = 100
 
 --- Formats a count with thousands separators: "22,044".
@@ -38,7 +38,7 @@ function words.value(value, unit)
   return value and FORMATS[unit](value) or ""
 end
 
---- Returns "9.1 s (8.8..9.5)", without the parts that are unknown.
+--- Formats a duration with its confidence interval, such as "9.1 s (8.8..9.5)". Unknown parts are omitted.
 ---@param estimate (number|false)[]
 ---@return string
 function words.estimate(estimate)
@@ -64,7 +64,7 @@ function words.worst_run(scenario)
   return (arguments.path:match("^.*/([^/]+)$") or arguments.path):sub(1, 255)
 end
 
---- Returns a power of ten that is at least `within_s`, so that similar runs print the same precision.
+--- Formats the maximum clock skew `within_s`, rounded up to a power of ten so that similar runs print the same value.
 ---@param within_s number
 ---@return string
 function words.clock_precision(within_s)
@@ -81,7 +81,7 @@ function words.clocks_agree(within_s)
 end
 
 --- Formats the threshold of a gate: "5 %" or "200 ms".
----@param gate { factor: number, amount: number, unit: string } a factor of 0 selects the amount
+---@param gate { factor: number, amount: number, unit: string } `amount` is used if `factor` is 0
 ---@return string
 function words.gate(gate)
   if gate.factor > 0 then return ("%.3g %%"):format((gate.factor - 1) * 100) end
@@ -189,7 +189,7 @@ end
 local function readiness(totals, fresh_s)
   if totals.watched_runs == 0 then return "" end
   if totals.behind_runs == 0 then
-    -- An all-clear would mislead next to a failure, or to files that are lost or never arrived.
+    -- Do not report that all is well if a run failed, or if files were lost or never arrived.
     if totals.lost_files > 0 or totals.missing > 0 or totals.failed_runs > 0 then return "" end
     return ("No node said that it was ready while behind for more than %s. "):format(
       format.seconds(fresh_s))

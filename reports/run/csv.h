@@ -35,7 +35,8 @@ __attribute__((warn_unused_result)) int report_csv_next(struct report_csv *csv,
 /* Reports the current row as malformed, and returns REPORT_ERR_READ. */
 int report_csv_refuse(const struct report_csv *csv, char note_out[REPORT_NOTE_BYTES]);
 
-/* These functions parse a finite number. Only a time may be negative. */
+/* These functions parse a finite number. Only report_csv_moment, which reads a point in time, accepts a negative
+ * one. */
 bool report_csv_moment(const char *text, double *seconds_out);
 bool report_csv_number(const char *text, double *number_out);
 

@@ -1,4 +1,4 @@
--- Builds a page: one file without scripts that fetches nothing. Every string that goes into it is escaped.
+-- Builds an HTML page as one file, without scripts or external resources. Every string that goes into it is escaped.
 local markup = require "sim.base.lua.markup"
 
 local html = {}
@@ -57,7 +57,8 @@ local CLASSES = {
   number = markup.raw(' class="number"'),
 }
 
---- Adds a table that scrolls in a narrow window, by keyboard too. A first column of names heads the rows.
+--- Adds a table that can be scrolled in a narrow window, also by keyboard. If the first column holds names, its cells
+--- become row headers.
 ---@param label string what a screen reader calls the table
 ---@param columns html.Column[]
 ---@param items any[] each item is a row

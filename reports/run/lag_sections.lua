@@ -1,4 +1,4 @@
--- The parts of a run's page that describe replication lag. Rows beyond a table's limit are left to the result files.
+-- The parts of a run's page that describe replication lag. Long tables are cut; the result files have all rows.
 local columns = require "reports.run.columns"
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
@@ -19,7 +19,7 @@ function lag_sections.put_answer(page, result)
       end
     end
   end
-  -- An all-clear would mislead next to a failure, or to files that are lost or never arrived.
+  -- Do not report that all is well if the run failed, or if files were lost or never arrived.
   local is_sound = (result.verdict or "pass") == "pass" and result.lost.count <= 0
     and result.lag_seconds.unbounded <= 0
   if behind_count > 1 then
@@ -96,7 +96,7 @@ end
 
 local KINDS = { lag = "new files", fill = "older than the node", refill = "had it, and lost it" }
 
---- Shows the lag of the whole run. Only result.json has that of windows.
+--- Shows each node's lag over the whole run. The lag within time windows is only in result.json.
 local function put_lag_by_node(page, result)
   local parts = {}
   for _, part in ipairs(result.lag_parts) do

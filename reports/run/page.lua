@@ -36,7 +36,7 @@ local function put_title_and_verdict(page, run, result)
   page:paragraph("bad", result.error)
 end
 
---- Adds the command that explains a loss.
+--- Adds the `replisim explain` command line that shows why a file was lost.
 local function put_explain_command(page, arguments)
   if not arguments or arguments.command ~= "run" then return end
   local has_option = arguments.text:find(" --no-loss", 1, true)
@@ -85,7 +85,7 @@ local function put_key_numbers(page, result)
   end
   page:put('<dl class="figures">\n')
   put_count_metric("files lost", result.lost.count, true)
-  if lag.unbounded > 0 or result.lost.count <= 0 then -- Lag does not count lost files.
+  if lag.unbounded > 0 or result.lost.count <= 0 then -- Lag ignores lost files, so a 0 would mislead.
     put_count_metric("copies never arrived", lag.unbounded, true)
   end
   put("median lag", format_lag_quantile("p50"))

@@ -1,10 +1,10 @@
--- Writes the variables and data blocks for the plots of one run, from what staleness.c and lag.c have reduced it to.
+-- Writes the variables and data blocks for the plots of one run, from the data that staleness.c and lag.c condensed.
 local format = require "sim.base.lua.format"
 local gnuplot = require "reports.run.gnuplot"
 
 local plots = {}
 
--- Each pair has the height of a plot without its lanes, and that of one lane, in character heights.
+-- Plot heights in lines of text, as pairs { height without the per-node rows (lanes), height of one lane }.
 local HEIGHTS = {
   staleness = { wide = { 28.5, 2.15 }, narrow = { 28, 3.2 } },
   stages = { wide = { 8.4, 3.2 }, narrow = { 10, 3.9 } },
@@ -45,7 +45,8 @@ local function name_faults(faults)
   return (text == "" or #text > FAULTS_TEXT_MAX) and "a fault" or text
 end
 
---- Adds a row "from to lane state" for each sequence of equal slots. A slot is a digit, and 0 is not drawn.
+--- Adds a data row "from to lane state" for each stretch of time with the same state. `slots` is a string with one
+--- state digit per time slot. State 0 is not drawn.
 local function add_slots(script, slots, axis_end, lane)
   local from = 0
   while from < #slots do
@@ -123,7 +124,7 @@ local function add_distribution_plot_data(script, run)
   script:line("sample_count = %d\nunbounded_count = %d", run.copy_count, run.missing_count)
   script:line("$all << EOD")
   add_lag_curve_points(script, all)
-  -- The statistics of gnuplot would ignore whatever lies beyond the axis of the previous plot.
+  -- Pass the extremes explicitly: gnuplot's `stats` command would ignore values outside the previous plot's axis range.
   script:line("EOD\nfastest = %.9f\nslowest = %.9f", shown_lag_s(all[1]), shown_lag_s(all[#all]))
   script:line("$nodes << EOD")
   for _, curve in ipairs(nodes) do

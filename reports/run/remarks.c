@@ -85,7 +85,7 @@ void report_remarks_add(struct report_remarks *remarks, const char *scenario, co
     const json_t *warnings = json_object_get(result, "warnings");
     double first_count = json_number_value(json_object_get(result, "warnings_first"));
     remarks->run_count += 1;
-    /* Older results name only the release with which the cluster began, and a wrong one after an error. */
+    /* Older results have only `release`, the cluster's initial release. Its value is wrong if the run had an error. */
     if (releases == NULL && json_object_get(result, "error") == NULL) {
         add_release(remarks, json_string_value(json_object_get(result, "release")));
     }

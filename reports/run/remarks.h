@@ -10,9 +10,9 @@
 
 struct report_warning {
     char *text;     /* owned */
-    char *scenario; /* owned; NULL if runs of several scenarios have the warning */
+    char *scenario; /* owned; the scenario that gave the warning, or NULL if several did */
     size_t run_count;
-    bool is_first; /* The warning precedes everything else in the verdict. */
+    bool is_first; /* The warning is printed first, above the run's verdict. */
 };
 
 /* A zeroed struct is empty. */

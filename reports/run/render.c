@@ -1,4 +1,4 @@
-#define _XOPEN_SOURCE 700 /* realpath */
+#define _XOPEN_SOURCE 700 /* needed for realpath */
 #include "reports/run/render.h"
 
 #include <errno.h>
@@ -17,7 +17,7 @@ struct render_context {
     const char *module, *function, *folder, *plots_folder;
     json_t *document;
     int status;
-    char *note; /* REPORT_NOTE_BYTES */
+    char *note; /* buffer of REPORT_NOTE_BYTES for an error or warning message */
 };
 
 static struct render_context *render_context_of(lua_State *lua)
@@ -25,13 +25,13 @@ static struct render_context *render_context_of(lua_State *lua)
     return lua_touserdata(lua, lua_upvalueindex(1));
 }
 
-/* Returns the path of the file that the first argument names in the output folder. */
+/* Pushes and returns the path, inside the output folder, of the file that the first Lua argument names. */
 static const char *push_output_file_path(lua_State *lua)
 {
     return lua_pushfstring(lua, "%s/%s", render_context_of(lua)->folder, luaL_checkstring(lua, 1));
 }
 
-/* Ends the Lua function because a system call failed. */
+/* Raises a Lua error that reports a failed system call on `subject`. */
 static int raise_write_error(lua_State *lua, const char *subject)
 {
     struct render_context *output = render_context_of(lua);
@@ -120,7 +120,8 @@ static void call_report_function(lua_State *lua, void *context)
     luaL_setfuncs(lua, functions, 1);
     lua_pushstring(lua, output->folder);
     lua_setfield(lua, -2, "folder");
-    char *absolute = realpath(output->plots_folder, NULL); /* gnuplot runs in the output folder. */
+    /* The path must be absolute, because gnuplot runs in the output folder. */
+    char *absolute = realpath(output->plots_folder, NULL);
     lua_pushstring(lua, absolute != NULL ? absolute : output->plots_folder);
     lua_setfield(lua, -2, "plots_folder");
     free(absolute);

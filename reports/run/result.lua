@@ -30,7 +30,7 @@ local function list(item)
   end
 end
 
---- Reads an object as a list of { name, value } in document order.
+--- Returns a reader that converts a JSON object to a list of { name, value } in document order.
 local function map(item)
   return function(value)
     local read = {}
@@ -73,7 +73,7 @@ function result.read(document, stages)
       wasted_bytes = NUMBER, refused = NUMBER, broken = NUMBER, retries = NUMBER }),
     slow_copies = list(record(slow_copy)),
   })(document)
-  -- Older results have only `count`, the number of all copies.
+  -- Older results store the total number of copies as `count`. For newer results, compute it from the outcomes.
   local lag = read.lag_seconds
   for _, member in ipairs(map(NUMBER)(document.lag_seconds)) do
     if member.name == "arrived" then lag.count = lag.arrived + lag.after_story + lag.unbounded end

@@ -21,10 +21,10 @@ local spacetime = {}
 local AXIS_WIDTH, MARGIN, WIDTH_MIN, COLUMN_MIN, COLUMN_MAX = 96, 16, 760, 78, 260
 local LETTER_WIDTH, BOLD_WIDTH, LANE_WIDTH = 6.4, 7, 7
 local HEAD_HEIGHT, QUIET_HEIGHT, LINE_HEIGHT = 48, 44, 16
-local ROW_HEIGHT = 21 -- between rows whose labels would overlap
-local TIME_HEIGHT = 14 -- above any other row with a label: enough for a time at the left
-local STEP_HEIGHT = 9 -- above a row without a label
-local BAND_LETTERS_MAX = 56 -- The settings of a fault continue on further rows.
+local ROW_HEIGHT = 21 -- vertical distance between rows whose labels would overlap
+local TIME_HEIGHT = 14 -- space above a labelled row without overlap; fits a timestamp at the left
+local STEP_HEIGHT = 9 -- space above a row without a label
+local BAND_LETTERS_MAX = 56 -- A longer fault label wraps onto further rows.
 
 local BANDS = {
   { kind = "down", colour = "#8a939c", legend = "process is down" },
@@ -80,7 +80,7 @@ end
 -- The order of rows with the same time: a fault comes before its effects, and the violation after its causes.
 local RANKS = { begin = 1, sent = 2, arrived = 2, point = 2, finish = 2, violation = 3 }
 
---- Returns the moments to draw in the order of time. Each has its kind, its item of the diagram, a column and a label.
+--- Returns the rows to draw, sorted by time. Each row has a kind, the diagram item that it shows, a column and a label.
 ---@param diagram spacetime.Diagram
 ---@return table[]
 local function make_rows(diagram)
@@ -101,7 +101,8 @@ local function make_rows(diagram)
     local lines = wrap_text(band.label, BAND_LETTERS_MAX)
     for number = 1, math.max(#lines, 1) do
       add_row("begin", band.begin_s, index, number == 1 and band or {}, band.column, lines[number])
-      rows[#rows].letters = #lines > 1 and BAND_LETTERS_MAX -- Keep a label's lines on one side.
+      -- Give all lines of a wrapped label one width, so that they go on the same side of the column.
+      rows[#rows].letters = #lines > 1 and BAND_LETTERS_MAX
     end
     if band.end_s and band.end_s <= diagram.violated_s then
       add_row("finish", band.end_s, index, band)
@@ -116,7 +117,8 @@ local function make_rows(diagram)
   return rows
 end
 
---- Returns the least length of a quiet interval: many times the median gap, and not a small part of the whole.
+--- Returns the shortest gap between rows that is marked as quiet: 20 times the median gap, and at least 1 % of the
+--- diagram's duration.
 local function quiet_threshold_s(rows)
   local gaps = {}
   for index = 2, #rows do
@@ -210,7 +212,7 @@ local function draw_columns(svg, layout, columns)
   end
 end
 
---- Draws bands that overlap in one column side by side.
+--- Draws the bands, which show how long a fault lasts. Bands that overlap in one column are drawn side by side.
 local function draw_bands(svg, layout, bands)
   for index, band in ipairs(bands) do
     local lane = 0

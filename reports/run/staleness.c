@@ -12,10 +12,10 @@
 
 struct node {
     const char *name;
-    size_t number; /* the order of appearance in the files */
+    size_t number; /* the node's position by first appearance in the result files */
     double behind_s, max_s;
     size_t first_corner, corner_count;
-    int curve; /* counts from 1; 0 if the node has no curve */
+    int curve; /* number of the node's curve, from 1; 0 if it has none */
 };
 
 struct nodes {
@@ -131,7 +131,7 @@ static void add_staleness_curves(const struct report_run *run, struct nodes *nod
 
 /* ---- Lanes ----------------------------------------------------------------------------------- */
 
-/* A state that lasts for less than a slot still fills one. */
+/* Marks the state in each time slot from `from_s` to `to_s`. A state shorter than a slot still fills one slot. */
 static void mark_state_in_time_slots(double from_s, double to_s, double end_s,
                                      enum report_state state, char *slots)
 {
@@ -142,7 +142,8 @@ static void mark_state_in_time_slots(double from_s, double to_s, double end_s,
     }
 }
 
-/* Expects the nodes sorted most behind first. Nodes with their own lane are re-sorted as in the result files. */
+/* Adds the lanes (timeline rows) that show node states. `nodes` must be sorted most behind first. The nodes that get
+ * their own lane are re-sorted into the order of the result files. */
 static void add_node_state_lanes(const struct report_run *run, struct nodes *nodes, double end_s,
                                  json_t *plot)
 {

@@ -1,10 +1,10 @@
-/* Reduces the staleness curves and state lanes of all nodes to what a plot can hold, however many there are. */
+/* Condenses the staleness curves and state timelines (lanes) of any number of nodes to what fits into one plot. */
 #ifndef REPLISIM_REPORTS_RUN_STALENESS_H
 #define REPLISIM_REPORTS_RUN_STALENESS_H
 
 #include "reports/run/read.h"
 
-/* A plot has at most this many curves: those of the nodes that were behind for longest, then of the stalest. */
+/* A plot has curves for at most this many nodes. Nodes are ranked by time spent behind, then by maximum staleness. */
 #define REPORT_CURVES_MAX 8
 
 /* The nodes that have a colour of their own. A node's index selects its colour in all plots. */

@@ -5,7 +5,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 
-#define ADDRESSES_MAX 4096 /* per attacker */
+#define ADDRESSES_MAX 4096 /* network addresses that one attacker can use */
 
 /* ---- Site and endpoints ---------------------------------------------------------------------- */
 
@@ -27,7 +27,8 @@ int sim_attacker_attach(struct sim_attacker *attacker, struct sim_endpoint **end
     int error = RP_ERR_INVALID;
     attacker->endpoint_count += 1;
     for (uint32_t slot = 0; error == RP_ERR_INVALID && slot < ADDRESSES_MAX; slot += 1) {
-        char address[64]; /* from the benchmarking range, which no pod uses */
+        /* In 198.18.0.0/15, the range reserved for benchmarks, which no pod uses. */
+        char address[64];
         (void)snprintf(address, sizeof address, "198.%u.%u.%u:%u", 18 + slot / 256,
                        attacker->number % 256, slot % 256,
                        10000 + attacker->endpoint_count % 50000);
@@ -75,9 +76,9 @@ struct rp_view sim_attacker_nonce(struct sim_attacker *attacker, struct sim_proo
 }
 
 static const struct request_kind {
-    const char *name; /* the name in the nodes' observations */
+    const char *name; /* the request's name in the observations that nodes report */
     enum rp_message_type type;
-    enum rp_auth_kind first, second; /* the kinds of its two MACs */
+    enum rp_auth_kind first, second; /* the kinds of the request's first and second MAC */
 } KINDS[] = {
     {"join", RP_MSG_JOIN_REQUEST, RP_AUTH_JOIN, RP_AUTH_BOUND_JOIN},
     {"heartbeat", RP_MSG_HEARTBEAT, RP_AUTH_HEARTBEAT, RP_AUTH_KIND_COUNT},

@@ -13,7 +13,8 @@ struct sim_flood;
 
 struct sim_attacker {
     struct sim_world *world; /* borrowed */
-    struct sim_pod *member;  /* borrowed: lends its secret and clock; NULL for an outsider */
+    /* Borrowed; the node whose secret and clock the attacker uses, or NULL if it is not a cluster member. */
+    struct sim_pod *member;
     sim_site site;
     uint32_t number;
     uint32_t endpoint_count; /* endpoints created so far */
@@ -35,7 +36,7 @@ struct sim_proof_fields {
     struct rp_view *node_id, *nonce;
     int64_t *timestamp;
     struct rp_view *hmac;
-    struct rp_view *bound_hmac; /* NULL if this kind has no second MAC */
+    struct rp_view *bound_hmac; /* the second MAC; NULL if this request type has none */
 };
 struct sim_proof_fields sim_proof_fields_of(struct rp_message *message);
 

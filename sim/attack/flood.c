@@ -6,7 +6,7 @@
 
 #define GARBAGE_BYTES_MAX 1024
 #define SLOW_INTERVAL_NS  RP_NS_PER_S
-/* The attacker reads at most this much of a body. */
+/* The attacker reads at most this many bytes of a response body. */
 #define ANSWER_BYTES_MAX ((size_t)1 << 20)
 
 /* The attacker's behaviour after it has sent a request. */
@@ -15,7 +15,8 @@ enum manner {
     MANNER_RESETS,   /* resets at once */
     MANNER_REPEATS,  /* sends the request again, then acts as MANNER_ORDINARY */
     MANNER_LINGERS,  /* never closes first */
-    MANNER_ORDINARY  /* 50 %: closes when the response begins, unless the node must close */
+    /* Half of all requests: closes when the response begins, unless the node has to close. */
+    MANNER_ORDINARY
 };
 
 struct connection {
@@ -146,7 +147,7 @@ static void send_request(struct sim_flood *flood, struct connection *connection,
 static void on_accepted(void *context, rp_conn conn)
 {
     struct sim_flood *flood = context;
-    flood->port->abort(flood->port->state, conn); /* nobody dials an attacker */
+    flood->port->abort(flood->port->state, conn); /* an attacker accepts no inbound connections */
 }
 
 static void on_connected(void *context, rp_conn conn, int error)

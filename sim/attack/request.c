@@ -6,7 +6,7 @@
 #include "sim/cluster/world_state.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
-/* This age exceeds any clock skew and any network delay in a scenario. */
+/* The error of a deliberately wrong timestamp. It exceeds any clock skew and any network delay in a scenario. */
 #define STALE_S (INT64_C(400) * 86400)
 
 static const enum rp_message_type REQUEST_TYPES[] = {RP_MSG_JOIN_REQUEST, RP_MSG_HEARTBEAT,
@@ -93,7 +93,8 @@ enum flaw {
     FLAW_WRONG_MAC,
     FLAW_TOO_OLD,
     FLAW_TOO_NEW,
-    FLAW_FOR_ANOTHER, /* this flaw and the next matter only if a second MAC is required */
+    /* Signed for another node. Like FLAW_NO_SECOND_MAC, it matters only to releases that require a second MAC. */
+    FLAW_FOR_ANOTHER,
     FLAW_NO_SECOND_MAC,
     FLAW_NONE
 };
@@ -117,7 +118,7 @@ static void fill_auth_fields_with_flaw(struct sim_attack_request *request, enum 
         return;
     }
     if (flaw == FLAW_WRONG_MAC || attacker->member == NULL) {
-        *fields.hmac = *fields.nonce; /* the nonce looks like a MAC */
+        *fields.hmac = *fields.nonce; /* use the nonce as a wrong but well-formed MAC */
         return;
     }
     struct rp_view addressee =
@@ -134,7 +135,7 @@ static void sign_and_encode_request(struct sim_attack_request *request, enum fla
     struct sim_proof_texts texts;
     fill_auth_fields_with_flaw(request, flaw, message, &texts);
     rp_buffer_reset(&request->frame);
-    /* Encode as `current`, even if the target's release does not know the type or some keys. */
+    /* Encode in the format of release `current`, even if the target's release does not know the type or some keys. */
     sim_must_succeed(
         rp_message_encode(rp_release_traits(RP_RELEASE_CURRENT), message, &request->frame));
 }
@@ -153,7 +154,7 @@ static struct rp_view random_sender_id(struct sim_attack_request *request)
 /* ---- Paths and offsets of fetches ------------------------------------------------------------ */
 
 #define LISTED_MAX 64
-#define LONG_BYTES 5000 /* behaviour.md 1.4 allows 4096 */
+#define LONG_BYTES 5000 /* length of an overlong path; behaviour.md 1.4 allows 4096 bytes */
 
 static void append_request_text(struct sim_attack_request *request, struct rp_view text)
 {
@@ -173,7 +174,8 @@ static const struct sim_truth_file *random_registered_file(struct sim_attack_req
     return file;
 }
 
-/* Returns a random unregistered path among the first files on the target's disk, from the start or from `near`. */
+/* Returns the path of a random file that is on the target's disk but not registered. Looks at up to LISTED_MAX files,
+ * starting at random either at the first path or at `near`. */
 static struct rp_view random_unregistered_path(struct sim_attack_request *request,
                                                struct rp_view near)
 {
@@ -233,7 +235,7 @@ static bool is_offset_within_file(int64_t offset, int64_t size_bytes)
 static int64_t random_boundary_offset(struct sim_attack_request *request, int64_t size_bytes,
                                       bool is_refused)
 {
-    /* A registration may claim any size. */
+    /* A registered file size is untrusted, and may be negative or huge. */
     int64_t size = size_bytes > 0 && size_bytes < INT64_MAX ? size_bytes : 0;
     const int64_t offsets[] = {
         0, 1, size / 2, size - 1, size, size + 1, -1, -size, INT64_MIN, INT64_MAX, INT64_C(1) << 32,
@@ -242,9 +244,9 @@ static int64_t random_boundary_offset(struct sim_attack_request *request, int64_
     return is_refused && is_offset_within_file(offset, size) ? -1 : offset;
 }
 
-/* Draws a registered file at a boundary offset, a different spelling of its path, an unregistered file on the target's
- * disk, or a file that does not exist. The fetch borrows from `request->text`. Returns true if a node that has the file
- * must serve it. With `is_refused` it returns false. */
+/* Picks at random what `fetch` asks for: a registered file at a boundary offset, a different spelling of its path, an
+ * unregistered file on the target's disk, or a file that does not exist. `fetch` borrows from `request->text`.
+ * Returns true if a node that has the file must serve it, and always false if `is_refused` is set. */
 static bool choose_fetch_path_and_offset(struct sim_attack_request *request, bool is_refused,
                                          struct rp_fetch_file *fetch)
 {
@@ -272,7 +274,8 @@ static bool choose_fetch_path_and_offset(struct sim_attack_request *request, boo
 
 #define ANY_SHA256 "5555555555555555555555555555555555555555555555555555555555555555"
 
-/* Only a leader proposes commands about nodes (behaviour.md 3). */
+/* Encodes a random command that changes a node. The target must refuse it: only a leader may propose such commands
+ * (behaviour.md 3). */
 static int encode_random_node_command(struct sim_attack_request *request)
 {
     static const enum rp_command_type types[] = {RP_CMD_ADD_NODE,        RP_CMD_REMOVE_NODE,
@@ -307,7 +310,7 @@ static struct rp_file_record make_fake_file_record(const struct sim_attack_reque
                                    .created_at = now};
 }
 
-/* Registers or updates the file, either alone or in a batch before or after a valid operation. */
+/* Encodes a command that registers or updates the file, either alone or batched before or after a valid operation. */
 static int encode_register_or_update(struct sim_attack_request *request, struct rp_view sender,
                                      const struct rp_file_record *file)
 {
@@ -325,7 +328,8 @@ static int encode_register_or_update(struct sim_attack_request *request, struct 
     return rp_command_encode_batch(&request->text, operations, ROWS(operations));
 }
 
-/* Every release that accepts forwarded commands refuses these paths (behaviour.md 1.4). */
+/* Encodes a command with an invalid file path. Every release that accepts forwarded commands refuses it (behaviour.md
+ * 1.4). */
 static int encode_bad_path(struct sim_attack_request *request, struct rp_view sender)
 {
     static const struct rp_view paths[] = {
@@ -344,7 +348,8 @@ static int encode_bad_path(struct sim_attack_request *request, struct rp_view se
     return encode_register_or_update(request, sender, &file);
 }
 
-/* The origin is another node, an unknown node, or a name with the same prefix as the sender's. */
+/* Encodes a file command whose origin node is not the sender: it is another node, an unknown node, or a name with the
+ * same prefix as the sender's. */
 static int encode_file_with_wrong_origin(struct sim_attack_request *request, struct rp_view sender)
 {
     char longer[RP_ALIAS_BYTES_MAX + 2];
@@ -369,8 +374,8 @@ static int encode_malformed_command(struct sim_attack_request *request)
         "",
         "{\"type\":",
         "{\"type\":0}",
-        "{\"type\":39}",  /* truncated to five bits, this is 7 */
-        "{\"type\":263}", /* truncated to a byte, this is 7 */
+        "{\"type\":39}",  /* becomes type 7 if a parser truncates it to five bits */
+        "{\"type\":263}", /* becomes type 7 if a parser truncates it to a byte */
         "{\"type\":8,\"payload\":\"W10=\"}",
         "{\"type\":10,\"payload\":\"eyJvcHMiOlt7InR5cGUiOjJ9XX0=\"}", /* {"ops":[{"type":2}]} */
     };
@@ -391,8 +396,8 @@ static int encode_random_invalid_command(struct sim_attack_request *request, str
 
 /* ---- Requests by kind ------------------------------------------------------------------------- */
 
-/* Makes a join. If it is correctly signed, it names a role that does not exist. A join for another node is forwarded
- * to the leader. */
+/* Builds a join request. A correctly signed one names a role that does not exist, so it is still refused. A join for
+ * another node is forwarded to the leader. */
 static void make_join(struct sim_attack_request *request, enum flaw flaw)
 {
     const struct rp_traits *traits = target_traits(request);
@@ -412,7 +417,8 @@ static void make_join(struct sim_attack_request *request, enum flaw flaw)
     sign_and_encode_request(request, flaw, &message);
 }
 
-/* Makes a heartbeat or a leave notice. If it is correctly signed, it comes from an unknown node. */
+/* Builds a heartbeat or a leave notice. One that could pass authentication names an unknown sender, so it is
+ * harmless. */
 static void make_heartbeat_or_leave(struct sim_attack_request *request, enum flaw flaw,
                                     enum rp_message_type type)
 {
@@ -446,7 +452,8 @@ static void make_forwarded_command(struct sim_attack_request *request, enum flaw
                                                         rp_view_text("retention"))
                              : encode_random_invalid_command(request, forward->node_id));
     forward->command_json = (struct rp_bytes){rp_buffer_view(&request->text), true};
-    request->is_closed_by_node = false; /* wire.md 5.5 */
+    /* The node need not close after this request (wire.md 5.5). */
+    request->is_closed_by_node = false;
     sign_and_encode_request(request, flaw, &message);
 }
 

@@ -41,7 +41,7 @@ static inline void *sim_arena_record(struct rp_arena *arena, struct rp_table *ta
     return record;
 }
 
-/* Returns the table's copy of the text, which is followed by a zero byte. */
+/* Interns the text: returns the table's single NUL-terminated copy, and adds that copy if the text is new. */
 static inline struct rp_view sim_arena_intern(struct rp_arena *arena, struct rp_table *table,
                                               struct rp_view text)
 {

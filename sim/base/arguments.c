@@ -33,7 +33,8 @@ static void append_shell_quoted_word(json_t *arguments, const char *prefix, cons
 
 json_t *sim_arguments_new(const char *command, const char *path)
 {
-    const char *here = path[0] == '-' ? "./" : ""; /* "-a.lua" would be an option. */
+    /* A path like "-a.lua" would parse as an option. */
+    const char *here = path[0] == '-' ? "./" : "";
     char *safe_path = sim_format("%s%s", here, path);
     json_t *arguments = json_pack("{ss so s[] ss}", "command", command, "path",
                                   json_string_nocheck(safe_path), "options", "text", "");
@@ -84,7 +85,8 @@ void sim_arguments_store(const json_t *arguments, json_t *result)
     free(line);
 }
 
-/* Returns the next word without its quotes and advances `line`, or returns NULL if the word is not plain. */
+/* Returns the next word without its quotes and advances `line`, or NULL if a shell would do more with the word than
+ * remove quotes. */
 static json_t *parse_shell_word(const char **line)
 {
     struct sim_builder word = {0};

@@ -21,9 +21,9 @@ void sim_arguments_store(const json_t *arguments, json_t *result);
 /* Returns the arguments of a stored result, or NULL if it names no command. If the member is absent or malformed,
  * they are recovered from `repeat`. */
 json_t *sim_arguments_of(const json_t *result);
-/* Recovers the arguments from `repeat`, which is all that earlier releases stored. This is the only reader of that
- * line. Returns NULL if it is not a replisim command, and omits `path` and `options` if a shell would do more with it
- * than remove quotes. */
+/* Parses the command line `repeat` into arguments, since results of earlier replisim versions store only that line.
+ * No other code parses it. Returns NULL if the line is not a replisim command. Omits `path` and `options` if a shell
+ * would do more with the line than remove quotes. */
 json_t *sim_arguments_parse(const char *repeat);
 
 #endif

@@ -4,7 +4,8 @@
 
 #include "sim/base/printable.h"
 
-/* A formula that already follows apostrophes gets one more, so that a reader can always remove exactly one. */
+/* Returns true if a spreadsheet would take the text for a formula, so that it needs a leading apostrophe. Existing
+ * leading apostrophes are skipped, so that a reader can always undo the escape by removing exactly one. */
 static bool needs_formula_escape(const char *text)
 {
     char first = text[strspn(text, "'")];

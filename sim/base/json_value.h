@@ -13,16 +13,17 @@ void sim_json_set_allocator(void);
 json_t *sim_json_text(const char *text);
 /* Clamps the count to INT64_MAX, because Jansson's integers are signed. */
 json_t *sim_json_count(uint64_t count);
-/* Returns an integer, or a string of digits above INT64_MAX. */
+/* Returns a random seed as a JSON integer, or as a string of digits if it exceeds INT64_MAX. */
 json_t *sim_json_seed(uint64_t seed);
-/* Infinity and NaN become null. */
+/* Returns a JSON number, or JSON null for infinity and NaN. */
 json_t *sim_json_real(double value);
 
 struct sim_json_member {
     const char *key;
     json_t *value;
 };
-/* Sets `members`, which end at a NULL key, and takes over their values. Skips NULL values. Returns the object. */
+/* Adds `members`, an array that ends at a NULL key, to `object`, which takes ownership of their values. Skips NULL
+ * values. Returns the object. */
 json_t *sim_json_set(json_t *object, const struct sim_json_member *members);
 
 /* These functions read a member of an object. They return "" or 0 if it is missing, of another type or negative. */

@@ -5,14 +5,14 @@
 
 #include <stddef.h>
 
-/* X(name, key): each copy ends in exactly one of these ways. */
+/* X(name, key): the possible outcomes of a copy, which is the replication of one file to one node. */
 #define SIM_LAG_END_TABLE(X)                                                                       \
     X(SIM_LAG_ARRIVED, "arrived")                                                                  \
     X(SIM_LAG_AFTER_STORY, "after_story") /* arrived only during the final checks */               \
-    X(SIM_LAG_SUPERSEDED, "superseded")   /* a newer version replaced it before it arrived */      \
+    X(SIM_LAG_SUPERSEDED, "superseded")   /* the file was replaced before the copy arrived */      \
     X(SIM_LAG_DELETED, "deleted")         /* the file was deleted before it arrived */             \
     X(SIM_LAG_MISSING, "missing")         /* never arrived */                                      \
-    X(SIM_LAG_RETIRED, "retired")         /* its node was stopped for good before it arrived */
+    X(SIM_LAG_RETIRED, "retired")         /* the node stopped for good before the copy arrived */
 
 /* X(name, key): the reasons why a node needs a copy. */
 #define SIM_LAG_KIND_TABLE(X)                                                                      \
@@ -46,7 +46,8 @@ extern const struct sim_lag_stage_names sim_lag_stages[SIM_LAG_STAGE_COUNT];
 /* A histogram bucket holds the lags up to its bound and above the previous bound. Bounds double every 32 buckets. */
 #define SIM_LAG_BUCKETS_PER_OCTAVE 32
 
-/* Returns the bound of a bucket of `lag_parts`. The first is 1 us, and all are the same on every host. */
+/* Returns the upper bound of a bucket of the lag histograms in `lag_parts`. The first bound is 1 us. The bounds are
+ * bit-identical on every host. */
 double sim_lag_bucket_upper_bound_s(size_t bucket);
 
 /* The database's table `lag` keeps every eighth bucket bound. Its last bucket also holds all longer lags. */
@@ -56,7 +57,7 @@ double sim_lag_bucket_upper_bound_s(size_t bucket);
 /* Reports merge stored histograms on a scale that starts at 1 ns, which fits the bounds of any replisim version. */
 #define SIM_LAG_MERGED_BUCKET_COUNT 1920
 double sim_lag_merged_bound_s(size_t bucket);
-/* Returns the bucket whose bound is nearest. */
+/* Returns the bucket of the merged histogram whose upper bound is nearest to `bound_s`. */
 size_t sim_lag_merged_bucket(double bound_s);
 
 #endif

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/* X(id, name, unit, about) */
+/* X(id, name, unit, description): the metrics of a run on which a user can set a limit. */
 #define SIM_MEASURE_TABLE(X)                                                                       \
     X(SIM_MEASURE_LAG_P50, "lag.p50", SIM_UNIT_SECONDS,                                            \
       "Half of all copies of files arrived within this time after their commit.")                  \
@@ -26,7 +26,11 @@
       "How many copies of files never arrived, although nodes should have had them.")              \
     X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT, "How many accepted files no disk has any more.")
 
-enum sim_unit { SIM_UNIT_SECONDS, SIM_UNIT_BYTES, SIM_UNIT_COUNT /* of copies or files */ };
+enum sim_unit {
+    SIM_UNIT_SECONDS,
+    SIM_UNIT_BYTES,
+    SIM_UNIT_COUNT /* a number of copies or files */
+};
 #define SIM_MEASURE_ENUM(id, name, unit, about) id,
 enum sim_measure { SIM_MEASURE_TABLE(SIM_MEASURE_ENUM) SIM_MEASURE_COUNT };
 #undef SIM_MEASURE_ENUM
@@ -40,7 +44,7 @@ const char *sim_measure_about(enum sim_measure measure);
 
 struct sim_limit {
     enum sim_measure measure;
-    double amount;                   /* in the unit of the measure */
+    double amount;                   /* the upper limit, in the measure's unit (enum sim_unit) */
     char text[SIM_LIMIT_TEXT_BYTES]; /* the amount as the user wrote it; "" if there is no limit */
 };
 

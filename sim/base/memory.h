@@ -52,7 +52,8 @@ __attribute__((returns_nonnull)) void *sim_calloc(size_t count, size_t item_byte
 __attribute__((returns_nonnull)) char *sim_copy_view(struct rp_view view); /* NUL-terminated */
 __attribute__((returns_nonnull)) char *sim_copy_text(const char *text);
 
-/* Enlarges an array to at least `needed` items. The new items are not initialized, so they occupy no pages yet. */
+/* Enlarges an array to at least `needed` items. The new items are not initialized, so they use no physical memory
+ * yet. */
 void *sim_array_grow(const struct rp_alloc *alloc, void *items, size_t *capacity, size_t needed,
                      size_t item_bytes);
 

@@ -14,7 +14,7 @@
 #define SIM_PRINTABLE_GROWTH 4u
 
 /* Writes the escaped text without a terminator and returns its length. The output needs room for
- * SIM_PRINTABLE_GROWTH times the length of the input. The bytes C0 80 stand for a zero byte. */
+ * SIM_PRINTABLE_GROWTH times the length of the input. In the input, the bytes C0 80 stand for a zero byte. */
 size_t sim_printable(struct rp_view text, char *printable_out);
 /* These functions return the escaped text as a string that the caller frees. */
 char *sim_printable_view(struct rp_view text);

@@ -26,8 +26,8 @@ static char *put_utf8(char *to, uint32_t code)
     return to;
 }
 
-/* Scenarios and JSON start with an ASCII character, so without a byte-order mark the position of the zero byte
- * reveals the encoding. */
+/* Detects UTF-16 from the first two bytes. Scenarios and JSON start with an ASCII character, so even without a
+ * byte-order mark, UTF-16 has a zero byte there, whose position gives the byte order. */
 void sim_text_decoder_init(struct sim_text_decoder *decoder, struct rp_view beginning)
 {
     *decoder = (struct sim_text_decoder){.is_utf16 = false};
@@ -196,7 +196,8 @@ static enum sign classify_character(const char *at, const char *end, size_t *len
     return is_quote ? SIGN_QUOTE : SIGN_OTHER;
 }
 
-/* Replaces look-alike characters in place. No replacement makes the text longer. */
+/* Replaces Unicode characters that look like ASCII ones, such as no-break spaces, in place. No replacement makes the
+ * text longer. */
 static void replace_lookalike_characters(struct sim_text *text)
 {
     const char *at = text->bytes, *end = at + text->length_bytes;
@@ -315,7 +316,7 @@ static bool find_character_lua_rejects(struct rp_view text, const char **at_out,
 bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_out,
                       size_t note_bytes)
 {
-    /* "name.lua:3: unexpected symbol near ..." */
+    /* Lua's message looks like "name.lua:3: unexpected symbol near ...". */
     const char *colon = strstr(lua_message, ": ");
     int place = colon == NULL ? 0 : (int)(colon - lua_message);
     const char *at = NULL;
@@ -328,7 +329,7 @@ bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_o
                        place, lua_message);
         return true;
     }
-    /* Lua names the character at which it stopped, unless that is a zero byte. */
+    /* Lua's message quotes the offending character after "near", unless that character is a zero byte. */
     bool is_odd = strstr(lua_message, "near '<\\") != NULL || strstr(lua_message, " near ") == NULL;
     if (!is_odd || !find_character_lua_rejects(text, &at, &length, &code, &sign)) {
         return false;

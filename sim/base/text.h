@@ -17,7 +17,8 @@ struct sim_text {
 
 /* Reads a scenario. Errors, which leave the text empty: RP_ERR_TOO_LARGE, RP_ERR_IO (see errno). */
 RP_MUST_USE int sim_text_read(const char *path, struct sim_text *text_out);
-/* Reads any other text, such as JSON. It only converts to UTF-8, drops the byte-order mark and unifies line ends. */
+/* Reads a text file that is not a scenario, such as JSON. It only converts to UTF-8, drops the byte-order mark and
+ * unifies line ends. */
 RP_MUST_USE int sim_text_read_any(const char *path, size_t bytes_max, struct sim_text *text_out);
 void sim_text_clear(struct sim_text *text);
 /* Returns true if the file is an SQLite database, which a user may have passed in place of a scenario. */
@@ -26,7 +27,7 @@ bool sim_text_is_database(const char *path);
 /* Converts UTF-16 to UTF-8 piece by piece, for files too large to read at once. Other encodings pass unchanged. */
 struct sim_text_decoder {
     bool is_utf16, is_big_endian;
-    uint32_t high; /* a high surrogate that ended the last piece, or 0 */
+    uint32_t high; /* a UTF-16 high surrogate left over from the previous piece, or 0 */
 };
 void sim_text_decoder_init(struct sim_text_decoder *decoder, struct rp_view beginning);
 /* Converts a piece and returns the output's length. Every piece but the last has an even length. The output needs

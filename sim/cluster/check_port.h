@@ -12,25 +12,30 @@ struct check_pod;  /* the checkers' state for one pod */
 struct sim_pod;
 struct rp_manifest;
 
-/* A node's request whose effect other nodes can see. */
+/* The kinds of request by a node whose effect other nodes can see. */
 enum sim_effect { SIM_EFFECT_PROPOSAL, SIM_EFFECT_MEMBERSHIP };
 
 /* The simulator's ground truth about a consensus message that the pod's Raft library received. */
 struct sim_check_consensus {
     const char *kind;
     uint64_t term;
-    uint64_t source;        /* raft id */
-    bool is_pre_vote;       /* the message only asks whether the pod would grant a vote */
-    bool is_call;           /* a leader asks the pod to start an election */
-    bool is_authentic;      /* a member produced exactly these bytes */
-    bool has_other_secret;  /* signed with none of the pod's secrets */
-    bool is_of_cluster;     /* the message comes from the pod's own cluster */
-    bool is_across_folders; /* exactly one of sender and pod has another cluster's volume */
+    uint64_t source; /* raft id */
+    /* The message is a leader's request that the pod start an election now. */
+    bool is_pre_vote;
+    bool is_call;          /* a leader asks the pod to start an election */
+    bool is_authentic;     /* a member produced exactly these bytes */
+    bool has_other_secret; /* signed with none of the pod's secrets */
+    bool is_of_cluster;    /* the message comes from the pod's own cluster */
+    /* Either the sender or the pod, but not both, runs on another cluster's volume. */
+    bool is_across_folders;
     bool is_addressed_here; /* the message is addressed to the pod's raft id */
-    bool is_of_session;     /* the message was sent to the process that received it */
-    bool is_resent;         /* the sender's transport retransmitted it */
-    uint64_t bytes_hash;    /* hash of an attacker's bytes; 0 if it arrived untouched */
-    uint64_t identity[3];   /* unique: sender's session, addressee and number */
+    /* The message was addressed to this process, not to another one of the pod. */
+    bool is_of_session;
+    bool is_resent; /* the sender's transport retransmitted it */
+    /* Hash of the bytes that an attacker delivered; 0 if the message arrived untouched. */
+    uint64_t bytes_hash;
+    /* Identifies the message: sender's session, recipient and message number. */
+    uint64_t identity[3];
 };
 
 struct sim_check_port {
@@ -47,7 +52,7 @@ struct sim_check_port {
     void (*step)(struct check_pod *pod);          /* the simulator is about to call into the node */
     void (*observe)(struct check_pod *pod, const struct rp_observation *seen);
     /* An attacker has signed a request with this secret of the pod, in the name of `signer`. The pod may be down.
-     * `seen` is filled as for RP_SEE_SIGNED, and names an addressee only if a second MAC binds that. */
+     * `seen` is filled as for RP_SEE_SIGNED; it names a recipient only if a second MAC covers the recipient. */
     void (*signed_as)(struct check_pod *pod, struct rp_view signer, uint64_t secret,
                       const struct rp_observation *seen);
     void (*query)(struct check_pod *pod); /* the node admits a query now */
@@ -61,7 +66,7 @@ struct sim_check_port {
                      bool is_by_node);
     /* A file was damaged without the node's knowledge. It is exempt from checks until the node next verifies it. */
     void (*damaged)(struct check_pod *pod, struct rp_view path);
-    /* The node calls its store for the object of that name. */
+    /* The node makes a storage call for the file at `path`. */
     void (*called)(struct check_pod *pod, enum sim_store_call call, struct rp_view path);
     /* A staging object has grown (see sim_store_watch). */
     void (*staged)(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
@@ -87,16 +92,17 @@ struct sim_check_port {
     /* ---- Consensus ---- */
     /* The cluster continues from this manifest, whatever was committed before (history.h). */
     void (*history_changed)(struct check_pod *pod, const struct rp_manifest *manifest);
-    /* The pod starts under its former raft id on another volume, which does not record that id's votes. */
+    /* The pod starts with its former Raft id but on another volume, so it has forgotten the votes that it cast. */
     void (*votes_forgotten)(struct check_pod *pod);
     /* The pod's raft identity has stored a vote on its disk. A vote of 0 means that it has not voted yet. */
     void (*voted)(struct check_pod *pod, uint64_t raft_id, uint64_t term, uint64_t vote);
     /* The node is about to apply this command. */
     void (*command)(struct check_pod *pod, uint64_t index, uint64_t term, struct rp_view command);
     void (*consensus)(struct check_pod *pod, const struct sim_check_consensus *seen);
-    /* An attacker on the path has recorded this message of the pod. It may be accepted once, whoever delivers it. */
+    /* A man-in-the-middle has recorded this Raft message of the pod. The recipient may accept it once, whether the
+     * pod or the attacker delivers it. */
     void (*consensus_recorded)(struct check_pod *pod, const uint64_t identity[3]);
-    /* The pod has signed a message whose bytes have this hash, and an attacker on the path sees them. */
+    /* The pod has signed a Raft message whose bytes have this hash, and a man-in-the-middle sees those bytes. */
     void (*consensus_shown)(struct check_pod *pod, uint64_t bytes_hash);
 };
 

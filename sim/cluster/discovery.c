@@ -35,7 +35,7 @@ void sim_pod_publish(struct sim_pod *pod, const char *host)
     set_dns_record(world, pod->label,
                    world->is_formed && cluster->seeds != NULL ? "" : cluster->name, host);
     if (cluster->seeds != NULL || cluster->advertises_names || strcmp(pod->role, "writer") == 0) {
-        /* The pod's name is a service of its own, so that it also resolves to a second pod with the same id. */
+        /* Register the pod's name as a DNS service, so that it also resolves to a second pod with the same id. */
         char key[32], name[SIM_ADDRESS_BYTES_MAX];
         (void)snprintf(key, sizeof key, "pod %llu", (unsigned long long)pod->number);
         (void)snprintf(name, sizeof name, POD_NAME, clamp_pod_id_length(pod->id_bytes), pod->id,
@@ -79,8 +79,9 @@ static void add_seed(struct sim_builder *seeds, const struct sim_pod *pod, struc
     }
 }
 
-/* Arc tries its seeds only every five seconds, so by default it gets all writers, as from its charts. A node that starts
- * during set-up always gets the Service too, because it keeps its seeds for as long as it runs. */
+/* Returns the pod's seed addresses. Arc tries its seeds only every five seconds, so by default it gets all writers,
+ * as in its Helm charts. A node that starts during set-up always gets the Service too, because it keeps its seeds
+ * for as long as it runs. */
 char *sim_pod_seed_addresses(const struct sim_pod *pod)
 {
     const struct sim_world *world = pod->world;
@@ -97,8 +98,8 @@ char *sim_pod_seed_addresses(const struct sim_pod *pod)
     if (!world->is_formed || cluster->seeds == NULL) {
         sim_builder_format(&seeds, "%s" PORT ",", cluster->name);
     }
-    sim_builder_truncate(&seeds,
-                         seeds.length_bytes - (seeds.length_bytes > 0)); /* the last comma */
+    sim_builder_truncate(&seeds, seeds.length_bytes -
+                                     (seeds.length_bytes > 0)); /* drops the trailing comma */
     return sim_builder_take(&seeds);
 }
 
@@ -112,8 +113,8 @@ static bool is_pod_in_id_list(const char *ids, const struct sim_pod *pod)
     return false;
 }
 
-/* Returns true if a pod other than the founder runs with this raft id. A voter on an empty volume counts, but the
- * founder would vote only in its own cluster. */
+/* Returns true if a running pod other than `founder`, the pod that may bootstrap, has this Raft id. A voter on an
+ * empty volume counts. The founder does not, because it would vote only in its own new cluster. */
 static bool is_voter_running(const struct sim_pod *founder, uint64_t raft_id)
 {
     const struct sim_world *world = founder->world;

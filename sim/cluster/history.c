@@ -60,7 +60,7 @@ static void adopt_manifest_as_history(struct sim_pod *pod, const struct rp_manif
     world->check->history_changed(pod->checked, manifest);
 }
 
-/* Returns true if no disk remembers anything newer than the snapshots. */
+/* Returns true if no volume holds state that is newer than the restored volume snapshots. */
 static bool are_all_volumes_restored(const struct sim_world *world)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -71,7 +71,7 @@ static bool are_all_volumes_restored(const struct sim_world *world)
     return true;
 }
 
-/* A leader commits every entry of its log. */
+/* Makes the leader's whole log the new ground truth, because a leader will commit every entry of its log. */
 static void adopt_leader_log_as_history(struct sim_pod *leader)
 {
     static const struct rp_manifest_events UNHEARD;
@@ -96,7 +96,8 @@ static void on_leader(struct sim_pod *pod, const struct rp_observation *seen)
     pod->is_restored = pod->is_restored && seen->value == 0;
 }
 
-/* A node restores the whole snapshot into its manifest before it reports the snapshot's first file. */
+/* Makes the node's manifest the new ground truth if `index` belongs to a newly forced cluster. The manifest is
+ * complete, because a node restores a whole snapshot before it reports the snapshot's first file. */
 static void adopt_history_if_forced(struct sim_pod *pod, uint64_t index)
 {
     if (rp_history_of(index) > pod->world->history) {

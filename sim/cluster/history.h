@@ -7,14 +7,14 @@
 #include "protocol/observe.h"
 #include "sim/cluster/pod.h"
 
-/* Selects the generation after the highest one on any disk of the cluster. */
+/* A value for sim_history_force: use the highest generation on any disk of the cluster, plus one. */
 #define SIM_GENERATION_NEXT UINT32_MAX
 
 /* Returns why the pod's next start cannot force a new cluster, or NULL if it can. */
 const char *sim_history_force_obstacle(const struct sim_pod *pod);
 /* Makes the pod's next start use --force-new-cluster with this --generation. 0 cancels that. */
 void sim_history_force(struct sim_pod *pod, uint32_t generation);
-/* Returns the generation that a starting process must force, or 0. */
+/* Returns the --force-new-cluster generation that a starting process must use, or 0 for a normal start. */
 uint32_t sim_history_take_order(struct sim_pod *pod);
 
 /* Handles an observation. Call this before the ground truth (truth.h) and the checkers receive the observation. */

@@ -82,7 +82,7 @@ void sim_loss_mark(const struct sim_pod *pod, struct rp_view path, enum sim_loss
 
 /* ---- Explanations ---------------------------------------------------------------------------- */
 
-/* Formats a duration for readers: "right", "12 us", "3.5 s" or "14 min". */
+/* Formats a duration to precede "before" or "after": "right" (for no delay), "12 us", "3.5 s" or "14 min". */
 static void format_duration(rp_time_ns duration_ns, char text_out[32])
 {
     double seconds = (double)duration_ns / 1e9;
@@ -99,7 +99,8 @@ static void format_duration(rp_time_ns duration_ns, char text_out[32])
     }
 }
 
-/* A file may be registered before its writer's disk is lost, and be committed afterwards. */
+/* Explains the loss of a file that no disk had when its registration was committed. The writer may lose its disk
+ * between proposing the registration and the commit. */
 static void explain_missing_at_commit(const struct sim_truth_file *file,
                                       char text_out[SIM_LOSS_TEXT_BYTES])
 {

@@ -20,7 +20,7 @@
     X(SIM_LOSS_REMOVED, "removed")           /* the scenario removed it */                         \
     X(SIM_LOSS_DELETED, "deleted")           /* the node deleted it */                             \
     X(SIM_LOSS_OVERWRITTEN, "overwritten")   /* an uncommitted version replaced it */              \
-    X(SIM_LOSS_ABSENT, "absent")             /* it was gone before its commit */                   \
+    X(SIM_LOSS_ABSENT, "absent")             /* the file was gone before its commit */             \
     X(SIM_LOSS_UNDONE, "undone")             /* its registration was undone (history.h) */         \
     X(SIM_LOSS_UNREGISTERED, "unregistered") /* it was lost before any registration */
 
@@ -37,9 +37,10 @@ struct sim_copies {
     size_t count;              /* disks that have the version now */
     size_t count_max;          /* most copies at one time since its registration */
     enum sim_loss_cause cause; /* why the last copy went; NONE if nothing is lost */
-    rp_time_ns lost_ns;        /* true virtual time */
-    const struct sim_pod *pod; /* the last holder, or an absent file's writer, or NULL */
-    bool was_stopped;          /* that pod had stopped gracefully before */
+    rp_time_ns lost_ns;        /* when the last copy was lost, in simulator time */
+    /* The pod with the last copy, the writer for SIM_LOSS_ABSENT, or NULL. */
+    const struct sim_pod *pod;
+    bool was_stopped; /* that pod had stopped gracefully before */
 };
 
 const char *sim_loss_cause_name(enum sim_loss_cause cause);
@@ -52,7 +53,8 @@ void sim_loss_copy(struct sim_truth_file *file, const struct sim_pod *pod, bool 
 void sim_loss_registered(struct sim_truth_file *file, struct sim_world *world, size_t count,
                          bool is_renewed);
 
-/* Records that the pod has no copy of a version, registered or not. This function does not count copies. */
+/* Records in `copies` that the pod lost its copy of a version, and why. The version need not be registered. This
+ * function does not change the copy counts. */
 void sim_loss_version(struct sim_copies *copies, const struct sim_pod *pod,
                       enum sim_loss_cause cause);
 

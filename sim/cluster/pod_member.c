@@ -1,5 +1,6 @@
-/* A pod as a member of consensus: its identity, and the connections that its datagrams stand for. A new connection
- * needs a name that resolves and, in Arc, a handshake within a time limit (behaviour.md 15.1, 15.4).
+/* Models a pod as a Raft member: its identity, and its Raft connections, although the simulator sends Raft messages
+ * as datagrams. A new connection needs a name that resolves and, in Arc, a handshake within a time limit
+ * (behaviour.md 15.1, 15.4).
  *
  * Packet loss and low bandwidth do not slow the handshake down. Two pods with one node id remain two members. */
 #include "sim/cluster/world_internal.h"
@@ -28,7 +29,7 @@ void sim_pod_prepare_member(struct sim_pod *pod)
     if (!rp_release_manages_votes(traits)) {
         warn_of_vote_settings_for_arc(world);
     }
-    /* Nodes without replication stand in for standalone pods, whose successors take over their volume. */
+    /* A node without replication models a standalone pod, whose replacement takes over its volume. */
     const bool inherits = pod->member_id == 0 && !pod->config.is_replication_enabled;
     if (traits->member_identity == RP_MEMBER_IS_LOG_FOLDER || inherits) {
         pod->member_id = sim_raft_folder_raft_id(pod->folder);

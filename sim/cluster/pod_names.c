@@ -92,7 +92,7 @@ int sim_pod_twin_as(struct sim_pod *pod, const struct sim_add_spec *changes,
             changes->has_capacity ? changes->capacity_bytes : sim_store_capacity(pod->store),
     };
     if (sim_world_pod(world, rp_view_text(pod->rank_name)) != NULL) {
-        return RP_ERR_INVALID; /* the name that it would get is another pod's id */
+        return RP_ERR_INVALID; /* the numbered name for the new pod is already another pod's id */
     }
     int error = sim_world_new_ranked(world, &spec, count_pods_with_id(world, sim_pod_id(pod)) + 1,
                                      twin_out);
@@ -113,7 +113,7 @@ int sim_pod_twin(struct sim_pod *pod, struct sim_pod **twin_out)
 
 struct sim_alias {
     struct sim_alias *former;
-    uint64_t life;       /* the incarnation that took the alias */
+    uint64_t life;       /* the incarnation of the pod that first used the alias */
     struct rp_view name; /* in `text` */
     uint8_t text[];
 };

@@ -5,7 +5,8 @@
 #include "sim/cluster/world.h"
 #include "sim/store/store.h"
 
-/* Returns true if the pod's disk has this version. The path decides, unless it was reused: then the bytes do. */
+/* Returns true if the pod's disk has this version. Comparing the path is enough, unless the path was reused: then
+ * the content is compared. */
 static bool is_entry_on_disk(const void *context, const struct rp_file_entry *version)
 {
     struct sim_pod *pod = *(struct sim_pod *const *)context;

@@ -1,4 +1,5 @@
-/* Explains that a volume is too small. Such a node still violates properties, but the messages name the cause. */
+/* Adds "the volume is too small" to violation messages. A node with a full volume still violates properties, but the
+ * message then names the cause. */
 #ifndef REPLISIM_SIM_CLUSTER_ROOM_H
 #define REPLISIM_SIM_CLUSTER_ROOM_H
 
@@ -6,8 +7,8 @@
 
 /* Returns true if the registered files that the pod lacks exceed its free space. This scans all files. */
 bool sim_pod_lacks_disk_space(const struct sim_pod *pod);
-/* Appends "; the volume of ... is too small ..." to the text, if the registered files do not fit, even in place of
- * the sources of merges. This scans all files. */
+/* Appends "; the volume of ... is too small ..." to the text, if the registered files would not fit even after
+ * removing the merge sources. This scans all files. */
 void sim_pod_explain_disk_shortage(struct sim_pod *pod, char *text, size_t text_bytes);
 /* Calls sim_pod_explain_disk_shortage for the first few running pods that lack space. */
 void sim_room_explain_all(struct sim_world *world, char *text, size_t text_bytes);

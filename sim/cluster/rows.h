@@ -11,17 +11,18 @@ struct sim_rows;
 
 /* One version that a flush, a rewrite or a merge produced. */
 struct sim_version {
-    struct rp_view path, sha256; /* owned by the true state */
+    struct rp_view path, sha256; /* owned by the ground truth (truth.h) */
     sim_body_key key;
     uint64_t length_bytes;
-    uint64_t origin_pod;      /* the pod's number */
-    bool is_known;            /* false if a member's own command registered it without a flush */
+    uint64_t origin_pod; /* the pod's number */
+    /* False if a member registered this version directly, without a flush. */
+    bool is_known;
     bool was_registered;      /* the version was registered at some time */
-    bool has_others;          /* other bytes were flushed under this path, too */
+    bool has_others;          /* a different version was also flushed under this path */
     struct sim_copies copies; /* how the last copy was lost; the counts are unused */
-    /* Set if the cluster continued from a log without this version while it was current, and it was not registered
+    /* Set if this version's registration was rolled back (history.h) while it was current, and it was not registered
      * again. */
-    struct sim_copies undoing; /* its cause is NONE otherwise */
+    struct sim_copies undoing; /* `undoing.cause` is SIM_LOSS_NONE if there was no rollback */
     rp_time_ns undone_commit_ns;
     /* The versions from which it was made, and the rows that it contains. Both arrays use the version's allocator. */
     const struct sim_version **sources;
@@ -50,8 +51,8 @@ static inline bool sim_rows_must_be_retained(const struct sim_rows *rows)
     return rows->is_committed && !rows->is_deleted && !rows->is_undone;
 }
 
-/* Returns true if the version is a rewrite that must not replace `current` (NULL: the path is empty): it was made of
- * another version, which has been registered. */
+/* Returns true if the version is a rewrite that must not replace `current`, because it was derived from a different
+ * version that has been registered. `current` is NULL if no file is registered at the path. */
 bool sim_version_is_stale(const struct sim_version *version, const struct sim_version *current);
 
 /* Returns true if another version contains any of this version's rows. */
@@ -66,7 +67,7 @@ void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
 void sim_rows_registered(const struct sim_version *version, const struct sim_version *replaced);
 /* Records that the version was deleted on purpose. NULL stands for a version without rows. */
 void sim_rows_deleted(const struct sim_version *version);
-/* Records that the cluster continues from a log that lacks the version's registration. */
+/* Records that the version's registration was rolled back: the cluster continues from a log without it (history.h). */
 void sim_rows_undone(const struct sim_version *version);
 
 #endif

@@ -21,20 +21,21 @@ RP_MUST_USE int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod
                                        struct rp_view name);
 /* Returns true if the pod's volume comes from another cluster. */
 bool sim_pod_is_foreign(const struct sim_pod *pod);
-/* Returns true if its volume and that of another pod of its cluster are copies of each other. */
+/* Returns true if this pod's volume and that of another pod in its cluster are clones of each other. */
 bool sim_pod_has_double(const struct sim_pod *pod);
-/* Returns the pod with a copy of this pod's volume, if it is ready and both reach the leader, which can then
- * distinguish them. Otherwise returns NULL. */
+/* Returns the other pod that has a clone of this pod's volume, if that pod is ready and both pods reach the leader,
+ * so that the leader can detect the duplicate. Otherwise returns NULL. */
 const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod);
 void sim_pod_free_snapshots(struct sim_pod *pod);
 
 /* ---- Damage to the manifest's snapshots on the volume (n:corrupt_snapshot) ------------------- */
 
-/* Makes the stored snapshot read as damaged until it is replaced or repaired. Returns false if the pod has none. */
+/* Makes the pod's stored Raft snapshot read as damaged until it is replaced or repaired. Returns false if it has
+ * none. */
 bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind);
-/* Damages the next snapshot that a leader sends, in the pod's memory just before it is restored. */
+/* Damages the next Raft snapshot that a leader sends, in the pod's memory just before it is restored. */
 void sim_pod_corrupt_next_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind);
-/* Ends both kinds of snapshot damage. */
+/* Undoes sim_pod_corrupt_snapshot and sim_pod_corrupt_next_snapshot. */
 void sim_pod_mend_snapshot(struct sim_pod *pod);
 
 #endif

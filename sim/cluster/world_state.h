@@ -45,9 +45,10 @@ struct sim_pod_keeper {
     void (*changed)(void *context);
 };
 
-/* The consensus connections between a pod and one process of a peer. Peers share slots by site. */
+/* The Raft connections between a pod and one process of a peer. The peer's network site selects the slot, so several
+ * peers may share one. */
 struct sim_raft_connection {
-    uint64_t session;           /* the peer process's session; 0 if the slot is free */
+    uint64_t session;           /* the session id of the peer's process; 0 if the slot is free */
     const struct sim_pod *peer; /* NULL if the sender is not a pod of this cluster */
     rp_time_ns inbound_until_ns, outbound_until_ns; /* when each connection closes */
 };
@@ -56,57 +57,68 @@ struct sim_raft_connection {
 struct sim_pod {
     struct sim_world *world;
     struct check_pod *checked; /* the checkers' record of this pod; borrowed */
-    uint64_t number;           /* order of creation, over all clusters of the run */
-    char *id, *role, *zone;    /* these texts are held by the world */
-    char *label;               /* its id, prefixed in further clusters by their name */
+    /* The pod's position in creation order, across all clusters of the run. */
+    uint64_t number;
+    char *id, *role, *zone; /* these strings are freed with the world */
+    /* The pod's id; in additional clusters, prefixed with the cluster's name. */
+    char *label;
     size_t id_bytes, label_bytes;
-    char *rank_name;         /* "reader-2#1" for the first pod with its id */
-    const char *own_label;   /* the end of `label`, without the cluster's name */
-    struct sim_alias *alias; /* its node's latest alias, or NULL; owned by the world */
-    bool has_twin;           /* another pod has or had the same node id */
+    /* The id, numbered among pods that share it: "reader-2#1" for the first. */
+    char *rank_name;
+    const char *own_label; /* points into `label`, after the cluster name prefix */
+    /* The latest alternative node name that the pod used, or NULL; owned by the world. */
+    struct sim_alias *alias;
+    bool has_twin; /* another pod has or had the same node id */
     enum sim_pod_state state;
     bool is_gone, is_bootstrap;
-    bool is_in_service;                  /* the pod's supervisor routes queries to it */
-    enum sim_serving serving;            /* as last marked in the trace */
-    struct sim_pod *successor;           /* borrowed: its replacement with a new identity, if any */
-    const struct sim_pod_keeper *keeper; /* borrowed; or NULL */
+    bool is_in_service;       /* the pod's supervisor routes queries to it */
+    enum sim_serving serving; /* whether the pod answers queries, as last traced */
+    /* Borrowed: the pod that replaced this one under a new identity, or NULL. */
+    struct sim_pod *successor;
+    const struct sim_pod_keeper *keeper; /* borrowed: the pod's supervisor, or NULL */
     uint32_t replace_count; /* calls of sim_pod_replace that wait for the process to end */
     char boot_note[320];    /* why its last boot failed, or "" */
-    enum rp_config_judgement judgement; /* verdict on the configuration at the last boot */
-    enum rp_release release;            /* used at the next start */
-    enum rp_release life_release;       /* used by the current or last process */
-    struct sim_secrets life_secrets;    /* used by the current or last process */
-    struct rp_config config;            /* owned: used at the next start */
+    /* The result of validating the configuration at the last boot. */
+    enum rp_config_judgement judgement;
+    enum rp_release release;         /* the release that the next process will run */
+    enum rp_release life_release;    /* the release of the current or last process */
+    struct sim_secrets life_secrets; /* the secrets of the current or last process */
+    struct rp_config config;         /* owned: the configuration for the next process */
 
     sim_site site;
-    char address[SIM_ADDRESS_BYTES_MAX];      /* host:9100 */
+    char address[SIM_ADDRESS_BYTES_MAX];      /* the peer address, host:9100 */
     char raft_address[SIM_ADDRESS_BYTES_MAX]; /* host:9200 */
     char host[SIM_ADDRESS_BYTES_MAX];
     struct sim_store *store;        /* the volume */
-    struct sim_raft_folder *folder; /* the raft folder on that volume */
+    struct sim_raft_folder *folder; /* the Raft data directory on the pod's volume */
     uint64_t ideal_raft_id;
     uint64_t member_id; /* its raft id at the last start; 0 if it never started */
     struct sim_volume_snapshot *snapshots; /* owned; newest first */
-    bool is_restored;                      /* restored from a snapshot, and no leader met since */
-    uint32_t forced_generation;            /* forced at the next start; 0 for a normal start */
+    /* The volume was restored from a snapshot, and the node has not seen a leader since. */
+    bool is_restored;
+    /* The generation for --force-new-cluster at the next start; 0 for a normal start. */
+    uint32_t forced_generation;
     struct sim_clock *clock;
-    int64_t wall_before_ns;     /* its wall clock just before the last change */
-    uint64_t wall_changed_life; /* the incarnation of that change; 0 if none */
+    /* The pod's wall clock time just before the clock was last changed. */
+    int64_t wall_before_ns;
+    /* The incarnation in which the wall clock was last changed; 0 if never. */
+    uint64_t wall_changed_life;
 
     /* The current process (incarnation). */
     uint64_t life;
     rp_time_ns life_began_ns;
     uint64_t event_count;
     bool is_frozen, is_kill_at_event;
-    bool is_stopped; /* the node's stop completed; the pod ends it from an event */
-    bool is_deaf;    /* consensus receives nothing more (RP_STALLED_PORT_BLOCKED) */
-    /* When the current freeze began, and the sum of earlier ones, by the pod's own clock. Hashing counts as a
-     * freeze. */
+    bool is_stopped; /* the node has finished stopping; a scheduled event will end the process */
+    bool is_deaf;    /* the node receives no more Raft messages (RP_STALLED_PORT_BLOCKED) */
+    /* When the current freeze began, and the total duration of earlier freezes, by the pod's own clock. Time spent
+     * hashing files counts as a freeze. */
     rp_time_ns frozen_since_ns, frozen_ns;
     rp_time_ns hashed_at_ns; /* when hashing ends, while hash_event is pending */
     sim_event hash_event;
     uint64_t stop_at_event; /* 0 means never */
-    sim_event life_event;   /* the pending end of grace, end of pause, or boot */
+    /* The pending event that ends the grace period, ends a pause, or boots the pod. */
+    sim_event life_event;
     sim_event grace_event, boot_event, thaw_event, chosen_event, crash_event;
     rp_time_ns grace_ns; /* the grace period of the current stop */
     struct sim_rng random[RP_RANDOM_PURPOSE_COUNT];
@@ -116,38 +128,42 @@ struct sim_pod {
     struct rp_ports ports;
     struct rp_observer observer;
     struct sim_endpoint *endpoint;
-    struct fault_hostile *hostile; /* between endpoint and node */
-    struct sim_port_watch *watch;  /* wraps the node's ports */
-    struct rp_entry_pool *pool;    /* owned; NULL if it shares the world's pool */
+    /* The fault injector between the network endpoint and the node. */
+    struct fault_hostile *hostile;
+    struct sim_port_watch *watch; /* wraps the node's ports */
+    /* The pool of manifest entries; owned, or NULL if the pod uses the world's pool. */
+    struct rp_entry_pool *pool;
     struct sim_consensus_raft *raft;
     struct sim_consensus_ideal *ideal;
     struct rp_node *node;
-    struct sim_wait *waits; /* callbacks for the end of this process */
+    struct sim_wait *waits; /* callbacks to run when the current process ends */
     size_t wait_count, wait_max;
 
     /* The pod's hostile behaviour, which survives restarts. */
     bool is_hostile, was_hostile;
-    struct fault_disk_spec published_disk; /* the disk faults in the latest record */
+    struct fault_disk_spec published_disk; /* the disk faults that were last written to the trace */
     struct fault_hostile_spec hostile_spec;
     struct sim_rng hostile_random;
     sim_event hostile_event; /* ends the hostile behaviour */
 
-    uint64_t counters[RP_PULL_COUNTER_COUNT]; /* sums of earlier incarnations */
-    uint64_t missing_count;                   /* registered files that it lacks (truth.c) */
-    bool is_damaged_unseen;    /* stored files were damaged, unknown to this process */
-    bool was_stopped;          /* the last process stopped gracefully */
-    enum sim_loss_cause harm;  /* the volume fault being applied right now */
+    /* The pull counters, summed over the pod's earlier processes. */
+    uint64_t counters[RP_PULL_COUNTER_COUNT];
+    uint64_t missing_count; /* registered files that it lacks (truth.c) */
+    bool is_damaged_unseen; /* stored files were damaged, unknown to this process */
+    bool was_stopped;       /* the last process stopped gracefully */
+    /* The cause to record for lost copies while a volume fault is being applied. */
+    enum sim_loss_cause harm;
     rp_time_ns volume_lost_ns; /* when it last lost a volume; 0 if never */
 };
 
-/* A host address that its pod has given up. */
+/* A host address that a pod used earlier and has released. */
 struct sim_vacancy {
     const struct sim_pod *former;
     char host[SIM_ADDRESS_BYTES_MAX];
 };
 #define SIM_VACANCY_MAX 64
 
-/* A vacated address at which a pod of another cluster now also answers. */
+/* A released host address that has been reassigned: a pod of another cluster now answers there too. */
 struct sim_lease {
     struct sim_pod *holder;
     char host[SIM_ADDRESS_BYTES_MAX];
@@ -183,7 +199,7 @@ struct sim_run {
     size_t vacancy_count;
     struct sim_lease leases[SIM_VACANCY_MAX]; /* oldest first */
     size_t lease_count;
-    uint64_t lease_total; /* leases granted so far */
+    uint64_t lease_total; /* the number of address reassignments (struct sim_lease) so far */
 
     enum sim_phase phase;
     rp_time_ns zero_ns, limit_ns;
@@ -196,13 +212,14 @@ struct sim_run {
     bool is_consensus_trusting; /* see sim_world_trust_consensus */
     struct sim_result result;
     struct sim_run_watch watch;
-    uint64_t flush_number;      /* numbers flushed files in their names */
+    uint64_t flush_number;      /* the sequence number used in the names of flushed files */
     uint64_t flush_count;       /* flush workloads started so far */
-    uint64_t compaction_number; /* numbers compacted files in their names */
+    uint64_t compaction_number; /* the sequence number used in the names of compacted files */
     uint64_t pull_end_count;    /* pulls that ended during the scenario */
 
     uint32_t nemesis_count;
-    struct sim_decision *replayed; /* owned: decisions to replay; NULL to draw them */
+    /* Owned: recorded decisions to replay; NULL to make them at random. */
+    struct sim_decision *replayed;
     size_t replayed_count, decision_max;
 };
 
@@ -222,25 +239,28 @@ struct sim_world {
 
     struct sim_ideal_log *ideal_log;
     struct sim_truth *truth;
-    uint64_t history; /* the history that the true state follows (protocol/raft/generation.h) */
+    /* Identifies the Raft log history that the ground truth follows (protocol/raft/generation.h). */
+    uint64_t history;
     struct sim_checks *checks; /* owned by the run */
-    struct sim_rng identities; /* draws raft ids */
+    struct sim_rng identities; /* the random generator for Raft ids */
     struct rp_table cut_offs;  /* see world_cut_off.c */
     bool has_mixed_macs;       /* some pods run releases that cannot authenticate each other */
     bool has_namesakes;        /* two pods share a node id, or a pod has an alias, now or earlier */
     struct sim_pod **pods;     /* in order of creation */
     size_t pod_count, pod_max;
-    struct rp_table pods_by_id;        /* of pods that share an id, the first one */
-    struct sim_raft_founder *founders; /* NULL if nodes join one by one */
+    struct rp_table pods_by_id; /* maps a node id to the first pod that has it */
+    /* The members that the first log entry lists; NULL if nodes join one by one. */
+    struct sim_raft_founder *founders;
     size_t founder_count;
     bool is_formed; /* all declared nodes have come up once */
     struct sim_flush *flushes;
     struct sim_compaction *compactions;
-    struct sim_alloc_scope held; /* memory of sim_world_hold */
+    struct sim_alloc_scope held; /* the allocations made by sim_world_hold */
     size_t deletion_count;       /* deletions being retried (settle.c) */
 
-    struct sim_nemesis *nemeses;       /* oldest first */
-    struct nemesis_trouble *troubles;  /* the lasting faults of all nemeses, oldest first */
+    struct sim_nemesis *nemeses; /* oldest first */
+    /* The ongoing faults injected by all nemeses, oldest first. */
+    struct nemesis_trouble *troubles;
     struct sim_kubernetes *kubernetes; /* owned; NULL if the scenario has no controllers */
 };
 
@@ -263,12 +283,13 @@ void sim_world_found(struct sim_world *world);
 /* Returns the time from sim_world_found until the last node has booted. */
 rp_time_ns sim_world_founding_ns(const struct sim_cluster_spec *cluster);
 
-/* Creates a cluster without nodes. The run owns it and lends it the shared parts. */
+/* Creates a cluster without nodes. The run owns the cluster, which borrows the run's event queue, network and disks. */
 struct sim_world *sim_world_make(struct sim_run *run, const struct sim_world_spec *spec);
-/* Call this for all worlds before sim_world_clear. */
+/* Ends the processes of all pods. Call this for all worlds before sim_world_clear. */
 void sim_world_end_lives(struct sim_world *world);
 void sim_world_clear(struct sim_world *world); /* frees everything but the struct itself */
-/* Records a violation of `liveness` with its SIM_UNMET_COUNT unmet invariants. All arguments are copied. */
+/* Records a violation of the `liveness` property. `unmet` is an array of SIM_UNMET_COUNT entries that describe the
+ * invariants that were not met. All arguments are copied. */
 void sim_world_fail_unmet(struct sim_world *world, const char *place, const char *detail,
                           const struct sim_unmet *unmet);
 RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_spec *spec,
@@ -282,7 +303,7 @@ void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
 void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper);
 /* Records whether the pod is ready in Kubernetes and not terminating. */
 void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service);
-/* Adds a mark for this node to the trace. `text` may be empty. */
+/* Adds a named event (a mark) for this node to the trace. `text` may be empty. */
 void sim_pod_mark(const struct sim_pod *pod, const char *name, struct rp_view text);
 /* Publishes a fault of this pod in the trace. */
 void sim_pod_publish_fault(const struct sim_pod *pod, struct sim_fault_record fault);

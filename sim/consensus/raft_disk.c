@@ -1,4 +1,4 @@
-/* Simulates the writes and reads of a raft folder on a volume that may have faults. */
+/* Simulates reads and writes of a node's Raft data directory on a volume that may have faults. */
 #include "protocol/base/list.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
@@ -77,7 +77,7 @@ static bool try_append_entries(struct raft_disk *disk, struct raft_disk_op *op)
     }
     disk->segment_left_bytes -= size_bytes;
     trim_overwritten_appends(disk, op->first_index);
-    rp_release(disk->alloc, op->entries); /* the folder has the blocks now */
+    rp_release(disk->alloc, op->entries); /* the Raft folder now owns the entries' data */
     op->entries = NULL;
     op->entry_count = 0;
     return true;
@@ -124,7 +124,8 @@ static void schedule_op_completion(struct raft_disk *disk, struct raft_disk_op *
 static void run_waiting_log_io(void *context);
 static void write_term_and_vote(void *context);
 
-/* Queues for access to the disk. All log entries waiting now are written then, and later ones at the next access. */
+/* Requests a turn on the disk. That turn writes the log entries that are queued now; later entries need another
+ * turn. */
 static void request_log_io(struct raft_disk *disk)
 {
     if (disk->asked_count > 0 || disk->waiting.first == NULL || disk->is_metadata_waiting) {
@@ -139,14 +140,14 @@ static void request_log_io(struct raft_disk *disk)
     }
 }
 
-/* Writes the log in order: appends after a failed write wait for it, while reads may pass. */
+/* Runs the queued log operations in order. After a failed write, later writes stay queued, while reads may proceed. */
 static void run_waiting_log_io(void *context)
 {
     struct raft_disk *disk = context;
     struct raft_disk_queue kept = {NULL, NULL};
     bool has_failed_write = false;
     if (disk->is_closed || disk->is_metadata_waiting) {
-        disk->asked_count = 0; /* ask again after term and vote are written */
+        disk->asked_count = 0; /* request the disk again once term and vote are written */
         return;
     }
     for (; disk->asked_count > 0; disk->asked_count -= 1) {
@@ -253,7 +254,7 @@ void raft_disk_submit(struct raft_disk *disk, struct raft_disk_op *op)
 
 void raft_disk_truncate(struct raft_disk *disk, uint64_t index)
 {
-    if (index != disk->next_index) { /* the library calls this before every append */
+    if (index != disk->next_index) { /* libraft calls truncate before every append */
         report_disk_event(disk, SIM_RAFT_NOTE_TRUNCATE, index, 0, 0);
         disk->next_index = index;
     }
@@ -318,8 +319,8 @@ void raft_disk_finish_due(struct raft_disk *disk)
     }
 }
 
-/* On cancellation the library only releases its resources. It frees memory that it never set when a read fails, so
- * reads are completed (protocol/raft/libraft_guards.c, 10). */
+/* Cancels a write, for which libraft only releases its resources. A snapshot read is completed instead, because after a
+ * failed read libraft frees an uninitialized pointer (protocol/raft/libraft_guards.c, 10). */
 static void cancel_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
 {
     switch (op->kind) {

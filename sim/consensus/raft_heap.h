@@ -2,8 +2,8 @@
 #ifndef REPLISIM_SIM_CONSENSUS_RAFT_HEAP_H
 #define REPLISIM_SIM_CONSENSUS_RAFT_HEAP_H
 
-/* Gives libraft a heap (sim/engine/heap.h) for the rest of the process, before it has allocated anything. libraft has one
- * allocator for all threads, and the heap serves one thread. */
+/* Makes libraft allocate from a sim_heap (sim/engine/heap.h) for the rest of the process. Call this before libraft
+ * allocates anything. libraft's allocator is process-wide, but the heap supports only one thread. */
 void sim_raft_heap_install(void);
 
 #endif

@@ -9,7 +9,7 @@ static uint64_t digest_of(struct rp_view secret)
     return XXH3_64bits(secret.bytes, secret.length_bytes) | 1;
 }
 
-/* Finds the second secret without the node's own function, so that the checkers do not share its bugs. */
+/* Returns the second accepted secret. Reimplements the node's logic, so that the checkers do not share its bugs. */
 static struct rp_view second_shared_secret_of(const struct rp_config *config,
                                               enum rp_release release)
 {

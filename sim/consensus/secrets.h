@@ -1,12 +1,13 @@
-/* The secrets of a member as the simulator knows them: digests, so that messages between honest members need no MAC. */
+/* Digests of a member's shared secrets. The simulator compares them instead of computing MACs between honest
+ * members. */
 #ifndef REPLISIM_SIM_CONSENSUS_SECRETS_H
 #define REPLISIM_SIM_CONSENSUS_SECRETS_H
 
 #include "protocol/config.h"
 
 struct sim_secrets {
-    uint64_t own;    /* the secret that it signs with */
-    uint64_t second; /* a second secret that it accepts, or 0 */
+    uint64_t own;    /* a digest of the secret that the member signs with */
+    uint64_t second; /* a digest of a second secret that the member accepts, or 0 */
 };
 
 struct sim_secrets sim_secrets_of(const struct rp_config *config, enum rp_release release);

@@ -28,7 +28,7 @@ static void store_checksum(struct rp_view covered, uint8_t checksum_out[CHECKSUM
 
 /* ---- Entries --------------------------------------------------------------------------------- */
 
-/* Entries with one flaw each. Their paths sort before, between and after those of a scenario. */
+/* File entries with one invalid field each. Their paths sort before, between and after the paths that scenarios use. */
 static const struct bad_entry {
     enum fault_snapshot_kind kind;
     const char *path, *sha256;
@@ -107,7 +107,7 @@ int sim_snapshot_damage(const struct rp_alloc *alloc, struct rp_view sound,
         state.length_bytes <= HEADER_BYTES + CHECKSUM_BYTES) {
         return RP_ERR_SYNTAX;
     }
-    /* The damaged snapshot is a prefix of the sound one, followed by `tail`. */
+    /* The damaged snapshot is a prefix of the intact one, followed by `tail`. */
     const size_t wrapper_bytes = sound.length_bytes - state.length_bytes;
     size_t prefix_bytes = sound.length_bytes;
     struct rp_view tail = {NULL, 0};

@@ -9,7 +9,7 @@
 #include "fault/disk.h"
 
 /* X(name, trace mark at the beginning, trace mark at the end). Faults without an end mark are instantaneous or expire
- * silently. NETWORK has only an end, which is also the end of every fault of the network. */
+ * silently. NETWORK has only an end mark, "heal", which ends all network faults. */
 #define SIM_FAULT_TABLE(X)                                                                         \
     X(PARTITION, "partition", "partition-over")                                                    \
     X(ISOLATE, "isolate", "partition-over")                                                        \
@@ -44,7 +44,7 @@ struct sim_fault_record {
      * in the traces of earlier releases. */
     uint64_t id;
     struct rp_view node; /* empty for a partition and for the whole network */
-    struct rp_view text; /* the mark's text, such as a path or the other end of a link */
+    struct rp_view text; /* the trace mark's detail, such as a path or the other end of a link */
     struct sim_fault_setting *settings;
     size_t setting_count;
     /* A partition has two sides. If it is one-way, only packets from the first side are lost. */

@@ -18,8 +18,9 @@
 #define IS_SANITIZED 0
 #endif
 
-#define STEP_BYTES         ((size_t)16)
-#define CLASS_COUNT        ((size_t)257) /* a small block and its word take `size_class * STEP_BYTES` */
+#define STEP_BYTES ((size_t)16)
+#define CLASS_COUNT                                                                                \
+    ((size_t)257) /* a small block plus its header takes `size_class * STEP_BYTES` */
 #define CLASS_LARGE        ((size_t)0)
 #define SMALL_BYTES_MAX    ((CLASS_COUNT - 1) * STEP_BYTES - sizeof(size_t))
 #define REGION_FIRST_BYTES ((size_t)256 << 10)
@@ -35,7 +36,7 @@ struct free_list_node {
 
 struct sim_heap {
     struct rp_alloc alloc;
-    uint8_t *rest; /* the next block in the newest region, after its word */
+    uint8_t *rest; /* the next unused block in the newest region, past its size class header */
     size_t rest_bytes;
     size_t region_bytes;            /* the size of the next region */
     struct free_list_node *regions; /* owned */

@@ -21,7 +21,7 @@ struct sim_paths {
     struct rp_table table;       /* text -> struct sim_path, owned */
     struct sim_dense by_number;  /* the same records, by number */
     const struct sim_path *last; /* the last path looked up, or NULL */
-    /* A cache by the address of the text. Each hit is verified, so results never depend on addresses. */
+    /* A cache keyed by the string's address. Each hit is verified, so results never depend on addresses. */
     const struct sim_path *guesses[SIM_PATHS_GUESS_COUNT];
 };
 

@@ -13,11 +13,11 @@ struct sim_trace_entry {
     struct rp_view mark, note; /* the name of a mark or note; both are empty for an observation */
     struct rp_view text;       /* the text of a mark or note */
     bool
-        is_observation; /* `seen` is valid; if not, and without mark or note, the line is unknown */
+        is_observation; /* `seen` is valid; if false and without mark or note, the line type is unknown */
     struct rp_observation seen;
-    bool is_fault; /* the mark derives from `fault`, whose sides are not stored */
+    bool is_fault; /* `fault` is valid, except for a partition's sides, which traces omit */
     struct sim_fault_record fault;
-    int64_t stamp_unix_ns; /* a registration's time by its origin's clock, or 0 */
+    int64_t stamp_unix_ns; /* when a file was registered, by the origin node's clock, or 0 */
 };
 
 /* Errors: RP_ERR_SYNTAX (not a complete JSON object), RP_ERR_TYPE (not a trace line), RP_ERR_NOMEM (the arena). */

@@ -19,7 +19,7 @@ static int compare_names(const struct dirent **left, const struct dirent **right
     return strcmp((*left)->d_name, (*right)->d_name);
 }
 
-/* Returns advice if a file of this name shows that the directory holds sources of manifests, else NULL. */
+/* Returns advice if the file name indicates an unrendered Helm chart or kustomization, else NULL. */
 static const char *helm_or_kustomize_advice(const char *name)
 {
     if (strcmp(name, "Chart.yaml") == 0) {

@@ -4,7 +4,7 @@
 
 #include "sim/base/memory.h"
 
-/* The caller frees each path and the items. */
+/* A list of file paths. The caller frees each path and the `items` array. */
 typedef SIM_ARRAY(char *) import_paths;
 
 /* Appends the files of the directory that end in .yaml, .yml or .json, sorted bytewise, without empty ones and those of

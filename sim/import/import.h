@@ -37,7 +37,7 @@ struct import_options {
 
 struct import_result {
     char *scenario;                 /* owned; Lua */
-    char *summary;                  /* owned; lines for people */
+    char *summary;                  /* owned; a human-readable report */
     char error[IMPORT_ERROR_BYTES]; /* "FILE:LINE: cause" */
 };
 

@@ -5,7 +5,7 @@
 #include "sim/base/printable.h"
 
 #define NAME_BYTES_MAX     253
-#define TABLE_PAIR_BYTES   64 /* includes the pair's slots and room to grow */
+#define TABLE_PAIR_BYTES   64 /* estimated memory per hash table entry, including spare capacity */
 #define NOTE_COLUMNS       110
 #define SUBJECTS_SHOWN_MAX 4
 

@@ -109,7 +109,8 @@ void import_note(struct import_job *job, enum import_section section, const char
 void import_note_with_subject(struct import_job *job, enum import_section section,
                               const char *subject, const char *text);
 const char *import_note_text(struct import_job *job, enum import_section section, size_t index);
-/* Writes all sections into the summary, or all but the warnings as a comment into the scenario. */
+/* Writes the notes to `output`. The summary gets all sections; the scenario gets all but the warnings, as a Lua
+ * comment. */
 void import_write_notes(struct import_job *job, struct sim_builder *output);
 
 static inline int import_compare_int64(int64_t left, int64_t right)

@@ -7,7 +7,8 @@
 
 #define IMPORT_DIGITS "0123456789"
 
-/* For an absent value, the next four getters return NULL, false, "" and "". The fourth applies import_name. */
+/* Getters for the value at `path`. If it is absent, import_json_at_path returns NULL, import_json_has_path false, and
+ * the string getters "". import_json_printable passes its result through import_intern_printable. */
 json_t *import_json_at_path(const json_t *object, const char *path);
 bool import_json_has_path(const json_t *object, const char *path);
 const char *import_json_string(const json_t *object, const char *path);

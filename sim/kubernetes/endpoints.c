@@ -60,7 +60,7 @@ void kube_endpoint_sync(struct kube_pod *pod)
     }
 }
 
-/* A node that Kubernetes has released updates DNS itself while it runs. */
+/* Applies the DNS changes that are due. A running node that Kubernetes no longer controls updates DNS itself. */
 void kube_dns_sync(struct sim_controller *controller)
 {
     struct sim_kubernetes *kube = controller->kube;

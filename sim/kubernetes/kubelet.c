@@ -10,8 +10,8 @@
 #define BACK_OFF_RESET_NS (600 * RP_NS_PER_S)
 /* "Termination of Pods": a process gets this much time if the preStop hook has used up the grace period. */
 #define GRACE_MIN_NS (2 * RP_NS_PER_S)
-/* How often a kubelet looks for reasons to evict ("Eviction monitoring interval" in "Node-pressure Eviction"). A real
- * one then sees sizes of volumes that may be a minute old. */
+/* How often a kubelet checks for reasons to evict ("Eviction monitoring interval" in "Node-pressure Eviction"). A real
+ * kubelet may see volume sizes that are a minute old. */
 #define MEASURE_NS (10 * RP_NS_PER_S)
 
 static struct sim_kubernetes *kube_of(const struct kube_pod *pod)
@@ -239,7 +239,7 @@ static void sync_container(struct kube_pod *pod)
     send_due_stop_signals(pod);
 }
 
-/* Releases the node for the final checks. From now on it behaves as if it had never had a pod. */
+/* Takes the node out of the kubelet's control for the final checks. It then behaves as if it had never had a pod. */
 static void release_node_from_kubelet(struct kube_pod *pod)
 {
     if (pod->is_released || pod->node->replace_count != 0 || !kube_mount_volume(pod)) {
@@ -264,7 +264,8 @@ static bool is_pod_termination_done(const struct kube_pod *pod)
            pod->node->replace_count == 0;
 }
 
-/* The kubelet never learns the grace period of a pod that the API no longer lists. */
+/* Updates the kubelet's view of the pod from the API. If the pod is already gone from the API, the kubelet never learns
+ * the deletion's grace period and uses the template's. */
 static void read_control_plane(struct kube_pod *pod)
 {
     if (pod->is_unlisted && !pod->is_ending) {

@@ -66,7 +66,7 @@ struct sim_pod_template {
 };
 
 struct sim_disruption_budget {
-    size_t count;          /* budgets that select the pods; the other members apply if it is 1 */
+    size_t count; /* how many PDBs select the pods; the fields below apply only if it is 1 */
     bool is_min_available; /* else `amount` is maxUnavailable */
     struct sim_kube_int_or_percent amount;
     bool always_evicts_unhealthy;
@@ -81,13 +81,13 @@ struct sim_controller_spec {
     bool is_rolling; /* else OnDelete (StatefulSet) or Recreate (Deployment) */
     struct sim_kube_int_or_percent max_unavailable, max_surge;
     uint32_t partition;
-    bool has_rolling_update;  /* StatefulSet: false if its strategy has a type and nothing else */
-    bool has_max_unavailable; /* StatefulSet: this implies the gate MaxUnavailableStatefulSet */
-    bool is_parallel;         /* podManagementPolicy */
+    bool has_rolling_update;  /* StatefulSet: updateStrategy has more than just a `type` */
+    bool has_max_unavailable; /* StatefulSet: implies the feature gate MaxUnavailableStatefulSet */
+    bool is_parallel;         /* podManagementPolicy is Parallel */
     rp_time_ns min_ready_ns, progress_deadline_ns;
     bool has_claim; /* else the volume is an emptyDir */
     bool is_claim_pinned, is_claim_deleted_when_scaled;
-    uint64_t claim_bytes; /* 0 keeps the size of the node's disk */
+    uint64_t claim_bytes; /* the PVC's size; 0 keeps the size of the node's disk */
     struct sim_disruption_budget budget;
     bool publishes_not_ready;
     struct sim_range start_delay_ns, dns_delay_ns;
@@ -163,9 +163,9 @@ struct sim_kube_pod_status {
 };
 /* Returns the node that runs in the named pod, or NULL if there is no such pod. */
 struct sim_pod *sim_kube_node_by_pod_name(const struct sim_world *world, struct rp_view pod_name);
-/* Returns the node that the pod of `node` will run once all pending replacements are done. */
+/* Returns the database node that will run in place of `node` once all pending pod replacements are done. */
 const struct sim_pod *sim_kube_final_successor(const struct sim_pod *node);
-/* Returns true if the node or its successor runs in a pod, or a controller reserves it for one. */
+/* Returns true if a controller manages the node: the node or its replacement runs in a pod, or is reserved for one. */
 bool sim_kube_node_has_controller(const struct sim_pod *node);
 /* Returns false if the node does not run in a controller's pod. */
 bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *status_out);

@@ -19,7 +19,7 @@ struct sim_kubernetes {
     struct kube_pod *pods; /* pods that the API lists, or whose process may still run */
     uint64_t machine_number;
     sim_event sync_event;
-    rp_time_ns sync_at_ns; /* the earliest moment that a sync has asked for */
+    rp_time_ns sync_at_ns; /* the earliest time for which another sync was requested */
     bool is_syncing, has_changed;
     bool has_max_unavailable_gate; /* MaxUnavailableStatefulSet, for all StatefulSets */
     bool is_over;                  /* set by sim_kubernetes_end */
@@ -47,18 +47,18 @@ struct kube_revision {
     struct sim_pod_template template;
     struct rp_config config; /* owned when the template points to it */
     uint32_t desired_count;  /* Deployment: the pods that this revision should have */
-    uint32_t total_max;      /* Deployment: replicas plus surge when the count was last set */
+    uint32_t total_max;      /* Deployment: replicas + maxSurge when desired_count was last set */
 };
 
 /* The state that outlives pods: one ordinal of a StatefulSet, or a whole Deployment. */
 struct kube_ordinal_slot {
     struct kube_pod *pod;          /* StatefulSet: the ordinal's pod, or NULL */
-    struct sim_pod *node;          /* holds the claim's volume; NULL until there is one */
-    struct sim_machine *machine;   /* the Node of a pinned claim; NULL until it is bound */
-    const struct sim_store *sized; /* the volume that was given the size of the claim */
+    struct sim_pod *node;          /* the database node that holds the PVC's volume, or NULL */
+    struct sim_machine *machine;   /* the Node that a local PVC is bound to; NULL until bound */
+    const struct sim_store *sized; /* the volume that was already resized to the PVC's size */
     size_t ordinal;
     const char *role;
-    enum rp_release release; /* used, like `config`, if the template sets none */
+    enum rp_release release; /* the default, like `config`, if the pod template sets none */
     struct rp_config config; /* owned */
 };
 
@@ -115,8 +115,8 @@ struct kube_pod {
 
     /* The pod's state in its kubelet. */
     bool is_admitted, is_ending; /* the kubelet knows of the pod; it knows of the deletion */
-    bool is_released;            /* set by sim_kubernetes_end */
-    struct sim_pod *cut_off; /* the database node, while the pod's Kubernetes Node is isolated */
+    bool is_released; /* sim_kubernetes_end has taken the process from the kubelet's control */
+    struct sim_pod *cut_off; /* the database node that a Node isolation has cut off, or NULL */
     bool has_volume, is_running, has_run, passes_readiness;
     uint64_t life; /* the node's incarnation at the last sync */
     uint32_t restart_count;
@@ -134,7 +134,7 @@ void kube_sync(struct sim_kubernetes *kube);
 rp_time_ns kube_now(const struct sim_kubernetes *kube);
 /* Returns true if `at_ns` has been reached. Otherwise schedules a sync for that time. */
 bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns);
-/* Records an event and a trace mark, which counts as a change. The texts must live as long as the world. */
+/* Records a Kubernetes event and a trace mark, and sets `has_changed`. The strings must live as long as the world. */
 void kube_record_event(struct kube_pod *pod, const char *reason, const char *message);
 
 /* ---- controller.c ----------------------------------------------------------------------------- */
@@ -159,7 +159,7 @@ void kube_controller_free(struct sim_controller *controller);
 void kube_statefulset_sync(struct sim_controller *set);
 /* Returns true if every pod has the revision that the controller wants for it. */
 bool kube_statefulset_is_updated(const struct sim_controller *set);
-/* Counts a pod that the Deployment takes over as one of its newest revision. */
+/* Counts an adopted, already running pod toward the Deployment's newest revision. */
 void kube_deployment_adopt(struct sim_controller *deployment);
 void kube_deployment_sync(struct sim_controller *deployment);
 
@@ -198,9 +198,10 @@ void kube_probes_sync(struct kube_pod *pod);
 bool kube_mount_volume(struct kube_pod *pod);
 /* Releases the volume after the pod has ended and its process is gone. */
 void kube_unmount_volume(struct kube_pod *pod);
-/* Wipes pinned claims whose Node was destroyed. */
+/* Wipes the local PVCs (claims pinned to one Node) whose Node was destroyed. */
 void kube_claims_sync(struct sim_controller *controller);
-void kube_endpoint_adopt(struct kube_pod *pod); /* for a running node that DNS lists */
+void kube_endpoint_adopt(
+    struct kube_pod *pod); /* adds an already running node that DNS already lists */
 void kube_endpoint_sync(struct kube_pod *pod);
 void kube_dns_sync(struct sim_controller *controller);
 

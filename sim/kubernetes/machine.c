@@ -96,7 +96,7 @@ static void apply_isolation(struct kube_pod *pod)
     }
 }
 
-/* On a silent Node, the control plane can only request a pod's deletion. No kubelet confirms it. */
+/* On an unreachable Node, the control plane can only request a pod's deletion. No kubelet confirms it. */
 static void handle_unreachable(struct kube_pod *pod)
 {
     const struct sim_machine *machine = pod->machine;

@@ -7,8 +7,9 @@ static struct kube_pod *pod_at(const struct sim_controller *set, size_t ordinal)
     return ordinal < set->member_count ? set->members[ordinal]->pod : NULL;
 }
 
-/* "Partitioned rolling updates": a pod below the partition keeps its revision, also when it is deleted. A strategy with
- * a type alone has no partition, and the number of pods that still have the current revision takes its place. */
+/* Kubernetes docs, "Partitioned rolling updates": a pod below the partition keeps its revision, even when it is deleted
+ * and recreated. If updateStrategy has no rollingUpdate block, the number of pods that still have the current revision
+ * serves as the partition. */
 static struct kube_revision *revision_for(const struct sim_controller *set, size_t ordinal)
 {
     size_t boundary = set->spec.has_rolling_update ? set->spec.partition : set->current_count;
@@ -20,8 +21,8 @@ static bool uses_ordered_ready(const struct sim_controller *set)
     return !set->spec.is_parallel && !set->kube->is_over;
 }
 
-/* "Deployment and Scaling Guarantees": creates pods from ordinal 0 up. Returns false if all further steps must wait
- * for a pod. */
+/* Kubernetes docs, "Deployment and Scaling Guarantees": creates pods from ordinal 0 up. Returns false if the controller
+ * must wait for a pod before it does anything else. */
 static bool create_missing_pods(struct sim_controller *set)
 {
     for (size_t ordinal = 0; ordinal < set->spec.replicas; ordinal += 1) {
@@ -46,8 +47,9 @@ static bool has_unavailable_lower_pod(const struct sim_controller *set, size_t o
     return below < ordinal;
 }
 
-/* Deletes pods from the highest ordinal down, each after its successor is gone. As in Kubernetes, an unhealthy pod
- * goes only when none below it is unhealthy too. Returns false if all further steps must wait for a pod. */
+/* Scales down from the highest ordinal, deleting each pod once the next higher one is gone. As in Kubernetes, an
+ * unhealthy pod is deleted only if no lower pod is unhealthy. Returns false if the controller must wait for a pod
+ * before it does anything else. */
 static bool delete_surplus_pods(struct sim_controller *set)
 {
     for (size_t ordinal = set->member_count; ordinal-- > set->spec.replicas;) {
@@ -71,8 +73,8 @@ static bool is_outdated(const struct sim_controller *set, const struct kube_pod 
     return pod->revision != set->update && !pod->is_deleted;
 }
 
-/* "Rolling Updates": replaces the highest outdated pod once all above it are available. The pods below it do not
- * matter, but only with Parallel can any of them be unavailable here. */
+/* Kubernetes docs, "Rolling Updates": replaces the outdated pod with the highest ordinal once all higher pods are
+ * available. Lower pods are not checked; they can be unavailable here only with podManagementPolicy Parallel. */
 static void update_next_pod(struct sim_controller *set)
 {
     for (size_t ordinal = set->spec.replicas; ordinal-- > set->spec.partition;) {
@@ -86,8 +88,8 @@ static void update_next_pod(struct sim_controller *set)
     }
 }
 
-/* "Maximum unavailable Pods": every unavailable pod counts, even one that a replacement would repair. Contrary to the
- * page, the controller rounds a percentage down, to no less than 1. */
+/* Kubernetes docs, "Maximum unavailable Pods": every unavailable pod counts against maxUnavailable, even one that the
+ * update would repair. Contrary to the docs, the real controller rounds a percentage down, to no less than 1. */
 static void update_pods_within_limit(struct sim_controller *set)
 {
     int64_t allowed = kube_pod_count_round_down(set->spec.max_unavailable, set->spec.replicas);

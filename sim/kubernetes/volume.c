@@ -1,5 +1,6 @@
-/* Mounts and unmounts a node's volume as pods come and go. An emptyDir outlives containers, but not its pod. A claim
- * outlives pods: each ordinal of a StatefulSet has one, and the pods of a Deployment take turns on theirs. */
+/* Mounts and unmounts a node's volume as pods come and go. An emptyDir outlives containers, but not its pod. A
+ * PersistentVolumeClaim outlives pods: each ordinal of a StatefulSet has one, and each replacement pod of a Deployment
+ * takes over that of its predecessor. */
 #include "sim/kubernetes/kubernetes_internal.h"
 
 bool kube_mount_volume(struct kube_pod *pod)
@@ -19,7 +20,8 @@ bool kube_mount_volume(struct kube_pod *pod)
         pod->member->node = pod->node;
     }
     if (spec->claim_bytes != 0 && pod->member->sized != pod->node->store) {
-        pod->member->sized = pod->node->store; /* only once, since the scenario may resize it */
+        /* Set the volume's size only once, since the scenario may resize it. */
+        pod->member->sized = pod->node->store;
         sim_pod_set_capacity(pod->node, spec->claim_bytes);
     }
     pod->has_volume = true;
@@ -41,8 +43,8 @@ void kube_unmount_volume(struct kube_pod *pod)
     }
     sim_pod_leave_address(node);
     if (node != heir) {
-        /* In a Deployment, or among two pods with one identity, the newer pod inherits the claim unless it has
-         * started without it. */
+        /* When the pod has already been replaced (in a Deployment, or by a second pod with the same identity), the
+         * newer pod inherits the PersistentVolumeClaim, unless it has already started without it. */
         bool is_awaited =
             spec->kind == SIM_STATEFULSET && spec->has_claim && heir->life == 0 && !heir->is_gone;
         sim_pod_retire(node, is_awaited ? heir : NULL);

@@ -116,7 +116,7 @@ void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_n
 
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
-/* Returns the new record, which is valid until the next call. */
+/* Appends a record of a finished file copy and returns it. The pointer is valid until the next call. */
 static struct lag_ended_copy *add_ended_copy(struct sim_lag_copies *copies,
                                              const struct lag_node *node,
                                              const struct lag_pending_copy *open,
@@ -180,7 +180,7 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
     }
 }
 
-/* Files that were committed after the node's last stop do not count as copies. */
+/* The node is not expected to have files that were committed after its last stop, so they are not counted. */
 void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
 {
     struct lag_node *node = get_or_create_node(copies, number);
@@ -229,7 +229,7 @@ static void start_tracking_copy(struct sim_lag_copies *copies,
     sim_dense_put(copies->alloc, &node->open, version->path->number, open);
 }
 
-/* A node that has never started gets its copies from sim_lag_lacks when it starts. */
+/* Skips a node that has never started: sim_lag_lacks begins to track its missing files at its first start. */
 void sim_lag_owes(struct sim_lag_copies *copies, const struct sim_lag_version *version,
                   uint64_t number, rp_time_ns now_ns)
 {

@@ -19,7 +19,7 @@ void sim_lag_copies_free(struct sim_lag_copies *copies);
 
 /* ---- The scenario. No copy is tracked before it begins. */
 void sim_lag_story_begins(struct sim_lag_copies *copies, rp_time_ns now_ns);
-/* Begins a named window, which lasts until the next one. */
+/* Begins a named time window, for which lag is reported separately. It lasts until the next window begins. */
 void sim_lag_window_begins(struct sim_lag_copies *copies, const char *name, rp_time_ns now_ns);
 void sim_lag_story_ends(struct sim_lag_copies *copies, rp_time_ns now_ns);
 
@@ -54,12 +54,13 @@ void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
 /* ---- The end. Closes the tracker; copies that have not arrived count as missing. Call this before reporting. */
 void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns);
 
-/* Fills the copies, windows and stages of the report. */
+/* Fills the report's file copy statistics, time windows and time per replication stage. */
 void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 
-/* Returns the rows of the database's table `lag`, as an array that the caller releases. */
+/* Returns the rows of the results database's table `lag`, as a JSON array that the caller releases. */
 struct json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies);
-/* Writes lag.csv (docs/results.md): all copies except refills, ordered by commit, node and path. Errors: RP_ERR_IO. */
+/* Writes lag.csv (docs/results.md): all file copies except refetches of lost files, ordered by commit, node and path.
+ * Errors: RP_ERR_IO. */
 RP_MUST_USE int sim_lag_write_csv(const struct sim_lag_copies *copies, FILE *file);
 
 #endif

@@ -9,24 +9,24 @@ struct sim_lag_version {
     const struct sim_path *path; /* borrowed */
     rp_time_ns commit_ns;
     uint64_t number; /* order of commit, from 0 */
-    uint64_t index;  /* log index of the registration */
+    uint64_t index;  /* Raft log index of the entry that registered the file */
 };
 
-/* The moments at which a copy reached each stage, or RP_TIME_NEVER until then. They are measured in the node's
- * uptime, which stands still while the node is down. */
+/* The times at which a file copy reached each replication stage, or RP_TIME_NEVER until then. They are measured in the
+ * node's uptime, which does not advance while the node is down. */
 struct lag_stage_times {
-    rp_time_ns from_ns;    /* the node began to need the copy */
-    rp_time_ns applied_ns; /* the node applied the registration */
-    rp_time_ns begun_ns;   /* the first attempt began */
-    rp_time_ns dialled_ns; /* the current or successful attempt connected */
-    rp_time_ns fetched_ns; /* all bytes were received */
+    rp_time_ns from_ns;    /* when the node began to need the file */
+    rp_time_ns applied_ns; /* when the node applied the file's Raft log entry */
+    rp_time_ns begun_ns;   /* when the first fetch attempt began */
+    rp_time_ns dialled_ns; /* when the current or successful fetch attempt connected */
+    rp_time_ns fetched_ns; /* when the last byte was received */
 };
 
 /* A node's attempts to fetch one file. */
 struct lag_fetch_attempts {
     uint64_t count;
     const char *server;       /* the server of the last successful attempt, or NULL */
-    struct rp_view last_code; /* the constant error code of the last failed attempt */
+    struct rp_view last_code; /* error code of the last failed attempt; a string constant */
 };
 
 struct lag_node;
@@ -41,7 +41,7 @@ struct lag_pending_copy {
     struct lag_fetch_attempts attempts;
 };
 
-/* A copy that has ended, in one of the ways of enum sim_lag_end. */
+/* A file copy that is no longer tracked; `end` (enum sim_lag_end) says whether it arrived, or why not. */
 struct lag_ended_copy {
     const struct sim_lag_version *version;
     rp_time_ns from_ns;
@@ -52,15 +52,15 @@ struct lag_ended_copy {
 };
 
 struct lag_node {
-    struct rp_view label; /* borrowed; empty until the node first starts */
-    size_t scope_bytes;   /* length of the cluster prefix in the label */
+    struct rp_view label; /* the node's name in results; borrowed; empty until its first start */
+    size_t scope_bytes;   /* length of the "cluster/" prefix in `label` */
     rp_time_ns first_start_ns;
     bool is_up, is_retired;
     bool has_lost;         /* the node lost files while it was down */
     rp_time_ns changed_ns; /* when the node last started or stopped */
     rp_time_ns uptime_ns;  /* the node's total uptime until `changed_ns` */
     struct sim_dense open; /* owns a struct lag_pending_copy for each path number */
-    uint32_t rank;         /* position among the sorted labels; set on closing */
+    uint32_t rank;         /* the node's position when sorted by label; set when tracking ends */
 };
 
 struct lag_window {
@@ -88,12 +88,13 @@ struct sim_lag_copies {
     struct sim_dense nodes;               /* struct lag_node by node number */
     uint64_t version_count;
     SIM_ARRAY(struct lag_ended_copy) ended;
-    struct rp_table servers;                 /* interned labels */
+    struct rp_table servers;                 /* interned names of the nodes that served files */
     struct lag_slow_copy slow[LAG_SLOW_MAX]; /* slowest first */
     size_t slow_count;
 };
 
-/* Both functions convert to seconds: the first a duration, the second a time, counted from the scenario's beginning. */
+/* lag_seconds converts a duration to seconds. lag_scenario_time_s converts a time to seconds since the scenario
+ * began. */
 double lag_seconds(rp_time_ns span_ns);
 double lag_scenario_time_s(const struct sim_lag_copies *copies, rp_time_ns time_ns);
 /* Compares copies by commit time, node, path and version number. */
@@ -104,16 +105,17 @@ size_t lag_window_index_at(const struct sim_lag_copies *copies, rp_time_ns from_
 
 /* ---- stages.c */
 rp_time_ns lag_uptime(const struct lag_node *node, rp_time_ns now_ns);
-/* Divides the time since the node began to need the copy into stages. */
+/* Splits the lag of a pending file copy, up to `now_ns`, into the time spent in each replication stage. */
 void lag_split_into_stages(const struct lag_node *node, const struct lag_pending_copy *open,
                            rp_time_ns now_ns, rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT]);
-/* Keeps the copy if it is among the slowest. */
+/* Adds the file copy to `copies->slow` if its lag is among the LAG_SLOW_MAX longest. */
 void lag_keep_if_slowest(struct sim_lag_copies *copies, const struct lag_slow_copy *slow);
 void lag_report_slowest_copies(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 
 /* ---- sums.c */
 void lag_report_statistics(const struct sim_lag_copies *copies, struct sim_lag_report *report);
-/* Fills `parts` with one row for each node label, with coarse histogram buckets, excluding refills of lost files. */
+/* Fills `report->parts` with one row of lag statistics per node name, with coarse histogram buckets. Refetches of lost
+ * files are excluded. */
 void lag_report_by_node(const struct sim_lag_copies *copies, struct sim_lag_report *report);
 
 #endif

@@ -29,7 +29,7 @@ void sim_lag_copies_report(const struct sim_lag_copies *copies, struct sim_lag_r
 
 /* ---- lag.csv ---------------------------------------------------------------------------------- */
 
-/* The lag and the stages stay empty for a copy that did not arrive. */
+/* Writes one row of lag.csv. The lag and stage columns stay empty for a file copy that did not arrive. */
 static void write_copy_csv_row(const struct sim_lag_copies *copies,
                                const struct lag_ended_copy *ended, FILE *file)
 {
@@ -52,7 +52,8 @@ static void write_copy_csv_row(const struct sim_lag_copies *copies,
     fputc('\n', file);
 }
 
-/* Addresses break the last tie: all copies lie in one array, in the order in which they ended. */
+/* The last tie-breaker is the pointer value. That is deterministic, because all records lie in one array, in the order
+ * in which the copies ended. */
 static int compare_ended_copies(const void *left_pointer, const void *right_pointer)
 {
     const struct lag_ended_copy *left = *(const struct lag_ended_copy *const *)left_pointer;

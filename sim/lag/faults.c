@@ -29,8 +29,8 @@ struct fault_csv_row {
 };
 
 struct sim_faults {
-    struct rp_arena arena;              /* owns the intervals and their strings */
-    struct fault_csv_row *first, *last; /* in the order of their beginnings */
+    struct rp_arena arena;              /* owns the rows and their strings */
+    struct fault_csv_row *first, *last; /* all rows, ordered by start time */
     struct fault_csv_row *open;         /* the intervals that have not ended, newest first */
     bool is_over;
 };
@@ -60,8 +60,8 @@ static bool record_matches_interval(const struct sim_fault_record *record,
            interval->id == record->id && rp_view_equal(interval->node, record->node);
 }
 
-/* Returns the link to the newest open interval that the record refers to, or the list's final NULL. The search starts
- * at `link`. An empty key matches every setting. */
+/* Searches the list from `link` for the newest open interval that matches the record. Returns the list pointer that
+ * points to it, or to NULL if there is none. An empty key matches every setting. */
 static struct fault_csv_row **find_open_interval(struct fault_csv_row **link,
                                                  const struct sim_fault_record *record,
                                                  struct rp_view key)
@@ -79,7 +79,8 @@ static void end_interval(struct fault_csv_row **link, rp_time_ns now_ns)
     *link = (*link)->next_open;
 }
 
-/* Begins an interval, unless the same fault is already active. An empty detail only ends the setting of that key. */
+/* Opens a row for a fault, unless the same fault is already active. A `key` with an empty `detail` clears that setting:
+ * its open row ends, and no new one begins. */
 static void begin_interval(struct sim_faults *faults, const struct sim_fault_record *record,
                            struct rp_view key, struct rp_view detail, rp_time_ns now_ns)
 {
@@ -108,7 +109,8 @@ static void begin_interval(struct sim_faults *faults, const struct sim_fault_rec
     faults->last = faults->open = interval;
 }
 
-/* Gives each setting of a disk or clock a row. The record's text, if it has one, is the row's detail. */
+/* Opens one row for each setting that a disk or clock fault changes. The row's detail column is the record's text, or
+ * "key = value" if it has no text. */
 static void begin_faults(struct sim_faults *faults, const struct sim_fault_record *record,
                          rp_time_ns now_ns)
 {

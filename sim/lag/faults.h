@@ -1,5 +1,6 @@
-/* Records when each fault of a scenario began and ended, to explain the staleness curves. Slow and lossy links are not
- * listed, and neither are nodes that are down, which staleness.h covers. Times count from the scenario's beginning. */
+/* Records when each fault of a scenario began and ended, so that plots of node staleness can show the faults. Slow and
+ * lossy links are not listed, and neither are nodes that are down, which staleness.h covers. Times count from the
+ * scenario's beginning. */
 #ifndef REPLISIM_SIM_LAG_FAULTS_H
 #define REPLISIM_SIM_LAG_FAULTS_H
 

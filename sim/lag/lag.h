@@ -14,8 +14,8 @@
 /* Counts and lag quantiles of a set of copies. */
 struct sim_lag_statistics {
     uint64_t ends[SIM_LAG_END_COUNT];
-    /* The quantiles cover copies that arrived and missing ones, whose lag is infinite. They are NAN without such
-     * copies. */
+    /* The quantiles cover copies that arrived and copies that are still missing, which count as infinite lag. The
+     * quantiles are NAN if there are no copies of either sort. */
     double p50_s, p90_s, p99_s, max_s;
 };
 
@@ -31,20 +31,21 @@ struct sim_lag_bucket {
     uint64_t count;
 };
 
-/* The copies of one node, of one kind, that were committed in one window. */
+/* Lag statistics for the file copies that share a node, a kind (enum sim_lag_kind) and a time window of commit. */
 struct sim_lag_node_window_stats {
     size_t window; /* index into `windows` */
     char *node;
     enum sim_lag_kind kind;
     struct sim_lag_statistics sums;
-    struct sim_lag_bucket *buckets; /* ascending, none empty; missing copies are not counted */
+    /* ascending, without empty buckets; copies that never arrived are not counted */
+    struct sim_lag_bucket *buckets;
     size_t bucket_count;
 };
 
 /* How far one node was behind during the scenario (sim/lag/staleness.h). */
 struct sim_lag_staleness {
     char *node;
-    double max_s, max_at_s; /* `max_at_s` is NAN if the node never missed a file */
+    double max_s, max_at_s; /* peak staleness and its time (NAN if the node never missed a file) */
     /* The longest time for which the node was ready while it missed one file, or NAN if it was never ready. */
     double ready_max_s;
     double
@@ -54,9 +55,10 @@ struct sim_lag_staleness {
 
 /* The transfers from one node to another (sim/lag/transfers.h). */
 struct sim_lag_transfer {
-    char *server, *puller; /* both are "" in the row that sums up the smaller pairs */
+    /* both are "" in the row that sums up all pairs too small to be listed */
+    char *server, *puller;
     uint64_t files, bytes;
-    uint64_t wasted_bytes; /* the part of `bytes` that ended up in no file */
+    uint64_t wasted_bytes; /* the part of `bytes` that was discarded instead of published */
     uint64_t refused;      /* attempts that the server refused */
     uint64_t broken;       /* attempts that failed for another reason */
     uint64_t retries;      /* attempts that followed a failed one for the same file */
@@ -79,10 +81,11 @@ struct sim_lag_slow_copy {
     double stages_s[SIM_LAG_STAGE_COUNT];
 };
 
-/* A report that is all zero is empty. */
+/* The lag report of a run. A zeroed struct is an empty report. */
 struct sim_lag_report {
-    struct rp_arena arena;         /* owns all rows and strings */
-    struct sim_lag_statistics all; /* `lag_seconds`: all copies except refills of lost files */
+    struct rp_arena arena; /* owns all rows and strings */
+    /* all file copies except refetches of lost files; `lag_seconds` in JSON */
+    struct sim_lag_statistics all;
     struct sim_lag_window *windows;
     size_t window_count;
     struct sim_lag_node_window_stats *parts;

@@ -24,7 +24,7 @@ static void set_quantiles(json_t *object, const struct sim_lag_statistics *sums)
     json_object_set_new(object, "max", is_known ? sim_json_real(sums->max_s) : json_null());
 }
 
-/* The key `unbounded` is the older name of `missing`. */
+/* The JSON key `unbounded` is an older name for `missing`, the count of file copies that never arrived. */
 static void set_totals(json_t *object, const struct sim_lag_statistics *sums)
 {
     json_object_set_new(object, "count", sim_json_count(sim_lag_count(sums)));

@@ -72,7 +72,8 @@ static void on_pull_progress(struct sim_lag_copies *copies, const struct lag_nod
     }
 }
 
-/* Pulls of the path belong to an older version until the node has applied this one and a worker has picked it up. */
+/* Pull events count towards this version only after the node has applied its registration and a pull worker has picked
+ * it up. Earlier events for the path belong to an older version. */
 static void on_file_observation(struct sim_lag_copies *copies, const struct lag_node *node,
                                 const struct rp_observation *seen, rp_time_ns now_ns)
 {
@@ -92,7 +93,7 @@ static void on_file_observation(struct sim_lag_copies *copies, const struct lag_
     }
 }
 
-/* Observations affect open copies only, and none is open before the scenario or after closing. */
+/* Observations affect only pending file copies, and none is pending before the scenario or after tracking ends. */
 void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
                   const struct rp_observation *observation, rp_time_ns now_ns)
 {
@@ -113,7 +114,8 @@ void sim_lag_sees(struct sim_lag_copies *copies, uint64_t number,
 
 /* ---- Stages ----------------------------------------------------------------------------------- */
 
-/* Splits a copy's lag into stages. Each ends at its time in `milestones`; the first without one lasts until now. */
+/* Splits a file copy's lag into replication stages. Each stage ends at its time in `milestones`; the first stage that
+ * has no end time yet lasts until now. */
 void lag_split_into_stages(const struct lag_node *node, const struct lag_pending_copy *open,
                            rp_time_ns now_ns, rp_time_ns stages_ns_out[SIM_LAG_STAGE_COUNT])
 {

@@ -8,19 +8,20 @@
 /* The files that a node has been missing since the same moment. */
 struct missing_file_batch {
     rp_time_ns since_ns;
-    uint64_t file_count; /* how many are still missing */
+    uint64_t file_count; /* how many files of the batch are still missing */
 };
 
 /* The state of a node from `at_ns` until its next state change. */
 struct node_state_change {
     rp_time_ns at_ns;
-    rp_time_ns since_ns; /* start of the oldest batch, or RP_TIME_NEVER */
+    rp_time_ns since_ns; /* since when the oldest missing file has been missing, or RP_TIME_NEVER */
     rp_time_ns ready_ns; /* when the node became ready; valid in SIM_NODE_READY */
     enum sim_node_says state;
 };
 
 struct node_staleness {
-    uint32_t *batch_of; /* owned; for each file 1 + its batch number, or 0 if the node has it */
+    /* owned; indexed by file: 1 + the number of its batch in `batches`, or 0 if the node has the file */
+    uint32_t *batch_of;
     size_t file_max;
     struct missing_file_batch *batches; /* owned; oldest first; those before `first` are empty */
     size_t first, batch_count, batch_max;
@@ -97,7 +98,7 @@ static void record_state_change(const struct sim_staleness *stale, struct node_s
     *SIM_APPEND_IN(stale->alloc, node->moments, node->moment_count, node->moment_max) = moment;
 }
 
-/* Drops the empty batches at the front, and compacts the array once they fill half of it. */
+/* Drops the batches at the front whose files have all arrived, and compacts the array once they fill half of it. */
 static void drop_empty_batches(struct node_staleness *node)
 {
     while (node->first < node->batch_count && node->batches[node->first].file_count == 0) {
@@ -180,7 +181,7 @@ void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns)
 
 /* ---- Reading ----------------------------------------------------------------------------------- */
 
-/* An interval in which only the age of the missing files changed. */
+/* A time interval in which the node's state and oldest missing file stay the same, so staleness only grows. */
 struct staleness_interval {
     rp_time_ns from_ns, to_ns, since_ns;
     rp_time_ns
@@ -202,7 +203,8 @@ static struct staleness_interval interval_at(const struct sim_staleness *stale,
     };
 }
 
-/* Returns when the node begins to be behind in the interval, or the interval's end if it never does. */
+/* Returns the time at which the node starts to count as behind (SIM_STALENESS_FRESH_NS in staleness.h), or the
+ * interval's end if that does not happen within the interval. */
 static rp_time_ns behind_since_ns(const struct staleness_interval *interval)
 {
     rp_time_ns stale_ns = rp_time_add(interval->ready_since_ns, SIM_STALENESS_FRESH_NS);
@@ -241,7 +243,8 @@ static void summarize_node_staleness(const struct sim_staleness *stale,
         }
         double ready_s = staleness_s(interval.ready_since_ns, interval.to_ns);
         if (interval.state == SIM_NODE_READY &&
-            !(ready_s <= sums->ready_max_s)) { /* The negation also accepts the initial NAN. */
+            !(ready_s <=
+              sums->ready_max_s)) { /* The negated comparison is also true while the maximum is still NAN. */
             sums->ready_max_s = ready_s;
         }
         behind_ns += interval.to_ns - behind_since_ns(&interval);
@@ -277,7 +280,8 @@ static void write_curve_point(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_v
     (void)fprintf(file, ",%.9f,%.9f\n", (double)at_ns / 1e9, staleness_s(since_ns, at_ns));
 }
 
-/* Writes both ends of each straight segment of a node's staleness curve. A shared point is written once. */
+/* Writes a node's staleness over time as the end points of straight segments. A point that two segments share is
+ * written once. */
 static void write_curve(const struct sim_staleness *stale, const struct node_staleness *node,
                         struct rp_view name, FILE *file)
 {
@@ -314,7 +318,7 @@ int sim_staleness_write_curves(const struct sim_staleness *stale, const struct r
     return ferror(file) ? RP_ERR_IO : 0;
 }
 
-/* A row of lanes.csv, which grows until another state follows. */
+/* A row of lanes.csv: a period that a node spent in one state. The row is extended until the state changes. */
 struct state_timeline_row {
     const char *state; /* NULL if no row is open */
     rp_time_ns from_ns, to_ns;

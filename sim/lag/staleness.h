@@ -15,14 +15,15 @@
 #include "protocol/base/types.h"
 #include "sim/lag/lag.h"
 
-/* A node is behind once it has been ready for longer than this while missing one file. The time counts from
- * readiness, because a file that arrives at that moment has misled no query. */
+/* A node counts as "behind" once it has been ready for longer than this while missing the same file. The time counts
+ * from when the node became ready, because no query could miss the file before then. */
 #define SIM_STALENESS_FRESH_NS RP_NS_PER_S
 
 /* A node is ABSENT before its first start and after it was stopped for good. */
 enum sim_node_says { SIM_NODE_ABSENT, SIM_NODE_DOWN, SIM_NODE_NOT_READY, SIM_NODE_READY };
 
-/* The trace mark "serving" says whether a node with a controller answers queries. Its text is empty, "no" or "yes". */
+/* Whether a node with a Kubernetes controller answers queries, as the trace mark "serving" records it. The values
+ * correspond to the mark's texts "", "no" and "yes". */
 enum sim_serving { SIM_SERVING_IF_READY, SIM_SERVING_NO, SIM_SERVING_YES };
 
 struct sim_staleness;
@@ -30,15 +31,16 @@ struct sim_staleness;
 struct sim_staleness *sim_staleness_new(const struct rp_alloc *alloc);
 void sim_staleness_free(struct sim_staleness *stale);
 
-/* Nodes are numbered from 0, and so are the files of each cluster. Times count from the scenario's beginning and
- * never decrease; earlier events have time 0. Repeating a known state has no effect. */
+/* Records that a node is missing a file. Nodes are numbered from 0, and so are the files of each cluster. Times count
+ * from the scenario's beginning and never decrease; earlier events have time 0. Repeating a known state has no
+ * effect. */
 void sim_staleness_lacks(struct sim_staleness *stale, uint64_t number, uint32_t file,
                          bool is_lacking, rp_time_ns now_ns);
 void sim_staleness_says(struct sim_staleness *stale, uint64_t number, enum sim_node_says state,
                         rp_time_ns now_ns);
 /* Records that a node that is down will not start again. It counts as absent since it went down. */
 void sim_staleness_retire_node(struct sim_staleness *stale, uint64_t number);
-/* Ends the tracking with the scenario. Later calls are ignored. */
+/* Stops tracking staleness when the scenario ends. Later calls are ignored. */
 void sim_staleness_end(struct sim_staleness *stale, rp_time_ns now_ns);
 
 /* Fills `staleness` in the report with a row for each node that ran. `names` is indexed by node number. */

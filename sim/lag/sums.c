@@ -8,13 +8,13 @@
 
 /* ---- Sorting ---------------------------------------------------------------------------------- */
 
-/* A copy with its sort key. */
+/* A finished file copy and its sort key. */
 struct copy_sort_entry {
     uint64_t key;
     const struct lag_ended_copy *ended;
 };
 
-/* Sorts stably by the key's byte at `shift`. */
+/* One pass of the radix sort: sorts stably by the key's byte at bit offset `shift`. */
 static void radix_sort_pass(const struct copy_sort_entry *from, size_t count, unsigned shift,
                             struct copy_sort_entry *to)
 {
@@ -70,7 +70,8 @@ static void fill_quantiles(const double *lags_s, size_t count, struct sim_lag_st
     sums->max_s = sim_lag_quantile(lags_s, count, 100);
 }
 
-/* A copy that was superseded, deleted or retired has no lag, because its arrival time is unknown. */
+/* A file copy has no lag if its version was superseded or deleted, or its node was stopped for good, because its
+ * arrival time is then unknown. */
 static bool has_lag(const struct lag_ended_copy *ended)
 {
     return ended->end == SIM_LAG_ARRIVED || ended->end == SIM_LAG_AFTER_STORY ||
@@ -79,16 +80,17 @@ static bool has_lag(const struct lag_ended_copy *ended)
 
 /* ---- Buckets ---------------------------------------------------------------------------------- */
 
-/* A histogram uses every `step`-th bound of lag_format.h. Its last bucket also holds all longer lags. */
+/* A histogram's resolution: it uses every `step`-th bucket bound of lag_format.h. Its last bucket also holds all longer
+ * lags. */
 struct histogram_scale {
     size_t step, bucket_count;
 };
-#define BUCKET_COUNT_MAX 2048 /* reaches beyond 2^64 ns */
+#define BUCKET_COUNT_MAX 2048 /* enough buckets for lags beyond 2^64 ns */
 static const struct histogram_scale fine_scale = {1, BUCKET_COUNT_MAX};
 static const struct histogram_scale coarse_scale = {SIM_LAG_COARSE_STEP,
                                                     SIM_LAG_COARSE_BUCKET_COUNT};
 
-/* The lags must ascend. Infinite ones come last and are not counted. */
+/* Counts lags per bucket. `lags_s` must be sorted ascending; infinite lags come last and are not counted. */
 static void fill_histogram_buckets(const double *lags_s, size_t count, struct histogram_scale scale,
                                    struct sim_lag_report *report,
                                    struct sim_lag_node_window_stats *part)
@@ -142,7 +144,8 @@ static size_t sort_entry_window(const struct copy_sort_entry *member)
     return (size_t)(member->key >> 40);
 }
 
-/* Lists each copy once for the whole scenario and once for its named window, sorted by part and then by lag. */
+/* Lists each file copy once for the whole scenario and once for its named time window, sorted by window, node, kind and
+ * then lag. */
 static struct copy_sort_entry *copies_by_window_and_node(const struct sim_lag_copies *copies,
                                                          const struct copy_sort_entry *by_lag,
                                                          size_t *count_out)
@@ -231,7 +234,8 @@ static void append_stage_totals(const struct copy_sort_entry *members, size_t co
     }
 }
 
-/* Sums stage times per node and window. Each such pair has a row in report->parts, so part_count bounds the pairs. */
+/* Sums the time spent in each replication stage, per node and time window. Every (node, window) pair has a row in
+ * report->parts, so there are at most part_count pairs. */
 static void sum_stage_times(const struct copy_sort_entry *members, size_t count,
                             struct sim_lag_report *report)
 {

@@ -24,16 +24,16 @@ struct unfinished_download {
 };
 
 struct puller_transfers {
-    struct rp_table pairs;  /* struct pair by server id */
-    struct sim_dense pulls; /* owns a struct pull for each path number */
+    struct rp_table pairs;  /* struct server_transfer_totals by server id */
+    struct sim_dense pulls; /* owns a struct unfinished_download for each path number */
     struct rp_view label;
 };
 
 struct sim_transfers {
     const struct rp_alloc *alloc; /* borrowed */
     struct sim_paths *paths;      /* borrowed */
-    struct rp_arena arena;        /* owns the pullers, pairs and names */
-    struct sim_dense pullers;     /* by node number */
+    struct rp_arena arena;        /* owns the per-node and per-server totals, and the names */
+    struct sim_dense pullers;     /* struct puller_transfers by node number */
 };
 
 struct sim_transfers *sim_transfers_new(const struct rp_alloc *alloc, struct sim_paths *paths)
@@ -179,7 +179,8 @@ void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct 
 
 /* ---- The report ------------------------------------------------------------------------------ */
 
-/* A server is in the same cluster as its puller, so both labels have the same prefix. */
+/* Returns the serving node's name in results. It is in the same cluster as the pulling node, so it gets the same
+ * "cluster/" prefix. */
 static char *server_label(const struct puller_transfers *puller,
                           const struct server_transfer_totals *pair, struct sim_lag_report *report)
 {

@@ -21,7 +21,7 @@ void sim_transfers_free(struct sim_transfers *transfers);
 void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct rp_view label,
                        const struct rp_observation *seen);
 
-/* The report lists this many pairs, and sums up the others in one row. */
+/* The report lists at most this many (server, puller) pairs, and sums up the others in one row. */
 #define SIM_TRANSFER_ROWS_MAX 200
 
 /* Fills `transfers` in the report at the end of the run. The bytes of unfinished downloads count as wasted. */

@@ -13,9 +13,9 @@ struct net_firewall {
     struct sim_firewall_spec spec;
     uint64_t fault_id;
     rp_time_ns since_ns;
-    sim_event event; /* ends the fault; 0 if it lasts until healed */
+    sim_event event; /* the timer that ends the fault; 0 if it lasts until healed */
     size_t site_count;
-    uint8_t sides[]; /* indexed by site */
+    uint8_t sides[]; /* indexed by network site: SIDE_LEFT, SIDE_RIGHT bits */
 };
 
 static bool is_between_sites(const struct net_firewall *firewall, sim_site left, sim_site right)
@@ -38,7 +38,7 @@ static const struct net_firewall *find_firewall_on_link(const struct sim_net *ne
     return firewall;
 }
 
-/* Returns when the firewall forgets a connection that has been idle since `silent_ns`. */
+/* Returns when the firewall drops its state for a connection that has been idle since `silent_ns`. */
 static rp_time_ns idle_timeout_expiry_ns(const struct net_firewall *firewall, rp_time_ns silent_ns)
 {
     return net_later(silent_ns, firewall->since_ns) + firewall->spec.idle_ns;
@@ -91,7 +91,8 @@ bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t sou
     const rp_time_ns at_ns = firewall == NULL || sent_ns == 0
                                  ? RP_TIME_NEVER
                                  : idle_timeout_expiry_ns(firewall, sent_ns);
-    /* wire.md 9: a connection that was closed before it was forgotten is dialled anew. */
+    /* wire.md 9: Raft closes an idle connection after RP_RAFT_SILENT_NS and redials. If that happens before the
+     * firewall's idle timeout, nothing is lost. */
     if (at_ns > now_ns || at_ns >= sent_ns + RP_RAFT_SILENT_NS) {
         session->sent_ns = now_ns;
         return false;
@@ -105,7 +106,7 @@ bool net_firewall_loses(struct sim_net *net, struct net_link *link, uint64_t sou
 
 /* ---- Beginning and end ------------------------------------------------------------------------- */
 
-/* Publishes a fault record for each node on the left side of the firewall. */
+/* Publishes a fault record for each node in the firewall's first group of sites (SIDE_LEFT). */
 static void publish_firewall_fault(const struct net_firewall *firewall, bool is_end)
 {
     const char *action = is_end ? "" : firewall->spec.is_reset ? "reset" : "drop";

@@ -8,7 +8,8 @@ rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s)
     return bytes_per_s == 0 ? 0 : size_bytes * RP_NS_PER_S / bytes_per_s;
 }
 
-/* Credits every active flow with its share of the elapsed link time. The remainder is kept for the next call. */
+/* Gives every active flow an equal share of the time since the last call. The remainder of that division carries over
+ * to the next call. */
 static void advance_flows_to_now(struct sim_line *line)
 {
     rp_time_ns now_ns = sim_event_queue_now(line->queue);

@@ -1,11 +1,11 @@
-/* A `sim_line` is a link whose bandwidth flows share as TCP connections do: each busy flow gets the same part of the
- * rate, so one that sends little is not held up by one that sends much. Loads of one flow pass in the order in which
- * they were added, and all together never pass faster than the rate.
+/* A `sim_line` is a network link with limited bandwidth. Its flows (connections) share the bandwidth as in TCP: each
+ * flow with queued data gets an equal share, so a small sender is not held up by a large one. The loads (blocks of
+ * bytes) of one flow are transmitted in order, and the total never exceeds the link's rate.
  *
- * This is exact processor sharing. `served_ns` is the work that every busy flow has been given since the
- * line was made, counted in nanoseconds at the full rate; the first load of a flow has passed when it
- * reaches the flow's `end_ns`. A change of the number of flows changes how fast `served_ns` grows, and
- * no flow has to be looked at. Each load costs one event. */
+ * The model is exact processor sharing. `served_ns` is the transmission time, at the full rate, that each busy flow has
+ * received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's `end_ns`.
+ * When the number of flows changes, only the growth rate of `served_ns` changes, so no flow needs an update. Each load
+ * costs one event. */
 #ifndef REPLISIM_SIM_NET_LINE_H
 #define REPLISIM_SIM_NET_LINE_H
 
@@ -16,25 +16,26 @@ struct sim_load {
     struct sim_load *next; /* the next load of the same flow */
     struct sim_flow *flow; /* NULL if the load is not queued on a link */
     size_t size_bytes;
-    void (*passed)(void *context); /* must not add or remove loads on this link */
+    /* called once transmitted; must not add or remove loads on this link */
+    void (*passed)(void *context);
     void *context;
 };
 
 /* The traffic of one connection on one shared link. The caller owns the memory, which starts zeroed. */
 struct sim_flow {
     struct sim_line *line;
-    struct sim_flow *next, *previous; /* the busy flows, ordered by end_ns */
+    struct sim_flow *next, *previous; /* the link's flows with queued data, ordered by end_ns */
     struct sim_load *first, *last;
     uint64_t end_ns;
 };
 
 struct sim_line {
     struct sim_event_queue *queue; /* borrowed */
-    uint64_t number;               /* identifies the link's events */
+    uint64_t number;               /* identifies the link in its simulator events */
     uint64_t bytes_per_s;          /* 0 means unlimited */
     rp_time_ns now_ns;             /* when served_ns was last updated */
     uint64_t served_ns;
-    uint32_t flow_count; /* busy flows */
+    uint32_t flow_count; /* the number of flows with queued data */
     struct sim_flow *first, *last;
     sim_event event; /* fires when the earliest transfer is complete */
     rp_time_ns event_ns;
@@ -42,7 +43,8 @@ struct sim_line {
 
 rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s);
 
-/* Queues a load whose `passed` and `context` are set. A flow stays on the link of its first load. */
+/* Queues bytes for transmission. The caller sets `load->passed` and `load->context` first. All loads of a flow must use
+ * the same link. */
 void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load *load,
                   size_t size_bytes);
 /* Cancels the rest of a transfer. Does nothing if the transfer is not queued on a link. */

@@ -1,13 +1,13 @@
-/* Sends stream pieces and datagrams over shared bandwidth (line.h). */
+/* Sends stream chunks and datagrams over links with shared bandwidth (line.h). */
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
 
-/* Above this rate a site sends a whole window within a millisecond. Its traffic then goes in the order of sending,
- * which needs no events. */
+/* Above this rate, a network site sends a whole flow-control window within a millisecond. Fair sharing is then skipped:
+ * traffic is transmitted in the order of sending, which needs no simulator events. */
 #define RATE_SHARED_MAX (SIM_NET_WINDOW_BYTES * UINT64_C(1000))
 
-/* A stream is cut into this many pieces a second while it has a link to itself, but not below one packet. */
+/* A stream that has a link to itself is split into this many chunks per second. A chunk is at least one packet. */
 #define PIECES_PER_S 16
 #define PACKET_BYTES 1460
 
@@ -50,7 +50,8 @@ void net_link_set_rate(const struct sim_net *net, struct net_link *link)
     }
 }
 
-/* Lists the bandwidth limits on a link (sender, receiver, link), NULL where unlimited. Returns false if it has none. */
+/* Lists the three bandwidth limits on a link: the sender's, the receiver's and the link's own, each NULL if unlimited.
+ * Returns false if all are unlimited. */
 static bool find_shared_links(const struct sim_net *net, const struct net_link *link,
                               struct sim_line *lines_out[NET_LINE_COUNT])
 {

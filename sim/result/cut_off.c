@@ -51,7 +51,7 @@ static void append_clock_offset(struct sim_builder *text, double off_s)
 
 /* ---- Groups ---------------------------------------------------------------------------------- */
 
-/* Returns the node that a row is about. unreachable_peer_of returns the node that it could not talk to. */
+/* Returns the node whose communication failed. unreachable_peer_of returns the node that it could not talk to. */
 static const struct sim_cut_off_side *affected_node_of(const struct sim_cut_off *row)
 {
     return row->colon.is_odd ? &row->colon : &row->nul;
@@ -88,7 +88,7 @@ static bool is_first_of_group(const struct sim_cut_off *rows, size_t index)
     return row == index;
 }
 
-/* The rows with the same node and cause, which one sentence of the report explains. */
+/* The records of failed communication that share a node and a cause. One sentence of the report explains them all. */
 struct cause_group {
     const struct sim_cut_off *rows;
     size_t count, first;
@@ -134,7 +134,8 @@ static void add_unique_name(struct node_name_list *names, const char *name)
     }
 }
 
-/* Appends the peers that the affected node could not talk to. For isolated nodes, appends their own names. */
+/* Appends the names of the peers that the affected node could not talk to. For a group of isolated nodes, appends the
+ * names of those nodes instead. */
 static void append_peer_names(struct sim_builder *text, const struct cause_group *group)
 {
     struct node_name_list names = {.count = 0};
@@ -179,7 +180,7 @@ static void explain_config_mismatch(struct sim_builder *text, const struct cause
     append_peer_names(text, group);
 }
 
-/* wire.md 8.1: the releases separate signed fields with different bytes. */
+/* wire.md 8.1: Arc releases use different separator bytes between signed fields, so their MACs do not match. */
 static void explain_release_mismatch(struct sim_builder *text, const struct cause_group *group)
 {
     sim_builder_format(text, "%s ran %s, which signs requests in another way than %s on ",

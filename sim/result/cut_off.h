@@ -14,8 +14,8 @@ struct sim_cut_off_list {
 
 void sim_cut_off_list_clear(struct sim_cut_off_list *list);
 
-/* Writes the next sentence, which covers all rows of one node and cause, and advances `*cursor`. Start with 0.
- * Returns false at the end. */
+/* Writes the next sentence of the explanation, which covers all rows with the same node and cause, and advances
+ * `*cursor`, which must start at 0. Returns false at the end. */
 bool sim_cut_off_next_text(const struct sim_cut_off *rows, size_t count, size_t *cursor,
                            char text_out[SIM_CUT_OFF_TEXT_MAX]);
 

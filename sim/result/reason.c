@@ -10,7 +10,7 @@
 #define QUOTE_BYTES_MAX  300
 #define OTHERS_NAMED_MAX 5
 
-/* sim/cluster/recover_note.c begins its explanation with these words. */
+/* sim/cluster/recover_note.c begins its explanation of why no leader can be elected with these words. */
 #define NO_LEADER "no leader can "
 
 __attribute__((format(printf, 2, 3))) static void append(char *text, const char *format, ...)
@@ -22,8 +22,8 @@ __attribute__((format(printf, 2, 3))) static void append(char *text, const char 
     va_end(arguments);
 }
 
-/* Appends the text up to the first byte of `stops`, without its final period. A long text is cut between two
- * characters. */
+/* Appends `quote` up to the first character that occurs in `stops`, without its final period. A long quote is truncated
+ * at a character boundary. */
 static void append_excerpt(char *text, const char *quote, const char *stops)
 {
     size_t length = strcspn(quote, stops);
@@ -41,8 +41,8 @@ static bool fails_run(const struct sim_violation *violation)
     return !violation->is_tolerated && !violation->is_awaited;
 }
 
-/* The user's own criteria matter most to the reader, however early others were violated. Next come the properties whose
- * violation users of the database notice, the worst first. */
+/* Ranks violations for the summary. Criteria that the user defined rank highest, even if other violations came earlier.
+ * Next come the built-in properties whose violation database users would notice, the worst first. */
 static int violation_priority(const struct sim_violation *violation)
 {
     static const enum sim_property NOTICED[] = {SIM_PROP_CONSENSUS_SAFE,  SIM_PROP_INTACT_BYTES,
@@ -91,7 +91,8 @@ static const char *find_no_leader_reason(const struct sim_result *result)
     return NULL;
 }
 
-/* Appends lost files and a missing leader, which matter whatever the verdict is. Returns false if there are none. */
+/* Appends a note about lost files or a missing leader, which are reported even if the run passed. Returns false if
+ * there is nothing to report. */
 static bool append_file_and_leader_loss(const struct sim_result *result, char *text)
 {
     const char *no_leader = find_no_leader_reason(result);
@@ -131,7 +132,7 @@ static void append_primary_violation(const struct sim_violation *cause, char *te
     }
     append_excerpt(text, sim_judgement_said(cause->place, cause->detail), is_wait ? ";\n" : "\n");
     const char *pod = is_rollout ? strstr(cause->detail, "; pod ") : NULL;
-    if (pod != NULL) { /* the pod that holds the rollout up */
+    if (pod != NULL) { /* also name the pod that blocks the rollout */
         append(text, "; ");
         append_excerpt(text, pod + 2, ";\n");
     }

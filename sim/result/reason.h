@@ -6,7 +6,8 @@
 
 #define SIM_REASON_BYTES 1024
 
-/* Writes one line for a result that has been judged and made printable; "" for a pass that needs no explanation. */
+/* Writes the one-line reason for the run's verdict, or "" for a pass that needs no explanation. The result must already
+ * have its verdict, and its strings must be printable. */
 void sim_result_reason(const struct sim_result *result, char text_out[SIM_REASON_BYTES]);
 
 #endif

@@ -16,8 +16,8 @@ struct sim_warnings {
     size_t first_count; /* how many leading warnings are printed before the rest of the verdict */
 };
 
-/* Adds a copy of the text, cut at SIM_WARNING_BYTES_MAX, unless the list has it already. In a full list a warning
- * with `is_first` displaces the last one, and one further entry says that warnings were dropped. */
+/* Adds a copy of the text, truncated to SIM_WARNING_BYTES_MAX, unless it is a duplicate. If the list is full, a warning
+ * with `is_first` replaces the last warning, and an extra entry says that warnings were dropped. */
 void sim_warnings_add(struct sim_warnings *warnings, const char *text, bool is_first);
 void sim_warnings_clear(struct sim_warnings *warnings);
 

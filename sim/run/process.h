@@ -2,8 +2,8 @@
 #ifndef REPLISIM_SIM_RUN_PROCESS_H
 #define REPLISIM_SIM_RUN_PROCESS_H
 
-/* Gives libraft a faster allocator, applies sim/base/memory.h to OpenSSL, and makes libc keep released memory. A
- * process that runs a real node must not call this function, because it has threads. */
+/* Gives libraft a faster allocator, makes OpenSSL handle allocation failure as sim/base/memory.h does, and makes libc
+ * keep freed memory. A process that runs a real node has threads, and must not call this function. */
 void sim_process_prepare(void);
 
 #endif

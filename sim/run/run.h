@@ -1,4 +1,4 @@
-/* Creates a simulation, runs it and writes its tables. sim/cluster/world.h describes the phases of a run. */
+/* Creates a simulation, runs it and writes its CSV files. sim/cluster/world.h describes the phases of a run. */
 #ifndef REPLISIM_SIM_RUN_RUN_H
 #define REPLISIM_SIM_RUN_RUN_H
 
@@ -22,18 +22,19 @@ void sim_world_watch_run(struct sim_world *world, const struct sim_run_watch *wa
  * with its initial files). */
 RP_MUST_USE int sim_world_run(struct sim_world *world, const struct sim_story *story,
                               char note_out[160]);
-/* Reports that the scenario has returned. The final checks begin after this event. */
+/* Reports that the scenario's `run` function has returned. The final checks begin after the current event. */
 void sim_world_story_done(struct sim_world *world);
 /* Ends the run at once with the verdict `error`. The text is copied. */
 void sim_world_story_error(struct sim_world *world, const char *text);
-/* Records a violation of `liveness`, and appends to the detail the liveness invariants that do not hold now. */
+/* Records a violation of the `liveness` property. The liveness invariants that currently fail are appended to
+ * `detail`. */
 void sim_world_fail_liveness(struct sim_world *world, const char *place, const char *detail);
 
 /* Ends the run at its next event. This function, sim_world_abandon and sim_world_progress are signal-safe. */
 void sim_world_interrupt(struct sim_world *world);
-/* Interrupts the run and cuts hashing short too, so that no later violation is recorded. */
+/* Like sim_world_interrupt, but also aborts hashing in progress; no violation is recorded afterwards. */
 void sim_world_abandon(struct sim_world *world);
-/* Returns a number that grows with each event. */
+/* Returns a counter that grows with each simulator event, so that a caller can tell whether the run advances. */
 uint64_t sim_world_progress(const struct sim_world *world);
 
 /* Returns all copies of files in the run (sim/lag/copies.h), borrowed from the world. */

@@ -5,7 +5,7 @@
 #include "sim/cluster/world_state.h"
 #include "sim/run/run.h"
 
-/* A cluster with more nodes than this takes a shortcut through set-up and the final stop. */
+/* Clusters with more nodes than this use a cheaper procedure for set-up and for the final shutdown. */
 #define SIM_SMALL_NODE_COUNT_MAX 32u
 
 static inline rp_time_ns sim_run_now(const struct sim_run *run)
@@ -15,7 +15,7 @@ static inline rp_time_ns sim_run_now(const struct sim_run *run)
 
 void sim_run_sum_up(struct sim_run *run); /* fills in the result's totals */
 
-/* Fills in `lost` of the result when the run is over. */
+/* Fills in the result's list of lost files (`lost`) when the run is over. */
 void sim_run_note_lost(struct sim_run *run);
 
 /* Stop measuring staleness when the scenario is over, and record it in the result when the run is over. */

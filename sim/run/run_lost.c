@@ -1,4 +1,4 @@
-/* Lists in the result the files that the clusters of a run have lost. */
+/* Adds to a run's result the list of files that its clusters have lost. */
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +13,8 @@ struct lost_file {
     struct rp_view path;
     uint64_t size_bytes;
     const struct sim_truth_file *file; /* NULL if it was never registered */
-    const struct sim_version *undone;  /* set instead if its registration was undone */
+    const struct sim_version
+        *undone; /* set instead of `file` if the registration was rolled back */
 };
 
 struct lost_file_list {
@@ -21,8 +22,8 @@ struct lost_file_list {
     size_t count, capacity;
 };
 
-/* The rows of a merged file live on in its replacement, which is judged separately. The rows of a rewritten file
- * were in the new version until the file was deleted. */
+/* Returns whether a file was removed on purpose, so that it is not a loss. The data rows of a merged file are in its
+ * replacement, which is checked separately. Those of a rewritten file were in the new version until its deletion. */
 static bool was_merged_or_rewritten(const struct sim_truth_file *file)
 {
     bool was_rewritten = file->copies.cause == SIM_LOSS_OVERWRITTEN;
@@ -75,8 +76,8 @@ static void add_unregistered_if_lost(struct lost_file_list *losses, struct sim_w
     }
 }
 
-/* A node whose data folder is refused never registers the files that it had accepted. They are not lost, since an
- * operator can still recover them. */
+/* Warns about a file that a node accepted but never registered because its data folder was refused. Such a file is not
+ * lost, since an operator can still recover it from the volume. */
 static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim_version *version)
 {
     const struct sim_rows *rows = version->part_count == 1 ? version->parts[0] : NULL;
@@ -99,7 +100,7 @@ static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim
     }
 }
 
-/* A merge whose registration was rolled back loses nothing if its sources are current again. */
+/* Returns whether a rolled-back registration loses data rows. A merge loses none if its sources are current again. */
 static bool has_rolled_back_rows(const struct sim_version *version)
 {
     size_t part = 0;

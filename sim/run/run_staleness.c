@@ -3,7 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/run/run_internal.h"
 
-/* Ends the measurement of staleness. sim/lag knows nodes by number, and gets their names here. */
+/* Ends the measurement of staleness. sim/lag identifies nodes by number, so this file supplies their names. */
 
 void sim_run_end_staleness(struct sim_run *run)
 {

@@ -10,7 +10,8 @@
 const struct script_call *script_call_at(size_t index);
 /* Returns how scenarios write the object of a call, such as "n" or "c.net". */
 const char *script_call_variable(const struct script_call *call);
-/* Returns the first kind, in the order of the enum, among the calls of all objects that have this method name. */
+/* Returns the kind of the call with this method name. If several objects have the method, the lowest enum value
+ * wins. */
 enum script_call_kind script_call_named(const char *method, size_t length);
 
 /* Returns the calls and the keys of a scenario's table as a new document, which `replisim list calls` renders. */

@@ -212,7 +212,8 @@ static void push_object(lua_State *lua, enum script_object object)
     script_push_object(lua, (struct script_handle){.object = object}, sizeof(struct script_handle));
 }
 
-/* A node of a drill has no pod. Its second user value is its id, or nil for the node that reads the drill. */
+/* Implements c:node in a drill, where a node object has no pod. The object's second Lua user value is the node's id, or
+ * nil for the node that loads the drill file. */
 static int call_node(lua_State *lua)
 {
     lua_settop(lua, 2);
@@ -260,7 +261,7 @@ static int set_up_drill_lua_api(lua_State *lua)
     script_set_text(lua, "__tostring", NULL); /* __tostring needs a pod, and drills have none. */
     push_object(lua, SCRIPT_OBJECT_CLUSTER);
     const int cluster = lua_gettop(lua);
-    /* The fields join the methods, which are the upvalue of __index. Errors thus suggest them too. */
+    /* Store the cluster's fields in its method table (the upvalue of __index), so that errors suggest them too. */
     (void)luaL_getmetafield(lua, cluster, "__index");
     (void)lua_getupvalue(lua, -1, 1);
     lua_pushvalue(lua, 2);
@@ -276,7 +277,7 @@ static int set_up_drill_lua_api(lua_State *lua)
 
 /* ---- Running the scenario ------------------------------------------------------------------------ */
 
-/* Refuses a function of c:go or c:at that the end of the drill would cut off unnoticed. */
+/* Reports an error if a task of c:go or c:at is unfinished when the drill ends, rather than silently dropping it. */
 static bool check_no_unfinished_tasks(struct script *script, const struct script_drill *drill)
 {
     const struct script_task *task = script_story_next_task(script);

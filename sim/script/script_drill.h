@@ -16,7 +16,7 @@ enum script_drill_kind { SCRIPT_DRILL_DISK, SCRIPT_DRILL_CLOCK, SCRIPT_DRILL_HOS
 /* One call of n:clock or n:hostile, or one key of a call of n:disk. */
 struct script_drill_step {
     rp_time_ns at_ns; /* since the start of the node */
-    char *node;       /* owned; NULL stands for the node that reads the drill. */
+    char *node;       /* owned; NULL means the node that loads the drill file. */
     char *text;       /* owned; as in "disk write_error = 0.1 (drill.lua:7)" */
     size_t place_at;  /* the offset of "drill.lua:7)" in `text` */
     enum script_drill_kind kind;

@@ -21,7 +21,8 @@ struct fuzz_run {
 
     /* fuzz_prepare sets these paths. `seeds` and `dictionary` may be empty. */
     char binary[FUZZ_PATH_BYTES], dictionary[FUZZ_PATH_BYTES];
-    char corpus[FUZZ_PATH_BYTES], seeds[FUZZ_PATH_BYTES]; /* New inputs go to the corpus. */
+    char corpus[FUZZ_PATH_BYTES],
+        seeds[FUZZ_PATH_BYTES]; /* folders; the fuzzer adds new inputs to `corpus` */
 
     /* Statistics and findings, parsed from libFuzzer's output. */
     unsigned long long executions, per_second, edges, features, inputs;
@@ -41,8 +42,9 @@ enum fuzz_result {
     FUZZ_NOT_RUN
 };
 
-/* Finds the target and its seeds, and creates the corpus. The target is built from `source`, if that is not NULL.
- * Otherwise it is `installed`, or is built from `data` if that is a checkout. `corpus` may be NULL. */
+/* Finds the target's binary and seed inputs, and creates the corpus folder. If `source` is not NULL, the binary is
+ * built from that checkout. Otherwise the `installed` one is used, or it is built from the `data` folder if that is a
+ * checkout. `corpus` may be NULL. */
 enum fuzz_result fuzz_prepare(struct fuzz_run *run, const char *installed, const char *data,
                               const char *source, const char *corpus);
 enum fuzz_result fuzz_run(struct fuzz_run *run);

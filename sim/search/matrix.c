@@ -23,7 +23,7 @@ struct matrix_row {
     const char *path; /* borrowed */
     char *scenario;   /* owned */
     enum rp_release release;
-    const char *set;            /* owned; selects the release */
+    const char *set;            /* owned; the scenario setting that selects the release */
     enum sim_property property; /* the expected violation, or SIM_PROPERTY_COUNT for a pass */
     struct row_result report;
     bool is_timed_out;
@@ -64,8 +64,8 @@ static struct script_options row_script_options(const struct matrix *matrix,
         .path = row->path, .sets = &row->set, .set_count = 1, .seed = matrix->seed};
 }
 
-/* With `has_release`, a violation by that release counts even if the scenario tolerates it. An expected defect that
- * did not occur does not count. */
+/* Returns whether a violation fails the row. If the matrix forces one release (`has_release`), a violation by that
+ * release counts even if the scenario tolerates it. A report that an expected defect did not occur does not count. */
 static bool is_violation_counted(const struct matrix *matrix, const struct sim_violation *violation)
 {
     if (!matrix->has_release) {

@@ -1,5 +1,6 @@
-/* Runs scenarios as Arc's releases. By default, a scenario that declares `breaks` runs as `current` and as each release
- * that it names. Each row is a run in its own process, so a crash affects only that row. */
+/* Runs scenarios against the simulated behaviour of Arc's releases. By default, a scenario that declares `breaks` runs
+ * with the release `current` and with each release that it names. A row of the matrix is one scenario with one release.
+ * Each row runs in its own process, so a crash affects only that row. */
 #ifndef REPLISIM_SIM_SEARCH_MATRIX_H
 #define REPLISIM_SIM_SEARCH_MATRIX_H
 
@@ -21,7 +22,7 @@ struct matrix {
     SIM_ARRAY(struct matrix_row) rows; /* kept until the process ends */
 };
 
-/* Adds the rows of a scenario. The path is borrowed. */
+/* Adds a row for each release that the scenario is to run with. The path is borrowed. */
 void matrix_add(struct matrix *matrix, const char *path, const struct script_about *about);
 /* Runs all rows. Returns false if a process could not be started. */
 bool matrix_run(struct matrix *matrix, struct sim_builder *error_out);

@@ -29,7 +29,8 @@ static bool is_command(const json_t *arguments, const char *command)
            report_text(arguments, "path", NULL) != NULL;
 }
 
-/* A database may come from anywhere. Only options that define the run are accepted, never one that writes files. */
+/* Accepts only options that define the run, never one that writes files: the command comes from an untrusted
+ * database. */
 static bool is_safe_run_command(const json_t *arguments)
 {
     static const char *const known[] = {"--seed",    "--set",       "--config",
@@ -54,7 +55,7 @@ static bool is_report_command(const json_t *arguments)
            json_array_size(json_object_get(arguments, "options")) == 0;
 }
 
-/* Returns false after writing the reason into the job's note. */
+/* Returns whether the job's run can be reproduced. If not, writes the reason into the job's note. */
 static bool can_rerun_job(struct rerun_job *job)
 {
     if (!is_safe_run_command(job->arguments) && !is_report_command(job->arguments)) {

@@ -13,10 +13,11 @@ struct search_reruns {
     int (*run)(int argc, char **argv); /* Executes `replisim run`, and returns its exit code. */
 
     char folder[200];                  /* a temporary folder with a subfolder for each run */
-    struct many_worst_run_rerun *runs; /* owned; one for each group */
+    struct many_worst_run_rerun *runs; /* owned; one for each group of runs in the report */
 };
 
-/* A run that cannot be reproduced here gets a note that says why. Returns false if the folder cannot be created. */
+/* Reruns the worst runs of the report. A run that cannot be reproduced here gets a note that says why. Returns false if
+ * the temporary folder cannot be created. */
 bool search_reruns_run(struct search_reruns *reruns, const struct many_report *report,
                        struct sim_builder *error_out);
 /* Removes the files of a successful search_reruns_run. */

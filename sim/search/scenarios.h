@@ -1,4 +1,4 @@
-/* Finds scenario files in a folder, or by name in a library: first in ./scenarios, then in the folder `bundled`. */
+/* Finds scenario files in a given folder, or by name: first in ./scenarios, then in the folder of bundled scenarios. */
 #ifndef REPLISIM_SIM_SEARCH_SCENARIOS_H
 #define REPLISIM_SIM_SEARCH_SCENARIOS_H
 
@@ -15,7 +15,7 @@ void search_scenarios_clear(struct search_scenarios *scenarios);
  * folders that cannot be read. */
 bool search_scenarios_add_folder(struct search_scenarios *scenarios, const char *folder,
                                  struct sim_builder *error_out);
-/* Adds the files or the folder that a name, or a path within a library, stands for. */
+/* Adds the files or the folder that `word` matches: a scenario name, or a path within ./scenarios or `bundled`. */
 void search_scenarios_match(const char *word, const char *bundled,
                             struct search_scenarios *matches);
 /* Returns the name or path that a misspelled word resembles, which the caller frees, or NULL. */

@@ -15,8 +15,9 @@ struct sweep_inputs {
     size_t valid_count;
 };
 
-/* Adds the file of `options`, unless it was added under any name. Returns false if the scenario is wrong or rejects the
- * parameters. It is added even then, so that its runs count as errors. */
+/* Adds the scenario file named in `options`, unless the same file was already added, even by another path. Returns
+ * false if the scenario is invalid or rejects the parameters. It is added even then, so that its runs count as
+ * errors. */
 bool sweep_inputs_add(struct sweep_inputs *inputs, struct script_options options,
                       struct sim_builder *error_out);
 /* Returns false if two scenarios have the same name. */

@@ -7,8 +7,8 @@ struct sim_hash {
     struct rp_hash hash; /* must be the first member */
     struct sim_hasher *hasher;
     struct rp_hash *real; /* owned */
-    bool is_real_fed;     /* `real` has had every byte since `begin` */
-    bool is_one_body;     /* the input so far is the first length_bytes of body `key` */
+    bool is_real_fed;     /* `real` has been given every byte since `begin` */
+    bool is_one_body;     /* the input so far is a prefix of the generated file body `key` */
     sim_body_key key;
     uint64_t length_bytes;
 };

@@ -1,9 +1,9 @@
 /* The hash port of simulated nodes. It always returns the SHA-256 of its input, but rarely has to compute it.
  *
- * A hash tracks its chunks. While they are one body from its beginning and in order, it
- * needs no bytes: the digest is that of (body, length), which body.h computes once. At the first
- * chunk that is anything else (a gap, a repetition, damage, another body) it hashes the real bytes
- * from the start. The input's length is reported to the pod, which charges time for it. */
+ * A hash watches which chunks it is given. While they form a prefix of one generated file body (body.h), it reads no
+ * bytes: body.h computes the digest once per body and length. At the first chunk that does not continue that prefix (a
+ * gap, a repetition, corruption, another body), it hashes the real bytes from the start. The input's length is reported
+ * to the pod, which charges virtual time for it. */
 #ifndef REPLISIM_SIM_STORE_HASHER_H
 #define REPLISIM_SIM_STORE_HASHER_H
 
@@ -13,7 +13,7 @@
 struct sim_hasher {
     struct sim_bodies *bodies; /* borrowed */
     void *context;
-    /* Reports each hashed length synchronously, from rp_hash_update; may be NULL. */
+    /* Called from within rp_hash_update with the number of bytes hashed; may be NULL. */
     void (*hashed)(void *context, size_t length_bytes);
 };
 

@@ -1,5 +1,5 @@
-/* Joins several chunks into one, for a disk or network read that returns them together. The block refers to its
- * parts and is lazy (lazy.h), so a part of a body is still recognized as such. */
+/* Joins several chunks into one block, for a disk or network read that returns them together. The block refers to its
+ * parts instead of copying them (lazy.h), so a part of a generated file body can still be recognized as one. */
 #ifndef REPLISIM_SIM_STORE_JOINED_H
 #define REPLISIM_SIM_STORE_JOINED_H
 

@@ -5,14 +5,14 @@
 
 #include "protocol/base/chunk.h"
 
-/* The first member of a block whose kind uses sim_lazy_make. Its creator sets the first three members. */
+/* The header (first member) of every block that uses sim_lazy_make. The block's creator sets the first three fields. */
 struct sim_lazy {
     struct rp_block block;
     const struct rp_alloc *alloc; /* borrowed */
     /* Writes a range of the block to `bytes`. */
     void (*fill)(const struct sim_lazy *lazy, size_t offset_bytes, uint8_t *bytes,
                  size_t length_bytes);
-    uint8_t *room;                /* owned; NULL until a byte is asked for */
+    uint8_t *room;                /* owned buffer for the bytes; NULL until a byte is requested */
     size_t made_from, made_until; /* the generated range of `room` */
 };
 

@@ -1,4 +1,4 @@
-/* Snapshots of a volume: its final objects at one moment. Bytes are shared, not copied. */
+/* Snapshots of a volume: its published (not staged) files at one moment. Bytes are shared, not copied. */
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
@@ -60,7 +60,8 @@ void sim_store_restore(struct sim_store *store, struct sim_store_image *image)
         store_stage_free(store, store->stages);
     }
     hide_files_not_in_snapshot(store, image);
-    store->names = NULL; /* these are on-disk names already, whichever release made them */
+    store->names =
+        NULL; /* no name translation: a snapshot holds on-disk names, whichever release made them */
     size_t place = store_index_from(image->table.index, rp_view_text(NULL));
     const struct store_record *record;
     while ((record = store_table_next(&image->table, &place)) != NULL) {

@@ -1,5 +1,5 @@
-/* Interns the final file names of a run's disks. Disks mostly hold the same files, so the text of a name, its
- * place in the bytewise order and its number are kept once. */
+/* Interns the names of published (not staged) files across all disks of a run. Disks mostly hold the same files, so
+ * each name's text, sort position and number are stored only once. */
 #include <stdlib.h>
 
 #include "protocol/base/panic.h"
@@ -14,7 +14,7 @@ void store_index_init(struct store_index *index, const struct rp_alloc *alloc)
     rp_table_init(&index->by_name, alloc);
 }
 
-/* Frees the records that no table holds; their numbers are given out again. */
+/* Frees the name records that no disk's file table refers to. Their numbers are reused. */
 static void free_unreferenced_records(struct store_index *index)
 {
     size_t kept_count = 0;
@@ -44,8 +44,8 @@ void store_index_clear(struct store_index *index)
     rp_release(index->alloc, index->spare_numbers);
 }
 
-/* Makes room for a name. A full index is swept, and doubled if that frees less than half. Returns false if memory
- * runs out. */
+/* Makes room for one more name. A full index first frees its unreferenced records, and doubles in size if that frees
+ * less than half of them. Returns false if memory runs out. */
 static bool reserve_record_slot(struct store_index *index)
 {
     if (index->count < index->room) {

@@ -157,8 +157,8 @@ static int store_all_files_on_nodes(struct sim_fill *fill, char note_out[160])
     return 0;
 }
 
-/* A node checks its disk for each registered file. With an instant disk it checks a whole batch at once, before the
- * next node evicts the batch from the CPU cache. */
+/* Turns simulated disk latency off or on. A node checks its disk for each registered file. Without latency it checks a
+ * whole batch at once, before the next node evicts the batch from the CPU cache. */
 static void set_disks_instant(struct sim_world *world, bool is_instant)
 {
     for (size_t index = 0; index < world->pod_count; index += 1) {
@@ -171,7 +171,7 @@ static void set_disks_instant(struct sim_world *world, bool is_instant)
 /* Proposes a batch of files with one command each, as a node's registrar does. */
 static void register_batch(void *context, uint64_t argument);
 
-/* If there is no leader for a moment, the batch is sent again. That registers nothing twice. */
+/* Handles a proposal's result. If there is briefly no leader, the batch is sent again; no file is registered twice. */
 static void on_registered(void *context, const struct sim_propose_result *result)
 {
     struct sim_fill *fill = context;

@@ -10,7 +10,7 @@
 #define SECONDS_MIN 5.0
 #define RATIO_MAX   1.3
 
-/* A shared host's speed varies within seconds, so short runs are repeated for SECONDS_MIN. */
+/* Returns the CPU time per file copy. A shared host's speed varies, so short runs are repeated for SECONDS_MIN. */
 static double cpu_seconds_per_file_copy(unsigned file_count)
 {
     char files[32], bytes[32];

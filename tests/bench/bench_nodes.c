@@ -9,7 +9,8 @@
 
 struct benchmark_case {
     const char *title, *scenario;
-    const char *size, *trial_size; /* --set values; a trial checks no limits */
+    const char *size,
+        *trial_size; /* --set values for a full run, and for a small one without limits */
     double ratio_max;
     uint64_t memory_bytes_max;
 };

@@ -4,8 +4,8 @@
 
 #include "tests/fuzz/input.h"
 
-/* Each round first mutates whole inputs, then shortened ones, and last ones that are simplified
- * too. Mutants of one kind are consecutive, because libFuzzer mutates a mutant again. */
+/* Each round of ROUND_COUNT mutations first mutates full-length inputs, then shortened inputs, and finally shortened
+ * and simplified ones. Mutations of one kind are consecutive, because libFuzzer mutates its last result again. */
 #define ROUND_COUNT      1024u
 #define WHOLE_COUNT      32u
 #define SIMPLIFIED_COUNT 832u
@@ -57,8 +57,8 @@ __attribute__((weak)) void fuzz_simplify(uint8_t *data, size_t size)
 
 // NOLINTEND(readability-non-const-parameter)
 
-/* libFuzzer keeps an input that runs a loop more often, and then chooses it as often as any other: left alone, it
- * spends nearly all its time on the longest. */
+/* Shortens most inputs. libFuzzer keeps every input that runs a loop more often, and picks it as often as any other, so
+ * by default it would spend nearly all its time on the longest inputs. */
 size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t size_max, unsigned seed)
 {
     static unsigned mutant_count;

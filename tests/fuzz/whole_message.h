@@ -17,7 +17,7 @@ static inline bool is_whole(const struct rp_traits *traits, enum rp_auth_kind ki
             kind == RP_AUTH_ANSWER);
 }
 
-/* `node` is the one node of a join response. */
+/* Builds a message from the fuzz input. `node` is the storage for the single node that a join response lists. */
 static inline struct rp_message take_whole(struct fuzz_input *input, enum rp_auth_kind kind,
                                            struct rp_node_info *node)
 {
@@ -67,7 +67,7 @@ static inline void append_length_prefixed_int(struct rp_buffer *out, int64_t num
     append_length_prefixed_view(out, rp_view_text(text));
 }
 
-/* Fields that take_whole omits are empty: "0:". */
+/* Appends the bytes that the message's MAC covers. Fields that the fuzz input does not set are empty: "0:". */
 static inline void join_whole(struct rp_buffer *out, const struct rp_auth_tuple *tuple)
 {
     const struct rp_message *message = tuple->message;

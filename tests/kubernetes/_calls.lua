@@ -81,7 +81,7 @@ return function(t, rule)
     node:kill()
     node:start()
     c:sleep(4)
-    node:kill() -- nothing runs, and the back-off goes on
+    node:kill() -- no process is running, so the restart back-off just continues
     c:sleep(15)
     node:restart{ grace = 0, down = 1 }
     t.same(t.times(set, "Started") .. (", %g"):format(c:now()), "0 11 40, 40")

@@ -74,7 +74,7 @@ return function(t, rule)
     local set = c:deployment(t.timed())
     set:rollout{ crash_after = 1, wait = false }
     c:sleep(50)
-    set:pod(0):delete_pod() -- its own revision replaces it
+    set:pod(0):delete_pod() -- the replacement pod has the same revision
     c:sleep(50)
     t.same(set:status().availableReplicas .. " " .. set:status().updatedReplicas, "3 1")
     set:undo()
@@ -91,8 +91,8 @@ return function(t, rule)
     t.same(#set:pods(), 2)
   end)
 
-  -- The sizes of the old and the broken ReplicaSet. The first row is the example of the page. Each scaling is followed
-  -- by the steps of the rollout that the limits allow.
+  -- `before` and `after` are the sizes of the old and the broken ReplicaSet. The first row is the example in the
+  -- Kubernetes docs. After each scaling, the rollout advances as far as maxSurge and maxUnavailable allow.
   for _, case in ipairs{
     { from = 10, surge = 3, unavailable = 2, to = 15, before = "8 5", after = "11 7" },
     { from = 10, surge = 3, unavailable = 2, to = 5, before = "8 5", after = "3 5" },
@@ -115,7 +115,7 @@ return function(t, rule)
     end, { cluster = { writers = 1, readers = case.from, consensus = "ideal" } })
   end
 
-  -- The page does not cover this. The controller handles a change of replicas before it looks at the template.
+  -- The Kubernetes docs do not cover this. The controller handles a change of replicas before one of the template.
   rule("a patch of replicas and template first scales the old revision", PAGE .. "#proportional-scaling", function(c)
     local set = c:deployment(t.timed{ strategy = rolling{ maxSurge = 1, maxUnavailable = 0 } })
     set:rollout{ replicas = 5, crash_after = 1, wait = false }
@@ -206,7 +206,7 @@ return function(t, rule)
     t.same(set:status().progressDeadlineExceeded, true)
   end)
 
-  -- Readiness is not on the page, but in the controller's source.
+  -- The ordering by readiness is not in the Kubernetes docs, but in the controller's source.
   rule("a scale-down takes pods that are not ready first, then the youngest", SCALING, function(c)
     local set = c:deployment(t.timed())
     set:scale(4)

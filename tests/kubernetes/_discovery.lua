@@ -103,7 +103,7 @@ return function(t, rule)
 
     rule(release .. " founds a new cluster when the others have no majority", PAGE, function(c)
       local set = c:statefulset(t.timed{ role = "writer", podManagementPolicy = "Parallel" })
-      c:node("reader-1"):kill{} -- the empty writers could elect it with its log
+      c:node("reader-1"):kill{} -- otherwise the empty writers could elect it, as it still has the log
       for _, node in ipairs(set:pods()) do node:delete_pod() end
       c:sleep(30)
       t.same(c:leader(), set:pod(0))

@@ -37,7 +37,7 @@ return function(t, rule)
     t.same(t.times(set, "Started"), "0 609 1210 1225")
   end, PAIR)
 
-  -- The page does not cover this. The kubelet keeps the back-off in memory.
+  -- The Kubernetes docs do not cover this. The kubelet keeps the restart back-off in memory.
   rule("a power failure resets the back-off", LIFE .. "#restart-policy", function(c)
     local set, node = one(c)
     node:kill{ host = false }
@@ -54,7 +54,7 @@ return function(t, rule)
     t.same(t.times(set, "Exited"), "0 2 2 12 32")
   end, PAIR)
 
-  -- The page is about the volume. The address belongs to the pod, not to its container.
+  -- The cited docs cover only the emptyDir. The IP address belongs to the pod, not to its container.
   rule("an emptyDir and the address outlive a container, but not the pod", VOLUMES .. "#emptydir", function(c)
     local path = c:flush()[1]
     c:settle()
@@ -78,8 +78,8 @@ return function(t, rule)
     c:sleep(15)
     c:flush{ bytes = "200KiB" }
     c:sleep(20)
-    t.same(set:pod(0), node) -- no second process: the old one ended before its name was free
-    t.same(t.times(set, "Evicted"), "20 32") -- measured every 10 s
+    t.same(set:pod(0), node) -- still the same node: its process ended before the pod name was free
+    t.same(t.times(set, "Evicted"), "20 32") -- the volume's size is checked every 10 s
   end, PAIR)
 
   rule("SIGKILL comes when the grace is over, 30 s by default", LIFE .. "#pod-termination", function(c)
@@ -230,7 +230,7 @@ return function(t, rule)
     t.same(t.told(set, "Started Ready Killing"), "0 Killing web-0, 2 Started web-0, 302 Killing web-0, 302 Started web-0")
   end, PAIR)
 
-  -- This follows the page. The kubelet's source counts their initial delay from the start of the container.
+  -- This follows the docs. The kubelet's source counts the other probes' initial delay from the container's start.
   rule("the other probes begin when the start-up probe has succeeded", PROBES .. "#configure-probes", function(c)
     local set, node = one(c, { startupProbe = { path = "/healthz", initialDelaySeconds = 20 } })
     node:delete_pod()
@@ -238,7 +238,7 @@ return function(t, rule)
     t.same(t.times(set, "Ready"), "25")
   end, PAIR)
 
-  -- Budget and grace period are described at the top of the page, the 5 min in the cited section.
+  -- The cited docs page covers disruption budget and grace period at its top, and the 5 min in the linked section.
   rule("an eviction ignores budget and grace, and the machine takes no pods for 5 min",
     EVICTION .. "#node-condition-oscillation", function(c)
     local set, node = one(c, { machines = { "a" }, podDisruptionBudget = { maxUnavailable = 0 }, terminationGracePeriodSeconds = 30 })
@@ -280,7 +280,7 @@ return function(t, rule)
     t.same(c:leader(), nil)
   end, RAFT)
 
-  -- The page names no delay, but the StatefulSet page does, in "#stable-network-id": DNS may cache for 30 s.
+  -- The cited docs name no delay, but the StatefulSet docs do ("#stable-network-id"): DNS may cache for 30 s.
   for _, delay in ipairs{ 0, 40 } do
     rule("with publishNotReadyAddresses it has them, " .. delay .. " s late", DNS .. "#pod-hostname-and-subdomain-field", function(c)
       restart_all(c, { publishNotReadyAddresses = true, dns_delay = delay })

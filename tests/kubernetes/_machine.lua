@@ -37,7 +37,7 @@ return function(t, rule)
     t.same(("%g %s"):format(c:now(), t.times(set, "Exited")), "12 12")
   end)
 
-  -- The page says only that kubectl tries again. The 5 s are in its source.
+  -- The Kubernetes docs say only that kubectl retries. The 5 s interval comes from kubectl's source.
   rule("a drain keeps to the budget, and asks again every 5 s", DISRUPTIONS .. "#pod-disruption-budgets", function(c)
     local set, machine = crowded(c, { minAvailable = 2 })
     t.same(machine:drain(), true)
@@ -81,7 +81,7 @@ return function(t, rule)
     t.same(c:machine("b"):drain(), true)
   end)
 
-  -- The page would allow it. The API's source demands a healthy pod even where the budget does not.
+  -- The Kubernetes docs would allow this eviction, but the API server's source always requires one healthy pod.
   for _, budget in ipairs{ { maxUnavailable = 3 }, { minAvailable = 0 } } do
     rule("no pod is evicted while none is healthy, with " .. next(budget), BUDGET .. "#unhealthy-pod-eviction-policy", function(c)
       local set, machine = crowded(c, budget)
@@ -161,7 +161,7 @@ return function(t, rule)
     set:wait()
   end)
 
-  -- The 50 s are in https://kubernetes.io/docs/reference/node/node-status/#condition.
+  -- The 50 s default is documented at https://kubernetes.io/docs/reference/node/node-status/#condition.
   rule("a silent machine is noticed after 50 s, and its pods are given up 300 s later", TAINTS .. "#taint-based-evictions", function(c)
     local set = c:deployment(t.timed())
     local node = set:pod(0)
@@ -189,7 +189,7 @@ return function(t, rule)
     t.same(t.told(set, "Terminating Started"), "70 Terminating web-1, 71 Started web-0, 76 Started web-1") -- web-0 is ready first
   end)
 
-  -- Kubernetes promises this only with a grace above 0. The claim moves at once here; there it may take 6 min more
+  -- Kubernetes promises this only for a grace above 0. Simulated claims move at once; real ones may take 6 min more
   -- (https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#storage-force-detach-on-timeout).
   rule("a StatefulSet does not replace a pod whose end nobody confirms", FORCE .. "#delete-pods", function(c)
     local set = c:statefulset(t.timed{ volumeClaimTemplates = {}, tolerationSeconds = 10, terminationGracePeriodSeconds = 30 })
@@ -229,7 +229,6 @@ return function(t, rule)
     t.same(("%s %s %d"):format(old:up(), new:up(), #c:readers()), "false true 3")
   end)
 
-  -- The page makes restarts the kubelet's job, and does not speak of a lost control plane.
   rule("a grace of 0 is a deletion by force", FORCE .. "#delete-pods", function(c)
     local set = c:statefulset(t.timed{ tolerationSeconds = 10 })
     c:machine(set:pod(1)):power_off()
@@ -256,6 +255,7 @@ return function(t, rule)
     t.same(machine:drain{ timeout = 0 }, true)
   end)
 
+  -- The Kubernetes docs make restarts the kubelet's job, and do not cover an unreachable control plane.
   rule("a disconnected kubelet restarts containers by itself",
     "https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#restart-policy", function(c)
     local set = c:statefulset(t.timed())

@@ -19,7 +19,7 @@ return function(t, rule)
     t.same(c:now(), 45)
   end)
 
-  -- The page leaves the address out of the identity. Here it always changes.
+  -- The Kubernetes docs do not count the IP address as part of a pod's identity. In the simulation it always changes.
   rule("a pod keeps its identity and its claim, and gets a new address", PAGE .. "#pod-identity", function(c)
     local path = c:flush()[1]
     c:settle()
@@ -72,7 +72,7 @@ return function(t, rule)
     t.same(#set:events(), 0)
   end)
 
-  -- The page says that it is rounded up. The controller's source rounds down, to no less than 1.
+  -- The docs say that a maxUnavailable percentage is rounded up. The controller's source rounds down, to at least 1.
   rule("a percentage that comes to less than one pod allows one", PAGE .. "#maximum-unavailable-pods", function(c)
     local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel", updateStrategy = rolling{ maxUnavailable = "1%" } })
     set:rollout()
@@ -198,7 +198,7 @@ return function(t, rule)
     t.same(t.told(set, "Terminating Ready"), "0 Terminating web-2, 200 Terminating web-2, 205 Ready web-2")
   end)
 
-  -- The page covers only OrderedReady. This follows the controller's source.
+  -- The Kubernetes docs cover only OrderedReady. This rule follows the controller's source.
   rule("with Parallel a rollback replaces the broken pod", PAGE .. "#forced-rollback", function(c)
     local set = c:statefulset(t.timed{ podManagementPolicy = "Parallel" })
     set:rollout{ crash_after = 1, wait = false }
@@ -216,7 +216,7 @@ return function(t, rule)
 
   rule("pods go in reverse order, each after its successor is gone", PAGE .. "#deployment-and-scaling-guarantees", function(c)
     local set = c:statefulset(t.timed{ terminationGracePeriodSeconds = 4 })
-    for _, node in ipairs(set:pods()) do node:pause(9) end -- so each takes its whole grace
+    for _, node in ipairs(set:pods()) do node:pause(9) end -- a paused pod uses its whole grace period
     set:scale(1)
     t.same(t.told(set, "Terminating Deleted"), "0 Terminating web-2, 4 Deleted web-2, 4 Terminating web-1, 8 Deleted web-1")
   end)

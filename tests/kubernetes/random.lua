@@ -1,4 +1,4 @@
--- Applies random operations with random fields to controllers and Nodes. No process may ever run where it cannot, and
+-- Applies random operations with random specs to controllers and Nodes. No process may ever run where it cannot, and
 -- once all faults are repaired, every rollout must finish.
 local MACHINES = { "a", "b", "c", "d" }
 

@@ -39,8 +39,8 @@ function t.refused(wanted, call, ...)
   end
 end
 
--- Loads the rules of one part. A rule's `more` may override sections of the scenario. With `breaks_cluster` the rule
--- holds if its function raises no error, whatever the checkers find.
+-- Loads the rules of the file selected by `part`. A rule's `more` table may override sections of the scenario. With
+-- `breaks_cluster`, the rule passes if its function raises no error, whatever the checkers find.
 local function read(params)
   local rules, names = {}, {}
   require("_" .. params.part)(t, function(name, source, story, more)

@@ -19,8 +19,8 @@ struct recorded_fetch {
 };
 
 struct fetched {
-    const char *class;       /* rp_fetch_class_name */
-    uint64_t returned_bytes; /* as the client counts them */
+    const char *class;       /* the outcome, from rp_fetch_class_name */
+    uint64_t returned_bytes; /* body bytes, as the client counts them */
     struct rp_buffer sent, written;
 };
 

@@ -17,7 +17,7 @@ struct transcripts {
     /* The recorded file manifest, including entries that a release rejects. */
     struct rp_file_entry entries[TRANSCRIPTS_FILE_MAX];
     size_t entry_count;
-    /* The files on disk under their literal names. The server maps a requested path to a name at lookup. */
+    /* The files on the server's disk, under their on-disk names, which may differ from the paths in requests. */
     struct bench_object objects[TRANSCRIPTS_FILE_MAX];
     size_t object_count;
 };
@@ -32,7 +32,7 @@ struct transcript_call {
 
 struct transcript_answer {
     struct rp_buffer received; /* all bytes until the server closed the connection */
-    const char *refusal;       /* rp_serve_refusal_name, or NULL without a request */
+    const char *refusal;       /* from rp_serve_refusal_name; NULL if no request arrived */
 };
 
 struct transcript_server {

@@ -1,4 +1,4 @@
-/* Runs the views of sim/cli/views without the program. */
+/* Renders the terminal output templates (views) of sim/cli/views without running the replisim program. */
 #ifndef REPLISIM_TESTS_LIB_VIEW_H
 #define REPLISIM_TESTS_LIB_VIEW_H
 

@@ -164,7 +164,8 @@ TEST(a_limit_decides, .end = ROWS(cases))
     ck_assert(found.verdict != MANY_CANNOT_TELL || found.seeds_needed >= MANY_SEEDS_MIN);
 }
 
-/* "Cannot tell" suggests a number of seeds, and that many seeds are enough for a verdict. */
+/* The verdict "cannot tell" comes with a suggested number of random seeds, and that many are enough
+ * for a definite verdict. */
 TEST(as_many_seeds_as_it_says_will_do)
 {
     struct comparison_side old, new;
@@ -189,7 +190,7 @@ TEST(as_many_seeds_as_it_says_will_do)
     ck_assert_msg(asked >= 10 && told * 2 >= asked, "%d of %d", told, asked);
 }
 
-/* One additional missing copy fails every gate, even if other metrics improved. */
+/* One more file copy that never arrived fails every regression gate, even if other metrics improved. */
 TEST(a_missing_copy_closes_every_gate)
 {
     struct comparison_side old, new;
@@ -350,8 +351,8 @@ TEST(next_to_nothing_has_no_percentage, .end = ROWS(tiny))
     ck_assert_double_eq_tol(found.before.value, tiny[_i].before_s, 1e-12);
 }
 
-/* A limit needs no baseline. One run above it fails the gate, and a missing copy exceeds any
- * limit. */
+/* A gate with an absolute limit needs no baseline. It fails if one run is above the limit, and a
+ * copy that never arrived exceeds any limit. */
 TEST(no_run_may_be_above_a_limit, .end = 5)
 {
     static const struct {
@@ -386,7 +387,8 @@ TEST(no_run_may_be_above_a_limit, .end = 5)
 }
 
 static const struct {
-    const char *text, *word; /* NULL for a valid gate */
+    const char *text,
+        *word; /* `word` is part of the expected error, or NULL if `text` is a valid gate */
 } gates[] = {{"lag.p99=5%", NULL},
              {"stale.max=1m30s", NULL},
              {"bytes=10MiB", NULL},
@@ -409,8 +411,8 @@ TEST(a_wrong_gate_is_told, .end = ROWS(gates))
 
 /* ---- Statistical tests ----------------------------------------------------------------------- */
 
-/* The expected values come from published tables: ranks 1 to 6 all positive give 2 / 2^6; then one
- * of 1 to 8 is negative. */
+/* Checks the p-values of the rank tests against published tables. For example, the Wilcoxon test
+ * gives 2 / 2^6 for six positive differences. */
 TEST(probabilities_are_those_of_all_flips)
 {
     double up[] = {1, 2, 3, 4, 5, 6}, mixed[] = {-1, 2, 3, 4, 5, 6, 7, 8};

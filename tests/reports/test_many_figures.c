@@ -74,13 +74,14 @@ static void draw_correlated_runs(struct many_result_set *set, struct many_run_gr
     }
 }
 
-/* 6,000 copies from 30 runs are 30 experiments. An interval that treated them as independent would
- * usually miss the true value. */
+/* The lags of 6,000 file copies from 30 runs are only 30 independent samples. A confidence interval
+ * that treated all 6,000 as independent would usually miss the true value. */
 TEST(an_interval_over_copies_allows_for_runs, .end = 3)
 {
     static struct many_run runs[RUNS];
     static struct many_histogram_bin bins[RUNS * COPIES];
-    static const double truths[] = {0.1, 0.6126, 2.6845}; /* quantiles of exp(sqrt(2) z) / 10 */
+    static const double truths[] = {0.1, 0.6126,
+                                    2.6845}; /* true quantiles of the log-normal lags */
     uint64_t state = 11;
     int held = 0;
     for (int round = 0; round < 300; round++) {
@@ -106,7 +107,7 @@ static void execute_sql(const char *path, const char *sql)
     query(path, sql, answer);
 }
 
-/* Each generated run has 40 copies, 39 of which arrived, and a window with ten. */
+/* Each generated run has 40 file copies, of which 39 arrived, and one time window that contains ten copies. */
 TEST(a_database_is_read_as_it_is_written)
 {
     struct many_result_set set;
@@ -137,7 +138,8 @@ TEST(a_database_is_read_as_it_is_written)
     many_clear(&set);
 }
 
-/* Older results excluded missing copies from their percentiles. The report includes them. */
+/* Results from older replisim versions left copies that never arrived out of their percentiles. The
+ * report includes those copies. */
 TEST(older_results_count_what_is_missing)
 {
     struct many_result_set set;
@@ -173,7 +175,8 @@ TEST(a_run_counts_once)
     many_clear(&set);
 }
 
-/* A database may come from anywhere, and its pages are not checked before they are read. */
+/* A corrupt results database must not crash the reader: the file is untrusted, and its pages are
+ * not validated in advance. */
 TEST(changed_bytes_never_crash)
 {
     size_t size_bytes;

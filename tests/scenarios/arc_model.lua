@@ -38,7 +38,7 @@ local function restart_behind(c, latency)
   end
 end
 
--- Returns whether a stopped reader applies a deletion that is 40 entries old at its return.
+-- Returns whether a restarted reader applies a deletion that was committed 40 log entries before its restart.
 local function sees_old_deletion(c)
   local reader, path = c:node("reader-1"), c:flush{}[1]
   c:settle("1m")

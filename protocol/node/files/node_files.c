@@ -3,7 +3,7 @@
 #include "protocol/node/node_context.h"
 #include "protocol/wire/path.h"
 
-/* Rules for when a file may be used. The first row whose use matches and whose fact is true gives the answer. */
+/* Rules for when a file may be used. The first row whose use matches and whose condition holds gives the answer. */
 static const struct {
     enum node_file_use use;
     enum node_file_fact fact;
@@ -17,23 +17,24 @@ static const struct {
      * registered. The file on the disk is then the newer one. */
     {NODE_USE_FETCH, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
 
-    /* The store may finish two publications in any order. A rewrite that turns out to be stale must not overwrite the
-     * current version either, since this copy may be its last. */
+    /* Wait while a flush stores this path, because the store may finish two writes in any order. A rewrite that turns
+     * out to be stale must not overwrite the current version either, since this may be its last copy. */
     {NODE_USE_FETCH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
     {NODE_USE_PUBLISH, NODE_FILE_IS_STORED, NODE_FILE_LATER},
 
-    /* If the local bytes differ from the manifest's, they are newer. Identical bytes may be published again, since a
-     * crash may have damaged the local copy. */
+    /* A flushed file that is not registered yet is newer than the manifest's version if their bytes differ. Identical
+     * bytes may be published again, since a crash may have damaged the local copy. */
     {NODE_USE_PUBLISH, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_PUBLISH, NODE_FILE_IS_NEWER, NODE_FILE_NEVER},
 
-    /* A new flush of the path may exist nowhere else yet. A failed flush leaves the deleted copy in place, so the
-     * removal waits for its end. */
+    /* Keep the file if the path was flushed again, since that version may exist nowhere else yet. A failed flush leaves
+     * the deleted copy in place, so the removal waits until the flush ends. */
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
 
-    /* A merge changes files but not rows, so queries read the copy until the merged file is here. */
+    /* A merge source holds the same rows as the merged file, so queries read it until the merged file is on this
+     * disk. */
     {NODE_USE_REMOVE_DELETED, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
     {NODE_USE_REMOVE_ORPHAN, NODE_FILE_STANDS_IN, NODE_FILE_LATER},
 
@@ -48,8 +49,8 @@ static const struct {
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
 
-    /* Wait until manifest, flush notes and completion files are read, since any of them may account for the file.
-     * A compaction output only repeats the rows of its sources. */
+    /* Recovery waits until the manifest, flush notes and compaction completion files are read, since any of them may
+     * explain the file. A compaction output is not recovered: it only duplicates the rows of its sources. */
     {NODE_USE_REGISTER, NODE_FILE_IS_UNCERTAIN, NODE_FILE_LATER},
     {NODE_USE_REGISTER, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
     {NODE_USE_REGISTER, NODE_FILE_IS_OUTPUT, NODE_FILE_LATER},

@@ -22,7 +22,8 @@ enum node_file_use {
     NODE_USE_REMOVE_DELETED, /* remove the copy of a deleted file */
     NODE_USE_REMOVE_ORPHAN,  /* remove a file without an entry, or an entry without a file */
     NODE_USE_REMOVE_OUTPUT,  /* remove the output of an abandoned compaction */
-    NODE_USE_REGISTER /* register what an earlier process flushed; without a path, any file */
+    /* Register a file that an earlier process flushed; an empty path means any file. */
+    NODE_USE_REGISTER
 };
 
 enum node_file_answer {
@@ -38,19 +39,19 @@ enum node_file_answer node_file_ask(const struct rp_node *node, enum node_file_u
 /* Returns true if the node knows this version to be on its disk. `context` is the node. */
 bool node_file_is_here(const void *context, const struct rp_file_entry *version);
 
-/* Returns the missing merged file in whose place queries read this copy, or an empty view. The view is borrowed
- * until the manifest changes. */
+/* If this path is a merge source that queries read in place of a missing merged file, returns that file's path, else an
+ * empty view. The view is borrowed until the manifest changes. */
 struct rp_view node_file_stands_in_for(const struct rp_node *node, struct rp_view path);
 
-/* Returns the version of this path that the node serves and fetches: the one in the manifest, or a merged
- * source that would stand in here (behaviour.md 12.1). Returns NULL if there is neither. */
+/* Returns the version of this path that the node serves and fetches: the one in the manifest, or a merge source that
+ * substitutes for a merged file missing on this node (behaviour.md 12.1). Returns NULL if there is neither. */
 const struct rp_file_entry *node_file_wanted(const struct rp_node *node, struct rp_view path);
 /* Iterates over merge sources that may substitute for a missing merged file, whether on the disk or not.
  * Start with NULL; returns NULL at the end. */
 const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
                                                     const struct rp_file_entry *source);
 
-/* Removes a file. Observers get `why`, a constant text, unless it is NULL. */
+/* Removes a file, and reports the reason `why` (a string constant) to observers unless it is NULL. */
 void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
                       const char *why);
 
@@ -79,12 +80,14 @@ void node_delete_stop(struct rp_node *node);
 bool node_delete_is_idle(const struct rp_node *node);
 /* Reports that this file is on disk and verified, or no longer needed. Merge sources kept for it may be removed. */
 void node_delete_arrived(struct rp_node *node, struct rp_view path);
-/* Returns the size of the sources kept in place of this merged file. Unverified ones count during catch-up only. */
+/* Returns the total size of the merge sources kept in place of this missing merged file. Unverified sources are counted
+ * only during catch-up. */
 uint64_t node_delete_stand_in_bytes(const struct rp_node *node, struct rp_view path);
 /* Returns a source kept in place of this merged file, borrowed from the manifest, or NULL past the last `index`. */
 const struct rp_file_entry *node_delete_stand_in(const struct rp_node *node, struct rp_view path,
                                                  size_t index);
-/* Records whether this merged file's sources are needed as the second copy of their rows; returns for how long. */
+/* Records whether this merged file's sources must be kept as the second copy of their rows. Returns how long they have
+ * been needed for that, or 0. */
 rp_time_ns node_delete_needed_for(struct rp_node *node, struct rp_view path, bool is_needed);
 /* Frees space for a merged file: removes its sources, and with `has_copy` the damaged or outdated copy at its path.
  * The node is not ready until the file is here. */
@@ -97,17 +100,17 @@ void node_delete_replaced(struct rp_node *node, struct rp_view path);
 
 /* ---- Notes (node_note.c) --------------------------------------------------------------------- */
 
-/* Notes: small files that this node writes for its next start, and reads as a whole. */
+/* A note is a small state file that this node writes for its next start, and reads as a whole. */
 
 struct node_note {
     struct node_call call;   /* the owner may use it between reads and writes */
     struct rp_buffer text;   /* the file's contents after a read */
-    struct rp_chunk written; /* holds the reference until the next write */
+    struct rp_chunk written; /* the last text written; referenced until the next write */
     struct rp_chunk rest;
     rp_store_handle handle;
-    bool is_one_piece; /* set by the owner: write it in one call, however long */
+    bool is_one_piece; /* set by the owner: write the note in one store call, whatever its size */
     node_done_fn *done;
-    /* Called when a piece cannot be written, before the staged file is discarded. May be NULL. */
+    /* Called when a chunk of the note cannot be written, before the temporary file is discarded. May be NULL. */
     node_done_fn *refused;
     void *owner;
 };

@@ -16,7 +16,7 @@ bool node_flush_is_idle(const struct rp_node *node);
  * calls `done` from an event, or at once if memory is short. Errors: as rp_node_flush. */
 RP_MUST_USE int node_flush_check(struct rp_node *node, struct rp_flush_request *request);
 void node_flush_store(struct rp_node *node, struct rp_flush_request *request);
-/* Carries out rp_node_flush, once the data folder can no longer be refused by the cluster. */
+/* Carries out rp_node_flush, once the cluster has accepted this node's data folder (behaviour.md 17). */
 void node_flush_accept(struct rp_node *node, struct rp_flush_request *request);
 bool node_flush_is_storing(const struct rp_node *node);
 void node_flush_cancel(struct rp_node *node);
@@ -33,8 +33,9 @@ void node_registrar_restored(struct rp_node *node);
 /* Registers pending files within the registrar's time limit, or keeps them for the next start. */
 void node_registrar_stop(struct rp_node *node);
 void node_registrar_stop_batched(struct rp_node *node); /* registers pending files in batches */
-void node_registrar_stop_now(struct rp_node *node);     /* ends a drain that takes too long */
-void node_registrar_retry(struct rp_node *node);        /* ends the pauses between retries */
+/* Cuts short the shutdown's wait for registrations. */
+void node_registrar_stop_now(struct rp_node *node);
+void node_registrar_retry(struct rp_node *node); /* retries now, skipping the backoff */
 /* Returns true if every file that this process or an earlier one has flushed is in the manifest. */
 bool node_flush_are_all_registered(const struct rp_node *node);
 bool node_registrar_is_stopped(const struct rp_node *node);

@@ -11,7 +11,7 @@ struct node_flushes {
     struct rp_hash *hash;
     struct rp_registrar *registrar;
     struct rp_timer registrar_timer;
-    rp_time_ns left_ns; /* when the last leader was lost, while there is none */
+    rp_time_ns left_ns; /* while there is no leader: when the last one was lost */
     bool is_registrar_stopped;
     struct node_flush_notes *notes;
     struct node_recovery *recovery;
@@ -20,7 +20,8 @@ struct node_flushes {
 /* ---- node_registrar.c ---- */
 
 RP_MUST_USE int node_registrar_init(struct rp_node *node);
-/* A flush can be refused only before it is stored, because a stored file must be registered. */
+/* Returns true if the registrar's queue has room. Ask before storing a flush, because a stored file must be
+ * registered. */
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
 /* Queues a stored file. The caller then calls node_registrar_run. Errors: as rp_registrar_step. */
 RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record,
@@ -39,14 +40,15 @@ bool node_flush_recovers_on_restart(const struct rp_node *node);
 /* Returns true if the next process could not recover this flush without a note, which is then written first. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request);
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);
-/* A flush has put a new version under `path`. */
+/* Reports that a flush has stored a new version at `path`. */
 void node_flush_note_stored(struct rp_node *node, struct rp_view path);
 /* Reports that this version no longer needs a note. */
 void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_record *record);
 
 /* ---- node_recovery.c ---- */
 
-void node_recovery_run(struct rp_node *node);        /* starts as soon as its inputs are known */
+/* Starts recovery once the manifest and notes are read. */
+void node_recovery_run(struct rp_node *node);
 void node_recovery_on_restore(struct rp_node *node); /* called during a snapshot restore */
 void node_recovery_stop(struct rp_node *node);
 /* Returns true once the manifest has everything that was committed before this process started. */

@@ -8,9 +8,9 @@
 /* Notes of flushes (behaviour.md 2).
  *
  * The next process must register all flushed files, even after a crash. It finds new files by looking at its disk
- * (node_recovery.c). But for a path with a history, it could not tell an unregistered version from an old
- * copy. So before such a version gets its name, a note says what it is. The next process compares it with the
- * disk, and hands what is there to the registrar.
+ * (node_recovery.c). But for a path that was used before, it could not tell an unregistered version from an old
+ * copy. So before such a version is renamed into place, a small state file (a note) describes it. The next process
+ * compares the note with the disk, and hands a matching file to the registrar.
  *
  *   flush -> note -> file -> registrar: registered, or overtaken -> remove the note
  *   start -> read a note -> is that version on the disk? -> registrar, or remove the note -> the next one */
@@ -50,9 +50,9 @@ struct node_flush_notes {
 
 /* ---- Notes of this process ------------------------------------------------------------------------ */
 
-/* A note is needed if the manifest knows the path, or may still learn of it, since that does not show which version
- * is on the disk. It is also needed if the path does not name the file's database and measurement, or if a signed
- * request brought the file. */
+/* A note is needed if the path is or may be in the manifest already, because the path alone then does not show which
+ * version is on the disk. It is also needed if the path does not name the file's database and measurement, or if the
+ * file came in a signed control request. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
 {
     struct rp_partition partition;
@@ -109,8 +109,7 @@ static void untrack_note(struct node_flush_notes *notes, struct tracked_flush_no
 
 static void remove_next_obsolete_note(struct node_flush_notes *notes);
 
-/* Continues after a note was removed. If the note is needed again, it has been rewritten meanwhile, and stays
- * listed. */
+/* Continues after a note file was deleted. A note that a new flush has rewritten meanwhile stays in the list. */
 static void on_note_removed(void *owner, int error)
 {
     struct node_flush_notes *notes = owner;
@@ -239,7 +238,8 @@ void node_flush_note_stored(struct rp_node *node, struct rp_view path)
     }
 }
 
-/* Recovers the noted version if it is on disk. It is not if it was overwritten, or never renamed into place. */
+/* Registers the version that the note describes if it is on disk. It may have been overwritten, or never renamed into
+ * place. */
 static void on_file_verified(void *owner, bool is_present)
 {
     struct node_flush_notes *notes = owner;

@@ -18,8 +18,8 @@
  *
  * This is safe only if no deletion was forgotten since the snapshot on this disk was made: copies of what was
  * deleted before that are gone. If one was forgotten, or an older release kept the log, an unknown file may be
- * the copy of a deleted one. It stays as it is, and a note says up to which stamp files are left alone after later
- * starts, too. Stamps come from clocks that may be wrong, so the note can at worst keep a file from being
+ * the copy of a deleted one. It stays as it is, and a saved cutoff mtime makes later starts skip such files
+ * too. The mtimes come from clocks that may be wrong, but the cutoff can at worst keep a file from being
  * registered. */
 
 #define NOTE_NAME      "recovery:unknown"
@@ -37,15 +37,15 @@ struct unregistered_file {
 struct node_recovery {
     struct rp_node *node;
     enum phase phase;
-    bool is_again;  /* the manifest has lost files since the list began */
+    bool is_again;  /* list the disk again: the manifest lost files during this listing */
     bool knows_log; /* the manifest has reached barrier_index */
     struct node_call call;
     struct node_note note;
     struct rp_timer retry_timer;
     struct node_consensus_call index_call;
     uint64_t known_index;   /* the index of the snapshot at the start, or 0 */
-    uint64_t barrier_index; /* the index to reach if catch-up does not ensure one */
-    int64_t left_unix_ns;   /* files up to this timestamp are not recovered */
+    uint64_t barrier_index; /* the leader's read index, used if catch-up provides none */
+    int64_t left_unix_ns;   /* files with an mtime up to this are not recovered */
     struct rp_buffer cursor;
     struct rp_arena arena; /* holds the list of files */
     struct unregistered_file *first, **end;
@@ -81,7 +81,7 @@ static void finish_recovery(struct node_recovery *recovery)
     }
 }
 
-/* Retries soon from the same position, after a disk error or while there is no room. */
+/* Retries soon from the same position, after a disk error or while the registrar's queue is full. */
 static void schedule_retry(struct node_recovery *recovery)
 {
     node_arm_after(recovery->node, &recovery->retry_timer, RETRY_NS);
@@ -167,7 +167,7 @@ static void hash_next_chunk(struct node_recovery *recovery)
                left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
 }
 
-/* The stat follows the open, so the file that is read either has this timestamp or is gone. */
+/* The stat runs after the open, so the opened file either has this mtime or has been replaced or removed since. */
 static void on_stat_done(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
@@ -215,7 +215,8 @@ static void open_next_unregistered_file(struct node_recovery *recovery)
 
 /* ---- The note ------------------------------------------------------------------------------------- */
 
-/* Copies of files that were deleted before `known_index` were already removed when that snapshot was written. */
+/* Returns true if the manifest remembers every deletion since the snapshot at `known_index`. Older deletions do not
+ * matter: their files were removed from this disk before that snapshot was written. */
 static bool has_full_deletion_history(const struct node_recovery *recovery)
 {
     uint64_t forgotten_index = rp_manifest_forgotten_index(recovery->node->manifest);

@@ -29,8 +29,8 @@ static bool retries_until_in_manifest(const struct rp_node *node)
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN;
 }
 
-/* Until this process has passed its barrier, the log may still bring an older version of the path and its
- * deletion. That deletion does not concern the new version. */
+/* Returns true if the log has, or may still bring, an older version of this path, as it may until the startup read
+ * barrier has passed. A deletion of that older version must not affect the new one. */
 static bool may_have_older_versions(const struct rp_node *node, struct rp_view path)
 {
     return !rp_readiness_has_barrier(node->readiness) ||
@@ -123,8 +123,8 @@ static void on_stat_done(void *owner, int error)
     }
 }
 
-/* Only the node's own manifest makes a refusal final, because answers are not authenticated. A signed request that has
- * taken effect through another registration is dropped like a stale rewrite. */
+/* Drops a registration if this node's own manifest shows it to be stale; the leader's refusal is unauthenticated and
+ * not enough. Also drops it if its signed control request already took effect through another registration. */
 static bool reject_if_superseded(struct rp_node *node, const struct rp_registrar_action *action)
 {
     /* After a start the disk may hold a newer version than the manifest has replayed so far. */
@@ -164,8 +164,9 @@ static void propose_registration(struct rp_node *node, const struct rp_registrar
     }
 }
 
-/* The current version replaces the refused one on the disk. Without one, the file is removed, unless a forced cluster
- * has never known the path: then it holds the only copy of its rows. If memory is short, the next start removes it. */
+/* Discards a file whose registration was refused. The manifest's version is pulled over it. If there is none, the file
+ * is removed (by the next start, if memory is short), unless a forced new cluster has never known the path: then the
+ * file is the only copy of its rows. */
 static void discard_refused_version(struct rp_node *node, const struct rp_file_record *record)
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record->path);
@@ -191,7 +192,8 @@ static void handle_registration_result(struct rp_node *node,
     if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
         discard_refused_version(node, action->record);
     }
-    if (action->outcome != RP_REGISTER_ABANDONED) { /* an abandoned one resumes on restart */
+    /* An abandoned registration resumes on restart. */
+    if (action->outcome != RP_REGISTER_ABANDONED) {
         node_flush_note_mark_obsolete(node, action->record);
     }
 }
@@ -246,7 +248,7 @@ void node_registrar_leader_changed(struct rp_node *node)
     send_registrar_event(node, RP_REGISTRAR_EV_LEADER_CHANGED);
 }
 
-/* Called from within apply, so the actions wait for node_work. */
+/* Called while a log entry is being applied, so the registrar's actions are deferred to node_work. */
 void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry)
 {
     struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_SEEN);

@@ -11,7 +11,7 @@ extern const struct node_part NODE_APPLY_PART;
 
 /* node_stop.c carries out the graceful stop that rp_node_stop (node.h) begins. */
 extern const struct node_part NODE_STOP_PART;
-/* Reports an applied deletion. In the release `arc`, a deletion during a stop makes the stop hang. */
+/* Tells the shutdown code that a deletion was applied. In the release `arc`, this makes a running shutdown hang. */
 void node_stop_deleted(struct rp_node *node);
 
 #endif

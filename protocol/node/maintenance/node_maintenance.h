@@ -18,14 +18,16 @@ extern const struct node_part NODE_LEFTOVERS_PART;
 void node_leftovers_begin(struct rp_node *node); /* at the start, and after a restore */
 void node_leftovers_stop(struct rp_node *node);
 bool node_leftovers_is_idle(const struct rp_node *node);
-/* Reads the completion files. Calls node_compact_found for each, and then node_compact_has_all. */
+/* Reads the completion files that compaction jobs left on disk. Calls node_compact_found for each, and then
+ * node_compact_has_all. */
 void node_leftovers_find_jobs(struct rp_node *node);
 
-/* Compaction and its watcher. */
+/* Compaction, and the watcher that records finished compaction jobs in the manifest. */
 extern const struct node_part NODE_COMPACT_PART;
 void node_compact_start(struct rp_node *node);
-void node_compact_rename(struct rp_node *node);     /* the node's name has changed */
-rp_time_ns node_compact_stop(struct rp_node *node); /* returns the time for the last pass */
+void node_compact_rename(struct rp_node *node); /* the node's name has changed */
+/* Returns how long the shutdown waits for open jobs. */
+rp_time_ns node_compact_stop(struct rp_node *node);
 bool node_compact_is_stopped(const struct rp_node *node);
 void node_compact_cancel(struct rp_node *node);
 bool node_compact_is_idle(const struct rp_node *node);

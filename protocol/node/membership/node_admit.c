@@ -8,7 +8,7 @@
 struct node_join {
     struct rp_node *node;
     struct node_inbound *inbound; /* NULL once the joining node has gone */
-    struct rp_arena texts;        /* the request's texts, which outlive its frame */
+    struct rp_arena texts; /* copies of the request's strings, which outlive the received frame */
     struct rp_view nonce;
     bool skips_consensus;
     struct rp_node_record record;
@@ -210,7 +210,8 @@ static void record_and_admit(struct node_inbound *inbound, const struct rp_join_
     }
     join->node = node;
     join->inbound = inbound;
-    /* wire.md 5.6: only replisim sends a raft id. Another program would never cast its vote. */
+    /* wire.md 5.6: only replisim sends a raft id. A joiner without one would never vote, so it stays out of
+     * consensus. */
     join->skips_consensus = node->membership->guards_joins && request->raft_id == 0 &&
                             !rp_release_manages_votes(node->traits);
     rp_arena_init(&join->texts, node->ports.alloc);
@@ -276,7 +277,8 @@ static void send_cluster_name_mismatch(struct node_inbound *inbound, struct rp_v
     struct rp_buffer text;
     rp_buffer_init(&text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     for (size_t row = 0; row < sizeof parts / sizeof parts[0]; row += 1) {
-        rp_ignore(rp_buffer_append(&text, parts[row])); /* without memory the text is shorter */
+        /* If memory is short, the message is truncated. */
+        rp_ignore(rp_buffer_append(&text, parts[row]));
     }
     message.as.join_response.error = rp_buffer_view(&text);
     node_inbound_answer(inbound, &message);
@@ -284,7 +286,7 @@ static void send_cluster_name_mismatch(struct node_inbound *inbound, struct rp_v
     rp_buffer_clear(&text);
 }
 
-/* wire.md 5.6: a probe is expected, so it is not reported as a refused request. */
+/* wire.md 5.6: refuses a join request that is only a probe. Probes are expected, so the refusal is not reported. */
 static bool refuse_if_probe(struct node_inbound *inbound, const struct rp_join_request *request)
 {
     bool is_probe = rp_probe_is_request(request);
@@ -338,9 +340,9 @@ static const char *auth_failure_message(const struct rp_node *node,
                                                : "shared secret authentication required";
 }
 
-/* Learns the consensus address of the joining node, which is needed if it moved while no leader can record that. A
- * join that is not signed for this node may be a recording of one made to another node. It is trusted only without a
- * leader; otherwise the address comes from the log. */
+/* Learns the joining node's raft address, which is needed if it moved while there is no leader to record the move. A
+ * join that is not signed for this node may be a replay of one sent to another node, so it is trusted only while there
+ * is no leader. Otherwise the address comes from the log. */
 static void learn_raft_address_from_join(struct rp_node *node,
                                          const struct rp_join_request *request,
                                          enum node_join_proof proof,
@@ -376,7 +378,7 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
     struct rp_consensus_status status = node_consensus_status(node);
     enum node_join_proof proof = node_join_prove(node, request);
     bool is_proven = proof != NODE_JOIN_UNPROVEN || !status.is_leader;
-    /* The MAC covers this cluster's name, so it is wrong for any other. */
+    /* The MAC covers this cluster's name, so a join for any other cluster fails authentication. */
     if (!node_authenticate(node, &tuple, request->auth_hmac, is_proven) ||
         !has_our_cluster_name(node, request)) {
         send_join_refusal(inbound, request->auth_nonce,

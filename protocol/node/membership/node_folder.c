@@ -28,7 +28,7 @@ void node_folder_take(struct rp_node *node, const struct rp_node_record *record,
     }
 }
 
-/* Only a leader writes node records, so they have exactly the form that the encoder gives them. */
+/* Inspects a stored log entry for a node record. Only leaders encode those, so a fixed JSON prefix identifies them. */
 void node_folder_preview(void *context, uint64_t index, struct rp_view command)
 {
     static const char ADD_NODE[] = "{\"type\":1,";
@@ -44,7 +44,8 @@ void node_folder_preview(void *context, uint64_t index, struct rp_view command)
     }
 }
 
-/* A folder at a new address may be a copy, whose first message would make peers ignore the original. */
+/* Returns what consensus must hold back until the data folder is accepted. A folder at a new address may be a clone,
+ * and sends nothing: its first message would make peers ignore the original node. */
 enum rp_hold node_folder_hold(void *context)
 {
     const struct rp_node *node = context;
@@ -62,8 +63,8 @@ bool node_folder_is_on_hold(struct rp_node *node)
     return node_folder_hold(node) != RP_HOLD_NONE && !node_consensus_status(node).has_contact;
 }
 
-/* A final verdict counts until its repetition is overdue, because a node that has become the leader stops asking its
- * seeds. */
+/* A rejection keeps the folder in doubt only until the next one is overdue, because a node that has become the leader
+ * stops asking its seed addresses. */
 bool node_folder_is_in_doubt(struct rp_node *node)
 {
     if (!node_folder_is_checked(node) || node->phase == NODE_STANDALONE) {
@@ -119,7 +120,8 @@ static enum rp_folder_verdict check_joiner_data_folder(struct rp_node *node,
                                                                        : RP_FOLDER_ACCEPTED;
     }
     if (!shares_cluster_history(node, request->raft_id, &claim)) {
-        /* A lone node may be a seed that has lost its volume, so it takes precedence only over another lone node. */
+        /* A node without contact to other members may be a seed node that lost its volume, so its cluster takes
+         * precedence only over another single-node cluster. */
         const bool prevails =
             status->has_contact ||
             (claim.raft_ids[0] == 0 && rp_folder_check_id(folder) > claim.cluster_id);
@@ -142,7 +144,7 @@ static enum rp_folder_verdict check_joiner_data_folder(struct rp_node *node,
                : RP_FOLDER_ACCEPTED;
 }
 
-/* wire.md 8.12: the nonce of the join makes a verdict fresh, so it needs no timestamp. */
+/* wire.md 8.12: a verdict is signed with the join's nonce, which prevents replays, so it needs no timestamp. */
 static struct rp_auth_tuple verdict_auth_tuple(const struct rp_node *node, struct rp_view nonce,
                                                struct rp_view verdict)
 {

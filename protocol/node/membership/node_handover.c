@@ -26,7 +26,7 @@ struct local_file {
     /* Peers are identified by a hash of their id. 0 stands for no peer. */
     uint64_t holder;       /* a peer that reported having the file in this round */
     uint64_t verifier;     /* the peer that is asked to verify its copy */
-    rp_time_ns trusted_ns; /* from when two unverified copies suffice; 0 until two are seen */
+    rp_time_ns trusted_ns; /* when two unverified copies start to suffice; 0 until two are seen */
     bool is_safe;
 };
 
@@ -35,11 +35,11 @@ struct node_handover {
     rp_time_ns began_ns, pause_ns;
     struct local_file *files; /* owned */
     size_t file_count, unsafe_count;
-    size_t stated_count;    /* files that were compared with the disk */
+    size_t stated_count;    /* how many files were checked on disk with stat */
     uint64_t listed_index;  /* the manifest's index when `files` was made */
-    uint64_t barrier_index; /* 0 until the leader has answered the barrier */
+    uint64_t barrier_index; /* the leader's read index; 0 until it has answered */
     bool is_list_final;     /* no flush was left to register when `files` was made */
-    bool is_stating;        /* the result of `disk_call` belongs to this list */
+    bool is_stating;        /* the pending stat in `disk_call` is for the current `files` */
     bool has_found_damage;  /* a peer found damage, so only verified copies count */
     bool is_over;
     const char *logged_reason;
@@ -50,9 +50,9 @@ struct node_handover {
     /* The current round. */
     struct rp_heartbeat question;                 /* its member `verify` points to `named` */
     struct rp_lacking_file named[RP_LACKING_MAX]; /* borrows the paths of `files` */
-    uint64_t born_sequence;                       /* peers discovered earlier were asked */
+    uint64_t born_sequence; /* the next peer to ask has at least this born_sequence */
     size_t asked_count, open_count;
-    /* The number of peers that take files over, in this round and in the previous one. */
+    /* The number of peers that accept files from this node, in this query round and in the previous one. */
     size_t taker_count, former_taker_count;
 };
 
@@ -75,7 +75,8 @@ static void free_file_list(struct node_handover *handover)
     handover->is_list_final = handover->is_stating = false;
 }
 
-/* Lists the manifest and the sources that may stand in for a merge. If memory is short, the next round retries. */
+/* Lists the manifest's files, and merge sources that substitute for a missing merged file. If memory is short, the next
+ * round retries. */
 static void build_handover_file_list(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
@@ -136,7 +137,7 @@ static void on_stat_done(void *owner, int error)
     node_stop_advance(node);
 }
 
-/* A node with an empty disk needs neither a leader nor a peer. */
+/* Handles the disk listing. If the disk is empty, there is nothing to hand over, so no leader or peer is needed. */
 static void on_listed(void *owner, int error)
 {
     struct node_handover *handover = owner;
@@ -169,7 +170,8 @@ static bool peer_lacks_file_data(const struct rp_manifest *manifest,
     return false;
 }
 
-/* A peer that is ahead in the log may lack the output of a merge whose sources this node does not know. */
+/* Returns true if the peer's list of missing files is conclusive. It is not if it was truncated, or if the peer is
+ * ahead in the log and lacks a merge output whose sources this node does not know. */
 static bool is_missing_list_complete(const struct rp_manifest *manifest,
                                      const struct rp_heartbeat_ack *ack)
 {
@@ -197,7 +199,8 @@ static uint64_t rank_peer_as_verifier(const struct node_handover *handover,
     return ((rp_table_hash(file->entry->path) + period * GOLDEN_RATIO) ^ peer) * GOLDEN_RATIO;
 }
 
-/* Records a peer that has the file. An older build cannot verify, so its copy counts as much as two unverified ones. */
+/* Records a peer that has the file. A peer on an older build cannot verify files, so its copy counts as two unverified
+ * copies. */
 static void record_peer_has_file(struct node_handover *handover, struct local_file *file,
                                  uint64_t peer, bool can_verify)
 {
@@ -219,7 +222,7 @@ static void record_peer_has_file(struct node_handover *handover, struct local_fi
     file->holder = peer;
 }
 
-/* The peer lists verified files in the order of the question, which is that of `files`. */
+/* Applies a peer's answer. The peer lists verified files in the order of the request, which is the order of `files`. */
 static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_heartbeat_ack *ack)
 {
     const struct rp_manifest *manifest = handover->node->manifest;
@@ -273,8 +276,8 @@ static void on_exchange_abandoned(void *owner)
 
 /* ---- Rounds --------------------------------------------------------------------------------------- */
 
-/* Arc's releases do not report missing files. A peer that has gone looks healthy for a while, so one that
- * answered no dial is skipped as long as others take files over. */
+/* Returns the next peer to query. Skips peers on Arc's releases, which do not report missing files. Also skips peers
+ * that were never reached while other peers accept files, because a dead peer looks healthy for a while. */
 static const struct rp_peer *next_peer_to_query(struct node_handover *handover, size_t *cursor)
 {
     const struct rp_peer *peer;
@@ -291,8 +294,8 @@ static const struct rp_peer *next_peer_to_query(struct node_handover *handover, 
     return NULL;
 }
 
-/* Names the files that the peer is to verify, and those without a known holder. The latter include merged
- * sources, which peers do not fetch by themselves. */
+/* Selects the files that the peer should verify, and those that no peer is known to hold. The latter include sources of
+ * finished merges, which peers do not fetch unless asked. */
 static void select_files_to_verify(struct node_handover *handover, uint64_t peer)
 {
     struct rp_heartbeat *question = &handover->question;
@@ -358,7 +361,8 @@ static void schedule_next_query_round(struct node_handover *handover)
                                                                         : HANDOVER_PAUSE_MAX_NS;
 }
 
-/* Once more than two peers have answered, all are asked in each round: fewer answers would look like a loss. */
+/* Returns true if this round must query every peer. Once more than two peers have answered, all are queried in each
+ * round, because fewer answers would look as if a peer had been lost. */
 static bool must_query_all_peers(const struct node_handover *handover)
 {
     size_t row = 0;
@@ -393,8 +397,8 @@ static void on_read_index(void *owner, int error)
     handover->barrier_index = error == 0 ? handover->index_call.request.index : 0;
 }
 
-/* A node that has just started may know neither its peers nor what an earlier process registered. Catch-up
- * has stopped, so the barrier is passed here. The recovery of unregistered files waits for it too. */
+/* Gets a read index from the leader and waits until it is applied, because a node that has just started may not know
+ * its peers or its registered files. Catch-up normally does this, but has stopped. File recovery needs it too. */
 static void advance_read_barrier(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
@@ -406,7 +410,7 @@ static void advance_read_barrier(struct node_handover *handover)
         rp_readiness_barrier_passed(node->readiness);
         node_kick(node);
     }
-    /* Without the manifest no peer would get the leave notice, so even an empty node waits a moment. */
+    /* The leave notice needs the peer list from the manifest, so even a node with an empty disk waits one interval. */
     if (node_now(node) - handover->began_ns >= node->config.health_check_interval_ns &&
         !handover->disk_call.is_in_flight && !node_flush_is_storing(node)) {
         NODE_STORE(list, &handover->disk_call, on_listed, rp_view_make(NULL, 0),
@@ -419,7 +423,7 @@ static void begin_query_round(void *context)
     struct node_handover *handover = context;
     struct rp_node *node = handover->node;
     bool has_lost_taker = handover->taker_count < handover->former_taker_count;
-    node_registry_record_departures(node); /* the next leader may have missed them */
+    node_registry_record_departures(node); /* the next leader may have missed these leave notices */
     if (!node_is_manifest_current(node)) {
         advance_read_barrier(handover);
     }
@@ -470,8 +474,8 @@ void node_handover_begin(struct rp_node *node)
 bool node_handover_is_over(const struct rp_node *node)
 {
     const struct node_handover *handover = node->handover;
-    /* A leave notice goes only to peers that were reached. A node without files has contacted none, so it waits for its
-     * greetings. */
+    /* A leave notice goes only to peers that were reached. A node without files has contacted none, so it waits for the
+     * answers to its first heartbeats. */
     bool is_greeting = handover->file_count == 0 && node_greeting_count(node) > 0 &&
                        node_now(node) - handover->began_ns < RP_GREETING_TIMEOUT_NS;
     return handover->is_over ||

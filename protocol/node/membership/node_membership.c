@@ -122,7 +122,8 @@ static void propose_role_assignment(struct rp_node *node, enum rp_command_type t
     }
 }
 
-/* Reassigns a role whose holder is missing or unfit. Does nothing with fewer than `count_min` nodes of that kind. */
+/* Reassigns a role that is vacant or whose holder is unhealthy. Does nothing if fewer than `count_min` nodes are of the
+ * kind that can hold it. */
 static void fail_over_role_if_needed(struct rp_node *node, enum rp_command_type type,
                                      const char *role, size_t count_min)
 {
@@ -143,7 +144,7 @@ static void fail_over_role_if_needed(struct rp_node *node, enum rp_command_type 
     }
     bool is_other = heir != NULL && (holder == NULL || !rp_view_equal(heir->id, holder->id));
     if (is_other && !node->membership->role.is_pending) {
-        vacancy->absent_count = 0; /* the successor has missed no check */
+        vacancy->absent_count = 0; /* the new holder starts with no failed checks */
         propose_role_assignment(node, type, heir, holder);
     }
 }

@@ -15,7 +15,7 @@ extern const struct node_part NODE_MEMBERSHIP_PART;
 
 void node_health_start(struct rp_node *node);    /* heartbeats and health checks */
 void node_discovery_start(struct rp_node *node); /* asks seeds until a leader is known */
-/* Returns true while a join is under way that is signed for the leader, and so may be admitted. */
+/* Returns true while a join request addressed to the leader is in flight. Only such a request can be admitted. */
 bool node_join_is_with_leader(const struct rp_node *node);
 /* Called from within apply and restore, when a record of the node table is new or has changed. */
 void node_registry_take(struct rp_node *node, const struct rp_node_record *record);
@@ -30,7 +30,8 @@ void node_discovery_stop(struct rp_node *node);
 void node_leave_broadcast(struct rp_node *node, bool is_awaited);
 bool node_leave_is_sent(const struct rp_node *node);
 
-/* Before the leave notice, peers take over the files that only this node holds (node_handover.c). */
+/* Handover: before a stopping node sends its leave notice, peers copy the files that only it holds
+ * (node_handover.c). */
 extern const struct node_part NODE_HANDOVER_PART;
 /* Begins the handover. The node keeps registering, serving and sending heartbeats. */
 void node_handover_begin(struct rp_node *node);
@@ -38,14 +39,15 @@ bool node_handover_is_over(const struct rp_node *node);
 /* Ends the handover when it is complete or out of time, and reports the files that no peer has. */
 void node_handover_end(struct rp_node *node);
 
-/* node_vouch.c: verifies copies for peers that stop. */
+/* node_vouch.c: verifies this node's copies of files when a stopping peer asks for that. */
 extern const struct node_part NODE_VOUCH_PART;
 bool node_vouch_is_idle(const struct rp_node *node);
 
-/* node_folder.c: the check of the data folder (behaviour.md 17). The last two are events of consensus. */
+/* node_folder.c: checks that the data folder belongs to this cluster (behaviour.md 17). node_folder_preview and
+ * node_folder_hold are callbacks of the consensus layer. */
 uint64_t node_folder_cluster_id(const struct rp_node *node); /* 0 until the cluster has an id */
 bool node_folder_is_on_hold(struct rp_node *node);
-/* Returns true while the folder may be refused, and a new file would be stranded in it. */
+/* Returns true while the cluster may still reject this data folder, which would strand any newly flushed file. */
 bool node_folder_is_in_doubt(struct rp_node *node);
 void node_folder_take(struct rp_node *node, const struct rp_node_record *record, bool is_applied);
 void node_folder_preview(void *context, uint64_t index, struct rp_view command);

@@ -10,7 +10,7 @@
 #include "protocol/node/node_context.h"
 #include "protocol/node/node_inbound.h"
 
-/* A proposal whose success shows in the manifest. It carries one command at a time. */
+/* A command that this node proposes. Its success is seen in the manifest, not reported. One command at a time. */
 struct membership_proposal {
     struct rp_node_proposal proposal;
     bool is_pending;
@@ -40,22 +40,22 @@ struct node_membership {
     /* Whether a peer has answered our heartbeat since the last health check, and whether a peer has sent us a
      * heartbeat. */
     bool is_dial_answered, is_dialled;
-    /* The first peer since then that closed on our heartbeat without an answer, by its order of joining (0 if none
-     * did), and whether a second peer did so too. */
+    /* `first_refuser` is the born_sequence (join order) of the first peer since the last health check that closed the
+     * connection without answering our heartbeat, or 0. `has_two_refusers` is true if a second peer did too. */
     uint64_t first_refuser;
     bool has_two_refusers;
-    /* Consecutive checks that found a leader whom nobody reaches, or whom all refuse. */
+    /* Consecutive health checks in which this node led, but no peer reached it or all peers refused its heartbeats. */
     uint32_t shut_out_count;
     struct node_consensus_call hand_over_call;
     struct node_note probe;
-    struct node_call probe_call;  /* before and after the note is written */
+    struct node_call probe_call;  /* store calls before and after the disk's write probe */
     uint32_t failed_probe_count;  /* consecutive failures */
     uint32_t stalled_check_count; /* checks in a row without progress of log or store */
     uint64_t unstored_index;
     bool was_unwritable; /* the disk was unwritable at the last health check */
     /* node_registry.c */
-    bool has_unregistered;     /* the node table has records that do not fit into the registry */
-    bool has_new_unregistered; /* such records arrived since the last node_registry_run */
+    bool has_unregistered; /* the node table has records that do not fit into the peer registry */
+    bool has_new_unregistered; /* more records failed to fit since the last node_registry_run */
     bool tells_departures;     /* as leader, this node still has departures to record in the log */
     uint64_t removal_term;     /* our term as leader at the last health check, or 0 */
     struct membership_proposal removal;
@@ -67,7 +67,7 @@ struct node_membership {
     /* aliases: node_registry.c */
     char alias_text[RP_ALIAS_BYTES_MAX];
     uint64_t held_raft_id; /* our raft id, once it is recorded under our name; else 0 */
-    bool is_name_held;     /* the name was ours at the last check; a new record resets this */
+    bool is_name_held; /* we still owned our name at the last check; reset by a new node record */
     /* node_leave.c */
     size_t leave_count; /* leave notices in transit */
 };
@@ -80,15 +80,15 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
 
 /* node_folder.c */
 bool node_folder_is_checked(const struct rp_node *node);
-/* Judges the claim in a join whose second MAC is valid. Returns true after writing a signed verdict against the folder
- * into `info`, which `mac` must outlive. */
+/* Checks the data folder that a join request describes; the request's second MAC must be valid. Returns true after
+ * writing a signed rejection into `info`, which `mac` must outlive. */
 bool node_folder_refuse_if_invalid(struct rp_node *node, const struct rp_join_request *request,
                                    const struct rp_consensus_status *status,
                                    struct rp_leader_info *info, char mac[RP_SHA256_HEX]);
 /* Handles the answer to the join with that nonce. Returns false if it has no signed verdict on the data folder. */
 bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
                               const struct rp_leader_info *info);
-/* Returns the version with the cluster id, which a leader writes into every record of this implementation. */
+/* Returns the `version` text that carries the cluster id. A leader writes it into the record of every replisim node. */
 struct rp_view node_folder_version(struct rp_node *node, char text[RP_FOLDER_VERSION_BYTES]);
 
 /* node_join.c */
@@ -97,29 +97,30 @@ void node_join_see(struct rp_node *node, enum rp_observation_kind kind,
                    const struct rp_join_request *request, struct rp_view peer_id, bool is_for_us);
 /* Proposes this node's own record if it leads and the record needs an update. */
 void node_self_record_check(struct rp_node *node);
-/* Returns true if the replicated record matches this node's raft id, addresses and use of second MACs. */
+/* Returns true if this node's record in the node table matches its raft id, its addresses, and whether it adds the
+ * addressee's MAC to joins (wire.md 8.7). */
 bool node_own_record_holds(const struct rp_node *node);
 
 /* Joins again at once, with short pauses, because this node's record has to change. */
 void node_discovery_again(struct rp_node *node);
 
-/* The second MAC of a join (wire.md 8.7). */
+/* The result of checking a join's second MAC, which binds the request to its addressee (wire.md 8.7). */
 enum node_join_proof {
     NODE_JOIN_FOR_US,      /* signed for this node, or its sender needs no second MAC */
     NODE_JOIN_FOR_ANYBODY, /* signed by a node that did not know its addressee */
-    NODE_JOIN_UNPROVEN     /* changed, stripped, or signed for another node */
+    NODE_JOIN_UNPROVEN     /* the MAC is wrong, missing, or signed for another node */
 };
 enum node_join_proof node_join_prove(const struct rp_node *node,
                                      const struct rp_join_request *request);
-/* Adds the second MAC to a request that is complete otherwise, if this release has one; `mac` must
- * outlive the request. Errors: as rp_auth_sign. */
+/* Adds the second MAC, which binds a join to its addressee, if this release uses one. All other fields must be set
+ * already. `mac` must outlive the request. Errors: as rp_auth_sign. */
 RP_MUST_USE int node_join_bind(const struct rp_node *node, struct rp_join_request *request,
                                struct rp_view addressee, char mac[RP_SHA256_HEX]);
 
 /* node_registry.c: switches this node to its alias if another process has taken its name. */
 void node_alias_check(struct rp_node *node);
-/* Returns the name to record for a joining node: its own, or its alias in `text`. A leader whose own name goes
- * to that node takes its alias, and uses node->command. */
+/* Returns the name to record for a joining node: the requested name, or an alias written to `text`. If the joiner gets
+ * the leader's own name, the leader switches to its alias, which overwrites node->command. */
 struct rp_view node_alias_settle(struct rp_node *node, const struct rp_join_request *request,
                                  char text[RP_ALIAS_BYTES_MAX]);
 /* Returns true if the process with that raft id is known to have had the name. */
@@ -140,23 +141,23 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
 void node_health_greet(struct rp_node *node);
 
 /* node_handover.c and node_vouch.c */
-#define HANDOVER_PAUSE_MAX_NS (500 * RP_NS_PER_MS) /* between rounds of questions */
-/* Limits the paths of one message. JSON may escape a byte as six, and the message must fit a frame. */
+#define HANDOVER_PAUSE_MAX_NS (500 * RP_NS_PER_MS) /* longest pause between handover query rounds */
+/* Limits the total size of the paths in one message, which must fit a frame even if JSON escapes each byte to six. */
 #define HANDOVER_PATHS_BYTES_MAX (RP_FRAME_LENGTH_MAX / 8)
 
 /* node_vouch.c */
-/* Checks the MAC of a peer's answer. Uses node->command. */
+/* Checks the MAC of a peer's heartbeat ack. Overwrites node->command, which serves as a scratch buffer. */
 bool node_handover_ack_is_authentic(struct rp_node *node, const struct rp_heartbeat_ack *ack);
 void node_handover_verifier_stop(
     struct rp_node *node); /* cancels the verification that is under way */
-/* Drops the files that wait for verification. Another stopping peer names its files again. */
+/* Empties the verification queue after a peer has left. Any other stopping peer will request its files again. */
 void node_vouch_peer_left(struct rp_node *node);
 /* Fills the answer to a stopping peer, in memory of node->scratch. */
 void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question,
                        struct rp_heartbeat_ack *ack);
 
-/* node_registry.c: returns true if the node table says that the node has left. That may concern its former process,
- * if the current one has only just joined. */
+/* node_registry.c: returns true if the record marks the node as having left. If the node has only just rejoined, the
+ * mark may refer to its previous process. */
 bool node_record_has_left(const struct rp_node_record *record);
 /* Runs the periodic checks of the peer registry, once per health check. */
 void node_registry_check(struct rp_node *node);

@@ -220,7 +220,8 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
         return;
     }
     if (!node->is_stopping && node->config.is_replication_enabled) {
-        /* A node that has just joined has applied nothing, but index 0 would mean that it takes nothing over. */
+        /* A node that has just joined has applied nothing, but index 0 in the ack would mean that it accepts no
+         * files. */
         uint64_t applied_index = rp_manifest_applied_index(node->manifest);
         ack->applied_index = applied_index == 0 ? 1 : applied_index;
         if (question->has_verify) {
@@ -231,7 +232,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
     rp_ignore(sign_heartbeat_ack(node, ack));
     node_room_hold(node);
     if (ack->has_lacking) {
-        node_pull_hope(node); /* this may be the last chance to fetch abandoned files */
+        node_pull_hope(node); /* the last chance to retry pulls that were given up */
     }
 }
 

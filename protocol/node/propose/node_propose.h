@@ -1,5 +1,5 @@
-/* Proposals: commands for the replicated log, of this node and of those that forward theirs to it as the
- * leader. rp_node_propose (node.h) begins one. */
+/* Proposes commands for the replicated log: this node's own and, on the leader, those that other nodes forward to it.
+ * rp_node_propose (node.h) begins a proposal. */
 #ifndef REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_PROPOSE_H
 #define REPLISIM_PROTOCOL_NODE_PROPOSE_NODE_PROPOSE_H
 
@@ -12,12 +12,12 @@ void node_propose_rename(struct rp_node *node); /* the node's name has changed *
 void node_propose_stop(struct rp_node *node);
 bool node_propose_is_idle(const struct rp_node *node);
 
-/* Reads the log as soon as this node leads, so that no proposal has to wait for that. */
+/* Starts to apply the whole log as soon as this node leads, so that no proposal has to wait for that. */
 void node_commits_leader_changed(struct rp_node *node);
 
-/* Marks connections of earlier leaderships as overtaken (forward_server.h). May be called from within events. */
+/* Marks forwarding connections from earlier leader terms as outdated (forward_server.h). Safe inside event handlers. */
 void node_forwarded_leader_changed(struct rp_node *node);
-/* A session takes over the connection, and ends it. `rest` holds the bytes after the first frame. */
+/* Serves a connection that forwards commands, and closes it when done. `rest` holds the bytes after the first frame. */
 void node_forwarded_begin(struct node_inbound *inbound, struct rp_view payload,
                           struct rp_view rest);
 

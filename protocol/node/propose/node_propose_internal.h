@@ -15,7 +15,8 @@ struct node_proposals {
     struct node_link link;
     struct rp_timer forward_timer;
     struct rp_buffer leader_address, leader_id;
-    uint64_t leader_raft_id, peers_version; /* what the two buffers above were derived from */
+    /* The leader and peer list that the two buffers above reflect. */
+    uint64_t leader_raft_id, peers_version;
 
     /* node_propose.c: commits */
     uint64_t settled_term; /* our term as leader, once the whole log is applied */
@@ -23,8 +24,8 @@ struct node_proposals {
     struct node_consensus_call settling_call;
     struct node_commit *first_commit, *last_commit; /* the waiting commits, in order */
 
-    /* node_forwarded.c: commands are accepted only on connections after this one. Earlier connections belong to an
-     * earlier leadership. */
+    /* node_forwarded.c: commands are accepted only on connections whose number is above `forward_floor`. Earlier
+     * connections date from an earlier leader term. */
     uint64_t forward_floor, forward_term;
 };
 
@@ -32,8 +33,9 @@ struct node_proposals {
 
 /* A commit is a leader's proposal, for itself or for a node that forwarded it (behaviour.md 3).
  *
- * The same registration may arrive twice, when the answer to the first one got lost. Committed again it
- * would undo later changes of the file, so it is only answered. To recognise it, the leader must have applied
+ * The same registration may arrive twice, when the answer to the first one got lost. A second commit
+ * would undo later changes of the file, so the duplicate is only acknowledged. To recognise a duplicate,
+ * the leader must have applied
  * the whole log. Commands about files therefore wait, in their order, when a leadership begins and after a
  * proposal that timed out. */
 
@@ -43,9 +45,10 @@ struct node_commit {
     struct rp_buffer command; /* kept while the commit waits for the log to be applied */
     struct node_commit *next; /* the next commit that waits for the log to be applied */
     bool is_waiting, is_given_up;
-    /* A rewrite in a mixed cluster is judged after all earlier commands are applied. */
+    /* True for a file rewrite in a mixed-version cluster, which is checked for staleness only after all earlier
+     * commands are applied. */
     bool is_guarded;
-    bool is_stale; /* the guarded rewrite was stale, and stays out of the log */
+    bool is_stale; /* the check of `is_guarded` found the rewrite stale; it is not proposed */
     node_done_fn *done;
     void *owner;
 };

@@ -82,7 +82,8 @@ static const struct rp_peer *last_queried_peer(const struct node_ask *ask)
     return NULL;
 }
 
-/* Resumes a body that needs more time than one request has, and reports a body with a wrong checksum. */
+/* Sends a follow-up request: to resume a download that outlasted one request, or to tell the peer that its copy had a
+ * wrong checksum. */
 static bool resume_or_report_bad_checksum(struct node_ask *ask, const struct rp_peer *peer,
                                           const struct rp_fetch_action *end)
 {

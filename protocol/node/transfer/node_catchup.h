@@ -16,11 +16,11 @@ bool node_walk_is_done(const struct rp_node *node);   /* first pass done; rescan
 bool node_walk_is_idle(const struct rp_node *node);
 /* Reports an applied log entry to catch-up. Called while that entry is being applied. */
 void node_walk_applied(struct rp_node *node, uint64_t index, struct rp_view command);
-/* Reports a registered file. Called from within apply. */
+/* Tells catch-up that a file was registered. Called while a log entry is being applied. */
 void node_walk_registered(struct rp_node *node);
 /* Returns true if the puller's queue is below its high-water mark. Otherwise bulk announcements must wait. */
 bool node_walk_has_room(const struct rp_node *node);
-/* Builds the event that gives the walk its next page. Tests use it too. Errors: RP_ERR_NOMEM. */
+/* Builds the event that gives catch-up the next page of manifest entries. Tests use it too. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int node_walk_page(struct rp_node *node, struct rp_view cursor,
                                struct rp_catchup_event *page);
 

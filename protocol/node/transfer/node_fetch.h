@@ -9,7 +9,8 @@
 #include "protocol/replication/fetch_client.h"
 
 struct node_fetch_owner {
-    /* Receives an ack, a piece of the body, or the end. Returns false if the fetch is over; it may have begun again. */
+    /* Receives the peer's ack, a chunk of the body, or the final outcome. Returns false if this fetch is over; the
+     * owner may have started another one. */
     bool (*act)(void *owner, const struct rp_fetch_action *action);
     /* Called after all actions of an event have been carried out. May be NULL. */
     void (*acted)(void *owner);
@@ -61,14 +62,14 @@ void node_fetch_break(struct node_fetch *fetch); /* as if the peer had reset the
 
 enum node_ask_answer { NODE_ASK_HELD, NODE_ASK_BY_NONE, NODE_ASK_UNTOLD };
 
-/* The owner embeds this struct. It asks one question at a time. */
+/* The state of a search for a peer that holds a file. The owner embeds it, and runs one search at a time. */
 struct node_ask {
     struct node_fetch fetch;
     const struct rp_file_entry *entry; /* owned reference; NULL while idle */
-    uint64_t born_sequence;            /* peers discovered earlier were already asked */
-    bool is_doubtful;                  /* an earlier peer may hold the file after all */
+    uint64_t born_sequence;            /* the next peer to ask has at least this born_sequence */
+    bool is_doubtful;                  /* a peer gave no clear answer, so it may hold the file */
     bool is_verifying;                 /* set by the owner: download and hash the file */
-    bool is_reporting;                 /* only reports a bad checksum to one peer */
+    bool is_reporting;                 /* not a search: tells one peer that its copy is corrupt */
     struct rp_hash *hash;
     /* Unhealthy peers that have been silent since this time are ignored. With 0, no peer is ignored. */
     rp_time_ns heard_since_ns;
@@ -78,12 +79,12 @@ struct node_ask {
     void *owner;
 };
 
-/* `answered` is called once for each question, and may begin the next one. It may be called from within
- * node_ask_begin, when there is nobody to ask. */
+/* `answered` is called once for each search, and may begin the next one. It may be called from within node_ask_begin,
+ * when there is no peer to ask. */
 void node_ask_init(struct node_ask *ask, struct rp_node *node,
                    void (*answered)(void *owner, enum node_ask_answer answer), void *owner);
 void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry);
-/* Reports to a peer that its copy had a wrong checksum (behaviour.md 7.4), in place of any open question. `answered`
+/* Reports to a peer that its copy had a wrong checksum (behaviour.md 7.4). This cancels any running search. `answered`
  * is not called. */
 void node_ask_report(struct node_ask *ask, const struct rp_file_entry *entry,
                      struct rp_view peer_id);
@@ -91,7 +92,7 @@ static inline bool node_ask_is_open(const struct node_ask *ask)
 {
     return ask->entry != NULL;
 }
-/* Drops the open question, if any, without an answer. */
+/* Cancels the running search, if any, without calling `answered`. */
 void node_ask_end(struct node_ask *ask);
 void node_ask_clear(struct node_ask *ask); /* cancels the query and frees its resources */
 

@@ -6,17 +6,18 @@
  *
  * A node that starts is not ready while it lacks a file. If the last copy is lost, neither this node nor any later one
  * would become ready. So once nothing else is in the way, the node asks the others for each file that it could not
- * pull. If all of them lack them all, it becomes ready, and names what is missing. Rescans go on looking for it. A node
- * that has caught up asks in the same way for the files that it tracks (readiness.h), so that a lost one does not keep
- * it stale. */
+ * pull. If no peer has any of those files, the node becomes ready and reports them as lost. Rescans keep looking for
+ * them. A node that has caught up asks in the same way for the missing files that it tracks (readiness.h), so that a
+ * lost file does not keep the node marked as stale. */
 
 struct node_lost {
     struct rp_node *node;
     struct node_ask ask;
-    struct rp_timer timer;              /* delays the next round, if a peer may still have a file */
-    const struct rp_file_entry **files; /* owned references to ask for, or NULL */
+    struct rp_timer timer; /* delays the next round, if a peer may still have a file */
+    /* Owned references to the files to ask peers about, or NULL. */
+    const struct rp_file_entry **files;
     size_t file_count, asked_count;
-    rp_time_ns began_ns; /* since when the node has reached its peers, or RP_TIME_NEVER */
+    rp_time_ns began_ns; /* since when this node can reach its peers, or RP_TIME_NEVER */
     struct rp_buffer text;
 };
 
@@ -111,7 +112,7 @@ static void declare_files_lost(struct node_lost *lost)
     free_file_list(lost);
 }
 
-/* Consensus may work while the peer channel does not, as with a wrong clock. */
+/* Checks peer health as well as the leader, because Raft may work while peer requests fail, as with a wrong clock. */
 static bool can_reach_cluster(const struct rp_node *node)
 {
     struct rp_consensus_status status = node_consensus_status(node);
@@ -123,7 +124,7 @@ void node_lost_run(struct rp_node *node)
 {
     struct node_lost *lost = node->lost;
     rp_time_ns now_ns = node_now(node);
-    /* Silent peers prove nothing to a node that may be cut off itself. */
+    /* A node that may be partitioned itself must not conclude from silent peers that a file is lost. */
     bool is_cut_off = rp_readiness_has_caught_up(node->readiness) && !can_reach_cluster(node);
     lost->began_ns = is_cut_off ? RP_TIME_NEVER : lost->began_ns < now_ns ? lost->began_ns : now_ns;
     if (is_cut_off || !rp_readiness_lacks_failed_only(node->readiness)) {

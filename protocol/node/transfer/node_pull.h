@@ -14,10 +14,10 @@ bool node_pull_is_idle(const struct rp_node *node);
 /* Returns the puller. A caller that changes it must call node_settle or node_kick afterwards. */
 struct rp_puller *node_puller(const struct rp_node *node);
 
-/* Announces a file that this node should have. May be called from within apply. */
+/* Tells the puller about a file that this node should have. May be called while a log entry is being applied. */
 void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
                         enum rp_announce_source source);
-/* A copy that counts as intact is in doubt: it is hashed again, and pulled if it is damaged. Returns false if there is no
+/* Hashes again a local copy that was considered intact, and pulls it if it is damaged. Returns false if there is no
  * such copy, or the release does not verify copies. */
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry);
 /* Like node_pull_announce, but the caller updates the node's readiness. */
@@ -28,18 +28,19 @@ void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source
 /* Cancels running and waiting pulls of a path that was removed from the manifest. May be called from within
  * apply. */
 void node_pull_deleted(struct rp_node *node, struct rp_view path);
-/* Cancels the pull of a newer version after a forced cluster has gone back to an older one (behaviour.md 15.5). */
+/* Cancels the pull of a newer version after a forced new cluster has rolled the file back (behaviour.md 15.5). */
 void node_pull_undone(struct rp_node *node, struct rp_view path);
 /* Ends transfers from a peer that has left or joined again, since its former process may never close them. May be
  * called from within apply. */
 void node_pull_peer_ended(struct rp_node *node, struct rp_view peer_id);
 /* Looks for missing files at once, because a peer has joined or become healthy. */
 void node_pull_hope(struct rp_node *node);
-/* Pauses the eviction of merge sources for a while, because a stopping peer is handing over (behaviour.md 12.1). */
+/* Pauses the eviction of merge sources for a while, because a stopping peer is handing its files over to this node
+ * (behaviour.md 12.1). */
 void node_room_hold(struct rp_node *node);
 
-/* Greets newly discovered peers. Pulls that have no source known to be responsive wait a moment for the answers to
- * these greetings. */
+/* Sends a first heartbeat (a greeting) to newly discovered peers. Pulls that have no source known to be responsive wait
+ * a moment for the answers. */
 void node_greetings_begin(struct rp_node *node);
 void node_greeting_sent(struct rp_node *node);
 void node_greeting_answered(struct rp_node *node);

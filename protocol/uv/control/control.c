@@ -131,7 +131,7 @@ void control_send_response(struct control_conn *conn, unsigned status, const cha
     send_rest_of_response(conn);
 }
 
-/* The client of a failed write may be a script that discards the response, so the log gets the cause too. */
+/* Logs why a request was refused, because the client may be a script that discards the response. */
 static void log_refusal(const struct control_conn *conn, const char *cause)
 {
     struct real_http_head head;
@@ -218,7 +218,7 @@ static const char *authorization_error(struct control_conn *conn, const struct r
     if (error != 0) {
         return "not signed with the secret of this cluster";
     }
-    /* A retry may keep its nonce with another time. The manifest lets only one of them take effect. */
+    /* A retry may reuse its nonce with a new timestamp. The manifest lets only one of those requests take effect. */
     char time[24];
     (void)snprintf(time, sizeof time, "%lld", (long long)order->time_unix_s);
     return rp_nonce_cache_track(control->nonces, RP_AUTH_FORWARD, rp_view_text(time), order->nonce,
@@ -234,7 +234,7 @@ static void send_100_continue(struct control_conn *conn)
     struct rp_block *block = NULL;
     if (rp_block_copy(conn->control->alloc, rp_view_text(REAL_HTTP_CONTINUE), &block) == 0) {
         (void)port->send(port->state, conn->id,
-                         rp_chunk_of(block)); /* the first bytes always fit */
+                         rp_chunk_of(block)); /* the send buffer is still empty, so this fits */
         rp_block_release(block);
     }
 }

@@ -10,8 +10,8 @@
  *     POST /delete/PATH  deletes a file from the cluster; signed, without a body
  *
  * HEAD and OPTIONS are answered like GET, and query strings are ignored. Idle connections never keep a request out
- * (net.h). The protocol is plain HTTP, on loopback unless the configuration says otherwise. The host provides the
- * contents; the channel knows no node. */
+ * (net.h). The protocol is plain HTTP, on loopback unless the configuration says otherwise. The host's callbacks
+ * provide the responses; this module does not access the node. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_H
 

@@ -13,7 +13,7 @@
 
 #define SCHEME "Replisim "
 
-/* Each part is hashed after its length, so that no bytes can move from one part into the next. */
+/* Each field is hashed with a length prefix, so that shifting bytes between fields changes the MAC. */
 static int compute_request_mac(const struct real_control_key *key,
                                const struct real_control_signed_fields *order,
                                char hex_out[RP_SHA256_HEX + 1])

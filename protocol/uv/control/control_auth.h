@@ -3,7 +3,7 @@
  *     Authorization: Replisim TIME NONCE SHA256 MAC
  *
  * TIME is in seconds since 1970; the others are hex. The MAC is an HMAC-SHA256 over method, target, length and hash of
- * the body, time, nonce and the name of the cluster. So the head alone proves who sends a body, and what body. */
+ * the body, time, nonce and the name of the cluster. So the HTTP headers alone authenticate the sender and the body. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_AUTH_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_AUTH_H
 
@@ -29,8 +29,9 @@ struct real_control_signed_fields {
 RP_MUST_USE int real_control_sign_request(const struct real_control_key *key,
                                           const struct real_control_signed_fields *order,
                                           char text_out[REAL_CONTROL_AUTH_BYTES]);
-/* Takes time, nonce and hash from the header into `order`, which has the rest. Errors: RP_ERR_AUTH (also without a
- * secret), RP_ERR_TIME (the clocks are more than RP_MAC_TOLERANCE_S apart). The caller must detect replays. */
+/* Verifies the Authorization header, and copies its time, nonce and hash into `order`; the caller sets the other
+ * fields. Errors: RP_ERR_AUTH (also without a secret), RP_ERR_TIME (the clocks are more than RP_MAC_TOLERANCE_S apart).
+ * The caller must detect replays. */
 RP_MUST_USE int real_control_verify_signature(const struct real_control_key *key,
                                               struct rp_view header, int64_t now_unix_s,
                                               struct real_control_signed_fields *order);

@@ -233,7 +233,8 @@ bool control_upload_begin(struct control_conn *conn, struct rp_view path,
                           const struct real_control_signed_fields *order, bool is_delete)
 {
     const struct rp_store_port *store = &conn->control->spec.store;
-    if (conn->control->spec.is_reader) { /* behaviour.md 3: leaders refuse its commands */
+    if (conn->control->spec
+            .is_reader) { /* behaviour.md 3: the leader refuses a reader's commands */
         control_send_error(conn, 403,
                            is_delete ? "this node is a reader: send the deletion to a writer"
                                      : "a reader registers no files: give them to a writer");
@@ -255,7 +256,8 @@ bool control_upload_begin(struct control_conn *conn, struct rp_view path,
         verify_hash_and_submit(upload);
         return false;
     }
-    /* The nonce names the staging object, since a pull of the same version may be using the one of the hash. */
+    /* Name the staging file after the request's nonce, not the file's hash: a pull of the same version may be using the
+     * staging file that is named after the hash. */
     store->stage_open(store->state, begin_store_request(upload, on_opened), path, order->nonce,
                       RP_STAGE_TRUNCATE);
     return order->length_bytes > 0;

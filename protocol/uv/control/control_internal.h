@@ -1,4 +1,4 @@
-/* Declarations that are private to the control address: a connection, and the body that arrives on it. */
+/* Private declarations of the control HTTP server: its connections and their uploads. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_INTERNAL_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_CONTROL_INTERNAL_H
 
@@ -41,7 +41,7 @@ void control_send_error(struct control_conn *conn, unsigned status, const char *
 
 /* ---- Signed requests (control_flush.c) ---------------------------------------------------------- */
 
-/* A signed request, from its head to its response. */
+/* A signed flush or delete request, from its HTTP header until its response. */
 struct control_upload {
     struct real_control *control;
     struct control_conn *conn; /* NULL once it has closed */
@@ -52,7 +52,7 @@ struct control_upload {
     struct rp_store_request call;
     bool is_writing; /* `call` is in flight */
     bool is_with_host;
-    int error; /* for the response */
+    int error; /* the error to report in the response */
     struct real_request request;
     char path[]; /* the request points to this copy */
 };
@@ -63,7 +63,7 @@ RP_MUST_USE bool control_upload_begin(struct control_conn *conn, struct rp_view 
                                       bool is_delete);
 /* Takes a piece of the body; the connection is paused until it is written. */
 void control_upload_receive_chunk(struct control_upload *upload, struct rp_chunk chunk);
-/* Reports that the connection is gone. A request that has not reached the host yet is dropped. */
+/* Reports that the connection is gone. An upload that was not yet submitted to the node is dropped. */
 void control_upload_on_disconnect(struct control_upload *upload);
 /* Frees the upload without calling a port. */
 void control_upload_free(struct control_upload *upload);

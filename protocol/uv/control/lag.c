@@ -20,7 +20,7 @@ struct real_lag {
     struct rp_observer observer;
     struct rp_view node_id; /* borrowed */
     int64_t born_unix_ns;
-    struct rp_table owed; /* by path; the values are owned */
+    struct rp_table owed; /* awaited files (struct awaited_file, owned), keyed by path */
     struct real_lag_metrics figures;
 };
 
@@ -40,7 +40,8 @@ static void stop_awaiting_file(struct real_lag *lag, struct rp_view path)
     rp_release(lag->alloc, rp_table_remove(&lag->owed, path));
 }
 
-/* Starts to measure the lag of a registered file. If memory is short, its copy adds to refill_count instead. */
+/* Starts to measure the lag of a registered file. If memory is short, the file's arrival is later counted in
+ * `refill_count` and gives no lag sample. */
 static void start_awaiting_file(struct real_lag *lag, const struct rp_observation *seen)
 {
     stop_awaiting_file(lag, seen->path);

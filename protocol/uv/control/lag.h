@@ -1,8 +1,8 @@
-/* Replication lag of a real node: how long after the registration of a file its copy was there.
+/* Replication lag of a real node: the time from a file's registration until this node has a copy.
  *
- * As in simulated runs, a copy is late only where the node learned of the file while running and lacked it since. All other
- * copies are refills: files that are older than the process, or that it had and lost. Files of a snapshot count as such,
- * too. The clocks of two hosts are compared, so a negative lag counts as 0. */
+ * As in simulated runs, lag is measured only for files that the node learned of while running and has lacked since. All
+ * other copies are counted as refills: files that are older than the process, that it had and lost, or that it learned
+ * of from a snapshot. The clocks of two hosts are compared, so a negative lag counts as 0. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_LAG_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_LAG_H
 

@@ -98,7 +98,7 @@ static void write_pull_metrics(struct text_writer *writer, const struct rp_pull_
         (void)snprintf(full, sizeof full, "pull_%s", PULLS[row].name);
         uint64_t value = rp_pull_counter_value(counters, row);
         if (strcmp(full, "pull_inflight_count") == 0) {
-            /* Prometheus reserves the suffix for histograms, and allows it on untyped metrics. */
+            /* Prometheus reserves the suffix "_count" for histograms, but allows it on untyped metrics. */
             write_metric(writer, "untyped", full, "the same as replisim_pull_inflight", value);
             write_gauge(writer, "pull_inflight", PULLS[row].help, value);
         } else {
@@ -135,7 +135,7 @@ static size_t count_voters(const struct rp_bridge *consensus)
     return voter_count;
 }
 
-/* Returns false while the gate refuses queries, because the missing files are not known yet. */
+/* Counts the files that this node lacks. Returns false while it refuses queries, as the count is unknown then. */
 static bool count_missing_files(const struct real_status_source *subject, uint64_t *count_out)
 {
     if (rp_node_is_query_gated(subject->node)) {
@@ -187,7 +187,7 @@ int real_metrics_write(const struct real_status_source *subject, struct rp_buffe
 
 /* ---- JSON -------------------------------------------------------------------------------------- */
 
-/* `before` is the text between the previous member and the opening quote. */
+/* Writes `before`, such as a comma and a JSON key, and then `value` as a quoted JSON string. */
 static void write_string(struct text_writer *writer, const char *before, struct rp_view value)
 {
     write_text(writer, rp_view_text(before));

@@ -38,8 +38,8 @@ static void on_proposed(struct rp_node_proposal *proposal, int error)
     advance_request(request);
 }
 
-/* A deletion that finds no file still enters the Raft log, with an impossible path. Otherwise a retry of it could
- * delete a later file. */
+/* Proposes the deletion. If no file was found, it still enters the Raft log, with the invalid path ":", so that its
+ * request id is recorded. Otherwise a retry could delete a file that was created later. */
 static void propose_deletion(struct real_request *request)
 {
     const struct rp_batch_operation deletion = {
@@ -90,7 +90,7 @@ static void advance_request(void *context)
     const rp_time_ns waited_ns =
         request->ports->clock.now_ns(request->ports->clock.state) - request->begun_ns;
     const bool is_registered = rp_manifest_file(manifest, request->file.path) != NULL;
-    /* Wait for an earlier flush of the path: superseding it would keep its request out of the Raft log. */
+    /* Wait for an earlier flush of this path. Replacing that flush would keep its request id out of the Raft log. */
     const bool is_idle =
         !request->is_proposed && !rp_node_is_flushing(request->node, request->file.path);
     const bool is_new_file =

@@ -4,7 +4,7 @@
  *                                                                       -> propose the deletion -> see it applied
  *
  * After the barrier the manifest shows whether the request has taken effect before. Without a barrier only a new file
- * is accepted, which overwrites nothing. If that request is a repetition, its registration is dropped later. */
+ * is accepted, which overwrites nothing. If that request is a duplicate, its registration is dropped later. */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_REQUEST_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_REQUEST_H
 
@@ -17,7 +17,8 @@ struct real_request {
     void (*done)(struct real_request *request, int error);
     void *context;
     bool is_delete;
-    /* A new file does not wait for a barrier. That saves time, but the answer may rest on a stale manifest. */
+    /* If set, a new file does not wait for a read barrier. That saves time, but the answer may be based on a stale file
+     * manifest. */
     bool skips_barrier;
     struct rp_flush_request file; /* a deletion uses only `path` and `request_id` */
     bool has_found_file;          /* result: the path held a file */

@@ -7,8 +7,8 @@
 
 struct timer_heap_entry {
     rp_time_ns
-        deadline_ns; /* at least the time of arming, so a timer that rearms itself waits its turn */
-    uint64_t number; /* counts the calls of `arm`: equal deadlines fire in that order */
+        deadline_ns; /* never before the time of arming, so a timer that rearms itself queues last */
+    uint64_t number;        /* counts the calls of `arm`: equal deadlines fire in that order */
     struct rp_timer *timer; /* borrowed; its port_handle is this entry's index plus 1 */
 };
 

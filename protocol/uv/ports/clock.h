@@ -1,7 +1,7 @@
-/* The clock port of a real process: CLOCK_MONOTONIC and CLOCK_REALTIME, and any number of timers on one of libuv's.
+/* The clock port of a real process: CLOCK_MONOTONIC and CLOCK_REALTIME, and many timers on one libuv timer.
  *
- * libuv counts milliseconds, so a timer fires up to two of them late, and never early. The armed ones are kept in a heap:
- * arming and disarming take a microsecond among a hundred thousand, and no memory of their own. */
+ * libuv counts milliseconds, so a timer fires up to 2 ms late, and never early. Armed timers are kept in a heap:
+ * arming and disarming take about a microsecond with 100,000 timers, and no allocation per timer. */
 #ifndef REPLISIM_PROTOCOL_UV_PORTS_CLOCK_H
 #define REPLISIM_PROTOCOL_UV_PORTS_CLOCK_H
 

@@ -22,7 +22,7 @@
 #define FOLDER_FLAGS  (O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
 #define DURABLE_COUNT 1024u
 
-/* Hashes of the folders whose names this process has made durable. A collision of slots costs a sync. */
+/* A cache of the hashes of folders that this process has made durable. A slot collision only causes an extra sync. */
 struct disk_synced_folders {
     _Atomic uint64_t keys[DURABLE_COUNT];
 };
@@ -40,9 +40,9 @@ static int open_beneath(int root_fd, const char *name, int flags)
     return (int)syscall(SYS_openat2, root_fd, name, &how, sizeof how);
 }
 
-/* Opens the folder `part`, whose whole name has the hash `key`. That it exists does not make it durable: another thread
- * may have made it just now, or the sync after its creation has failed, possibly in an earlier process. Returns -1 and
- * sets errno, as openat. */
+/* Opens the subfolder `part` and makes it durable. `key` is the hash of its full path. An existing folder may not be
+ * durable yet: another thread may have just created it, or the sync after its creation failed, possibly in an earlier
+ * process. On failure, returns -1 and sets errno, as openat does. */
 static int open_folder_durably(const struct disk *disk, int parent_fd, const char *part,
                                uint64_t key)
 {
@@ -71,7 +71,7 @@ static int open_path_by_components(const struct disk *disk, const char *folder, 
         size_t length = strcspn(rest, "/");
         if (length > NAME_MAX || (length == 2 && memcmp(rest, "..", 2) == 0)) {
             (void)close(fd);
-            return length > NAME_MAX ? ENAMETOOLONG : EXDEV; /* as openat2 */
+            return length > NAME_MAX ? ENAMETOOLONG : EXDEV; /* the same errors as openat2 */
         }
         memcpy(part, rest, length);
         part[length] = 0;
@@ -288,8 +288,8 @@ int disk_read(int fd, uint64_t offset_bytes, uint8_t *bytes, size_t length_bytes
 
 /* ---- The data folder -------------------------------------------------------------------------- */
 
-/* Removes the new folder on failure, so that the next start does not take it for durable. A parent that we may not read
- * cannot be synced. */
+/* Syncs the parent of a new folder. On failure the new folder is removed, so that the next start does not assume it is
+ * durable. A parent without read permission cannot be synced, and is skipped. */
 static int sync_parent(const char *folder)
 {
     char parent[PATH_MAX + 4];

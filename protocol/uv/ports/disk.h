@@ -36,8 +36,8 @@ void disk_stat_fd(int fd, struct rp_store_stat *stat_out);
 RP_MUST_USE int disk_open_file(const struct disk *disk, const char *name, int flags, int *fd_out,
                                struct rp_store_stat *stat_out);
 
-/* Opens the folder of a file; `base_out` is the rest of the name. With `is_made`, missing folders are made, and the names
- * of all folders on the way are durable. */
+/* Opens a file's parent folder, and sets `base_out` to the file's base name. If `is_made` is true, missing folders are
+ * created, and every folder on the path is made durable. */
 RP_MUST_USE int disk_open_parent_folder(const struct disk *disk, const char *name, bool is_made,
                                         int *fd_out, const char **base_out);
 /* Removes a file durably, and any folders that become empty. ENOENT means absent, as for disk_stat. */

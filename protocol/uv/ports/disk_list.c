@@ -1,5 +1,5 @@
-/* Lists pages of names in bytewise order of the whole path. Within a folder that is the order of names where those
- * of folders end with their slash: "a-b/x" comes before "a/x". */
+/* Lists files page by page, in bytewise order of their full paths. To get that order, each folder's entries are sorted
+ * with a slash appended to the names of subfolders: "a-b/x" comes before "a/x". */
 #define _DEFAULT_SOURCE /* d_type */
 #include <dirent.h>
 #include <errno.h>
@@ -172,7 +172,8 @@ static int visit_file(struct list_page_builder *page, struct rp_view folder, str
     return error == 0 ? add_file_to_page(page, *folder_fd, path, base) : error;
 }
 
-/* Lists `folder`, which is empty or ends with a slash. It is closed while subfolders are read, as trees can be deep. */
+/* Lists `folder`, whose name is "" or ends with a slash. Its descriptor is closed while subfolders are read, as trees
+ * can be deep. */
 static int list_folder(struct list_page_builder *page, struct rp_view folder)
 {
     struct rp_buffer paths;

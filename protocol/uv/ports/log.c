@@ -17,7 +17,7 @@
 
 struct rate_limit_bucket {
     uint64_t key;
-    uint64_t rested_ms; /* time from which a full burst of lines is allowed again */
+    uint64_t rested_ms; /* the time at which the rate limit allows a full burst again */
     uint64_t suppressed_count;
 };
 
@@ -90,7 +90,7 @@ static void log_dropped_line_count(struct real_log *log)
 
 /* ---- Writing ---------------------------------------------------------------------------------- */
 
-/* A pipe with any room takes PIPE_BUF bytes at once; files and terminals do so too. */
+/* Returns true if a write of PIPE_BUF bytes will not block, as holds for a writable pipe, file or terminal. */
 static bool is_fd_writable(const struct real_log *log)
 {
     struct pollfd ready = {.fd = log->fd, .events = POLLOUT};

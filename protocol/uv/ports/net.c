@@ -228,7 +228,8 @@ static void check_conn_timeouts(struct net_conn *conn, uint64_t now_ms)
     } else if (conn->phase == NET_SHAKING && now_ms - conn->since_ms >= REAL_NET_SHAKE_MS) {
         net_conn_reset(conn);
     } else if (conn->phase == NET_OPEN && conn->dial != NULL && !conn->is_probed) {
-        /* Enable TCP keepalive only now, since most fetches end sooner. Dialling kept the sweep timer running. */
+        /* Enable TCP keepalive at the first timeout check and not at connect time, since most fetches end sooner. The
+         * dial has kept the timer for that check running. */
         conn->is_probed = net_socket_enable_keepalive(conn->fd);
     }
 }

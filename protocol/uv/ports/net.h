@@ -3,7 +3,7 @@
  * One object is one listening address and any number of connections, inbound and outbound. A node's peer channel is one;
  * another channel with an address and events of its own can be a second.
  *
- * Unauthenticated peers cost little: nothing is allocated by what they announce, TLS begins with their first bytes, and
+ * Unauthenticated peers cost little: their announced lengths allocate nothing, TLS begins with their first bytes, and
  * a handshake that takes longer than REAL_NET_SHAKE_MS, or is the oldest of too many, is ended silently.
  *
  * An inbound connection is idle until its owner sends on it or pauses it, and again when the owner has closed it and the
@@ -17,13 +17,12 @@
 #include "protocol/ports.h"
 #include "protocol/uv/ports/tls.h"
 
-#define REAL_NET_IDLE_MAX  4096u
-#define REAL_NET_SHAKE_MS  10000u
-#define REAL_NET_SHAKE_MAX 512u /* inbound handshakes at a time */
-#define REAL_NET_SEND_BYTES_MAX                                                                    \
-    262144u /* per connection: accepted by `send`, but not by the kernel */
-/* A closed connection that still delivers is reset when its peer acknowledges nothing for this long; so is the oldest of
- * too many. */
+#define REAL_NET_IDLE_MAX       4096u
+#define REAL_NET_SHAKE_MS       10000u
+#define REAL_NET_SHAKE_MAX      512u    /* inbound handshakes at a time */
+#define REAL_NET_SEND_BYTES_MAX 262144u /* unsent bytes that `send` may queue per connection */
+/* A closed connection that is still sending its last bytes is reset when its peer acknowledges nothing for this long.
+ * If there are more than REAL_NET_LINGER_MAX such connections, the oldest is reset. */
 #define REAL_NET_LINGER_MS  10000u
 #define REAL_NET_LINGER_MAX 1024u
 /* An open connection on which nothing comes for REAL_NET_IDLE_S is probed. It ends with RP_ERR_RESET when the peer's

@@ -147,7 +147,7 @@ static void on_resolved(uv_getaddrinfo_t *lookup, int status, struct addrinfo *f
     conn->dial->is_resolving = false;
     conn->dial->found = found;
     conn->dial->next = found;
-    conn->dial->error = EHOSTUNREACH; /* unless an address answers */
+    conn->dial->error = EHOSTUNREACH; /* the result unless one of the addresses connects */
     if (status != 0 && conn->phase != NET_CLOSED) {
         real_log_printf(&conn->net->log, RP_LOG_WARN, "cannot resolve the host name %s: %s",
                         conn->dial->address.host, uv_strerror(status));

@@ -36,19 +36,19 @@ struct net_conn {
     size_t queued_bytes;                        /* the bytes in those pieces */
     size_t left_bytes; /* LINGERING: unacknowledged bytes at the last check */
     size_t discarded_bytes;
-    int error;                        /* hit during a port call; reported from the loop */
-    bool is_claimed;                  /* the owner has called `send` or `pause` */
-    bool has_sent;                    /* any bytes were sent */
-    unsigned push_count;              /* writes to the kernel, counted up to two */
-    bool wants_room;                  /* a `send` took less than offered */
-    bool is_paused;                   /* the node has paused reading */
-    bool may_have_more;               /* the kernel may have bytes, or the end of the stream */
-    bool is_end_near;                 /* the kernel has the peer's end of stream */
-    bool is_at_end;                   /* all bytes are read; only EOF is left to report */
-    bool is_peer_ended;               /* the peer's end of stream was reported */
-    bool is_shut;                     /* our end of stream was handed to the kernel */
-    bool is_probed;                   /* outbound only: TCP keepalive is on */
-    bool is_due;                      /* queued in the list of connections with pending work */
+    int error;           /* an error during a port call, reported later from the loop */
+    bool is_claimed;     /* the owner has called `send` or `pause` */
+    bool has_sent;       /* any bytes were sent */
+    unsigned push_count; /* the number of writes to the socket; counting stops at two */
+    bool wants_room;     /* a `send` accepted only part of its bytes */
+    bool is_paused;      /* the node has paused reading */
+    bool may_have_more;  /* the socket may have unread bytes or an EOF */
+    bool is_end_near;    /* the peer's FIN has reached the kernel */
+    bool is_at_end;      /* all bytes are read; only EOF is left to report */
+    bool is_peer_ended;  /* the peer's end of stream was reported */
+    bool is_shut;        /* our end of stream was handed to the kernel */
+    bool is_probed;      /* outbound only: TCP keepalive is on */
+    bool is_due;         /* queued in the list of connections with pending work */
     struct net_conn *previous, *next; /* all connections, oldest first */
     struct net_conn *due_next;
 };
@@ -61,21 +61,21 @@ struct real_net {
     struct rp_net_events events;
     struct real_address address;
     bool has_address, is_closed;
-    int listen_fd;             /* -1 if there is no listener */
-    int reserve_fd;            /* spare descriptor for accept; -1 if spent or not listening */
-    bool is_held_up;           /* accepting is paused after an error, until the next sweep */
-    int poll_fd;               /* an epoll instance with the listener and all connections */
-    uv_poll_t poll;            /* watches poll_fd */
-    uv_timer_t sweep;          /* runs while connections shake hands or linger */
-    uv_idle_t soon;            /* runs while any connection has pending work */
-    unsigned part_count;       /* connections and libuv handles that are not freed yet */
+    int listen_fd;       /* -1 if there is no listener */
+    int reserve_fd;      /* a spare descriptor, closed to let accept succeed; -1 if there is none */
+    bool is_held_up;     /* accepting is paused after an error, until the `sweep` timer fires */
+    int poll_fd;         /* an epoll instance with the listener and all connections */
+    uv_poll_t poll;      /* watches poll_fd */
+    uv_timer_t sweep;    /* checks timeouts while connections are in a handshake or closing */
+    uv_idle_t soon;      /* runs while any connection has pending work */
+    unsigned part_count; /* connections and libuv handles that are not freed yet */
     struct rp_handles handles; /* maps an rp_conn to its struct net_conn */
     rp_conn last_number;       /* numbers are never reused */
     struct net_conn *first, *last;
     struct net_conn *due_first, *due_last;
     size_t phase_count[NET_CLOSED + 1];
     size_t idle_max;
-    /* Received bytes are stored consecutively in one block, as long as the node keeps parts of it. */
+    /* The receive buffer. New bytes are appended to it for as long as the node holds references to earlier ones. */
     struct rp_block *block; /* owned reference */
     uint8_t *block_bytes;
     size_t block_used;
@@ -84,7 +84,8 @@ struct real_net {
 
 /* ---- net.c: connections ----------------------------------------------------------------------- */
 
-/* Creates a connection without a handle. It takes `dial`, which is NULL if inbound. Returns NULL without memory. */
+/* Creates a connection without a handle. It takes ownership of `dial`, which is NULL for an inbound connection. Returns
+ * NULL if memory is short. */
 struct net_conn *net_conn_new(struct real_net *net, struct net_dial *dial, enum net_phase phase);
 void net_conn_set_phase(struct net_conn *conn, enum net_phase phase);
 /* Gives the connection a handle. Returns false if memory is short. */
@@ -107,7 +108,7 @@ void net_log_conn_failure(struct real_net *net, const char *host, const char *re
 RP_MUST_USE int net_sockets_open(struct real_net *net);
 /* Enables TCP keepalive as net.h describes. Returns false with errno set. */
 RP_MUST_USE bool net_socket_enable_keepalive(int fd);
-/* Registers the connection's socket with epoll. Returns false if the system has no room. */
+/* Registers the connection's socket with epoll. Returns false if the kernel is out of resources. */
 RP_MUST_USE bool net_socket_add_to_epoll(struct net_conn *conn);
 void net_socket_close(struct net_conn *conn);
 /* Returns 0 or an errno. */
@@ -123,9 +124,9 @@ RP_MUST_USE int net_dial_peer(struct real_net *net, struct rp_view address, rp_c
 const char *net_dial_host(const struct net_dial *dial);
 /* Handles socket events of a connection attempt. Returns false if they do not concern the dial. */
 RP_MUST_USE bool net_dial_handle_events(struct net_conn *conn, uint32_t events);
-/* Tries the next address if an attempt has ended. Otherwise returns false. */
+/* Tries the peer's next address if the last connect attempt has ended. Returns false if it has not. */
 RP_MUST_USE bool net_dial_try_next_address(struct net_conn *conn);
-/* Abandons a dial that the node has given up. */
+/* Cancels the DNS lookup of a dial that the node has given up. */
 void net_dial_cancel_lookup(struct net_dial *dial);
 /* Returns true while libuv resolves the host name. The lookup's callback then schedules the connection. */
 bool net_dial_is_resolving(const struct net_dial *dial);

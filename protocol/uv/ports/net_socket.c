@@ -97,7 +97,7 @@ static int accept_socket(struct real_net *net)
     }
     if (!close_reserve_fd(net)) {
         drop_oldest_idle_conn(net, 1);
-        (void)close_reserve_fd(net); /* the reserve has taken the descriptor that was freed */
+        (void)close_reserve_fd(net); /* the reserve was reopened on the descriptor just freed */
     }
     return accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 }
@@ -127,8 +127,8 @@ static void accept_one(struct real_net *net)
     }
 }
 
-/* Connections that end meanwhile stay in memory until the next turn. The listener comes last, so that a
- * request that has arrived is read before its connection can be dropped as idle. */
+/* Handles epoll's events. Connections that end meanwhile stay in memory until the next loop iteration. The listener is
+ * handled last, so that a request that has arrived is read before its connection can be dropped as idle. */
 static void on_events(uv_poll_t *poll, int status, int events)
 {
     struct real_net *net = poll->data;
@@ -149,7 +149,8 @@ static void on_events(uv_poll_t *poll, int status, int events)
     }
 }
 
-/* A node has three listeners, and needs most descriptors for files and for connections that are in use. */
+/* Returns how many idle connections a listener may keep. The limit is low because a node has three listeners, and needs
+ * most descriptors for files and for connections that are in use. */
 static size_t idle_connection_limit(void)
 {
     struct rlimit files = {.rlim_cur = RLIM_INFINITY};

@@ -1,4 +1,4 @@
-/* The bytes of a connection: plain ones pass by reference in both directions, those of TLS are copied once. */
+/* Sends and receives a connection's bytes. Plain TCP passes buffers by reference; TLS copies them once. */
 #include <errno.h>
 #include <linux/sockios.h>
 #include <netinet/in.h>
@@ -12,13 +12,14 @@
 #include "protocol/limits.h"
 #include "protocol/uv/ports/net_internal.h"
 
-#define BLOCK_BYTES       262144u
-#define BLOCK_LEAST       65536u /* with less room left, a new block is started */
-#define TLS_PIECE_BYTES   65536u /* so that OpenSSL's buffers stay small */
-#define GATHER_BYTES      16384u /* this much may wait for the loop's next turn, to be batched */
-#define PIECES_MAX        16u    /* per system call */
-#define READS_MAX         8u     /* per turn, so that other connections are served too */
-#define DISCARD_BYTES_MAX RP_FRAME_LENGTH_MAX /* after our close; beyond it the peer is reset */
+#define BLOCK_BYTES     262144u
+#define BLOCK_LEAST     65536u /* a receive block with less free space than this is replaced */
+#define TLS_PIECE_BYTES 65536u /* bytes per TLS write; keeps OpenSSL's buffers small */
+#define GATHER_BYTES    16384u /* bytes that may be batched until the next loop iteration */
+#define PIECES_MAX      16u    /* the most chunks sent in one system call */
+#define READS_MAX       8u /* reads per connection and loop iteration, so that no connection starves */
+#define DISCARD_BYTES_MAX                                                                          \
+    RP_FRAME_LENGTH_MAX /* Input discarded after we close; any more resets the connection. */
 
 /* ---- Receive buffer ----------------------------------------------------------------------------- */
 
@@ -38,7 +39,7 @@ static size_t reserve_receive_space(struct real_net *net)
     return BLOCK_BYTES - net->block_used;
 }
 
-/* Passes the next bytes of the block to the node. Bytes that it keeps stay in place; the rest is reused. */
+/* Passes newly received bytes to the node. The receive block is reused unless the node holds a reference to it. */
 static void deliver_received_bytes(struct net_conn *conn, size_t length_bytes)
 {
     struct real_net *net = conn->net;
@@ -157,7 +158,7 @@ static ssize_t send_queued_chunks(const struct net_conn *conn)
             (void *)(uintptr_t)rp_chunk_view(piece->chunk).bytes, piece->chunk.length_bytes};
         message.msg_iovlen += 1;
     }
-    /* The end of the stream goes with the last bytes. */
+    /* While closing, MSG_MORE lets the kernel send the FIN in the same packet as the last bytes. */
     return sendmsg(conn->fd, &message, conn->phase == NET_LINGERING ? MSG_MORE : 0);
 }
 
@@ -256,7 +257,7 @@ size_t net_stream_send(struct net_conn *conn, struct rp_chunk chunk)
     size_t taken = conn->tls != NULL ? send_tls(conn, chunk) : send_plain(conn, chunk);
     conn->wants_room = taken < chunk.length_bytes;
     if (conn->wants_room && conn->queued_bytes == 0) {
-        net_conn_schedule_work(conn); /* no epoll event will report it writable */
+        net_conn_schedule_work(conn); /* no epoll event will report this connection as writable */
     }
     return taken;
 }
@@ -314,7 +315,7 @@ static void advance_tls_handshake(struct net_conn *conn)
 {
     bool is_done = false;
     int error = real_tls_handshake(conn->tls, &is_done);
-    bool is_told = flush_tls(conn); /* this also sends an alert */
+    bool is_told = flush_tls(conn); /* after a failed handshake, this sends the TLS alert */
     if (error != 0) {
         const char *host = conn->dial == NULL ? NULL : net_dial_host(conn->dial);
         net_log_conn_failure(conn->net, host, real_tls_failure_reason(conn->tls));
@@ -378,7 +379,7 @@ static bool should_read_more(const struct net_conn *conn)
            (conn->phase == NET_LINGERING || !conn->is_paused);
 }
 
-/* A short read has drained the socket. Further bytes will cause another event. */
+/* Reads from the socket once. A short read means that it is drained; further bytes cause another epoll event. */
 static void read_once(struct net_conn *conn)
 {
     struct real_net *net = conn->net;

@@ -11,7 +11,7 @@ struct rp_random_port real_random_port(void);
 /* A pool of random bytes. OpenSSL takes as long for eight bytes as for a few hundred. */
 struct real_random_pool {
     uint8_t bytes[1024];
-    size_t left_bytes; /* unused bytes at the front; initially 0 */
+    size_t left_bytes; /* the number of unused bytes at the pool's front; initially 0 */
 };
 /* Returns a faster port for frequent draws. `pool` serves one thread, in a process that does not fork. */
 struct rp_random_port real_random_pooled(struct real_random_pool *pool);

@@ -415,7 +415,7 @@ void store_run_job_callbacks(struct real_store *store)
 
 /* ---- The port ----------------------------------------------------------------------------------- */
 
-/* Creates a job, and copies `name` and `second`. Returns NULL if the store is closed. */
+/* Creates a job with copies of `name` and of the call's second argument. Returns NULL if the store is closed. */
 static struct store_job *job_new(struct real_store *store, enum store_job_kind kind,
                                  struct rp_store_request *request, struct rp_view name,
                                  struct rp_view second)
@@ -470,7 +470,7 @@ static void enqueue_job_by_name(struct store_job *job)
     }
 }
 
-/* Calls on a writer wait for earlier calls on its name. */
+/* Queues a job for an open handle. A writer's job waits for earlier jobs on the same file name. */
 static void enqueue_job_by_handle(struct store_job *job, rp_store_handle handle)
 {
     if (job != NULL) {

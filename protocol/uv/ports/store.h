@@ -2,11 +2,11 @@
  * other tools read them in place.
  *
  * DATA/.replisim/staging holds what is being written. A file is published by a sync, a rename and a sync of its folder;
- * files that are published at the same time share a trip to libuv's thread pool, and the sync of a common folder. Calls
- * for one name take effect in their order. No symbolic link below DATA is followed, and a link is not an object.
+ * files that are published at the same time share a batch in libuv's thread pool, and the sync of a common folder.
+ * Calls for one name take effect in their order. No symbolic link below DATA is followed, and a link is not an object.
  *
- * Refused with RP_ERR_INVALID, and absent: names below .replisim, those that are not a clean relative path, parts of
- * more than 255 bytes, and a name that another file's folder has ("a" beside "a/b").
+ * These are absent, and refused with RP_ERR_INVALID: names below .replisim, those that are not a clean relative path,
+ * parts of more than 255 bytes, and a name that another file's folder has ("a" beside "a/b").
  *
  * `identity` is made of inode, size and times. A file system that uses inodes again could repeat one for a file that is
  * replaced twice within a tick of the system's clock (4 ms at most). */
@@ -33,8 +33,8 @@ RP_MUST_USE int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                char note_out[160]);
 /* The port is valid until the loop runs again after real_store_close. */
 struct rp_store_port real_store_port(struct real_store *store);
-/* No call completes any more; what is under way on the disk may still take effect. The object frees itself from the
- * loop. */
+/* Closes the store. No more callbacks run, but disk operations in progress may still take effect. The store is freed
+ * later, by the event loop. */
 void real_store_close(struct real_store *store);
 
 #endif

@@ -15,18 +15,18 @@
 #define STORE_TRIP_JOBS_MIN 4u
 #define STORE_TRIP_JOBS_MAX 64u
 
-#define STAGE_OWNER_BYTES 32u /* the part of the name that all objects of a path share */
+#define STAGE_OWNER_BYTES 32u /* the prefix that all staging file names of one path share */
 #define STAGE_NAME_BYTES  (2 * STAGE_OWNER_BYTES + 2)
 
 enum store_file_kind { STORE_FILE_READ, STORE_FILE_STAGE, STORE_FILE_PLAIN };
 
-/* An open file that a handle refers to, or a staging object without a handle. */
+/* An open file that a handle refers to, or a staging file that no writer has open. */
 struct store_file {
     const struct rp_alloc *alloc;
     enum store_file_kind kind;
     unsigned reference_count; /* held by its handle, its jobs and the staging list */
     int fd;                   /* -1 while it is not open */
-    uint64_t size_bytes;      /* on the disk */
+    uint64_t size_bytes;      /* the number of bytes already written to disk */
     uint64_t key;             /* selects the queue that orders calls on this file */
     struct rp_block *whole;   /* READ: owned; the whole of a small file, which then has no fd */
     char *name;               /* owned; STAGE: the name under which it will be published */
@@ -34,7 +34,7 @@ struct store_file {
     char stage_name[STAGE_NAME_BYTES];
     bool has_file; /* the file exists in the staging folder */
     bool is_open;  /* a writer has the file open */
-    uint8_t *held; /* owned; bytes that follow those on the disk */
+    uint8_t *held; /* owned; buffered bytes that are not written to disk yet */
     size_t held_bytes;
     struct store_file *previous, *next; /* the list of staging objects */
 };
@@ -57,7 +57,7 @@ enum store_job_kind {
 };
 
 struct store_serial_queue {
-    struct store_job *first, *last; /* the first job has begun */
+    struct store_job *first, *last; /* the first job has started; the others wait for it */
 };
 
 struct store_job {
@@ -71,7 +71,7 @@ struct store_job {
     enum rp_stage_mode mode;
     uint64_t offset_bytes;
     size_t length_bytes;
-    uint64_t key;                 /* queue key that the opened file inherits */
+    uint64_t key; /* the queue key (store_file.key) for the file that this job opens */
     struct store_file *leftovers; /* owned; orphaned staging files to remove */
     /* The following members are results. */
     int error;        /* RP_ERR_* */
@@ -97,11 +97,11 @@ struct store_queue {
     struct store_job *first, *last;
 };
 
-/* A folder that has new names which are not durable yet. On a memory file system it stays open for the next files,
- * but only briefly, because somebody may move it. */
+/* A folder into which files were renamed, and which is not synced yet. On a memory file system it stays open for the
+ * next files, but only briefly, because another program may move it. */
 struct store_publish_folder {
     int fd;                  /* -1 if no folder is open */
-    struct store_job *first; /* the first job with a name in it */
+    struct store_job *first; /* the first job that renamed a file into this folder */
     uint64_t since_ms;
     size_t folder_bytes;
     char folder[RP_PATH_BYTES_MAX]; /* the folder's name, with a final slash */
@@ -124,12 +124,13 @@ struct real_store {
     uv_loop_t *loop;
     const struct rp_traits *traits;
     struct rp_log_port log;
-    size_t folder_bytes; /* the length of the data folder's name, which counts toward the limit */
+    size_t
+        folder_bytes; /* the length of the data folder's path, which counts toward the path length limit */
     struct disk disk;
     struct store_publish_folder landing; /* for jobs that run on the loop's thread */
     bool is_closed;
     unsigned part_count; /* job batches and libuv handles that are not freed yet */
-    uv_idle_t idle;      /* these three run while jobs are ended or ready */
+    uv_idle_t idle;      /* `idle`, `told` and `dispatch` are active while a queue below has jobs */
     uv_check_t told;
     uv_prepare_t dispatch;
     struct store_queue ended; /* jobs whose callbacks are due */
@@ -153,7 +154,7 @@ bool store_name_is_usable(struct rp_view name);
 /* Appends the on-disk name of a path, and a NUL. Errors: RP_ERR_INVALID, RP_ERR_NOMEM. */
 RP_MUST_USE int store_append_disk_name(const struct real_store *store, struct rp_view path,
                                        struct rp_buffer *text);
-/* Writes the name of a staging file, which consists of a digest of the name and one of name and hash. */
+/* Writes the name of a staging file: a digest of `name`, followed by a digest of `name` and `sha256`. */
 void store_staging_file_name(const char *name, struct rp_view sha256,
                              char text_out[STAGE_NAME_BYTES]);
 
@@ -173,7 +174,7 @@ void store_release_reference(struct real_store *store);
 
 /* ---- store_trip.c ------------------------------------------------------------------------------ */
 
-/* Runs all jobs of a batch, either on a thread of the pool or, with `store->landing`, on the loop's thread. */
+/* Runs all jobs of a batch, on a worker thread or on the loop's thread. The latter passes `store->landing`. */
 void store_job_batch_run(struct store_job_batch *trip, struct store_publish_folder *landing);
 void store_publish_folder_close(struct store_publish_folder *landing);
 

@@ -33,7 +33,7 @@ bool store_name_is_usable(struct rp_view name)
     return name.length_bytes < RP_PATH_BYTES_MAX && !is_in_reserved_folder(name);
 }
 
-/* The part file's suffix is appended to the on-disk name, not to the path. */
+/* Maps a path to its on-disk name. The suffix of a partial download is removed first and appended to the result. */
 static int map_path_to_disk_name(const struct real_store *store, struct rp_view path,
                                  struct rp_buffer *name, bool *is_refused_out)
 {

@@ -65,7 +65,7 @@ static int open_staging_file(const struct disk *disk, struct store_file *stage)
     return stage->fd >= 0 ? 0 : errno;
 }
 
-/* Writes the held bytes and then `chunk`, and reports how much of the chunk was written. */
+/* Writes the file's buffered bytes and then `chunk`, and reports how much of the chunk was written. */
 static int write_buffer_and_chunk(const struct disk *disk, struct store_file *file,
                                   struct rp_chunk chunk, size_t *taken_out)
 {
@@ -150,8 +150,8 @@ void store_publish_folder_close(struct store_publish_folder *landing)
     }
 }
 
-/* Renames the staged file into the folder. A former version takes its place in the staging folder until the folder is
- * synced, if the file system can exchange names. */
+/* Renames the staged file into its folder. If the file system can swap two names, the replaced version is kept in the
+ * staging folder until the target folder is synced, so that the rename can be undone. */
 static int rename_staged_into_folder(const struct disk *disk, int folder_fd, const char *base,
                                      struct store_job *job)
 {
@@ -173,8 +173,8 @@ static int rename_staged_into_folder(const struct disk *disk, int folder_fd, con
     return 0;
 }
 
-/* Syncs the folder for the jobs before `end`. If that fails, their renames are undone: the next attempt would take a
- * file that it finds for durable, and a failed flush must not replace a confirmed one. */
+/* Syncs the folder for the jobs before `end`. If that fails, their renames are undone: a retry would assume that a file
+ * it finds is durable, and a failed flush must not replace a confirmed file. */
 static void sync_folder_or_undo_renames(const struct disk *disk,
                                         struct store_publish_folder *landing,
                                         const struct store_job *end)
@@ -373,7 +373,7 @@ static void run_free_space_query(const struct disk *disk, struct store_job *job)
     }
 }
 
-/* Arc's store cannot determine whether a name exists below the name of a file. */
+/* Stats a file. Like Arc's store, it may fail for a name below a regular file ("a/b" where "a" is a file). */
 static void run_stat(const struct disk *disk, struct store_job *job)
 {
     const char *base;

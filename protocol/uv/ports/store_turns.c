@@ -51,7 +51,8 @@ static bool is_long_running_job(const struct store_job *job)
            (job->kind == STORE_JOB_PUBLISH && job->file->size_bytes > STORE_LONG_BYTES);
 }
 
-/* Ends a job that was cancelled while it waited. A job that has taken staging objects must still run. */
+/* Completes a job that was cancelled while it waited, and returns true if it did. A job that removes staging files must
+ * still run. */
 static bool complete_if_cancelled(struct store_job *job)
 {
     bool is_late = job->kind == STORE_JOB_DISCARD || job->kind == STORE_JOB_REMOVE ||
@@ -81,7 +82,7 @@ static void move_job_to_batch(struct real_store *store, struct store_job *job,
 static void submit_batch_to_pool(struct real_store *store, size_t job_max)
 {
     struct store_job_batch *trip = rp_allocate_zeroed(store->alloc, sizeof *trip);
-    RP_ASSERT(trip != NULL); /* no larger than the jobs, whose allocation succeeded */
+    RP_ASSERT(trip != NULL); /* a batch is no larger than its jobs, which could be allocated */
     trip->store = store;
     trip->work.data = trip;
     bool has_long = false;
@@ -97,8 +98,8 @@ static void submit_batch_to_pool(struct real_store *store, size_t job_max)
     RP_ASSERT(uv_queue_work(store->loop, &trip->work, run_batch_on_worker, on_batch_finished) == 0);
 }
 
-/* On a memory file system, a small file is handled faster than a thread could start. But while a thread writes many
- * bytes, the loop's thread can hash others. */
+/* Returns true if the job is small enough to run on the loop's thread, which on a memory file system is faster than a
+ * worker. Large writes go to a worker, so that the loop can hash other bytes meanwhile. */
 static bool can_run_on_loop_thread(const struct store_job *job)
 {
     return !is_long_running_job(job) &&
@@ -129,7 +130,7 @@ static void run_quick_jobs_on_loop(struct real_store *store)
     }
 }
 
-/* Runs all jobs that need no waiting, and those that their callbacks start. */
+/* Runs the jobs that need no worker thread and their callbacks, then any such jobs that the callbacks start. */
 static void run_inline_jobs_and_callbacks(struct real_store *store)
 {
     for (int round = 0; round < ROUNDS_MAX; round += 1) {
@@ -159,7 +160,7 @@ static void on_loop_check_phase(uv_check_t *told)
     run_inline_jobs_and_callbacks(told->data);
 }
 
-/* Runs just before the loop blocks, when all calls of this turn are known. */
+/* Dispatches jobs just before the loop blocks, when all store calls of this loop iteration are known. */
 static void on_dispatch(uv_prepare_t *dispatch)
 {
     struct real_store *store = dispatch->data;

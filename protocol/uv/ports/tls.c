@@ -77,7 +77,7 @@ static int load_certificates(SSL_CTX *ssl, const struct real_tls_files *files, c
                : report_tls_file_error("tls_ca_file", files->ca_file, note_out);
 }
 
-/* Sessions are never resumed: a ticket that nobody reads before it closes would reset the connection. */
+/* Creates a context without session tickets: a peer that closes with a ticket unread would reset the connection. */
 static SSL_CTX *new_ssl_context(const SSL_METHOD *method, int verify_mode)
 {
     SSL_CTX *ssl = SSL_CTX_new(method);
@@ -240,7 +240,7 @@ size_t real_tls_client_hello(const struct rp_alloc *alloc, uint8_t *bytes, size_
     struct real_tls *tls = NULL;
     size_t length_bytes = 0;
     bool is_done = false;
-    /* No certificate is ever checked. With an address as the host, the hello names no server. */
+    /* This context never checks a certificate. With an IP address as the host, the ClientHello has no SNI. */
     if (context.client != NULL && real_tls_new(&context, "127.0.0.1", &tls) == 0 &&
         real_tls_handshake(tls, &is_done) == 0 && real_tls_output_bytes(tls) <= max_bytes) {
         length_bytes = real_tls_output_bytes(tls);
@@ -298,7 +298,7 @@ int real_tls_read(struct real_tls *tls, uint8_t *bytes, size_t max_bytes, size_t
     }
     int error = result == 1 ? SSL_ERROR_NONE : SSL_get_error(tls->ssl, result);
     if (*length_out > 0 || error == SSL_ERROR_NONE || error == SSL_ERROR_WANT_READ) {
-        return 0; /* the next call reports an end after these bytes */
+        return 0; /* deliver these bytes first; the next call reports any EOF or error */
     }
     if (error == SSL_ERROR_ZERO_RETURN) {
         return RP_ERR_CLOSED;

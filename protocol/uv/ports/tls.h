@@ -8,7 +8,7 @@
 
 #include "protocol/ports.h"
 
-struct real_tls_context; /* certificates and rules of a node */
+struct real_tls_context; /* a node's certificates and verification settings */
 struct real_tls;         /* one connection */
 
 struct real_tls_files {

@@ -18,7 +18,7 @@
 #define SPACE_CHECK_MS      1000u
 #define SPACE_WARNING_MS    60000u
 
-/* A sent message for whose completion the library still waits. */
+/* A sent message whose libraft completion callback has not run yet. */
 struct pending_send {
     struct pending_send *next;
     struct raft_io_send *request;
@@ -26,7 +26,7 @@ struct pending_send {
     struct rp_block *snapshot; /* owned reference; its release completes the request */
 };
 
-/* The bytes of a snapshot, which are the library's until the last of them is sent. */
+/* A block that borrows a snapshot's bytes from libraft until the last byte is sent. */
 struct borrowed_snapshot_block {
     struct rp_block block; /* must be the first member */
     const struct rp_alloc *alloc;
@@ -41,7 +41,7 @@ struct real_consensus {
     void (*failed)(void *context);
     void *context;
     char *path, *cluster_name, *address;   /* owned */
-    struct real_clock *clock;              /* owned; it outlives the node's clock */
+    struct real_clock *clock;              /* owned; a separate clock, which outlives the node's */
     struct real_net *net;                  /* owned */
     struct real_raft_transport *transport; /* owned */
     struct rp_raft_routes routes;
@@ -53,7 +53,7 @@ struct real_consensus {
     uv_check_t turn; /* runs after each turn of the loop */
     bool is_closing; /* real_consensus_close was called */
     bool is_io_closed, is_failure_told;
-    uint64_t space_check_ms; /* when the next check is due, by the loop's clock */
+    uint64_t space_check_ms; /* when to next check the free disk space, in libuv's loop time */
 };
 
 static struct real_consensus *consensus_of(struct raft_io *io)
@@ -182,9 +182,9 @@ static void send_auxiliary_message(void *context, uint64_t target_raft_id, struc
 
 /* ---- Receiving -------------------------------------------------------------------------------- */
 
-/* A member that waits for a snapshot refuses each heartbeat, since it lacks the snapshot's last entry, and the
- * library reads and sends the snapshot anew each time. So while one is on its way, such refusals get an index that
- * the library ignores. */
+/* A follower that waits for a snapshot rejects each heartbeat, since it lacks the snapshot's last entry, and libraft
+ * would resend the snapshot each time. So while a snapshot is in transit, this replaces the rejected index with one
+ * that libraft ignores. */
 static void mask_rejection_during_snapshot(const struct real_consensus *consensus, uint64_t source,
                                            struct raft_append_entries_result *result)
 {

@@ -25,7 +25,7 @@ struct real_consensus_spec {
     void (*failed)(void *context);
     void *context;
     struct rp_view second_secret; /* borrowed for the call: rp_config_second_secret */
-    /* Unless this is 0, a new cluster is forced from this log (protocol/raft/bridge.h), which is read by `traits`. */
+    /* If not 0, forces a new cluster from the existing log (protocol/raft/bridge.h). `traits` says how to decode it. */
     uint32_t forced_generation;
     const struct rp_traits *traits;
 };

@@ -18,7 +18,8 @@ struct disk_call {
     struct real_raft_disk *disk;
     enum call_kind kind;
     uint64_t snapshot_index; /* for a snapshot put */
-    uint64_t last_index; /* durable if the call succeeds; lowered if later calls replace entries */
+    /* The last log index that is durable once this request succeeds. A later truncation lowers it. */
+    uint64_t last_index;
     union {
         struct raft_io_append append;
         struct raft_io_snapshot_put put;
@@ -30,8 +31,8 @@ struct disk_call {
     raft_io_snapshot_put_cb put_done;
     struct raft_io_snapshot_get *get;
     raft_io_snapshot_get_cb get_done;
-    struct raft_snapshot *snapshot; /* owned; the result of a get that waits for the close */
-    struct raft_entry *entries;     /* owned; their bytes follow them */
+    struct raft_snapshot *snapshot; /* owned; a loaded snapshot, held until the disk closes */
+    struct raft_entry *entries;     /* owned; one allocation with the entries and their data */
 };
 
 static struct real_raft_disk *disk_of(struct raft_io *io)
@@ -113,8 +114,8 @@ static void disk_request_free(struct disk_call *call)
     rp_release(call->disk->alloc, call);
 }
 
-/* The library frees memory that it never set when a read fails (libraft_guards.c, 10). So it gets a snapshot, which it
- * cannot send any more. */
+/* Returns an empty snapshot to give to libraft in place of a read error, after which libraft would free uninitialised
+ * pointers (libraft_guards.c, 10). By then libraft can no longer send it. */
 static struct raft_snapshot *empty_snapshot(void)
 {
     struct raft_snapshot *snapshot = raft_calloc(1, sizeof *snapshot);
@@ -132,7 +133,8 @@ static struct raft_snapshot *empty_snapshot(void)
 static void complete_snapshot_get(const struct disk_call *call)
 {
     struct raft_snapshot *snapshot = call->snapshot != NULL ? call->snapshot : empty_snapshot();
-    if (snapshot != NULL) { /* else the process ends with one request unfinished */
+    if (snapshot !=
+        NULL) { /* without memory, the request stays unfinished until the process exits */
         call->get_done(call->get, snapshot, 0);
     }
 }
@@ -356,8 +358,8 @@ bool real_raft_disk_is_reading_snapshot(const struct real_raft_disk *disk)
 
 /* ---- Term, vote and start ----------------------------------------------------------------------- */
 
-/* The library alternates between two metadata files. If a full volume has no room to create the second one, the next
- * try overwrites the first. */
+/* Stores the term. libraft alternates between two metadata files. If a full volume has no room to create the second
+ * one, the next try overwrites the first. */
 static int io_set_term(struct raft_io *io, raft_term term)
 {
     struct real_raft_disk *disk = disk_of(io);
@@ -458,7 +460,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
     disk->library.close(io, on_library_closed);
 }
 
-/* Members that begin together must not all draw the same time-outs, as they would from the library's own numbers. */
+/* Draws election timeouts. With libraft's own generator, members that start together would all draw the same. */
 static int io_random(struct raft_io *io, int low, int high)
 {
     const struct real_raft_disk *disk = disk_of(io);
@@ -550,7 +552,7 @@ int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *allo
 void real_raft_disk_clear(struct real_raft_disk *disk)
 {
     raft_uv_close(&disk->io);
-    /* The library has given back the space that it had allocated ahead. */
+    /* Closing libraft freed its preallocated log segments. Reserve that space for the next start. */
     real_raft_folder_reserve_space(&disk->folder,
                                    2 * REAL_RAFT_SEGMENT_BYTES + REAL_RAFT_RESERVE_BYTES);
     real_raft_folder_close(&disk->folder);

@@ -2,11 +2,11 @@
  *
  * What is added to the library:
  *
- * - A write that fails is never reported to it: it would say later that it has the entries. The library's disk tries
- *   most writes again by itself. When it gives one up, the member makes no more progress, `failed` is called, and the
+ * - A failed write is never reported to libraft, which would later claim to have the entries. libraft retries
+ *   most writes by itself. When it gives up on one, the member makes no more progress, `failed` is called, and the
  *   process must end.
  * - A log that lacks entries that were durable is refused (raft_folder.h).
- * - Commands may have any length. On disk each ends in 1 to 8 bytes of padding that state their own number, since the
+ * - Commands may have any length. On disk each ends in 1 to 8 bytes of padding that hold the padding length, since the
  *   library takes only multiples of 8. */
 #ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_DISK_H
 #define REPLISIM_PROTOCOL_UV_RAFT_RAFT_DISK_H
@@ -19,8 +19,8 @@
 struct disk_call;
 
 struct real_raft_disk {
-    struct raft_io io;      /* for the bridge; first, so its pointer casts to this struct */
-    struct raft_io library; /* the library's own functions, which ours wrap */
+    struct raft_io io;      /* given to the bridge; first, so its pointer casts to this struct */
+    struct raft_io library; /* libraft's original disk functions, which ours wrap */
     struct raft_uv_transport transport; /* a stub that sends no messages */
     const struct rp_alloc *alloc;
     struct rp_random_port random;
@@ -31,7 +31,7 @@ struct real_raft_disk {
     bool is_failed;          /* folder.note says why */
     bool is_closing;
     raft_io_close_cb close_done; /* the library's callback */
-    /* The owner sets these before the bridge starts. `closed` is called once from the loop, when the io is unused. */
+    /* The owner sets these before the bridge starts. `closed` is called once from the loop, after `io` has closed. */
     void (*failed)(void *context);
     void (*closed)(void *context);
     void *context;
@@ -41,7 +41,7 @@ struct real_raft_disk {
 RP_MUST_USE int real_raft_disk_open(struct real_raft_disk *disk, const struct rp_alloc *alloc,
                                     uv_loop_t *loop, const char *path,
                                     struct rp_random_port random);
-/* Fails the disk because the data that it returned is unusable, as if it had detected that itself. */
+/* Marks the disk as failed because the caller found the data that was read from it corrupt. */
 void real_raft_disk_fail_as_corrupt(struct real_raft_disk *disk, const char *reason);
 /* Returns true while a snapshot is being read in order to send it. */
 bool real_raft_disk_is_reading_snapshot(const struct real_raft_disk *disk);

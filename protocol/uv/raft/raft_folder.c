@@ -75,8 +75,8 @@ static bool is_out_of_space(int error)
     return error == ENOSPC || error == EDQUOT;
 }
 
-/* An existing file is overwritten in place, which needs no free space. If it does need space (copy-on-write), only the
- * clock keeps session numbers increasing. */
+/* Writes the raft id and session number to the file `member`. An existing file is overwritten in place, which needs no
+ * free space. If that fails on a full copy-on-write volume, only the wall clock keeps session numbers increasing. */
 static int write_member_file(struct real_raft_folder *folder)
 {
     char text[MEMBER_BYTES];
@@ -160,7 +160,7 @@ static int write_synced_index(struct real_raft_folder *folder, uint64_t index)
 {
     char text[SYNCED_BYTES + 1];
     (void)snprintf(text, sizeof text, SYNCED_FORMAT, index);
-    /* If this file lags behind for lack of space, it merely detects less damage. */
+    /* A full volume may leave an older index in this file. That only weakens the detection of lost log entries. */
     if (pwrite(folder->synced_fd, text, SYNCED_BYTES, 0) != SYNCED_BYTES &&
         !(is_out_of_space(errno) &&
           (index >= folder->synced_index || ftruncate(folder->synced_fd, 0) == 0))) {
@@ -300,8 +300,8 @@ int real_raft_folder_remove_old_segments(struct real_raft_folder *folder, uint64
 
 /* ---- Creation and shutdown -------------------------------------------------------------------- */
 
-/* Peers reject a session below the last one that they know. A restored volume has an old session, so the clock counts
- * too. The stored session covers a clock that was set back. */
+/* Returns the wall clock in milliseconds or `stored` + 1, whichever is higher, because peers reject a session number
+ * that goes down. The clock covers a volume restored from a backup; `stored` covers a clock set back. */
 static uint64_t next_session_number(uint64_t stored)
 {
     struct timespec now;

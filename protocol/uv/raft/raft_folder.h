@@ -1,7 +1,7 @@
 /* Our own files in the folder of a raft log, beside those of libraft:
  *
  *   member   the raft id, drawn when the folder was empty, and the session of the last process on it
- *   synced   the last index that was durable. libraft takes damage near the end of its log for a write that a crash
+ *   synced   the last index that was durable. libraft mistakes damage near its log's end for a write that a crash
  *            cut short, and drops the entries without an error
  *   reserve  space that the next start needs if the volume is full by then (behaviour.md 18)
  *
@@ -13,15 +13,16 @@
 
 #define REAL_RAFT_NOTE_BYTES    512
 #define REAL_RAFT_SEGMENT_BYTES (UINT64_C(8) << 20) /* libraft preallocates each file of the log */
-#define REAL_RAFT_RESERVE_BYTES (UINT64_C(1) << 20) /* for libraft's probe of the file system */
+/* Free space for the test file with which libraft probes the file system at startup. */
+#define REAL_RAFT_RESERVE_BYTES (UINT64_C(1) << 20)
 
 struct real_raft_folder {
     const char *path; /* borrowed */
     uint64_t raft_id; /* never 0 */
-    uint64_t session; /* this process's; higher than any earlier one */
+    uint64_t session; /* this process's session number; higher than any earlier one */
     uint64_t synced_index;
-    bool was_full;                   /* the volume was full at the opening */
-    int synced_fd;                   /* also holds the lock */
+    bool was_full;                   /* the volume was full when the folder was opened */
+    int synced_fd;                   /* the file `synced`; also holds the folder's lock */
     char note[REAL_RAFT_NOTE_BYTES]; /* why the last call failed, and what to do */
 };
 
@@ -45,8 +46,8 @@ RP_MUST_USE int real_raft_folder_raise_synced_index(struct real_raft_folder *fol
 /* Durably records that the entries after this index are about to be replaced. Errors: RP_ERR_IO. */
 RP_MUST_USE int real_raft_folder_lower_synced_index(struct real_raft_folder *folder,
                                                     uint64_t index);
-/* Removes the parts of the log that this snapshot has replaced. After a crash libraft leaves them, and takes them
- * for damage once new entries follow. Errors: RP_ERR_IO. */
+/* Removes the log segments that this snapshot has replaced. After a crash libraft leaves them behind, and mistakes them
+ * for corruption once new entries follow. Errors: RP_ERR_IO. */
 RP_MUST_USE int real_raft_folder_remove_old_segments(struct real_raft_folder *folder,
                                                      uint64_t snapshot_index);
 /* Checks the last index of the loaded log. Returns RP_ERR_IO if entries are missing; the log is then unusable. */

@@ -189,7 +189,7 @@ static void set_link_state(struct real_raft_transport *transport, struct raft_ou
     link->acked_bytes = 0;
 }
 
-/* Drops the queued messages. Messages may be lost, and the library repeats those that matter. */
+/* Closes the link and drops its queued messages. That is safe, because libraft resends those that matter. */
 void raft_link_disconnect(struct real_raft_transport *transport, struct raft_outbound_link *link)
 {
     if (link->conn != 0) {

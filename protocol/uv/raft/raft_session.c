@@ -10,7 +10,8 @@ static const uint8_t MAGIC[4] = {'r', 'p', 'r', '1'};
 #define GREETING_NONCE_AT 28u
 #define ANSWER_NONCE_AT   8u
 
-/* The first signed byte, so that no side accepts its own proof. Messages begin with smaller bytes. */
+/* The signed bytes begin with the signer's role, so that no side accepts its own proof sent back to it. Consensus
+ * messages begin with smaller byte values, so a proof cannot be mistaken for one. */
 #define LISTENER 'L'
 #define DIALLER  'D'
 

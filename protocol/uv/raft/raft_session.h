@@ -15,8 +15,9 @@ struct rp_raft_signer;
 
 #define REAL_RAFT_NONCE_BYTES    32u
 #define REAL_RAFT_GREETING_BYTES (4u + 8u + 8u + 8u + REAL_RAFT_NONCE_BYTES)
-#define REAL_RAFT_OPENING_BYTES  (8u + REAL_RAFT_NONCE_BYTES) /* an answer without its proof */
-#define REAL_RAFT_ANSWER_BYTES   (REAL_RAFT_OPENING_BYTES + RP_SHA256_HEX)
+#define REAL_RAFT_OPENING_BYTES                                                                    \
+    (8u + REAL_RAFT_NONCE_BYTES) /* the size of the listener's answer without its MAC */
+#define REAL_RAFT_ANSWER_BYTES (REAL_RAFT_OPENING_BYTES + RP_SHA256_HEX)
 
 /* This member's identity. */
 struct real_raft_identity {
@@ -46,7 +47,7 @@ RP_MUST_USE bool real_raft_verify_answer_and_sign(const struct real_raft_identit
 RP_MUST_USE bool real_raft_is_dialler_proof_valid(const struct real_raft_identity *self,
                                                   const struct real_raft_session *session);
 
-/* These functions return the dialler's raft id, its session, and the listener's session. */
+/* These functions return the dialler's raft id, the dialler's session number, and the listener's session number. */
 uint64_t real_raft_source_id(const struct real_raft_session *session);
 uint64_t real_raft_source_session(const struct real_raft_session *session);
 uint64_t real_raft_target_session(const struct real_raft_session *session);

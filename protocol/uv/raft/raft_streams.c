@@ -19,7 +19,7 @@ struct raft_inbound_stream {
     rp_time_ns heard_ns;
 };
 
-/* Input is gathered in the library's memory, so that the library can take over a snapshot without a copy. */
+/* Allocates the receive buffer with libraft's allocator, so that libraft can take over a snapshot without a copy. */
 static void *library_allocate(void *state, size_t size_bytes)
 {
     (void)state;
@@ -112,7 +112,8 @@ void raft_streams_check_timeouts(struct real_raft_transport *transport)
 
 /* ---- Stages ---------------------------------------------------------------------------------- */
 
-/* Each stage consumes its bytes and enters the next stage. It returns false if the stream must be closed. */
+/* The handler of each receive stage consumes its bytes and enters the next stage. It returns false if the stream must
+ * be closed. */
 
 static void set_receive_stage(struct raft_inbound_stream *stream, enum stage stage,
                               size_t need_bytes)
@@ -160,7 +161,7 @@ static bool parse_length_prefix(struct raft_inbound_stream *stream, struct rp_vi
     return length_bytes > 0 && length_bytes <= REAL_RAFT_MESSAGE_BYTES_MAX;
 }
 
-/* Returns true if a member accepts this message (docs/wire.md, 9). */
+/* Returns true if the message is from the stream's peer, is meant for us, and is not a replay (docs/wire.md, 9). */
 static bool check_sender_and_replay(struct real_raft_transport *transport,
                                     const struct raft_inbound_stream *stream,
                                     const struct rp_raft_message *message)

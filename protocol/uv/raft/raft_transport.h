@@ -6,7 +6,7 @@
  *   message -> waits for a session -> signed -> sent          (raft_links.c)
  *   bytes -> greeting, proof -> MAC, number -> `received`     (raft_streams.c)
  *
- * Messages may be lost: those to a member that cannot be reached are dropped, and so is what a slow one does not take.
+ * Messages may be lost: those to a member that cannot be reached are dropped, and so are those that overflow its queue.
  * An unauthenticated peer costs a connection and a few hundred bytes, for five seconds; when there are many, the oldest
  * one is dropped. */
 #ifndef REPLISIM_PROTOCOL_UV_RAFT_RAFT_TRANSPORT_H
@@ -22,7 +22,7 @@
 #define REAL_RAFT_STRANGER_MAX    64u
 #define REAL_RAFT_STRANGER_NS     (5 * RP_NS_PER_S)
 #define REAL_RAFT_DIAL_NS         (3 * RP_NS_PER_S)
-#define REAL_RAFT_INSTALL_NS      (10 * RP_NS_PER_S) /* for a member to store a snapshot */
+#define REAL_RAFT_INSTALL_NS      (10 * RP_NS_PER_S) /* the time allowed for installing a snapshot */
 
 struct real_raft_transport;
 struct rp_raft_guard;
@@ -36,8 +36,8 @@ struct real_raft_transport_spec {
     struct rp_view cluster_name;  /* borrowed until free */
     struct rp_view secret;        /* borrowed for the call */
     struct rp_view second_secret; /* borrowed for the call; also accepted; may be empty */
-    /* Receives each authentic message once. It hands over its payload, with the bytes of a snapshot in the
-     * library's memory; texts and `data` are borrowed. */
+    /* Called once for each authenticated message. The callee owns the payload; a snapshot's bytes come from libraft's
+     * allocator. The message's strings and `data` are only borrowed. */
     void (*received)(void *context, struct rp_raft_message *message);
     void *context;
 };

@@ -7,7 +7,7 @@ local format = {}
 function format.seconds(s)
   if math.abs(s) == math.huge then return "never" end
   if s == 0 then return "0 s" end
-  -- From 0.9995 on, three digits would round up to the next unit.
+  -- Switch units at 0.9995, because rounding to three digits would otherwise print 1000 of the smaller unit.
   if s < 0.9995e-3 then return ("%.3g us"):format(s * 1e6) end
   if s < 0.9995 then return ("%.3g ms"):format(s * 1e3) end
   if s < 120 then return ("%.3g s"):format(s) end

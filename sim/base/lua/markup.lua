@@ -16,7 +16,8 @@ local function escape_bytes_as_hex(bytes)
   return (bytes:gsub(".", function(byte) return ("\\x%02x"):format(byte:byte()) end))
 end
 
---- Keeps the valid character at the start of a lead byte and its continuation bytes, if XML allows it.
+--- Takes a UTF-8 lead byte with its continuation bytes. Keeps a leading character that XML allows, and hex-escapes the
+--- rest.
 local function escape_invalid_xml_character(bytes)
   local _, invalid_at = utf8.len(bytes)
   local valid = bytes:sub(1, (invalid_at or 0) - 1)

@@ -5,8 +5,8 @@
 #include <stddef.h>
 
 struct sim_lua_module {
-    const char *name;       /* "reports.run.page"; NULL ends the table */
-    const char *chunk_name; /* "@reports/run/page.lua" */
+    const char *name;       /* module name, such as "reports.run.page"; NULL ends the table */
+    const char *chunk_name; /* the name in Lua errors, such as "@reports/run/page.lua" */
     const char *source;
     size_t length_bytes;
 };

@@ -17,7 +17,8 @@ bool atomic_file_commit(struct atomic_file *output, struct sim_builder *error_ou
 /* Removes the temporary file, if it is open. */
 void atomic_file_drop(struct atomic_file *output);
 
-/* Files are created in `temporary`, and then moved to `path`, which may already exist. */
+/* An output folder. Its files are created in the folder `temporary`, and then moved to `path`, which may already
+ * exist. */
 struct atomic_folder {
     char path[ATOMIC_PATH_MAX],
         temporary[ATOMIC_PATH_MAX + 32]; /* `temporary` is empty unless open */
@@ -32,7 +33,7 @@ void atomic_folder_drop(struct atomic_folder *folder);
 
 /* Creates a folder and its parents at once. `there_out` receives the length of the part of the path that existed. */
 bool atomic_folder_make(const char *path, size_t *there_out, struct sim_builder *error_out);
-/* Removes what atomic_folder_make created, as far as it is empty. */
+/* Removes the folders that atomic_folder_make created, if they are empty. `there` is that call's `there_out`. */
 void atomic_folder_unmake(const char *path, size_t there);
 
 #endif

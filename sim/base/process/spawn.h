@@ -7,7 +7,7 @@
 
 /* A standard stream of the child is one of these values, or a file descriptor above 0. */
 #define PROCESS_INHERIT 0
-#define PROCESS_DISCARD (-1) /* /dev/null */
+#define PROCESS_DISCARD (-1) /* connects the stream to /dev/null */
 
 /* A child that cannot run its program exits with one of these codes, as in a shell. */
 #define PROCESS_EXIT_SETUP_FAILED 126 /* The child could not set its folder or streams. */

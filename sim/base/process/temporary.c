@@ -1,4 +1,4 @@
-#define _GNU_SOURCE /* getdents64 */
+#define _GNU_SOURCE /* needed for getdents64 */
 #include "sim/base/process/temporary.h"
 
 #include <dirent.h>
@@ -13,8 +13,8 @@
 
 #define SLOT_COUNT 8
 
-/* The table is global and fixed in size, because its readers can neither take arguments nor allocate. A slot is free
- * unless its owner is the current process. */
+/* The registered temporary paths. The table is global and fixed in size, because the signal and out-of-memory handlers
+ * that read it can neither take arguments nor allocate. A slot is free unless `owner` is the current process id. */
 static struct temporary_path_slot {
     volatile sig_atomic_t owner;
     char path[PATH_MAX];

@@ -28,46 +28,46 @@
  *   PULL follows all that read a pull, because it frees the pull at its end;
  *   QUEUE and OWED follow PULL, whose counts they compare. */
 #define CHECKERS(X)                                                                                \
-    X(END, end)             /* stops and crashes */                                                \
+    X(END, end)             /* how processes stop or crash */                                      \
     X(MANIFEST, manifest)   /* applied log, leaders, readiness */                                  \
     X(FLUSH, flush)         /* flushed files that await registration */                            \
     X(STORE, store)         /* files that appear on disks or are served */                         \
     X(STOP, stop)           /* work that continues after its cancellation */                       \
-    X(HOSTILE, hostile)     /* the cost of hostile members */                                      \
-    X(DELETE, delete)       /* wrong and missing deletions */                                      \
+    X(HOSTILE, hostile)     /* bytes and time that a hostile peer can cost a pull */               \
+    X(DELETE, delete)       /* files deleted wrongly, or not deleted when due */                   \
     X(CRASH, crash)         /* durability across crashes */                                        \
-    X(WAIT, wait)           /* timeouts */                                                         \
+    X(WAIT, wait)           /* the node's timeouts */                                              \
     X(TRANSFER, transfer)   /* bytes and result codes of fetches */                                \
-    X(MESSAGE, message)     /* effects of messages before they are accepted */                     \
+    X(MESSAGE, message)     /* what a message may cause before it is authenticated */              \
     X(INTAKE, intake)       /* bytes received by pulls */                                          \
     X(ANSWER, answer)       /* bytes sent for served fetches */                                    \
     X(ENTRY, entry)         /* manifest entries, callbacks, refusals, snapshots */                 \
-    X(MODEL, model)         /* manifests against an independent model */                           \
+    X(MODEL, model)         /* compares file manifests with an independent model */                \
     X(CONVERGE, converge)   /* convergence and eventual readiness */                               \
-    X(WALK, walk)           /* the manifest walk of catch-up */                                    \
+    X(WALK, walk)           /* the scan of the file manifest during catch-up */                    \
     X(SENT, sent)           /* format and MACs of sent frames */                                   \
     X(NONCE, nonce)         /* size of the nonce cache */                                          \
-    X(AUTH, auth)           /* effects that need an accepted request */                            \
-    X(PULL, pull)           /* announcements, pulls, attempts, dials */                            \
+    X(AUTH, auth)           /* actions that require an authenticated request */                    \
+    X(PULL, pull)           /* announced files, their pulls, attempts and dials */                 \
     X(QUEUE, queue)         /* the pull queue and its workers */                                   \
-    X(LEAKS, leaks)         /* resources of idle and stopped nodes */                              \
+    X(LEAKS, leaks)         /* resources that idle or stopped nodes still hold */                  \
     X(TALLY, tally)         /* the node's counts of connections and slots */                       \
     X(WIRE, wire)           /* signatures and timestamps of accepted requests */                   \
     X(RECONCILE, reconcile) /* deletions by anti-entropy */                                        \
     X(ACCESS, access)       /* the node's calls to its store */                                    \
     X(LOG, log)             /* votes, durability and replay of the log */                          \
     X(BUDGET, budget)       /* memory and CPU steps */                                             \
-    X(OWED, owed)           /* the counters of catch-up */                                         \
+    X(OWED, owed)           /* the node's counts of files that catch-up still awaits */            \
     X(CONSENSUS, consensus) /* messages to the consensus library, majorities, failover */          \
     X(FOLDER, folder)       /* ownership of the data folder */                                     \
     X(ROWS, rows)           /* rows that queries read and merges replace */                        \
-    X(COPIES, copies)       /* last copies of committed rows */                                    \
+    X(COPIES, copies)       /* committed rows stay on at least one disk */                         \
     X(FORGOTTEN, forgotten) /* flushed files that no manifest lists */                             \
     X(QUERY, query)         /* the reported number of missing files */                             \
     X(STALE, stale)         /* when a node may and must become unready */                          \
-    X(COMPLETE, complete)   /* how long a ready node misses a file */                              \
+    X(COMPLETE, complete)   /* how long a ready node may lack a committed file */                  \
     X(MEMBERS, members)     /* the member lists of nodes */                                        \
-    X(ROLE, role)           /* the right to change the manifest */                                 \
+    X(ROLE, role)           /* which nodes may change the file manifest */                         \
     X(ALONE, alone)         /* flushes on a writer without a leader */
 
 #define CHECKER_ENUM(row, file) CHECK_##row,
@@ -77,7 +77,7 @@ enum check_row { CHECKERS(CHECKER_ENUM) CHECKER_COUNT };
 /* The context of the checks that run when the cluster is quiescent, or should have become so. */
 struct check_idle {
     bool is_late;          /* the cluster did not become quiescent in time */
-    bool is_live;          /* a leader is possible, so liveness properties apply */
+    bool is_live;          /* a leader can be elected, so liveness properties apply */
     uint64_t entry_budget; /* manifest entries that may still be examined, over all pods */
     struct rp_node_inspection inspection; /* the state of the pod that is being checked */
     uint64_t missing_count;               /* committed files that this pod is missing */
@@ -112,17 +112,18 @@ struct check_idle {
     X(consensus_recorded, (pod, identity), CHECK_POD, const uint64_t identity[3])                  \
     X(consensus_shown, (pod, bytes_hash), CHECK_POD, uint64_t bytes_hash)
 
-/* All events. sim/check/check.c derives the further ones from the port's events, except the last two. */
+/* All events that a checker can handle: CHECK_PORT_EVENTS, then those that sim/check/check.c derives from struct
+ * sim_check_port, then two that check_store.c raises. */
 #define CHECK_EVENTS(X)                                                                            \
     CHECK_PORT_EVENTS(X)                                                                           \
     X(process_begins, (pod), CHECK_POD)                                                            \
     X(process_ends, (pod, is_crash), CHECK_POD, bool is_crash)                                     \
     X(visible, (pod, path, sha256, content, is_by_node), CHECK_POD, struct rp_view path,           \
       struct rp_view sha256, const struct sim_content *content, bool is_by_node)                   \
-    X(published, (pod, path, content), CHECK_FILE) /* follows `visible` if the node wrote it */    \
+    X(published, (pod, path, content), CHECK_FILE) /* after `visible`, if the node wrote it */     \
     X(vanished, (pod, path), CHECK_POD, struct rp_view path)                                       \
-    X(removed, (pod, path, content), CHECK_FILE) /* follows `vanished` if the node removed it */   \
-    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* a fault removed it */      \
+    X(removed, (pod, path, content), CHECK_FILE) /* after `vanished`, if the node deleted it */    \
+    X(removed_by_fault, (pod, path), CHECK_POD, struct rp_view path) /* deleted by a fault */      \
     X(called, (pod, call, path), CHECK_POD, enum sim_store_call call, struct rp_view path)         \
     X(disk_restored, (pod), CHECK_POD)                                                             \
     X(allocated, (pod, size_bytes), CHECK_POD, size_t size_bytes)                                  \
@@ -130,7 +131,7 @@ struct check_idle {
     X(command, (pod, index, term, bytes), CHECK_POD, uint64_t index, uint64_t term,                \
       struct rp_view bytes)                                                                        \
     X(idle, (pod, idle), CHECK_POD, struct check_idle *idle)                                       \
-    X(finish, (pod), CHECK_POD) /* all nodes were asked to stop */                                 \
+    X(finish, (pod), CHECK_POD) /* raised after all nodes were asked to stop */                    \
     /* check_store.c raises these when a pulled file appears, and when its bytes are wrong. */     \
     X(pull_visible, (pod, path), CHECK_POD, struct rp_view path)                                   \
     X(forged, (pod, path), CHECK_POD, struct rp_view path)
@@ -141,14 +142,17 @@ typedef void check_observe_fn(struct check_pod *pod, const struct rp_observation
 
 /* A checker sets only the members that it needs. */
 struct checker {
-    size_t process_bytes, pod_bytes, cluster_bytes;  /* the sizes of its state */
-    check_observe_fn *on[RP_OBSERVATION_KIND_COUNT]; /* by kind of observation */
-    check_observe_fn *on_any;                        /* for the kinds that `on` does not list */
+    size_t process_bytes, pod_bytes, cluster_bytes;  /* sizes of the checker's private state */
+    check_observe_fn *on[RP_OBSERVATION_KIND_COUNT]; /* a handler for each kind of observation */
+    /* Handles the kinds that have no handler in `on`. */
+    check_observe_fn *on_any;
 #define CHECK_MEMBER(name, arguments, ...) void (*name)(__VA_ARGS__);
     CHECK_EVENTS(CHECK_MEMBER)
 #undef CHECK_MEMBER
-    void (*idle_all)(struct sim_checks *checks, bool is_live); /* follows `idle` for each pod */
-    void (*finish_all)(struct sim_checks *checks);             /* precedes `finish` */
+    /* Called once, after `idle` ran for all pods. */
+    void (*idle_all)(struct sim_checks *checks, bool is_live);
+    /* Called once, before the `finish` events. */
+    void (*finish_all)(struct sim_checks *checks);
 };
 
 #define CHECKER_DECLARE(row, file) extern const struct checker checker_##file;
@@ -164,75 +168,84 @@ CHECKERS(CHECKER_DECLARE)
 enum check_ack_says {
     CHECK_ACK_UNREAD,
     CHECK_ACK_AS_ASKED,  /* ok, with the requested offset, size and hash */
-    CHECK_ACK_OTHERWISE, /* ok, but with other values */
-    CHECK_ACK_ABSENT,    /* a refusal with one of the two texts that mean "not on this peer" */
+    CHECK_ACK_OTHERWISE, /* ok, but its offset, size or hash is not the requested one */
+    CHECK_ACK_ABSENT,    /* a refusal whose error text means that the peer lacks the file */
     CHECK_ACK_REFUSED    /* any other refusal */
 };
 
-/* A pull that has begun. Under RP_DEDUP_NONE a path may have several. An attempt of a pull fetches from one peer after
- * the other. */
+/* A running pull (download) of a file. Under RP_DEDUP_NONE a path may have several pulls at once. Each attempt tries
+ * the candidate peers one after the other. */
 struct check_pull {
     struct check_pull *next;
     char sha256[RP_SHA256_HEX];
     uint64_t lsn;
-    uint64_t attempt; /* 0 before the first attempt */
+    uint64_t attempt; /* number of the current attempt; 0 before the first */
     uint64_t candidate_count, dial_count;
     /* Hashes of the peer ids dialled in this attempt: the first one, and an owned array of the others. */
     uint64_t first_dialed, *dialed;
     size_t dialed_max;
     rp_time_ns began_ns, try_ended_ns;
-    rp_time_ns try_ended_clock_ns; /* by check_clock */
-    rp_time_ns look_began_ns;      /* start of the local check before the next attempt, or 0 */
+    rp_time_ns try_ended_clock_ns; /* when the last attempt ended, as a check_clock() time */
+    /* When the node began to look for the file on its own disk before the next attempt, or 0. */
+    rp_time_ns look_began_ns;
     rp_time_ns look_took_ns;
-    rp_time_ns dialed_ns; /* start of the current fetch, by check_clock */
+    rp_time_ns dialed_ns; /* start of the current fetch, as a check_clock() time */
     rp_time_ns dialed_frozen_ns;
-    rp_time_ns asked_ns; /* start of the wait for an ack by check_clock, or 0 */
+    rp_time_ns asked_ns; /* the check_clock() time at which the wait for an ack began, or 0 */
     /* check_transfer.c keeps the range of the current fetch, and the offset at which the previous one ended. */
     uint64_t size_bytes, offset_bytes, end_bytes;
     bool has_ack, is_ack_ok, has_tried;
     bool is_offset_refused;
     uint64_t sender;              /* hash of the id of the last peer that sent an ok ack, or 0 */
-    enum check_ack_says ack_says; /* set by check_intake.c */
+    enum check_ack_says ack_says; /* the ack's content, parsed by check_intake.c */
     uint64_t ack_bytes;
-    uint32_t ack_code;                  /* enum rp_ack_code */
-    bool is_published;                  /* the node reported the rename as done */
-    uint64_t peer_changes;              /* changes of the peer registry before this attempt */
-    uint32_t mismatch_count;            /* checksum mismatches in this attempt */
-    bool is_verified;                   /* the last fetch succeeded */
-    bool is_at_hostile, was_at_hostile; /* the current fetch, or any fetch, asked a hostile peer */
-    bool is_doubtful;                   /* the disk had a fault during the local check */
-    bool is_paused;                     /* the pull awaits its next attempt without a worker */
-    bool is_retry;                      /* the pull has resumed after a pause */
-    bool is_deleted;                    /* the file was deleted during the pull */
+    uint32_t ack_code; /* enum rp_ack_code */
+    bool is_published; /* the node reported renaming the file into place */
+    /* How often the peer registry had changed when this attempt began. */
+    uint64_t peer_changes;
+    uint32_t mismatch_count; /* checksum mismatches in this attempt */
+    bool is_verified;        /* the last fetch succeeded */
+    /* Whether the current fetch (is_) or any fetch so far (was_) went to a hostile peer. */
+    bool is_at_hostile, was_at_hostile;
+    /* The disk had a fault while the node looked for the file locally. */
+    bool is_doubtful;
+    bool is_paused;  /* the pull released its worker until its next attempt */
+    bool is_retry;   /* the pull has resumed after a pause */
+    bool is_deleted; /* the file was deleted during the pull */
 };
 
-/* A path with an accepted announcement. The record exists while an announcement or a pull is open. */
+/* A file that was announced to the node's puller, which accepted it for download. The record exists while an
+ * announcement has no outcome yet or a pull is running. */
 struct check_path {
-    struct rp_view path; /* borrowed from the paths of the run */
-    uint64_t owed_count; /* accepted announcements without an outcome */
-    /* The pulls that had begun, and those that were waiting, when this path began to wait. */
+    struct rp_view path; /* borrowed from sim_checks.paths */
+    uint64_t owed_count; /* accepted announcements of this file that have no outcome yet */
+    /* The process's begun_count and waiting_count at the time when this path was queued. */
     uint64_t begun_before, waiting_before;
-    uint64_t begun_max; /* the path's pull must begin before this many other pulls have */
+    /* The path counts as starved if the process's begun_count exceeds this before its pull begins. */
+    uint64_t begun_max;
     struct check_pull *pulls;
     bool is_publishing;
-    bool is_past_cancelling; /* the publication began on an uninterruptible disk */
+    /* The rename into place began on a disk whose calls cannot be cancelled. */
+    bool is_past_cancelling;
     char publish_sha256[RP_SHA256_HEX];
 };
 
 /* A file that was changed without the node's knowledge. */
 struct check_damage {
     rp_time_ns at_ns;
-    uint32_t rank;    /* order among the pod's damaged files, from 1; 0 if the file is intact */
+    uint32_t rank;    /* 1 for the pod's first damaged file, 2 for the next, ...; 0 if intact */
     bool is_by_crash; /* the damage happened while the pod was down after a kill */
-    bool is_put;      /* the scenario put the file there */
+    bool is_put;      /* the scenario wrote the file directly to the disk */
     bool is_earlier;  /* the damage happened before the current process began */
 };
 
 /* Facts about the current process of a pod. All except `is_stopped` are reset when it ends. */
 struct check_process {
     /* The first fields are read at every step of the node, so they are kept in one cache line. */
-    rp_time_ns window_end_ns;         /* end of the current second of check_budget.c */
-    uint64_t step_count, piece_count; /* steps and received chunks in that second */
+    /* End of the one-second window in which check_budget.c counts work. */
+    rp_time_ns window_end_ns;
+    /* Node steps and received chunks in the current one-second window. */
+    uint64_t step_count, piece_count;
     uint64_t received_bytes;
     bool is_owed_changed; /* check_owed.c must compare the node's counters again */
     bool is_open;         /* the process is running */
@@ -241,13 +254,13 @@ struct check_process {
     bool has_barrier, is_walking, is_walked, is_ready, was_leader;
     bool has_caught_up; /* the node is ready, or was ready and became stale */
     uint64_t applied_index;
-    uint64_t callback_count;      /* callbacks of the command that is being applied */
+    uint64_t callback_count;      /* callbacks fired so far by the log command being applied */
     struct check_numbered serves; /* the transfers that the node is serving */
     struct sim_dense paths;       /* struct check_path by path number */
     uint64_t owed_count, begun_count, active_count, waiting_count, retry_count;
-    /* Since when a worker has been idle although pulls are waiting, by check_clock, or 0. */
+    /* The check_clock() time since which a pull worker has been idle although pulls are waiting, or 0. */
     rp_time_ns idle_ns;
-    rp_time_ns taken_ns; /* the last time that no worker was free for a retry, by check_clock */
+    rp_time_ns taken_ns; /* the last check_clock() time at which no worker was free for a retry */
 };
 
 struct check_pod {
@@ -258,9 +271,9 @@ struct check_pod {
     const struct rp_config *config; /* borrowed from the current or last process */
     struct sim_alloc_scope memory;  /* released when the process ends */
     void *process_state[CHECKER_COUNT], *state[CHECKER_COUNT];
-    struct check_damage *damages; /* by path number */
+    struct check_damage *damages; /* indexed by check_path_number() */
     size_t damage_max;
-    uint32_t damage_rank;  /* the highest rank so far */
+    uint32_t damage_rank;  /* the highest check_damage.rank assigned so far */
     bool was_killed;       /* the last process ended by a kill */
     rp_time_ns ended_ns;   /* when the last process ended */
     bool was_ready;        /* the current process has been ready */
@@ -277,7 +290,7 @@ struct sim_checks {
     struct check_pod *pods, **pods_end; /* in the order of creation */
     struct sim_dense pod_by_number;
     bool is_disabled[SIM_PROPERTY_COUNT];
-    bool has_hostile;  /* a member is or was hostile */
+    bool has_hostile;  /* some cluster member is or was hostile */
     uint32_t releases; /* a bit for each release that has run */
     /* The handlers of each observation and event, in the order of CHECKERS. NULL ends each list. */
     check_observe_fn *observers[RP_OBSERVATION_KIND_COUNT][CHECKER_COUNT + 1];
@@ -301,7 +314,8 @@ CHECK_EVENTS(CHECK_RAISE)
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 
-/* Reports a violation. Its place is "ROLE/STATE/what", and `format` gives its detail. */
+/* Reports a violation of `property`. The violation's location is recorded as "ROLE/STATE/what", with the node's role
+ * and process state. `format` gives the detail message. */
 void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
                    const char *format, ...) __attribute__((format(printf, 4, 5)));
 /* Reports a violation by an earlier process of the pod, which ran as `release`. */
@@ -328,14 +342,15 @@ bool check_has_catchup(const struct check_pod *pod);
 /* Returns true if a disk fault can make a present file look missing. */
 bool check_has_disk_fault(const struct check_pod *pod);
 struct check_pod *check_pod_by_number(const struct sim_checks *checks, uint64_t number);
-/* Returns NULL if the node is down or standalone. */
+/* Returns the node's file manifest, or NULL if the node is down or standalone. */
 const struct rp_manifest *check_manifest_of(struct check_pod *pod);
 const struct rp_file_entry *check_entry(struct check_pod *pod, struct rp_view path);
 /* Returns the file on the pod's disk, or NULL. */
 const struct sim_content *check_stored(const struct check_pod *pod, struct rp_view path);
 
-/* An iterator over the entries of a manifest in path order. The manifest must not change meanwhile. */
+/* The iterator below loads this many manifest entries at a time. */
 #define CHECK_PAGE_MAX 256U
+/* An iterator over the entries of a manifest in path order. The manifest must not change meanwhile. */
 struct check_files {
     const struct rp_manifest *manifest;               /* borrowed; NULL counts as empty */
     const struct rp_file_entry *page[CHECK_PAGE_MAX]; /* borrowed from the manifest */
@@ -362,7 +377,7 @@ static inline uint32_t check_path_number(const struct check_pod *pod, struct rp_
     return sim_paths_get(pod->checks->paths, path)->number;
 }
 
-/* Returns NULL if no announcement or pull is open for the path. */
+/* Returns the path's record, or NULL if the path has no pending announcement and no running pull. */
 static inline struct check_path *check_path_find(struct check_pod *pod, struct rp_view path)
 {
     return sim_dense_get(&pod->process.paths, check_path_number(pod, path));
@@ -376,7 +391,7 @@ static inline struct check_pull *check_pull_of(struct check_pod *pod, struct rp_
     return pull == NULL || pull->next != NULL ? NULL : pull;
 }
 
-/* One byte for each path, initially 0. It lives in the memory of the process. */
+/* Stores one byte of checker state per file path, initially 0. The array is freed when the node's process ends. */
 struct check_marks {
     uint8_t *bytes;
     size_t max;

@@ -18,10 +18,10 @@ struct missing_file_watch {
     rp_time_ns due_ns;
     rp_time_ns since_ns; /* since when the file has been fetchable, or RP_TIME_NEVER */
     const struct sim_truth_file *file;
-    uint64_t lsn; /* identifies the missing version */
+    uint64_t lsn; /* log index that identifies the missing version of the file */
 };
 
-/* State for the cluster: a queue. All entries wait equally long, so the first one is due first. */
+/* The cluster-wide queue of missing files to recheck. All entries wait equally long, so the first one is due first. */
 struct missing_file_watch_queue {
     struct missing_file_watch *first, **end;
 };
@@ -49,7 +49,7 @@ static void watch_missing_file(struct sim_checks *checks, struct check_pod *pod,
     schedule_watch_recheck(checks, watch);
 }
 
-/* Corrupt bytes in a file of the right size are left to the daily scrub. */
+/* Returns true for a corrupt file of the right size. Only the daily scrub is expected to find such a file. */
 static bool is_silently_corrupt(struct check_pod *pod, const struct sim_truth_file *file)
 {
     const struct sim_content *content = check_stored(pod, file->path);

@@ -1,20 +1,21 @@
-/* Checks the final state of every node: converges, becomes-ready, and intact-bytes for files with the wrong content. */
+/* Checks the final state of every node against the properties `converges`, `becomes-ready` and, for files with the
+ * wrong content, `intact-bytes`. */
 #include "protocol/limits.h"
 #include "sim/check/files/files.h"
 
 /* At most this many missing files of a node are examined in one check. */
 #define MISSING_MAX 4096u
 
-/* A node gets this long to ask its peers for lost files. */
+/* Extra time, beyond RP_ABSENT_NS, that a node gets to ask its peers for lost files before it must be ready. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
-/* A node's knowledge of damage to a copy. */
+/* What a node knows about a corrupt local file: nothing, that a peer reported it, or that the node found it itself. */
 enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_FOUND };
 
-/* State for one process. */
+/* This checker's state for one process of a node. */
 struct converge_process_state {
     struct check_marks damages; /* enum damage_state */
-    rp_time_ns leader_ns;       /* when its leader last changed */
+    rp_time_ns leader_ns;       /* when the node last saw the leader change */
 };
 
 static enum damage_state damage_state_of_path(const struct check_pod *pod, struct rp_view path)
@@ -31,7 +32,8 @@ static void set_damage_state(struct check_pod *pod, struct rp_view path, enum da
     }
 }
 
-/* behaviour.md 7.4: a fetch from the end of a file reports a wrong checksum. */
+/* behaviour.md 7.4: a peer reports that our copy has a wrong checksum by sending a fetch whose offset is the file
+ * size. */
 static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_file_entry *entry = seen->value2 == 0 ? NULL : check_entry(pod, seen->path);
@@ -78,7 +80,8 @@ static bool reachable_peer_has_file(struct check_pod *pod, const struct sim_trut
     return false;
 }
 
-/* Returns true if the writer was this pod, or a pod whose volume has passed to a new identity. */
+/* Returns true if `origin_pod`, which wrote a file, is this pod, or is gone and so may have left its volume to this
+ * pod. */
 static bool may_have_written(struct check_pod *pod, uint64_t origin_pod)
 {
     struct sim_world *world = pod->checks->world;
@@ -105,14 +108,15 @@ static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_tru
     return written != NULL && may_have_written(pod, written->origin_pod);
 }
 
-/* A damaged last copy stays on the disk for salvage. The node has found it damaged, and counts it as missing. */
+/* Returns true if the node found its copy corrupt and no reachable peer has the file. The node then keeps the copy for
+ * salvage, and counts the file as missing. */
 static bool is_known_damaged_last_copy(struct check_pod *pod, const struct sim_truth_file *file)
 {
     return damage_state_of_path(pod, file->path) == DAMAGE_FOUND &&
            !reachable_peer_has_file(pod, file);
 }
 
-/* The disk has an earlier version, and the node cannot catch up because no leader can be elected. */
+/* Returns true if the disk has an earlier version of the file, and the node cannot catch up for lack of a leader. */
 static bool is_outdated_for_lack_of_leader(struct check_pod *pod, const struct check_idle *idle,
                                            const struct sim_truth_file *file,
                                            const struct sim_content *content)
@@ -188,8 +192,8 @@ static bool any_pod_has_file(const struct check_pod *pod, const struct sim_truth
     return false;
 }
 
-/* A stale node waits for absent peers as a new node does. The wait counts from the last end of a process, or from the
- * node's last change of leader if that is later. */
+/* Returns when the node began to wait for absent peers. A new node waits from its start. A node that fell behind waits
+ * from the last time that any process ended or that it saw the leader change, whichever is later. */
 static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 {
     const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];

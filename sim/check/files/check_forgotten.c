@@ -1,4 +1,4 @@
-/* Checks nothing-forgotten: flushed files that no manifest lists. */
+/* Checks the property `nothing-forgotten`: reports files that were flushed to disk but that no manifest lists. */
 #include "sim/check/files/files.h"
 
 static bool is_unregistered(const struct sim_rows *rows)
@@ -17,7 +17,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     }
 }
 
-/* The pod's state is a flag, which says that the pod takes part in the current check. */
+/* Marks the pod for the check in on_all_idle, provided that a leader can be elected. */
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
     bool *is_checked = pod->state[CHECK_FORGOTTEN];
@@ -37,14 +37,15 @@ static bool is_in_manifest(struct sim_checks *checks, const struct sim_rows *row
     return false;
 }
 
-/* Returns true if the version's registration was undone on a reader, which may not register it again. The result lists
- * the file as lost. */
+/* Returns true if the file version's registration was undone and this pod is a reader, which is not allowed to register
+ * the file again. The run's result lists the file as lost. */
 static bool is_undone_on_reader(const struct check_pod *pod, const struct sim_version *version)
 {
     return version->undoing.cause != SIM_LOSS_NONE && strcmp(pod->config->role, "reader") == 0;
 }
 
-/* Skips flushes of the current process (property registers-all) and files that the scenario put on the disk. */
+/* Returns true if the pod has this unregistered file version on its disk. Ignores files that the current process
+ * flushed (the property `registers-all` covers those) and files that the scenario put on the disk. */
 static bool holds_unregistered_version(struct check_pod *pod, const struct sim_version *version)
 {
     const bool *is_checked = pod->state[CHECK_FORGOTTEN];

@@ -9,7 +9,7 @@
 struct query_state {
     bool is_due;          /* query the node before its next step */
     uint64_t ready_index; /* the applied index when the node first became ready */
-    uint32_t damage_rank; /* the pod's damage rank at that time */
+    uint32_t damage_rank; /* the number of damaged files recorded for the pod by that time */
 };
 
 struct missing_count_bounds {
@@ -41,8 +41,9 @@ static bool is_intact_and_not_queued(struct check_pod *pod, const struct sim_ver
            check_store_holds(pod, version->path, version->sha256);
 }
 
-/* Catch-up skips files that are merged away before it ends. After damage, the node may have dropped a copy in favour
- * of a merged file that is gone again. */
+/* Returns true if the node must have a copy of this merge source to read in place of the merge output. That is not
+ * certain for a source merged before catch-up ended, which catch-up skips, nor after disk damage, when the node may
+ * have dropped the source in favour of a merge output that is now gone. */
 static bool may_substitute_merge_output(struct check_pod *pod, const struct sim_version *source)
 {
     const struct query_state *query_state = pod->process_state[CHECK_QUERY];
@@ -132,8 +133,8 @@ static void query_and_check_missing_count(struct check_pod *pod, struct rp_view 
     }
 }
 
-/* Queries all files, and then the first one only. A node that refuses queries is skipped, because it would count a
- * refused query. */
+/* Asks the node for its missing-file count, for all paths and then for the first path only. Skips a node that
+ * refuses queries, because asking would increase its count of refused queries. */
 static void on_query(struct check_pod *pod)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
@@ -158,8 +159,8 @@ static void on_step(struct check_pod *pod)
     }
 }
 
-/* The most files are missing when catch-up ends its manifest walk. The node is mid-step, so it is queried before
- * its next step. */
+/* Schedules a query for the end of catch-up's manifest walk, when the most files are missing. The node is still
+ * handling an event here, so the query waits until just before its next event. */
 static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;

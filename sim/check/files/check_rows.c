@@ -10,8 +10,8 @@ static bool is_serving_queries(const struct check_pod *pod)
     return pod->process.is_ready && !pod->process.is_stopping && !pod->process.is_stopped;
 }
 
-/* Returns the pod to blame. Compactors of Arc's releases merge without regard for other nodes, so they are
- * responsible for the result. */
+/* Returns the pod to blame for a violation about these rows: the pod that wrote their latest version if it runs an
+ * older release, else `pod`. Compactors of Arc's releases merge without regard for other nodes. */
 static struct check_pod *pod_to_blame_for_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct sim_version *latest = rows->holders[rows->holder_count - 1];
@@ -71,7 +71,8 @@ static void check_rows_still_readable(struct check_pod *pod, struct rp_view path
     }
 }
 
-/* The refusal of a stale rewrite must leave the current version somewhere. */
+/* Checks that a stale rewrite, which the manifest will refuse, has not overwritten the last copy of the current
+ * version. */
 static void check_not_overwritten(struct check_pod *pod, const struct sim_version *version)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
@@ -109,8 +110,8 @@ static bool is_only_file_with_rows(struct check_pod *pod, struct rp_view path,
     return true;
 }
 
-/* behaviour.md 12.1: returns true if queries read the file in place of a merge output. Uses only the true state, as
- * the node's manifest may be wrong. */
+/* behaviour.md 12.1: returns true if queries read the file in place of a merge output. Uses only the simulator's
+ * ground truth, because the node's manifest may be wrong. */
 static bool substitutes_for_merge_output(struct check_pod *pod, struct rp_view path,
                                          const struct sim_content *content)
 {
@@ -132,10 +133,10 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     }
 }
 
-/* A changed entry makes queries read other files, although the disk is unchanged. Three cases do not count as lost
- * rows: an output that never came into force was never read; a lagging node may apply an old deletion of a name that
- * it has flushed again; and a merge that a forced cluster has undone loses its rows until the sources are fetched
- * again. */
+/* Checks for duplicated or lost rows after a manifest entry changes, which makes queries read other files. Three
+ * cases do not count as lost rows: a merge output that never took effect was never read; a lagging node may apply an
+ * old deletion of a path that it has flushed again; and a merge undone by --force-new-cluster loses its rows until
+ * the sources are fetched again. */
 static void on_entry_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
@@ -147,8 +148,9 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
     }
 }
 
-/* The path was empty before this registration, so queries did not read the old copy. A snapshot of an older release
- * does not say that. A rewrite of the registered version is not an old copy, even if a later entry deletes its rows. */
+/* Checks that registering a reused path does not make queries read deleted rows from an old copy on the disk. The
+ * path was unregistered before, so queries did not read that copy; a snapshot of an older release does not record
+ * this. A rewrite of the registered version is not an old copy, even if a later entry deletes its rows. */
 static void check_not_resurrected(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
@@ -170,7 +172,7 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
 
 /* ---- The files that a merge replaces --------------------------------------------------------- */
 
-/* Returns true if the version was in the manifest until a merge replaced it. */
+/* Returns true if the version is registered, or was registered until a merge replaced it. */
 static bool is_registered_or_merged(struct sim_checks *checks, const struct sim_version *version)
 {
     const struct sim_truth_file *file =
@@ -206,7 +208,7 @@ static void report_merge_violation(struct check_pod *pod, const struct sim_versi
                   text, CHECK_TEXT(path));
 }
 
-/* Returns true if the cluster continued from a log that lacks a source of this version. */
+/* Returns true if the registration of one of this version's sources was rolled back (sim/cluster/history.h). */
 static bool has_undone_source(const struct sim_version *version)
 {
     while (version->undoing.cause == SIM_LOSS_NONE && version->source_count > 0) {

@@ -1,10 +1,11 @@
-/* The questions that other checkers may ask the checkers of files and disks. */
+/* Functions that the file and disk checkers offer to other checkers. */
 #ifndef REPLISIM_SIM_CHECK_FILES_FILES_H
 #define REPLISIM_SIM_CHECK_FILES_FILES_H
 
 #include "sim/check/common/checker.h"
 
-/* Returns NULL if the file is intact. The result is valid until more damage is recorded. */
+/* Returns the record of the damage to this file, or NULL if it is intact. The result is valid until more damage is
+ * recorded. */
 struct check_damage *check_store_damage(const struct check_pod *pod, struct rp_view path);
 /* Returns true if the file was damaged during this process, and the node has not verified it since. */
 bool check_store_is_exempt(const struct check_pod *pod, struct rp_view path);
@@ -13,9 +14,10 @@ bool check_store_holds(struct check_pod *pod, struct rp_view path, struct rp_vie
 
 /* Returns true if the disk holds the pod's latest flush of the path, and the pod has not seen its registration. */
 bool check_flush_is_here(struct check_pod *pod, struct rp_view path);
-/* Returns true if registers-all requires the registration of the pod's flush. */
+/* Returns true if the registers-all property requires that the file flushed by this pod gets registered. */
 bool check_flush_is_owed(struct check_pod *pod, struct rp_view path);
-/* Returns true if the flush must be registered, no node has seen that, and the pod's release retries until one does. */
+/* Returns true if the flushed file must be registered, no node has seen its registration yet, and the pod's release
+ * retries until a node does. */
 bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path);
 
 bool check_reconcile_is_running(const struct check_pod *pod);

@@ -16,7 +16,8 @@ static void process_begins(struct check_pod *pod)
     alone->lost_ns = check_clock(pod);
 }
 
-/* invariants.md, refuses-alone: a file that cannot be registered exists on one disk only. */
+/* invariants.md, refuses-alone: checks that a writer without a leader accepts no flush. The file could not be
+ * registered, so it would exist on one disk only. */
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];

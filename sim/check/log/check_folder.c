@@ -1,5 +1,5 @@
-/* Checks own-folder. A node on another cluster's volume must not take part, and neither may a node on a copied
- * volume while the original runs. No other data folder may be refused. check_consensus.c judges the consensus
+/* Checks the own-folder property. A node must not join the cluster if its volume comes from another cluster, or is a
+ * copy of a running node's volume. A node must not refuse any other data folder. check_consensus.c checks the Raft
  * messages of such nodes. */
 #include "sim/check/log/log.h"
 

@@ -10,14 +10,14 @@
 
 /* State for one process: the leave notices that it accepted, and the peers that are silent. */
 struct membership_check_state {
-    struct rp_table leave_notices; /* struct leave_notice by node id */
-    struct rp_table silences;      /* struct silence by node id */
+    struct rp_table leave_notices; /* maps a node id to its struct leave_notice */
+    struct rp_table silences;      /* maps a node id to its struct silent_peer */
 };
 
 /* A silence lasts from the first failed heartbeat to a peer until the next message from it. */
 struct silent_peer {
     struct rp_view id;
-    rp_time_ns since_ns; /* by check_clock */
+    rp_time_ns since_ns; /* when the silence began, by the node's clock (check_clock) */
 };
 
 struct leave_notice {
@@ -47,8 +47,8 @@ static void clear_peer_silence(struct check_pod *pod, const struct rp_observatio
     }
 }
 
-/* behaviour.md 9.4: the last heartbeat stays valid for some intervals, and then health checks fail. One more
- * interval allows for their phase. */
+/* Returns how long a silent peer may still be listed as healthy. behaviour.md 9.4: its last heartbeat stays valid
+ * for some intervals, and then several health checks must fail. One more interval allows for unaligned timers. */
 static rp_time_ns max_healthy_silence_ns(const struct check_pod *pod)
 {
     return (RP_HEARTBEAT_INTERVALS + (rp_time_ns)pod->config->unhealthy_threshold + 1) *

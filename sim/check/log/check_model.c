@@ -18,7 +18,7 @@ struct manifest_summary {
         release_hash; /* a hash of the state that differs between releases, which the digest omits */
 };
 
-/* The result of a command that was applied to the state of the previous outcome. */
+/* The result of applying one command to the model. Each outcome continues from the previous one in the array. */
 struct command_outcome {
     struct manifest_summary summary;
     size_t change_end; /* end of the command's callbacks in the model's `changes` */
@@ -28,7 +28,8 @@ struct command_outcome {
 
 struct model_history {
     struct model model;
-    struct command_outcome *outcomes; /* by ascending index; the model is at the last one */
+    /* Sorted by log index; the last one is the model's current state. */
+    struct command_outcome *outcomes;
     size_t count, max;
 };
 
@@ -91,7 +92,7 @@ static const struct manifest_summary *current_summary(const struct model_history
     return &history->outcomes[history->count - 1].summary;
 }
 
-/* Returns NULL if the model has never been in this state. */
+/* Returns the stored outcome with this manifest summary, or NULL if the model has never been in that state. */
 static const struct command_outcome *find_outcome_by_summary(const struct check_pod *pod,
                                                              const struct model_history *history,
                                                              const struct manifest_summary *summary)
@@ -368,7 +369,8 @@ static void apply_to_model_and_compare(struct check_pod *pod, const struct rp_ma
     }
 }
 
-/* A node in another state has diverged, which check_manifest.c reports from its digest. */
+/* Compares the node's result with the one stored when the model applied the same command. A node whose state matches
+ * no stored outcome has diverged, and check_manifest.c reports that from its digest. */
 static void compare_with_stored_outcome(struct check_pod *pod, const struct rp_manifest *manifest,
                                         const struct model_history *history)
 {

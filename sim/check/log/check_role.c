@@ -11,11 +11,13 @@
 
 /* State for one process. */
 struct forwarded_request_state {
-    bool is_open;             /* an accepted request has had no effect yet */
-    bool is_own;              /* the leader's own proposal has had no effect yet */
+    /* A forwarded request was accepted, and has not been proposed or answered yet. */
+    bool is_open;
+    /* The leader has begun a command of its own, and has not proposed it yet. */
+    bool is_own;
     rp_time_ns held_until_ns; /* until then the leader may still propose a deferred request */
     size_t sender_bytes;
-    char sender[RP_ALIAS_BYTES_MAX]; /* no node has a longer name */
+    char sender[RP_ALIAS_BYTES_MAX]; /* the sender's name; large enough for any node name */
 };
 
 static bool role_may_change_manifest(struct rp_view role)

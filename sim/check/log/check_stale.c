@@ -9,7 +9,7 @@
 #include "sim/cluster/room.h"
 
 #define SAMPLE_NS RP_NS_PER_S
-/* Covers the sampling, and the time in which a follower notices that its leader is gone. */
+/* A tolerance for the sampling interval, and for the time that a follower needs to notice that its leader is gone. */
 #define SLACK_NS (10 * RP_NS_PER_S)
 /* At most this many missing files are examined. */
 #define MISSING_MAX 256u
@@ -20,7 +20,8 @@ struct removal_while_stale {
     const struct sim_version *version;
 };
 
-/* State for one process. Times named `clock` are by check_clock, the others are true time. */
+/* State for one process. Fields with `clock` in their name use the node's clock (check_clock); the others use the
+ * simulator's time. */
 struct staleness_check_state {
     bool has_leader, was_full;
     rp_time_ns sampled_ns, leader_clock_ns;
@@ -41,7 +42,8 @@ static rp_time_ns max_staleness_of(const struct check_pod *pod)
                                                                      : 0;
 }
 
-/* Returns true if queries miss these rows, although the node can know of them and has not found them lost. */
+/* Returns true if queries on the node miss these rows. Rows do not count if their file is damaged without the node's
+ * knowledge, is the node's own pending flush, or is a file that the node has given up fetching. */
 static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
@@ -55,7 +57,7 @@ static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
     return sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0;
 }
 
-/* Returns NULL if queries lack none of the rows of this version. */
+/* Returns the first rows of this version that queries on the node miss, or NULL. */
 static const struct sim_rows *find_missing_rows(struct check_pod *pod,
                                                 const struct sim_version *version)
 {
@@ -151,7 +153,8 @@ static void on_step(struct check_pod *pod)
 
 /* ---- Unready without a cause ------------------------------------------------------------------- */
 
-/* A merge or a rewrite may hold rows that are older than its commit. */
+/* Returns true if a missing file justifies that the node becomes unready. A missing merge output or rewrite may do
+ * so even if it is recent, because its rows may be older than its commit. */
 static bool is_excused_by_missing_file(struct check_pod *pod)
 {
     const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
@@ -231,7 +234,7 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     staleness->has_leader = seen->value != 0;
 }
 
-/* A node that checks a copy again counts it as missing meanwhile. */
+/* Treats a scrub as a possible delay, because a node counts a file as missing while it verifies the copy again. */
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value2 == RP_ANNOUNCE_SCRUB) {

@@ -1,4 +1,4 @@
-/* The questions that other checkers may ask the checkers of the replicated log and the manifest. */
+/* Functions that the checkers of the Raft log and the manifest offer to other checkers. */
 #ifndef REPLISIM_SIM_CHECK_LOG_LOG_H
 #define REPLISIM_SIM_CHECK_LOG_LOG_H
 
@@ -10,7 +10,7 @@ struct check_digest {
     struct rp_digest digest;
     struct check_pod *by;
 };
-/* Returns NULL if no node has applied the index, or if that was too long ago. */
+/* Returns the manifest's digest at this log index, or NULL if no node has applied the index or it is too old. */
 const struct check_digest *check_manifest_digest(const struct sim_checks *checks, uint64_t index);
 /* Returns true if an honest node has the file, and is running or has only just gone down. */
 bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry);
@@ -20,7 +20,8 @@ void check_stale_unready(struct check_pod *pod);
 void check_log_called(struct check_pod *pod, uint64_t raft_id);
 /* Returns true if the logs of a majority are gone, and every absent voter stopped gracefully before its deadline. */
 bool check_consensus_is_lost_gracefully(const struct sim_checks *checks);
-/* Checks an observation of a pod with another cluster's volume. Returns true to hide it from the other checkers. */
+/* Checks an event observed on a pod whose volume comes from another cluster. Returns true if the other checkers must
+ * not see the event. */
 bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen);
 
 #endif

@@ -41,12 +41,12 @@ enum check_frame_step { CHECK_FRAME_PARTIAL, CHECK_FRAME_WHOLE, CHECK_FRAME_BAD_
 enum check_frame_step check_frame_read_next(struct rp_buffer *begun, struct rp_view *input,
                                             struct check_frame *frame_out);
 
-/* The members of a message; all views are borrowed from its JSON. */
+/* The keys and values of a JSON message. All views point into the JSON text. */
 struct check_members {
     size_t count;
     struct {
         struct rp_view key;
-        struct rp_view value; /* as written, but a string without its quotes */
+        struct rp_view value; /* the raw JSON text of the value; for a string, without the quotes */
     } rows[CHECK_MEMBERS_MAX];
 };
 

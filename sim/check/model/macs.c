@@ -7,11 +7,12 @@
 #define FIELDS_MAX  9u  /* includes the final NULL */
 #define BLOCK_BYTES 64u /* the block size of SHA-256 */
 
-/* wire.md 8.1, 8.7 and 8.8. A field is the key of a member, a label after `=`, or one of append_field_to_mac_input's own names. */
+/* The fields that each MAC covers (wire.md 8.1, 8.7 and 8.8). A field is a JSON key, a literal label after `=`, or a
+ * special name such as "CLUSTER" that append_field_to_mac_input resolves. */
 static const struct mac_rule {
     uint8_t type;
     enum check_mac mac;
-    const char *key; /* the member that holds the MAC */
+    const char *key; /* the JSON key that holds the MAC */
     const char *fields[FIELDS_MAX];
 } RULES[] = {
     {CHECK_JOIN,
@@ -73,7 +74,7 @@ static bool is_json_member_true(const struct mac_state *mac_state, const char *k
     return rp_view_equal(check_members_get(mac_state->members, key), rp_view_text("true"));
 }
 
-/* A message may omit numbers that are 0 and flags that are false. */
+/* Returns a field's value as the MAC signs it. A message may omit numbers that are 0 and flags that are false. */
 static struct rp_view unhashed_field_value(const struct mac_state *mac_state, const char *field)
 {
     if (field[0] == '=') {
@@ -112,7 +113,7 @@ static void hash_join_fields(const struct mac_state *mac_state)
     }
 }
 
-/* wire.md 4.7: any byte that is not a base64 digit is padding. */
+/* Hashes the message's base64-encoded command. wire.md 4.7: any byte that is not a base64 digit is padding. */
 static void hash_command(const struct mac_state *mac_state)
 {
     static const char DIGITS[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
@@ -131,7 +132,8 @@ static void hash_command(const struct mac_state *mac_state)
     }
 }
 
-/* wire.md 8.8. In [{"path":"a"},{"path":"b"}] each path follows the third of four quotes. */
+/* wire.md 8.8: hashes the paths of a JSON list. In [{"path":"a"},{"path":"b"}] each object has four quote
+ * characters, and its path follows the third. */
 static void hash_paths(const struct mac_state *mac_state, struct rp_view list)
 {
     size_t quote_count = 0;

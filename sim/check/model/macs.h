@@ -10,7 +10,8 @@
 struct check_signer {
     const struct rp_alloc *alloc; /* borrowed; provides scratch memory */
     struct rp_view secret, cluster;
-    struct rp_view addressee; /* signed only by CHECK_MAC_SECOND */
+    /* The receiving node; only the second MAC (CHECK_MAC_SECOND) covers it. */
+    struct rp_view addressee;
 };
 
 enum check_mac { CHECK_MAC_FIRST, CHECK_MAC_SECOND };

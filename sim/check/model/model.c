@@ -246,7 +246,7 @@ static bool is_stale_rewrite(const struct apply_context *step, const struct mode
            is_refused_by_history(step, former != NULL);
 }
 
-/* behaviour.md 1.8: a merge output may neither hide a live file, nor repeat a former registration. */
+/* behaviour.md 1.8: a merge output must not take the path of a registered file, nor repeat an earlier registration. */
 static bool may_register_merge_output(const struct apply_context *step,
                                       const struct model_file *file, uint64_t registration)
 {
@@ -320,7 +320,7 @@ static bool apply_registration(const struct apply_context *step, struct rp_view 
 
 /* ---- Deletions and merges --------------------------------------------------------------------- */
 
-/* An empty `sha256` matches any registered version. */
+/* Returns true if the file is registered with this SHA-256. An empty `sha256` matches any registered version. */
 static bool is_registered_with_sha256(const struct model_file *file, struct rp_view sha256)
 {
     return file->is_registered &&
@@ -349,7 +349,7 @@ static bool link_source_to_merge_output(const struct apply_context *step,
     return true;
 }
 
-/* Sets `output_out` to the merge output that the deletion names, if any. */
+/* Applies a file deletion. Sets `output_out` to the merge output that replaces the file, if the deletion names one. */
 static bool apply_deletion(const struct apply_context *step, struct rp_view bytes,
                            const struct sim_path **output_out)
 {

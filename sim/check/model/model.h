@@ -33,9 +33,11 @@ const char *model_flaw(const struct model_rules *rules, const struct rp_file_rec
 /* Hashes of a manifest entry's fields, compared in place of its strings. */
 struct model_entry_hashes {
     uint64_t sha256;
-    uint64_t registration; /* covers hash, origin and creation time (behaviour.md 2) */
-    uint64_t identity;     /* the same fields, as the lineage of a rewrite encodes them */
-    uint64_t fields;       /* covers all fields except path and LSN */
+    /* A hash of the file's SHA-256, origin and creation time (behaviour.md 2). */
+    uint64_t registration;
+    /* A hash of the same three fields, encoded as in a rewrite's list of ancestors. */
+    uint64_t identity;
+    uint64_t fields; /* a hash of all fields except path and LSN */
 };
 
 /* The state of a path. It is all zero for an unknown path. */
@@ -44,8 +46,10 @@ struct model_file {
     struct model_entry_hashes version;
     uint64_t lsn;
     uint64_t changed_index; /* log index of the last change */
-    uint64_t deleted_index; /* log index of a remembered deletion, or 0 */
-    /* A merge output waits for `awaited_count` sources, of which `named_count` have named it. Other files have 0. */
+    /* Log index of the file's deletion if the manifest still records it, else 0. */
+    uint64_t deleted_index;
+    /* A merge output takes effect once `awaited_count` source deletions refer to it; `named_count` have done so.
+     * Both are 0 for other files. */
     uint64_t awaited_count, named_count;
     const struct sim_path
         *successor; /* the merge output that this file names, or that replaced it */
@@ -92,8 +96,9 @@ struct model {
     struct model_file *files;     /* by path number */
     struct model_nodes nodes;
     struct model_counts counts;
-    bool has_gaps; /* the model started from a manifest without knowing its past */
-    /* Merge sources that have named their output since the last moment when no merge output was waiting. */
+    bool has_gaps; /* the model was loaded from a manifest, so it lacks the earlier history */
+    /* The merge sources whose deletions have referred to a merge output, since the last time that no merge was
+     * pending. */
     const struct sim_path **sources;
     struct model_expected_callback *changes; /* the callbacks of all commands so far, in order */
     struct model_undo_record *touches;       /* the rollback log of the last command */
@@ -109,7 +114,7 @@ struct model {
 struct model_command {
     uint64_t index;
     struct rp_view bytes;
-    /* Whether the node refused the command. Used only if the model lacks the history to decide that itself. */
+    /* Whether the node refused the command. Used only if the model lacks the history to decide on a refusal itself. */
     bool is_refused_by_node;
 };
 
@@ -147,7 +152,7 @@ struct model_node model_node_of(const struct rp_node_record *record);
 /* Returns false if the payload is malformed. Decoded strings stay valid until the next command. */
 bool model_decode_payload(struct model *model, const struct rp_json_shape *shape,
                           struct rp_view payload, void *payload_out);
-/* Extends `hash` with a further text. */
+/* Returns the hash of `text` combined with an earlier `hash`. */
 uint64_t model_hash_on(uint64_t hash, struct rp_view text);
 
 #endif

@@ -31,7 +31,7 @@ static bool has_byte(struct rp_view path, int byte)
     return memchr(path.bytes, byte, path.length_bytes) != NULL;
 }
 
-/* Returns a slash for positions outside the path. */
+/* Returns the path's byte at index `at`, or a slash if the index is outside the path. */
 static uint8_t byte_at(struct rp_view path, size_t at)
 {
     return at < path.length_bytes ? path.bytes[at] : '/';

@@ -9,7 +9,8 @@
 #define IDLE_MAX_NS (20 * RP_NS_PER_S)
 /* Peers learn within this time that a process is stopping or has ended. */
 #define NOTICE_NS (10 * RP_NS_PER_S)
-/* A node waits three minutes for a second copy before it frees disk space; its clock may run fast. */
+/* A node waits three minutes for a second copy before it frees disk space. The checker demands less, because the
+ * node's clock may run fast. */
 #define ROOM_WAIT_NS (150 * RP_NS_PER_S)
 
 static bool disk_has_version(struct check_pod *pod, const struct sim_version *version)
@@ -44,14 +45,17 @@ static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim
 struct graceful_stop_state {
     rp_time_ns started_ns, began_ns; /* when the process started, and when its stop began */
     rp_time_ns deadline_ns;          /* the handover's deadline, by check_clock */
-    /* The last time when the handover was busy or blocked, and the last time when nothing hindered it. */
+    /* `busy_ns` is the last time when the file handover was sending data or was blocked. `free_ns` is the last time
+     * when peers could have fetched files at once. */
     rp_time_ns busy_ns, free_ns;
-    rp_time_ns verified_ns; /* end of the time for verification, by check_clock */
+    /* When the time allowed for verifying peers' copies ends, by check_clock. */
+    rp_time_ns verified_ns;
     bool has_used_its_time;
-    bool has_given_time;  /* the handover lasted until verified_ns */
-    bool was_stranded;    /* the result of is_successor_without_quorum at the deadline */
+    bool has_given_time; /* the handover lasted for the whole verification period (verified_ns) */
+    /* At the handover deadline, a successor could not join for lack of a quorum. */
+    bool was_stranded;
     bool had_taker;       /* when the stop began, a peer could take the files */
-    bool has_lost_a_peer; /* a peer that may have confirmed copies has ended since */
+    bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
 };
 
 static bool release_hands_over_files(const struct check_pod *pod)
@@ -80,9 +84,11 @@ static void record_peer_process_end(const struct check_pod *ended)
     }
 }
 
-/* Returns how far damage to a peer's copy excuses a stopping node (behaviour.md 13.4). A verification cannot foresee
- * later damage, and two holders are trusted once the time for verification is over. Only a running process can have
- * vouched for a copy: the volume of a peer that left earlier, or was wiped before its start, does not count. */
+/* Returns a weight for a damaged copy of the rows on `other`. A total of 2 over all peers excuses the stopping node
+ * for a loss (behaviour.md 13.4). Damage after the stop began weighs 2, because verification cannot foresee it.
+ * Earlier unnoticed damage weighs 1 after the verification period, when the node trusts two unverified copies. Only
+ * a running process can have confirmed a copy, so a peer that left earlier, or whose volume was wiped before its
+ * start, weighs 0. */
 static unsigned count_excusing_damaged_copies(const struct check_pod *other,
                                               const struct sim_rows *rows,
                                               const struct graceful_stop_state *stop)
@@ -102,7 +108,8 @@ static unsigned count_excusing_damaged_copies(const struct check_pod *other,
     return weight;
 }
 
-/* A stopping node that hands over its files may not count copies on a peer whose stop began first. */
+/* Returns true if the node may stop although it holds these rows. A node that hands over its files must not rely on
+ * a copy on a peer that began to stop earlier. */
 static bool may_stop_despite_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
@@ -211,7 +218,8 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
     stop->busy_ns = seen->value > 0 ? check_now(pod->checks) : stop->busy_ns;
 }
 
-/* Reaching the handover deadline excuses no loss if the handover was unblocked but idle long before it. */
+/* Returns true if reaching the handover deadline does not excuse a loss: the handover had long been idle although
+ * nothing blocked it, or a successor lacked a quorum. */
 static bool reached_deadline_needlessly(const struct check_pod *pod)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
@@ -219,7 +227,8 @@ static bool reached_deadline_needlessly(const struct check_pod *pod)
            (stop->has_used_its_time && stop->free_ns >= stop->busy_ns + IDLE_MAX_NS);
 }
 
-/* Returns true if a successor started in time, and cannot join only because graceful stops have lost the majority. */
+/* Returns true if a replacement pod started in time, but cannot join because graceful stops have left Raft without a
+ * quorum. */
 static bool is_successor_without_quorum(struct check_pod *pod)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
@@ -245,7 +254,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
                          is_successor_without_quorum(pod);
 }
 
-/* Reports a file whose rows would be lost if the disk went with the pod. Returns true after a violation. */
+/* Reports a violation and returns true if the file's rows would be lost when the pod's disk is deleted with the pod. */
 static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
@@ -285,7 +294,8 @@ static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view pat
     return false;
 }
 
-/* Arc's releases have no deadline to wait for, so they are judged only while a peer could take the files. */
+/* Returns true if the node stopped while it could still have handed over its files. Arc's releases have no handover
+ * deadline, so for them this is true only if a peer could take the files. */
 static bool stopped_before_deadline(struct check_pod *pod)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
@@ -318,7 +328,8 @@ static void process_ends(struct check_pod *pod, bool is_crash)
 
 /* ---- Removals ------------------------------------------------------------------------------------- */
 
-/* Counts a copy that the scenario has damaged, and any process that has just ended: a node cannot know of these. */
+/* Returns true if other nodes may believe that this pod has the rows. That includes a copy that the scenario has
+ * damaged and a process that has only just ended, because no node can know of either. */
 static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
@@ -337,7 +348,8 @@ static bool is_known_to_stop(const struct check_pod *pod)
            check_now(pod->checks) > stop->began_ns + NOTICE_NS;
 }
 
-/* behaviour.md 12.1: to free space, the node has removed a merge source, which was merged at `merged_ns`. */
+/* behaviour.md 12.1: checks that a node was allowed to remove a merge source to free disk space. The source was
+ * merged at `merged_ns`. */
 static void check_merge_source_removal(struct check_pod *pod, const struct sim_rows *rows,
                                        struct rp_view path, rp_time_ns merged_ns)
 {

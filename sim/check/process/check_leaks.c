@@ -29,8 +29,9 @@ static void process_begins(struct check_pod *pod)
 
 /* ---- Connections ------------------------------------------------------------------------------ */
 
-/* Samples the minimum over one or two health intervals, which hides transient connections and keeps leaked ones.
- * One-shot requests are subtracted, because after many rotations some are always under way to peers that are gone. */
+/* Records the minimum number of open connections over one or two health check intervals, which hides transient
+ * connections but not leaked ones. One-shot requests are subtracted, because after many pod rotations some are
+ * always in flight to peers that are gone. */
 static void sample_connections(struct check_pod *pod)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
@@ -72,7 +73,7 @@ static size_t max_heartbeats_in_flight(const struct check_pod *pod)
 static size_t max_idle_node_connections(struct check_pod *pod)
 {
     struct sim_world *world = pod->checks->world;
-    size_t bound = 2; /* One more may lead to a former leader, until its idle timeout. */
+    size_t bound = 2; /* The second may go to a former leader, until its idle timeout. */
     bound += max_heartbeats_in_flight(pod);
     for (size_t index = 0; pod->process.was_leader && index < sim_world_pod_count(world);
          index += 1) {
@@ -107,8 +108,8 @@ static void check_leaked_staging_files(struct check_pod *pod, const char *what, 
     }
 }
 
-/* invariants.md, atomic-publish: staged files are never listed. The check waits for an idle node, where a visible
- * one is permanent. */
+/* invariants.md, atomic-publish: staging files must never appear in a listing. The check runs on an idle node, where
+ * a visible staging file would stay forever. */
 static void check_staging_hidden(struct check_pod *pod)
 {
     const struct staging_file_counts *staging = pod->state[CHECK_LEAKS];

@@ -16,8 +16,9 @@ static void check_count_in_range(struct check_pod *pod, const char *place, const
     }
 }
 
-/* A fetch whose connection is gone may still wait for its store call. A one-shot request whose dial failed at once has
- * no connection, but it does not outlast a stop. */
+/* Compares the node's connection counts with the connections that are really open. The node may count more: a fetch
+ * whose connection is gone may still wait for the disk, and a one-shot request whose dial failed at once has no
+ * connection (allowed only until the node has stopped). */
 static void check_connection_counts(struct check_pod *pod, const struct rp_node_tally *tally)
 {
     const struct check_census census = check_message_census(pod);
@@ -45,8 +46,8 @@ static void check_open_file_counts(struct check_pod *pod, const struct rp_node_t
     }
 }
 
-/* behaviour.md 9.2: `current` knows only itself and the nodes in the log. Exceeding the peer limit is left to
- * bounded-state. */
+/* behaviour.md 9.2: a node of release `current` must know only itself and the nodes in the Raft log. The
+ * bounded-state property checks the peer limit separately. */
 static void check_peer_count(struct check_pod *pod, size_t peer_count)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);

@@ -6,8 +6,8 @@
 #include "sim/check/common/checker.h"
 #include "sim/check/model/ack.h"
 
-/* behaviour.md 5.1, wire.md 6: the limit allows 5 s for a pending registration, 5 s for the disk, and the slack of
- * check_wait.c. */
+/* The time within which a node must send its ack (behaviour.md 5.1, wire.md 6): 5 s for a pending registration, 5 s
+ * for the disk, and the tolerance of check_wait.c. */
 #define ACK_LIMIT_NS (10 * RP_NS_PER_S + 20 * RP_NS_PER_MS)
 
 /* The byte range that may follow an ack. It is all zero after a refusal. */
@@ -19,7 +19,7 @@ struct response_body_range {
 
 struct fetch_response {
     struct check_link link;
-    rp_time_ns accepted_ns; /* by check_clock */
+    rp_time_ns accepted_ns; /* when the request was accepted, by the node's clock (check_clock) */
     bool has_begun;         /* the node has sent the first bytes */
     size_t ack_left_bytes;
     struct response_body_range body;
@@ -27,7 +27,7 @@ struct fetch_response {
 
 /* State for one process. */
 struct fetch_responses {
-    struct check_numbered conns; /* struct answer */
+    struct check_numbered conns; /* a struct fetch_response for each connection number */
     uint64_t receiving;          /* the connection that received bytes last */
     /* The node's latest decision to refuse or serve a fetch. The next ack that it sends must match. */
     enum rp_serve_refusal refusal;

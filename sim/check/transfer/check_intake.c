@@ -6,7 +6,7 @@
 
 /* A longer ack is not decoded. An honest one is less than half as long. */
 #define ACK_BYTES_MAX ((size_t)384)
-/* The limit for received bytes that are not staged yet: an ack, and the data of one write. */
+/* The limit for received bytes that are not yet written to the staging file: an ack, and the data of one write. */
 #define UNSTAGED_BYTES_MAX (UINT64_C(2) * RP_FRAME_LENGTH_MAX)
 
 /* The connection of one fetch. */
@@ -19,7 +19,7 @@ struct fetch_connection {
 
 /* State for one process. */
 struct fetch_connections {
-    struct check_numbered conns; /* struct intake */
+    struct check_numbered conns; /* a struct fetch_connection for each connection number */
     struct rp_view dialed_path;  /* the path of the fetch that connects next, or empty */
     const struct fetch_connection *receiving; /* the fetch that received bytes last, or NULL */
 };
@@ -32,7 +32,7 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
     intakes->dialed_path = sim_paths_get(pod->checks->paths, seen->path)->text;
 }
 
-/* A dial that fails at once opens no connection. */
+/* Clears the pending path when a fetch ends, because a dial that fails at once opens no connection. */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct fetch_connections *intakes = pod->process_state[CHECK_INTAKE];
@@ -91,7 +91,8 @@ static struct rp_view buffered_ack_bytes(const struct fetch_connection *intake)
     return rp_view_make(intake->first, is_full ? ACK_BYTES_MAX : (size_t)intake->received_bytes);
 }
 
-/* Reading a body forces its bytes to be generated, so nothing is kept after the ack is complete. */
+/* Buffers received bytes only until the ack is complete. Reading the file body would make the simulator generate its
+ * bytes. */
 static void buffer_ack_bytes(struct fetch_connection *intake, struct rp_chunk bytes)
 {
     struct rp_view kept = buffered_ack_bytes(intake);
@@ -139,7 +140,8 @@ static enum check_ack_says classify_ack(const struct check_pull *pull,
     return is_as_asked ? CHECK_ACK_AS_ASKED : CHECK_ACK_OTHERWISE;
 }
 
-/* Most acks grant a whole file among honest nodes, or refuse with a code. Decoding these would slow every run. */
+/* Returns true for the two common acks, whose decoding would slow every run: an OK for a whole file when no node is
+ * hostile, and a refusal with an error code. */
 static bool can_skip_ack_decoding(const struct check_pod *pod, const struct check_pull *pull,
                                   const struct rp_observation *seen)
 {

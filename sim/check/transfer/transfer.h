@@ -4,7 +4,8 @@
 
 #include "sim/check/common/checker.h"
 
-/* check_pull.c calls these before a pull gets or frees a worker, when a path is queued, and when its pull begins. */
+/* Hooks that check_pull.c calls: before a pull takes or releases a worker, when a path is queued, and when the
+ * path's pull begins. */
 void check_queue_changes(struct check_pod *pod);
 void check_queue_accepted(struct check_pod *pod, struct check_path *record);
 void check_queue_begins(struct check_pod *pod, struct check_path *record);

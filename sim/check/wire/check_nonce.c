@@ -6,7 +6,7 @@
 
 /* A nonce may be kept this long after its timestamp has expired. */
 #define SWEEP_S 60
-/* The nonces are counted after this many requests, plus half the size of the cache. */
+/* The checker counts the cached nonces once every (this number + half the cache size) requests. */
 #define PAUSE_COUNT 16u
 
 /* Consecutive accepted requests with the same timestamp. */
@@ -17,10 +17,10 @@ struct same_timestamp_requests {
 
 /* State for one process. */
 struct nonce_cache_model {
-    struct same_timestamp_requests *runs; /* in the memory of the process */
+    struct same_timestamp_requests *runs; /* allocated for the lifetime of the node's process */
     size_t run_count, run_max;
-    uint64_t due_count;    /* requests until the next count */
-    uint32_t count_max;    /* as configured when the process began */
+    uint64_t due_count;    /* requests left until the nonces are counted again */
+    uint32_t count_max;    /* the nonce cache's capacity, as configured when the process started */
     int64_t latest_wall_s; /* the latest time that the node's clock showed at a request */
     bool was_set_back;
 };
@@ -68,7 +68,8 @@ static uint64_t count_requests_since(const struct nonce_cache_model *nonces, int
     return count;
 }
 
-/* A nonce that has expired once may be forgotten, even if the clock was set back since. */
+/* Checks the number of nonces in the node's cache. The node may drop a nonce that has expired, even if its clock was
+ * set back afterwards. */
 static void check_nonce_cache_size(struct check_pod *pod, const struct rp_node *node,
                                    int64_t wall_s)
 {

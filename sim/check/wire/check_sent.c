@@ -11,7 +11,7 @@
 /* The frame types of wire.md 2 and 3. */
 static const struct kind {
     uint8_t type;
-    uint8_t request;      /* the type that it answers, or 0 for a request */
+    uint8_t request;      /* the request type that this frame answers, or 0 if it is a request */
     const char *keys[10]; /* its mandatory keys, followed by NULL */
 } KINDS[] = {
     {CHECK_HEARTBEAT, 0, {"node_id", "state", "is_leader", "timestamp"}},
@@ -31,8 +31,8 @@ static const struct kind {
     {CHECK_LEAVE, 0, {"node_id"}},
 };
 
-/* State for one process: the addressee of the last request that had one, because the frame does not name it. The
- * cluster's state is the set of (release, type, length) combinations that were already checked. */
+/* State for one process: the recipient of the last request that had one, because the frame itself does not name it.
+ * This checker's per-cluster state is the set of (release, type, length) combinations already checked. */
 struct last_request_addressee {
     char nonce[NONCE_HEX];
     struct rp_buffer addressee;

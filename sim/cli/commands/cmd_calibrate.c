@@ -54,8 +54,8 @@ static int format_with_unit(char *text_out, double value, const char *const unit
     return snprintf(text_out, VALUE_BYTES / 4, "%.3g%s", value, units[unit]);
 }
 
-/* The simulator draws uniformly from a range. The range gets the measured median and interquartile range, but does not
- * extend below the 5th percentile. */
+/* Formats a measurement as a range, from which the simulator draws uniformly. The range has the measured median and
+ * interquartile range, but does not extend below the 5th percentile. */
 static const char *format_parameter_value(size_t quantity, char text_out[VALUE_BYTES])
 {
     static const char *const rates[] = {"B/s", "kB/s", "MB/s", "GB/s"};

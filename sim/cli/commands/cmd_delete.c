@@ -2,7 +2,7 @@
 #include "protocol/wire/path.h"
 #include "sim/cli/commands/signed_common.h"
 
-#define RETRY_S      3 /* the node itself waits for an election, too */
+#define RETRY_S      3 /* how long to retry; short, because the node also waits for an election */
 #define EMPTY_SHA256 "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
 static int run_delete_command(void)

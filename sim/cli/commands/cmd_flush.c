@@ -16,7 +16,8 @@ static bool accept_or_print_file_error(const struct live_file *file, const char 
     return reason == NULL || cli_refuse("%s: %s", file->name, reason);
 }
 
-/* Only the first file needs a Raft barrier: after it, the node knows all files of earlier commands. */
+/* Sends one file to the node. Only the first file needs a Raft barrier, after which the node knows all files that
+ * earlier commands registered. */
 static int send_file(const struct live_file *file, bool is_first)
 {
     const struct live_signed_request request = {.subject = file->name,
@@ -50,7 +51,8 @@ static bool is_folder_name(const char *option, const char *name)
     return problem == NULL || cli_refuse("%s: %s", option, problem);
 }
 
-/* Two files with one name would get one path, where the second replaces the first. One file may be named twice. */
+/* Returns false if another file has the same base name: both would get one path, and the second would replace the
+ * first. Listing the same file twice is allowed. */
 static bool has_unique_name(json_t *owners, const struct live_file *file)
 {
     const char *name = strrchr(file->path, '/') + 1;

@@ -66,7 +66,8 @@ static bool parse_volume_option(const char *value)
                                 "keep or lost");
 }
 
-/* Prints no warning about an approximate release, because the import itself does. */
+/* Parses the release option. Does not warn if the release is only approximated, because the import prints that
+ * warning. */
 static bool parse_release_option(const char *value)
 {
     enum rp_release release;
@@ -75,7 +76,7 @@ static bool parse_release_option(const char *value)
            cli_take_release(value, &release);
 }
 
-/* Returns NULL if the arguments can be combined. */
+/* Returns a message if the options conflict, or NULL. */
 static const char *find_option_conflict(const struct import_request *request)
 {
     if (request->events != NULL) {
@@ -107,7 +108,7 @@ static bool validate_and_fill_request(struct import_request *request)
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
-/* Collects the paths, with the files of each directory in its place. Returns false after printing an error. */
+/* Collects the input paths, replacing each directory with its files. Returns false after printing an error. */
 static bool collect_input_paths(struct import_request *request)
 {
     const char *const incident[] = {request->events, request->pods, NULL};

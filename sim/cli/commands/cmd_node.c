@@ -116,7 +116,7 @@ static int run_real_node(struct rp_config *config)
 static int node_command(void)
 {
     struct rp_config config;
-    /* The node handles SIGHUP once it has read its certificates. */
+    /* Ignore SIGHUP for now. The node installs its own handler once it has read its certificates. */
     (void)signal(SIGHUP, SIG_IGN);
     if (given.has_generation && !given.is_forced) {
         return cli_error("replisim node: --generation goes with --force-new-cluster");

@@ -38,7 +38,8 @@ static bool add_gate(const char *value, struct many_regression_gate *gates, size
     return true;
 }
 
-/* "lag.p99=5" means 5 seconds, but most who write it mean 5 %. Such a gate would never fail. */
+/* Warns about a gate without a unit. "lag.p99=5" means 5 seconds, but most users mean 5 %, and the gate would never
+ * fail. */
 static bool warn_if_gate_lacks_unit(const char *value, const struct many_regression_gate *gate)
 {
     bool has_unit = strspn(strchr(value, '=') + 1, "0123456789.") < strlen(strchr(value, '=') + 1);

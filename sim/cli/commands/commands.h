@@ -17,7 +17,7 @@ void cli_print_help(const struct cli_command *command);
 /* Prints docs/replisim.1. */
 void cli_print_manual(void);
 
-/* Prints what may follow the words of a command line (complete.c). */
+/* Prints the shell completion candidates for a partial command line (complete.c). */
 void cli_complete(int word_count, char **words);
 /* These functions print shell completion candidates. Option tables use them as `complete` callbacks. */
 void cli_complete_files(void);

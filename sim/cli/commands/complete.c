@@ -98,7 +98,7 @@ static void print_parameter_candidates(int word_count, char **words)
 {
     for (int i = 1; i < word_count; i++) {
         struct script_about about;
-        /* Looking up a scenario name is slow, so the value of an option is never treated as one. */
+        /* Looking up a scenario by name is slow, so skip the lookup for options and their values. */
         const char *path =
             words[i - 1][0] == '-' || words[i][0] == '-' ? words[i] : cli_scenario_locate(words[i]);
         if (!search_has_ending(path, ".lua")) {

@@ -1,5 +1,5 @@
-/* Describes words of the manual, from the index that manual_index.awk generates when the program is built, and the
- * metrics of `report`. */
+/* Explains a term from the manual, or a metric of `replisim report`. Terms come from the index that manual_index.awk
+ * generates at build time. */
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +15,7 @@
 #pragma GCC diagnostic ignored "-Woverlength-strings"
 /* Each section is followed by its table rows and list items. */
 static const struct manual_passage {
-    const char *title; /* NULL for a row or an item */
+    const char *title; /* the section's title; NULL for a table row or a list item */
     const char *keys;  /* words in lower case, each between spaces */
     const char *text;
 } passages[] = {

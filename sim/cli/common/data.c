@@ -1,4 +1,4 @@
-/* For realpath. */
+/* This feature macro exposes realpath. */
 #define _XOPEN_SOURCE 700
 #include <stdlib.h>
 #include <string.h>

@@ -20,20 +20,20 @@ struct cli_properties {
     size_t count;
 };
 
-/* One option, or one line of help. A row {0} ends a table. A row that repeats a name only adds help for another form
- * of the value, and a name without a dash describes a first argument. */
+/* One row of an option table: an option, or a line of help. A row {0} ends a table. A row that repeats a name only
+ * adds help for another form of the value. A name without a dash describes a first positional argument. */
 struct cli_option {
     const char *name;       /* "--out" */
     const char *value_name; /* "DIR"; NULL if the option takes no value */
     const char *alias;      /* "-o"; help lists it after the name */
-    /* Lines of at most 77 columns. A leading line break puts them below the name. A row without help shares that of
-     * the next row. */
+    /* The option's help text, in lines of at most 77 columns. A leading line break puts it below the option's name.
+     * An option without help shares the help of the next option. */
     const char *help;
     const char *prose; /* A row with prose is not an option: help prints the text unchanged. */
 
     /* These variables receive the option unconverted. They may be combined with one of the variables below. */
     bool *flag;
-    const char **text, **file, **folder; /* The last two also complete paths. */
+    const char **text, **file, **folder; /* `file` and `folder` also get path completion. */
     struct cli_words *list;
 
     /* These variables receive the option's value after it is validated and converted. */
@@ -44,9 +44,11 @@ struct cli_option {
     enum rp_release *release;
     struct cli_properties *properties;
     struct cli_sets *parameters, *config, *limits;
-    struct live_settings *settings; /* Receives the value of `key`, or else a file or KEY=VALUE. */
+    /* Receives the argument as the value of `key`; without `key`, the argument is a file or KEY=VALUE. */
+    struct live_settings *settings;
     const char *key;
-    /* Converts any other value. A flag passes its name. Returns false after printing an error. */
+    /* A callback that parses any other kind of value; for a flag it receives the flag's name. Returns false after
+     * printing an error. */
     bool (*take)(const char *value);
 
     /* These members add shell completions to those that the type of the option's variable implies. */
@@ -71,13 +73,14 @@ struct cli_command {
     /* Positional arguments go to `words` or to `take_word`. With neither, they are an error. */
     struct cli_words *words;
     bool (*take_word)(const char *word); /* Returns false after printing an error. */
-    void (*complete_first)(void);        /* If set, completes the first such argument. */
+    /* If set, prints shell completions for the first positional argument. */
+    void (*complete_first)(void);
     void (*complete)(void);
 
-    /* If set, replaces cli_parse, which it may call. */
+    /* If set, this function parses the arguments instead of cli_parse. It may call cli_parse itself. */
     bool (*parse)(const struct cli_command *command, int argc, char **argv);
-    bool refuses_repeats; /* Only options with a list may be given two values. */
-    bool is_simulation;   /* The process is prepared for simulated runs. */
+    bool refuses_repeats; /* Giving an option twice is an error, unless it collects a list. */
+    bool is_simulation;   /* The command runs simulations, so main prepares the process for them. */
     int (*run)(void);     /* Returns the exit code. */
 };
 

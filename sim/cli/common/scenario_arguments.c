@@ -8,7 +8,7 @@
 
 #define RESULT_USE "; replisim report reads the result of a run that is in it"
 
-/* The caller clears the result. */
+/* Returns the scenarios whose names match `word`. The caller clears the result. */
 static struct search_scenarios find_matching_scenarios(const char *word)
 {
     struct search_scenarios matches = {0};
@@ -34,7 +34,7 @@ static const char *command_hint_for_folder(const char *path)
                                       : "; replisim sweep runs the scenarios of a folder";
 }
 
-/* Returns the one match of `word`, or else `word`. */
+/* Returns the path of the scenario that `word` matches if there is exactly one, or else `word` itself. */
 static const char *resolve_unique_scenario(const char *word)
 {
     struct search_scenarios matches = find_matching_scenarios(word);
@@ -113,7 +113,7 @@ bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
         return true;
     }
     if (path != word) {
-        /* A job that runs in the wrong folder must show that it did not test the user's files. */
+        /* Print a notice, so that a CI job in the wrong directory shows that it did not test the user's files. */
         cli_error("%s: no such folder here; using %s", word, path);
     }
     struct sim_builder error = {0};

@@ -19,11 +19,11 @@
 
 /* ---- The list ---------------------------------------------------------------------------------- */
 
-/* One option, or one key of a file. All texts are owned, and NULL if absent. */
+/* One setting, from a command-line option or from a key of a file. All strings are owned, and NULL if absent. */
 struct cli_set {
     const char *text;     /* the setting as replisim's own implementation reads it */
     const char *arc_text; /* the setting as Arc reads it */
-    const char *warning;  /* how Arc's reading differs */
+    const char *warning;  /* a warning about how Arc parses the setting differently */
     const char *refusal;  /* why replisim's own implementation does not take the value */
     bool is_from_file, is_warning_for_all;
     bool is_fatal_for_arc; /* `warning` is an error if an Arc release runs */
@@ -63,7 +63,7 @@ bool cli_is_pair(const char *value)
     return length > 0 && value[length] == '=';
 }
 
-/* The caller clears the text. `example` is a pair that the option takes. */
+/* Reads the file given to `option`; the caller frees the text. `example` is a sample KEY=VALUE for error messages. */
 static bool read_file(const char *option, const char *path, const char *example,
                       struct sim_text *text_out)
 {
@@ -117,7 +117,7 @@ bool cli_take_set(const char *value, struct cli_sets *sets)
 struct config_file_reader {
     const char *path;
     struct cli_sets *sets;
-    struct rp_config scratch; /* checks each value while its line is known */
+    struct rp_config scratch; /* used to validate each value while its line number is still known */
 };
 
 static bool format_config_setting(char text_out[PAIR_BYTES_MAX], const char *key,
@@ -294,7 +294,7 @@ static struct scenario_summary summarize_scenarios(struct cli_sets *sets, const 
     return survey;
 }
 
-/* Returns how many scenarios override this key of a file with a variable. */
+/* Returns how many scenarios override this --config file key with an environment variable (cluster.env). */
 static size_t count_env_overrides(const struct cli_set *set, const struct scenario_summary *survey)
 {
     if (!set->is_from_file || set->text == NULL) {

@@ -24,7 +24,7 @@ const char *cli_command_name(void)
 bool cli_fail_with(struct sim_builder *error)
 {
     char *text = sim_builder_take(error);
-    /* The message may quote the user's text, which must not become a command to a CI system. */
+    /* The message may quote user input, so escape anything that a CI system would run as a workflow command. */
     sim_lines_write("", text, stderr);
     free(text);
     return false;

@@ -27,7 +27,7 @@ local calls = {}
 
 ---@alias api.Document { calls: api.Call[], scenario: api.Option[] }
 
--- Each object has its variable in the manual, its class, and its fields.
+-- Each row is a Lua API object: its variable name in the manual, its class name, and then its fields.
 local OBJECTS = {
   { "c", "Cluster", "params table", "seed integer", "net replisim.Net", "rng replisim.Rng" },
   { "n", "Node", "id string", "goes_by string", "role string", "addr string", "zone string",
@@ -51,7 +51,7 @@ local ALIASES = [[
 ---@alias replisim.Capture { type: string, fields: table, bytes: string, from: string, to: string }
 ]]
 
---- Returns the annotation of an option. `nested` is that of its own options, if it has some.
+--- Returns an option's Lua type annotation. `nested` is the type to use if the option has sub-options.
 local function type_of(option, nested)
   local types = map(option.words, function(word) return '"' .. word .. '"' end)
   types[#types + 1] = #option.options > 0 and nested or nil
@@ -91,7 +91,7 @@ local function add_option_items(lines, options, indent)
   end
 end
 
---- Prints the reference page.
+--- Prints docs/calls.md, the reference of the scenario calls.
 ---@param out terminal.Output
 ---@param document api.Document
 function calls.markdown(out, document)
@@ -135,7 +135,7 @@ local function add_option_class(classes, class, options)
   classes[#classes + 1] = table.concat(lines, "\n") .. "\n"
 end
 
---- Prints the definitions file.
+--- Prints the type definitions for the Lua language server.
 ---@param out terminal.Output
 ---@param document api.Document
 function calls.definitions(out, document)
@@ -150,7 +150,7 @@ function calls.definitions(out, document)
         local parameters = parameter_annotations(call, class .. "." .. call.method)
         add_option_class(classes, class .. "." .. call.method, call.options)
         table.insert(parameters, 1, "self: " .. class)
-        -- Results are declared without nil, or the editor would demand a check after each c:leader().
+        -- Declare results as never nil, or the language server would demand a nil check after each c:leader().
         local result = call.result and ": " .. call.result:gsub("%?", "") or ""
         lines[#lines + 1] = ("--- %s\n---@field %s fun(%s)%s"):format(call.summary, call.method,
           table.concat(parameters, ", "), result)

@@ -4,7 +4,8 @@ local coverage = {}
 
 local COLUMNS_MAX = 98
 
---- Returns a row for each fault kind: the number of protocol states that it met, and the names of the others.
+--- Returns a row for each fault kind: the number of protocol states in which it occurred, and the names of the states
+--- in which it did not.
 local function count_states_per_fault(cells)
   local faults = {}
   for name, states in pairs(cells) do
@@ -17,7 +18,7 @@ local function count_states_per_fault(cells)
   return faults, faults[1].met + #faults[1].never
 end
 
---- Prints `start`, which ends at `column`, and the words, wrapped.
+--- Prints the prefix `start`, which ends at `column`, followed by `words` with line wrapping.
 local function print_wrapped(out, start, column, words)
   out.write(start)
   for _, word in ipairs(words) do
@@ -31,7 +32,7 @@ local function print_wrapped(out, start, column, words)
   out.write("\n")
 end
 
---- Prints the lines of --explore.
+--- Prints the summary lines for the --explore option.
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 function coverage.explored(out, sweep)
@@ -46,7 +47,7 @@ function coverage.explored(out, sweep)
     .. "no run before them had", table.unpack(sweep.explored))
 end
 
---- Prints the states that each fault kind never met. Kinds that were never active share one line.
+--- Prints the protocol states in which each fault kind never occurred. Kinds that were never active share one line.
 ---@param out terminal.Output
 ---@param novelty { states: integer, cells: table<string, table<string, integer>> }
 function coverage.cells(out, novelty)
@@ -66,7 +67,7 @@ function coverage.cells(out, novelty)
   if #inactive > 0 then print_wrapped(out, "  never active:", 15, inactive) end
 end
 
---- Prints the lines of --reach.
+--- Prints the summary lines for the --reach option.
 ---@param out terminal.Output
 ---@param sweep sweep.Summary
 function coverage.reach(out, sweep)

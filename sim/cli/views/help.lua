@@ -125,7 +125,7 @@ local function escape_for_roff(text)
   return ".nf" .. escaped .. ".fi\n"
 end
 
---- Omits the version, so that the page changes only with the commands.
+--- Prints the man page. It omits the version, so that the page changes only when the commands change.
 ---@param out terminal.Output
 ---@param program cli.Program
 function help.manual(out, program)

@@ -36,7 +36,7 @@ local function print_suite(out, suite)
   out.raw("  </testsuite>\n</testsuites>")
 end
 
---- Returns "scenarios.rotation.pod" for "scenarios/rotation/pod.lua". Readers show the class as a package.
+--- Returns "scenarios.rotation.pod" for "scenarios/rotation/pod.lua". CI systems show this class name as a package.
 local function class_name(path)
   local name = path:match("(.+)%.lua$") or path
   while name:find("^%.?%.?/") do name = name:match("/(.*)") end
@@ -49,7 +49,7 @@ local function join_warnings(case, is_first, template)
   end))
 end
 
---- Returns the lines of the listed runs, and counts the others of `total`.
+--- Returns one line for each of `runs`, and a count of the runs out of `total` that are not listed.
 local function list_runs(runs, total, describe)
   return table.concat(terminal.map(runs, function(run)
     return ("seed %s: %s\n  repeat: %s\n"):format(run.seed, describe(run), run["repeat"] or "-")

@@ -32,7 +32,7 @@ local function print_lag_quantiles(out, copies)
   out.raw("  lag          %s", text)
 end
 
---- Prints the stages that took at least 1 % of the time. The window "" is the whole run.
+--- Prints the replication stages that took at least 1 % of the time. The time window named "" is the whole run.
 local function print_stages(out, stages)
   local seconds, total = {}, 0
   for _, row in ipairs(stages) do

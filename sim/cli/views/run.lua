@@ -55,7 +55,7 @@ local function print_cut_offs(out, sentences)
   if rest > 0 then out.raw("%15sand %d more; the result (--json) has them all", "", rest) end
 end
 
---- Prints what cannot be recovered, except the files that are listed as lost.
+--- Prints the result's `unrecoverable` items, except the files that are already listed as lost.
 local function print_unrecoverable(out, result)
   local function name(file) return label_prefix(file.cluster) .. label_prefix(file.path) end
   local is_lost = {}

@@ -1,4 +1,4 @@
-/* For fopencookie. */
+/* This feature macro exposes fopencookie. */
 #define _GNU_SOURCE
 #include "sim/cli/views/run_progress.h"
 

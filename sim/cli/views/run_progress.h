@@ -14,7 +14,7 @@ struct cli_run_progress {
     FILE *log; /* owned; clears the progress line, then writes to standard error */
 };
 void cli_run_progress_begin(struct cli_run_progress *progress, bool is_quiet);
-/* Call this before the world runs. */
+/* Starts showing the world's progress. Call this before the world runs. */
 void cli_run_progress_watch(struct cli_run_progress *progress, struct sim_world *world);
 /* Clears the progress line. */
 void cli_run_progress_hide(struct cli_run_progress *progress);

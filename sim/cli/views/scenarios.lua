@@ -3,14 +3,15 @@ local terminal = require "sim.cli.views.terminal"
 local group, map = terminal.group, terminal.map
 local scenarios = {}
 
---- Returns the path below the listed folder. A file that was named itself keeps its own folder, which is its theme.
+--- Returns the path relative to the listed folder `root`. A file given directly on the command line keeps its parent
+--- folder, by which the index groups scenarios.
 local function relative_path(path, root)
   local folder = root:match("^(.-)/*$") .. "/"
   if path:sub(1, #folder) == folder then return path:match("^/*(.*)", #folder) end
   return path:match("[^/]*/[^/]*$") or path
 end
 
---- Returns "`no-replay` in phase3, arc; `converges` in phase2".
+--- Formats the properties that a scenario violates, by release: "`no-replay` in phase3, arc; `converges` in phase2".
 local function breaks_cell(breaks)
   return table.concat(map(group(breaks, function(row) return row.property end), function(rows)
     local releases = map(rows, function(row) return row.release end)

@@ -8,8 +8,8 @@ local function text(value) return type(value) == "string" and value or "" end
 local function integer(value) return math.type(value) == "integer" and value or 0 end
 local function seconds(value) return format.seconds(math.type(value) and value + 0.0 or 0) end
 
---- Shows which survivor of a cluster without a leader has the longest log. Forcing a new cluster next to a working
---- one would split it, so the likelier causes come first.
+--- Prints where the node's Raft log ends, so that an operator can pick the survivor with the longest log. Forcing a new
+--- cluster next to a working one would split it, so likelier causes of a missing leader are listed first.
 local function print_log(out, log, voters)
   local generation = integer(log.generation)
   out.raw([[

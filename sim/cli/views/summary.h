@@ -9,7 +9,7 @@ struct cli_summary {
     const char *path;   /* the path of the scenario file */
     const char *report; /* the folder of the report, or NULL if none was written */
     bool is_quiet;
-    bool is_repeated; /* A second run was the same. */
+    bool is_repeated; /* A second run with the same seed gave the same result. */
     const struct sim_hash_check *hashes;
 };
 void cli_summary_print(const struct sim_result *result, const struct cli_summary *summary);

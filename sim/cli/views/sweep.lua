@@ -119,7 +119,8 @@ local function seeds_of(range)
     or ("seeds %s..%s (%s runs)"):format(range.seeds[1], range.seeds[2], range.runs)
 end
 
---- Prints one line for all scenarios that lack the same seeds. Scenarios that never ran come first.
+--- Prints the seeds that were not run, one line for all scenarios that miss the same seeds. Scenarios that never ran
+--- come first.
 local function print_not_reached(out, sweep)
   if #sweep.not_reached == 0 then return end
   out.raw("\n  %s%s", out.paint("yellow", "not reached"), STOPS[sweep.stop] or "")

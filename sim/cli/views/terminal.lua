@@ -7,7 +7,7 @@ local COLOURS = {
   red = "\27[31m", green = "\27[32m", yellow = "\27[33m",
 }
 
---- Escapes text so that it stays on its line and acts neither on a terminal nor as a CI command (sim/base/printable.h).
+--- Escapes text so that it stays on one line and cannot act as a terminal escape or CI command (sim/base/printable.h).
 ---@type fun(text: string): string
 terminal.escape = native.one_line
 

@@ -31,7 +31,7 @@ local function explainable_options(arguments)
   return not (options["--decisions"] or options["--without"]) and options or nil
 end
 
---- Prints the commands that explain and shrink a failed run. Without a property they take the first violation.
+--- Prints the `explain` and `shrink` commands for a failed run. Without a property, they use the first violation.
 ---@param out terminal.Output
 ---@param failure { arguments: verdict.Arguments?, property: string? }
 ---@param indent? string

@@ -2,21 +2,21 @@
  * starts while it seems to be running must have exited, and that exit becomes an estimated step. */
 #include "sim/import/incident/incident.h"
 
-#define ORDER_MS    100 /* separates two calls on one node within the same second */
-#define GRACE_MIN_S 2   /* the least that the kubelet grants after a preStop hook */
+#define ORDER_MS    100 /* the gap between two scenario calls on one node within the same second */
+#define GRACE_MIN_S 2   /* the minimum grace period that the kubelet grants after a preStop hook */
 #define RESTART_S   1   /* the time to restart after a first crash, which has no back-off */
 
 /* The state of one member's node at the current step. */
 struct node_state_tracker {
     struct incident *incident;
     struct incident_member *member;
-    size_t index, count;                  /* the current step, among those from events */
-    const struct incident_object *pod;    /* the pod that the node stands for now */
-    const struct incident_object *ran_in; /* the pod of its last start */
+    size_t index, count; /* the current step's index, and the number of steps from events */
+    const struct incident_object *pod;    /* the Kubernetes pod that the node currently simulates */
+    const struct incident_object *ran_in; /* the pod in which the node last started */
     struct incident_step *isolation;      /* an isolation that has not ended, or NULL */
     struct incident_step *deletion;       /* the deletion of `pod`, or NULL */
-    int64_t stopped_s;                    /* when the grace of the last stop ends */
-    int64_t last_ms;                      /* the time of the last call */
+    int64_t stopped_s;                    /* when the grace period of the last stop ends */
+    int64_t last_ms;                      /* the time of the last scenario call on this node */
     bool is_node, is_running, is_stopping, is_new_pod;
 };
 
@@ -79,8 +79,8 @@ static int64_t pre_stop_hook_end_s(const struct node_state_tracker *tracker,
     return step->time_s + hook_s;
 }
 
-/* `Killing` begins the preStop hook. SIGTERM follows it, with the rest of the grace. Returns the step that stops the
- * node. */
+/* A `Killing` event starts the preStop hook. SIGTERM follows the hook, with the remaining grace period. Returns the
+ * step that stops the node. */
 static struct incident_step *stop_node_gracefully(struct node_state_tracker *tracker,
                                                   struct incident_step *step)
 {
@@ -139,7 +139,8 @@ static void delete_pod(struct node_state_tracker *tracker, struct incident_step 
     }
 }
 
-/* Two steps report one exit. Returns true if the second is the one to replay. A BackOff does not give the cause. */
+/* When `step` and `next` report the same container exit, returns true if `next` should be replayed instead of `step`. A
+ * BackOff event never replaces a Killing event, because it does not give the cause of the exit. */
 static bool is_next_exit_more_exact(const struct incident_step *step,
                                     const struct incident_step *next)
 {
@@ -169,7 +170,7 @@ static void exit_container(struct node_state_tracker *tracker, struct incident_s
 
 /* ---- Starts ---------------------------------------------------------------------------------- */
 
-/* An isolated pod keeps running until its successor starts. */
+/* Moves the node to the step's pod. If the old pod was isolated, it keeps running until the new pod starts. */
 static void switch_to_new_pod(struct node_state_tracker *tracker, const struct incident_step *step)
 {
     if (tracker->is_running && tracker->isolation == NULL) {
@@ -240,7 +241,7 @@ static void handle_host_reboot(struct node_state_tracker *tracker, struct incide
 
 static void handle_host_step(struct node_state_tracker *tracker, struct incident_step *step)
 {
-    step->action = INCIDENT_DO_OMIT; /* The host has a step of its own. */
+    step->action = INCIDENT_DO_OMIT; /* The host's own step already reports this event. */
     if (step->object != tracker->pod || tracker->is_new_pod) {
         return;
     }
@@ -424,7 +425,8 @@ void incident_decide_actions(struct incident *incident)
     incident->begin_s -= INCIDENT_LEAD_S;
     for (size_t index = incident->workloads.count; index > 0; index -= 1) {
         const incident_members *members = &incident->workloads.items[index - 1]->members;
-        bool has_higher = false; /* a member with a higher ordinal exists in the end */
+        bool has_higher =
+            false; /* a member with a higher ordinal still exists after the incident */
         for (size_t row = members->count; row > 0; row -= 1) {
             has_higher |= decide_member_actions(incident, members->items[row - 1], has_higher);
         }

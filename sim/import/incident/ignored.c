@@ -1,11 +1,11 @@
-/* Counts the events that have no step, and notes why. */
+/* Counts the events that are not replayed, and reports why in the import's summary. */
 #include "sim/import/incident/incident.h"
 
 #define REASONS_SHOWN_MAX 50
 
-/* The events that have one unknown reason and concern one kind of object. */
+/* A group of events with the same unrecognized reason and the same kind of object. */
 struct unknown_reason_events {
-    const struct incident_object *object; /* the first of them */
+    const struct incident_object *object; /* the object of the group's first event */
     const struct incident_record *record;
     size_t count;
 };

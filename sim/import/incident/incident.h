@@ -9,8 +9,8 @@
  *   ignored  the other records    -> notes
  *   write    all steps            -> Lua
  *
- * A "host" is a Kubernetes Node. Times are seconds since 1970, and 0 stands for none. Texts have passed import_name, so
- * equal texts have the same address. */
+ * A "host" is a Kubernetes Node. Times are seconds since 1970, and 0 stands for none. Strings are interned by
+ * import_intern_printable, so equal strings have the same address. */
 #ifndef REPLISIM_SIM_IMPORT_INCIDENT_INCIDENT_H
 #define REPLISIM_SIM_IMPORT_INCIDENT_INCIDENT_H
 
@@ -24,7 +24,7 @@
 #define INCIDENT_GRACE_S        30
 #define INCIDENT_HOOK_FAILED    "FailedPreStopHook"
 
-/* Events of one pod within one second happen in this order. */
+/* The order of this enum breaks ties between a pod's events that have the same second. */
 enum incident_type {
     INCIDENT_SCHEDULED,
     INCIDENT_HOST_LOST,
@@ -33,15 +33,15 @@ enum incident_type {
     INCIDENT_NOT_ALIVE,    /* a liveness or startup probe failed */
     INCIDENT_PROBE_KILLED, /* the kubelet stops the container in order to restart it */
     INCIDENT_EXITED,
-    INCIDENT_BACK_OFF, /* the container has exited by now */
+    INCIDENT_BACK_OFF, /* a BackOff event: the container exited at or before this time */
     INCIDENT_STARTED,
     INCIDENT_READY,
     INCIDENT_NOT_READY,
     INCIDENT_EVICTED,
     INCIDENT_STOPPED,   /* the pod is deleted */
-    INCIDENT_RECOVERED, /* the import restarts a pod that is down when the events end */
-    INCIDENT_CONTEXT,   /* the event explains others, and becomes a comment */
-    INCIDENT_ROUTINE,   /* the event is only counted */
+    INCIDENT_RECOVERED, /* the importer restarts a pod that is still down after the last event */
+    INCIDENT_CONTEXT,   /* the event only gives context, and becomes a comment in the scenario */
+    INCIDENT_ROUTINE,   /* a routine event, which is counted but not replayed */
     INCIDENT_UNKNOWN
 };
 
@@ -49,12 +49,12 @@ enum incident_storage { INCIDENT_CLAIM, INCIDENT_HOST_PATH, INCIDENT_EPHEMERAL }
 
 /* The facts that a Pod object gives and events do not. */
 struct incident_pod_facts {
-    const char *container; /* the node's container; NULL if the pod lacks that of --container */
+    const char *container; /* the database container; NULL if --container names none in this pod */
     enum import_role role;
     const char *json; /* the pod without its status */
     struct import_file_location place;
     int64_t created_s, grace_s, restart_count;
-    int64_t pre_stop_s; /* -1 unless the pod has a hook that only sleeps */
+    int64_t pre_stop_s; /* how long the preStop hook sleeps; -1 unless the hook is a plain sleep */
     int64_t readiness_period_s, liveness_period_s; /* 0 stands for the default */
     bool has_selected_label, has_pre_stop, is_finished;
 };
@@ -72,13 +72,13 @@ struct incident_record {
     bool is_init_container, is_from_status;
     const char *reason;
     const char *container; /* NULL if the record concerns the whole pod */
-    uint64_t series;       /* equal in all versions of one event */
+    uint64_t series;       /* a hash of the event's name; identifies updates of the same event */
     int64_t first_s, last_s, count;
     size_t line;
 };
 typedef SIM_ARRAY(struct incident_record *) incident_records;
 
-/* A pod with its uid, a host, or whatever else an event is about. */
+/* A Kubernetes object that events refer to: a pod (identified by uid), a Node, or any other kind. */
 struct incident_object {
     const char *kind, *namespace_name, *name, *uid; /* the key in `objects`; must come first */
     const char *host;                               /* where a pod runs; NULL if unknown */
@@ -87,13 +87,13 @@ struct incident_object {
     incident_records records;
     SIM_ARRAY(struct incident_image *) images;
     bool is_used;      /* the object is a host that runs a pod of the cluster */
-    bool is_ambiguous; /* some of its events have no uid, and may belong to a successor */
+    bool is_ambiguous; /* some events have no uid, and may belong to a later pod of the same name */
     uint32_t status_record_count;
     size_t routine_event_count;
     int64_t first_s; /* the earliest time at which it is known to exist */
     int64_t born_s;  /* when a pod was created or scheduled */
     size_t number;   /* the object's position in the input files */
-    size_t rank;     /* its position among the pods of its name, oldest first */
+    size_t rank;     /* the pod's index among the pods with the same name, oldest first */
 };
 typedef SIM_ARRAY(struct incident_object *) incident_objects;
 
@@ -105,7 +105,7 @@ enum incident_action {
     INCIDENT_DO_REPLACE,
     INCIDENT_DO_REPLACE_EMPTY, /* the new pod has an empty volume */
     INCIDENT_DO_START,
-    INCIDENT_DO_RESTART, /* a start after a stop that may not be over */
+    INCIDENT_DO_RESTART, /* restarts a container whose graceful stop may still be in progress */
     INCIDENT_DO_STOP,
     INCIDENT_DO_RETIRE, /* a permanent stop that loses the volume */
     INCIDENT_DO_CRASH,
@@ -122,17 +122,17 @@ struct incident_step {
     const struct incident_object *object;
     size_t number; /* the step's position in the order of creation */
     bool is_estimated, is_from_status;
-    bool is_late; /* a BackOff that may have been reported before, for the same crash */
+    bool is_late; /* a repeated BackOff event, whose crash may have been reported already */
     /* actions.c sets the remaining members. */
     enum incident_action action;
-    int64_t delay_ms; /* keeps the calls on one node in order within a second */
-    int64_t span_s;   /* the grace of a stop, or the length of an isolation; 0 if that never ends */
+    int64_t delay_ms; /* an offset that orders one node's steps within the same second */
+    int64_t span_s;   /* a stop's grace period, or an isolation's duration (0: it never ends) */
     const struct incident_member *predecessor;
-    const char *remark; /* follows the reason in the scenario; may be NULL */
+    const char *remark; /* extra text for the step's comment in the scenario; may be NULL */
 };
 typedef SIM_ARRAY(struct incident_step *) incident_steps;
 
-/* A member is the sequence of pods that have one name. */
+/* A cluster member: all successive pods that have the same name, such as every incarnation of "arc-0". */
 struct incident_member {
     struct import_node node;
     struct incident_workload *workload;
@@ -149,10 +149,11 @@ struct incident_workload {
     const struct incident_pod_facts
         *facts; /* the facts of its newest pod; NULL if no pod has any */
     struct import_workload_setup *setup;
-    const char *probe_path; /* the path of its readiness probe, as n:ready takes it */
+    const char *probe_path; /* the readiness probe's HTTP path, as passed to the Lua call n:ready */
     const char *container;  /* the node's container; NULL if only sidecars were seen */
     enum incident_storage storage;
-    const struct incident_member *claim_holder; /* a deleted pod whose claim the next one takes */
+    const struct incident_member
+        *claim_holder; /* a deleted pod whose PVC the next new pod takes over */
 };
 
 struct incident {
@@ -170,7 +171,7 @@ struct incident {
     size_t event_count;
     int64_t unfolded_count;
     int64_t since_s, until_s; /* all steps lie between these times */
-    int64_t begin_s, end_s;   /* time 0 of the scenario, and its last event */
+    int64_t begin_s, end_s;   /* the Unix times of the scenario's start and of its last event */
 };
 
 /* The stages of the import, in order. Those that return bool return false if the import has failed. */

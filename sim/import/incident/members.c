@@ -8,8 +8,9 @@
 #define SUFFIX_LENGTH      5
 #define HASH_LENGTH_MIN    4
 #define HASH_LENGTH_MAX    10
-#define NAME_LENGTH_MAX    63  /* the limit for generated names */
-#define SILENT_ORDINAL_MAX 100 /* a higher number is more likely a port or a year */
+#define NAME_LENGTH_MAX    63 /* the limit for generated names */
+#define SILENT_ORDINAL_MAX                                                                         \
+    100 /* a higher pod name suffix is more likely a port or a year than an ordinal */
 
 /* Returns the length of the last word of name[0, length) if it consists of these characters and follows another word.
  * Returns 0 otherwise. */
@@ -22,7 +23,7 @@ static size_t name_suffix_length(const char *name, size_t length, const char *ch
     return count + 1 < length && name[length - count - 1] == '-' ? count : 0;
 }
 
-/* The hash of a ReplicaSet has no vowels, and mostly a digit. */
+/* A ReplicaSet's pod-template-hash has no vowels, and usually contains a digit. */
 static bool is_replica_set_hash(const char *word, size_t length)
 {
     return length >= HASH_LENGTH_MIN && length <= HASH_LENGTH_MAX &&
@@ -42,7 +43,7 @@ static size_t truncated_owner_name_length(const char *pod_name)
     return hash > 0 || pod_name[length - 1] == '-' ? length - hash - 1 : length;
 }
 
-/* If the Deployment's name itself was cut, only --select can supply the rest. */
+/* Completes a Deployment name that Kubernetes truncated in a pod name. Only --select can supply the missing part. */
 static const char *complete_truncated_name(const struct import_job *job, const char *name)
 {
     for (size_t index = 0; index < job->options->selection_count; index += 1) {
@@ -103,12 +104,12 @@ static void add_pod(struct import_job *job, struct incident_member *member,
     }
 }
 
-/* Returns the pod that had the name at the time of the record, or `unknown` if that was before all others. */
+/* Returns which of the same-named pods existed at the record's time, or `unknown` if the record predates them all. */
 static struct incident_object *pod_at_time_of_record(const struct incident_record *record,
                                                      struct incident_object **pods, size_t count,
                                                      struct incident_object *unknown)
 {
-    /* In the second in which a pod appears, an exit still belongs to the pod before it. */
+    /* An exit in the same second as a new pod's creation is attributed to the previous pod. */
     const bool is_beginning =
         record->type == INCIDENT_SCHEDULED || record->type == INCIDENT_STARTED;
     struct incident_object *owner = unknown;
@@ -122,7 +123,8 @@ static struct incident_object *pod_at_time_of_record(const struct incident_recor
     return owner;
 }
 
-/* `unknown` holds the events without a uid. Gives each to the pod of its time. The rest belong to earlier pods. */
+/* Moves each event without a uid from the placeholder `unknown` to the pod that existed at the event's time. Events
+ * that remain in `unknown` belong to earlier pods. */
 static void assign_events_without_uid(struct import_job *job, struct incident_object *unknown,
                                       struct incident_object **pods, size_t count)
 {
@@ -162,7 +164,8 @@ static struct incident_member *add_member(struct import_job *job,
     return *IMPORT_APPEND(job, workload->members) = IMPORT_COPY(job, member);
 }
 
-/* The pods have one name, and are sorted by age. A new workload is added to both `table` and `workloads`. */
+/* Groups pods that have the same name, sorted by age, into one member of their workload. A new workload is added to
+ * both `table` and `workloads`. */
 static void group_pods(struct import_job *job, struct incident_object **pods, size_t count,
                        struct rp_table *table, import_workloads *workloads)
 {
@@ -205,7 +208,7 @@ static int compare_pods(const void *left_item, const void *right_item)
     return order != 0 ? order : import_compare_int64((int64_t)left->number, (int64_t)right->number);
 }
 
-/* Each result is the `base` of a struct incident_workload. */
+/* Returns the incident's workloads. Each pointer is to the `base` member of a struct incident_workload. */
 static import_workloads find_workloads(const struct incident *incident)
 {
     struct rp_table table = import_new_table(incident->job);
@@ -228,7 +231,8 @@ static import_workloads find_workloads(const struct incident *incident)
     return workloads;
 }
 
-/* Events name no image for pods that were not restarted, so `arc` and `arc-reader` share has_node_image. */
+/* Copies has_node_image between workloads of one application, such as `arc` and `arc-reader`, because events name no
+ * image for pods that were not restarted. */
 static void propagate_has_node_image(struct import_job *job, const import_workloads *workloads)
 {
     struct rp_table applications = import_new_table(job);

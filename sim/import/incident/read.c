@@ -4,8 +4,8 @@
 
 #include "sim/import/incident/incident.h"
 
-#define STATUS_RECORDS_MAX 2000 /* for one pod */
-#define IMAGES_MAX         50   /* for one pod */
+#define STATUS_RECORDS_MAX 2000 /* the most records kept from one pod's status */
+#define IMAGES_MAX         50   /* the most images kept for one pod */
 
 /* The first rule that matches an event applies. */
 static const struct event_classification_rule {
@@ -13,7 +13,7 @@ static const struct event_classification_rule {
     const char *reasons; /* separated by spaces */
     const char *phrase;  /* must occur in the message */
     enum incident_type type;
-    const char *shown; /* replaces the reason unless it is NULL */
+    const char *shown; /* the reason to display instead of the event's own, or NULL */
 } RULES[] = {
     {"Pod", "Scheduled", "", INCIDENT_SCHEDULED, NULL},
     {"Pod", "Started", "", INCIDENT_STARTED, NULL},
@@ -115,7 +115,7 @@ static int64_t read_number(const struct event_file_reader *reader, const json_t 
     return value == NULL ? absent : number;
 }
 
-/* The two versions of the API, and their reporters, have different fields for the same fact. */
+/* Lists alternative JSON paths, because Event API versions and components put the same value in different fields. */
 #define PATHS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 static int64_t first_present_time(const struct event_file_reader *reader, const char *const *paths)
@@ -276,7 +276,7 @@ static void read_event(const struct event_file_reader *reader)
 
 /* ---- Pods ------------------------------------------------------------------------------------ */
 
-/* With --watch, each version of a pod repeats most of the one before it. */
+/* Detects duplicate records: with --watch, each update of a pod repeats most of its previous status. */
 static bool has_status_record(const struct incident_object *pod, enum incident_type type,
                               int64_t time_s)
 {
@@ -290,7 +290,8 @@ static bool has_status_record(const struct incident_object *pod, enum incident_t
     return false;
 }
 
-/* Does nothing for a table of events. Exact times do not match its rounded ones, so a start would count twice. */
+/* Adds a record from the pod's status, unless the events come from a kubectl table. A table's rounded times would not
+ * match the exact status times, so a container start would count twice. */
 static void add_status_record(const struct event_file_reader *reader, struct incident_object *pod,
                               enum incident_type type, const char *reason, int64_t time_s)
 {
@@ -345,7 +346,7 @@ static void read_status(const struct event_file_reader *reader, struct incident_
     }
 }
 
-/* Text takes far less memory than Jansson's values, and few of the pods will be needed. */
+/* Stores the pod as JSON text, which takes far less memory than a Jansson tree. Few pods need parsing again. */
 static const char *serialize_pod(struct import_job *job, const json_t *pod)
 {
     json_t *kept = json_pack("{s:{s:O?, s:O?}, s:O?}", "metadata", "labels",
@@ -474,7 +475,7 @@ static bool read_file(struct incident *incident, const struct import_file *file,
                        advice);
 }
 
-/* Returns false if --since or --until cannot be applied. */
+/* Warns that times from a kubectl table are estimates. Returns false if --since or --until cannot be applied. */
 static bool warn_of_event_table_input(const struct incident *incident)
 {
     struct import_job *job = incident->job;

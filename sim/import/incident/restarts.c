@@ -7,9 +7,10 @@
  * follows the second crash at once, and the last lies anywhere in a wait. Each Killing is followed by one start. */
 #include "sim/import/incident/unfold.h"
 
-#define STABLE_RUN_S 600 /* after a run this long, the kubelet restarts at once again */
+#define STABLE_RUN_S                                                                               \
+    600 /* the kubelet resets the restart back-off once a container has run this long */
 
-/* An interval begins and ends with an anchor, which is a start or an exit. */
+/* One boundary of a restart_interval: the time of a container start or exit. */
 struct start_or_exit_time {
     int64_t time_s;
     bool is_start;
@@ -17,19 +18,19 @@ struct start_or_exit_time {
 
 struct restart_interval {
     struct start_or_exit_time from, to;
-    int64_t start_count; /* the starts between the anchors */
-    bool has_pause;      /* each wait takes `pause_s`, and does not double */
+    int64_t start_count; /* the container starts between `from` and `to` */
+    bool has_pause;      /* each restart takes a fixed `pause_s` instead of a doubling back-off */
     int64_t pause_s;
 };
 
 struct restart_estimator {
     struct incident *incident;
     struct incident_container_history *history;
-    int64_t restart_index; /* counts the waits so far; -1 if the next restart comes at once */
+    int64_t restart_index; /* the number of back-offs so far; -1 if the next restart is immediate */
     int64_t spare_count;   /* how many more starts the pod's restartCount allows */
-    int64_t pause_s;       /* the time from a Killing to its start; -1 if unknown or varying */
-    int64_t run_s;         /* the length of the most recent runs; -1 if unknown */
-    size_t exit_index;     /* the first exit that has not been processed */
+    int64_t pause_s;   /* the delay from a Killing event to the restart; -1 if unknown or varying */
+    int64_t run_s;     /* how long the container recently ran before exiting; -1 if unknown */
+    size_t exit_index; /* the first exit that has not been processed */
 };
 
 static int64_t back_off_delay_s(int64_t restart_index)
@@ -108,8 +109,8 @@ with_observed_restart_delay(const struct restart_estimator *estimator,
     return estimator->pause_s >= 0 && back_offs_fit_interval(paused, 0) ? paused : interval;
 }
 
-/* Adds the exits and starts within the interval. If the waits do not fit, all are shortened in proportion. `loop` may
- * be NULL. */
+/* Adds estimated exit and start steps within the interval. If the back-offs do not fit, all are shortened in
+ * proportion. `loop` is the crash loop's record, or NULL. */
 static void spread_restarts_over_interval(struct restart_estimator *estimator,
                                           struct restart_interval interval,
                                           const struct incident_record *loop)
@@ -154,8 +155,8 @@ static void spread_restarts_over_interval(struct restart_estimator *estimator,
 /* The known exits between two known starts. */
 struct exits_between_starts {
     const struct incident_start_or_exit *first, *last;
-    const struct incident_start_or_exit *last_exact; /* the last one that is not a BackOff */
-    incident_points ends;                            /* the Killings, and a crash before them */
+    const struct incident_start_or_exit *last_exact; /* the last exit that is not a BackOff event */
+    incident_points ends; /* the Killing events, and any crash that precedes them */
     bool has_killing;
 };
 
@@ -181,7 +182,8 @@ static struct exits_between_starts consume_exits_until(struct restart_estimator 
     return exits;
 }
 
-/* Returns the repeated exit that overlaps the time, or NULL. A Killing is preferred, since it says more than a BackOff. */
+/* Returns the record of a repeated exit event that overlaps the time range, or NULL. A Killing event is preferred,
+ * since it gives more information than a BackOff event. */
 static const struct incident_record *
 find_crash_loop_record(const struct incident_container_history *history, int64_t from_s,
                        int64_t until_s)
@@ -197,7 +199,8 @@ find_crash_loop_record(const struct incident_container_history *history, int64_t
     return found;
 }
 
-/* Narrows an interval whose number of starts is known. They follow the first exit, unless that was reported late. */
+/* Narrows an interval whose number of container starts is known. The starts are placed after the first exit, unless
+ * that exit was reported late. */
 static struct restart_interval
 narrow_with_known_start_count(const struct restart_estimator *estimator,
                               struct restart_interval interval, struct exits_between_starts exits)
@@ -216,8 +219,8 @@ narrow_with_known_start_count(const struct restart_estimator *estimator,
     return is_exact || back_offs_fit_interval(narrow, estimator->restart_index) ? narrow : interval;
 }
 
-/* Splits off `rest` up to the exit `ends[index]`, or what follows the last. The part gets the starts that its Killings
- * require, as far as any are left. */
+/* Removes and returns the part of `rest` up to the exit `ends[index]`, or all of `rest` if `index` is past the end. The
+ * part gets one container start per Killing event, as long as `rest` has starts left. */
 static struct restart_interval split_off_interval_part(struct restart_interval *rest,
                                                        const incident_points *ends, size_t index)
 {
@@ -232,7 +235,7 @@ static struct restart_interval split_off_interval_part(struct restart_interval *
     return part;
 }
 
-/* Adds the start that follows a Killing, which precedes any crashes. Returns the rest of the interval. */
+/* Adds the container start that follows a Killing event and precedes any crash. Returns the rest of the interval. */
 static struct restart_interval add_start_after_killing(struct restart_estimator *estimator,
                                                        struct restart_interval interval)
 {
@@ -247,7 +250,8 @@ static struct restart_interval add_start_after_killing(struct restart_estimator 
     return rest;
 }
 
-/* Spreads a known number of starts around Killings. The other starts follow crashes, and go into the longest part. */
+/* Splits the interval at its Killing events, and places one container start after each. The remaining starts are
+ * attributed to crashes, and go into the longest part of the interval. */
 static void spread_starts_around_killings(struct restart_estimator *estimator,
                                           struct restart_interval interval,
                                           const incident_points *ends)
@@ -273,7 +277,8 @@ static void spread_starts_around_killings(struct restart_estimator *estimator,
     }
 }
 
-/* Counts the starts during the crash loop, including the unobserved ones before the first start after it. */
+/* Counts the container starts during the crash loop. This includes the unobserved starts that precede the first known
+ * start after the loop. */
 static int64_t count_starts_in_crash_loop(const struct incident_container_history *history,
                                           const struct incident_record *loop)
 {
@@ -291,7 +296,7 @@ static int64_t count_starts_in_crash_loop(const struct incident_container_histor
     return count;
 }
 
-/* Returns when the last run of the interval ends if each run takes as long as the earlier ones. */
+/* Returns the time of the container's last exit in the interval, assuming that each run lasts `run_s`. */
 static int64_t expected_last_exit_s(const struct restart_estimator *estimator,
                                     struct restart_interval interval)
 {
@@ -305,7 +310,7 @@ static int64_t back_off_after_interval_s(const struct restart_estimator *estimat
     return back_off_delay_s(estimator->restart_index + back_off_count(interval));
 }
 
-/* Shortens an interval that ends with the last BackOff, so that it ends with the crash, at most one wait earlier. */
+/* Moves the interval's end from the last BackOff event back to the estimated crash, by at most one back-off. */
 static struct restart_interval end_at_crash(const struct restart_estimator *estimator,
                                             struct restart_interval interval)
 {
@@ -324,7 +329,7 @@ static struct restart_interval end_at_crash(const struct restart_estimator *esti
     return interval;
 }
 
-/* Narrows an interval with repeated exits whose number of starts is unknown, and estimates that number. */
+/* Narrows the interval to the time span of the crash loop, and estimates how often the container started in it. */
 static struct restart_interval narrow_to_crash_loop(struct restart_estimator *estimator,
                                                     struct restart_interval interval,
                                                     const struct incident_record *loop,
@@ -341,7 +346,7 @@ static struct restart_interval narrow_to_crash_loop(struct restart_estimator *es
         exits.last_exact->time_s >= interval.from.time_s) {
         interval.to = (struct start_or_exit_time){exits.last_exact->time_s, false};
         if (interval.from.is_start) {
-            return interval; /* The status also has the start of that run. */
+            return interval; /* The pod's status also gives the start time of that run. */
         }
     }
     int64_t count_max = loop->count - 1 - count_starts_in_crash_loop(estimator->history, loop);
@@ -360,7 +365,8 @@ static struct restart_interval narrow_to_crash_loop(struct restart_estimator *es
     return interval;
 }
 
-/* Takes the run length from the first exit. A BackOff among repeated Killings implies an unobserved Killing. */
+/* Estimates how long the container runs (`run_s`) from its first exit. If that exit is a BackOff event amid repeated
+ * Killing events, adds a step for the unobserved Killing that caused it. */
 static void learn_from_exit(struct restart_estimator *estimator, struct restart_interval interval,
                             const struct incident_start_or_exit *first,
                             const struct incident_record *loop)
@@ -375,7 +381,8 @@ static void learn_from_exit(struct restart_estimator *estimator, struct restart_
     }
 }
 
-/* A BackOff shows that the immediate first restart is over. An unobserved start in the interval is that restart. */
+/* Accounts for the kubelet's first restart, which has no back-off. A BackOff event proves that this restart has
+ * happened, so an unobserved container start in the interval is taken to be that restart. */
 static struct restart_interval account_for_first_restart(struct restart_estimator *estimator,
                                                          struct restart_interval interval,
                                                          struct exits_between_starts exits)
@@ -398,7 +405,8 @@ static struct restart_interval account_for_first_restart(struct restart_estimato
     return interval;
 }
 
-/* Estimates what lies between two known starts. NULL stands for the time before the first start or after the last. */
+/* Estimates the restarts between two known container starts. `from` is NULL for the time before the first start, and
+ * `to` is NULL for the time after the last. */
 static void estimate_restarts_between(struct restart_estimator *estimator,
                                       const struct incident_start_or_exit *from,
                                       const struct incident_start_or_exit *to)
@@ -454,7 +462,7 @@ static int compare_points(const void *left_item, const void *right_item)
                : import_compare_int64((int64_t)left->record->line, (int64_t)right->record->line);
 }
 
-/* The starts in the status of a pod are its last ones, so the unobserved starts lie before them. */
+/* A pod's status lists the container's most recent starts, so move the unobserved starts to before those. */
 static void reassign_unobserved_starts(const incident_points *starts)
 {
     for (size_t index = starts->count; index > 2; index -= 1) {
@@ -481,7 +489,8 @@ static int64_t unaccounted_restart_count(const struct incident_container_history
     return count;
 }
 
-/* Returns the shortest time from a Killing to the next known start. Returns -1 with a BackOff, whose waits vary. */
+/* Returns the shortest time from a Killing event to the next known container start. Returns -1 if there is a BackOff
+ * event, because restart delays then vary. */
 static int64_t shortest_restart_delay_s(const struct incident_container_history *history)
 {
     int64_t pause_s = -1;
@@ -504,7 +513,7 @@ static int64_t shortest_restart_delay_s(const struct incident_container_history 
     return pause_s;
 }
 
-/* Returns true if the earliest start that is known is the first of its pod, and so not a restart. */
+/* Returns true if the earliest known container start is the pod's initial start rather than a restart. */
 static bool begins_with_first_start(const struct incident_container_history *history)
 {
     if (history->starts.count == 0 || history->pod->born_s == 0) {

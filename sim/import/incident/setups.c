@@ -9,7 +9,8 @@ struct workload_images {
     import_texts names;
 };
 
-/* A table without `-o wide` does not say which container an image is for. Then only Arc and replisim count. */
+/* A kubectl table without `-o wide` does not say which container an image is for. In that case only an Arc or replisim
+ * image counts as the node's image. */
 static bool is_node_image(const struct incident_workload *workload,
                           const struct incident_image *image)
 {

@@ -100,7 +100,8 @@ static bool set_incident_time_window(struct incident *incident)
                              is_narrowed ? " between --since and --until"
                                          : "; --select and --container choose others");
     }
-    /* Pod statuses hold old times. Start early enough to include only the crash just before the first event. */
+    /* A pod's status may hold very old times. Begin the window one maximum back-off before the first event, so that it
+     * includes only the crash that led to that event. */
     const int64_t first_s = span.earliest->first_s;
     incident->since_s = import_max(incident->since_s, first_s - INCIDENT_BACK_OFF_MAX_S);
     incident->until_s = import_min(incident->until_s, span.last_s);
@@ -142,7 +143,8 @@ static struct incident_step step_from_record(const struct incident_object *objec
                                   .is_from_status = record->is_from_status};
 }
 
-/* Adds an occurrence whose time is known. Starts get their steps later, from incident_add_restarts. */
+/* Adds one occurrence of an event, whose time is known. Container starts become steps later, in
+ * incident_add_restarts. */
 static void add_timed_occurrence(struct incident *incident,
                                  struct incident_container_history *history,
                                  struct incident_start_or_exit point)
@@ -259,7 +261,8 @@ static void expand_records_to_steps(struct incident *incident, struct incident_o
     incident_add_restarts(incident, &history);
 }
 
-/* The events of a host also affect the pods on it. The first `step_count` steps are those of hosts. */
+/* Copies the steps of the pod's host to the pod, which they also affect. The incident's first `step_count` steps are
+ * the hosts' steps. */
 static void copy_host_steps(struct incident *incident, const struct incident_object *pod,
                             size_t step_count)
 {

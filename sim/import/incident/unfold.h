@@ -8,8 +8,7 @@
 /* A container start or exit whose time is known. */
 struct incident_start_or_exit {
     int64_t time_s;
-    int64_t
-        hidden_count; /* the occurrences between the previous point and this one; -1 if unknown */
+    int64_t hidden_count; /* unobserved occurrences since the previous known one; -1 if unknown */
     const struct incident_record *record;
 };
 typedef SIM_ARRAY(struct incident_start_or_exit *) incident_points;
@@ -24,12 +23,12 @@ static inline bool incident_is_repeated_back_off(const struct incident_start_or_
 struct incident_container_history {
     const struct incident_object *pod;
     incident_points starts, exits;
-    incident_records loops; /* the records of exits that were repeated */
+    incident_records loops; /* the records of repeated exits (crash loops) */
 };
 
 /* Adds the step if its time lies within the incident. Fails the job if there are too many steps. */
 void incident_add_step_in_window(struct incident *incident, struct incident_step step);
-/* Counts repetitions of the record against the limit of one import. Returns false after failing the job. */
+/* Adds the record's repetitions to the import's total. Fails the job and returns false if that exceeds the limit. */
 bool incident_count_repetitions(struct incident *incident, const struct incident_record *record,
                                 int64_t count);
 /* Adds steps for all starts, and for the exits that are estimated. */

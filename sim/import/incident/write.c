@@ -1,7 +1,7 @@
 /* Writes the scenario of an incident, and its summary. */
 #include "sim/import/incident/incident.h"
 
-#define CALL_COLUMNS 76 /* aligns the comments of most lines */
+#define CALL_COLUMNS 76 /* Lua calls are padded to this width, so that their comments line up */
 
 static const char COMPARE_FUNCTION[] =
     "    -- Readiness and health are outcomes: they are compared with what Kubernetes saw, and "
@@ -32,7 +32,7 @@ static const char VERDICT[] =
     "    c:wait(function() return c:leader() ~= nil end, \"5m\", \"a node leads\")\n"
     "    c:settle(\"5m\")\n";
 
-/* The options of `replace` that an action needs. They are declared at the top of the scenario. */
+/* The Lua option table that each action passes to n:replace. The scenario declares these tables at its top. */
 static const struct {
     enum incident_action action;
     const char *lua;

@@ -10,7 +10,8 @@
 void manifest_reject_field(const struct manifest_field *field, const char *cause)
 {
     const struct manifest_document *document = field->document;
-    const struct manifest_field *keyed = field; /* the nearest field whose key is in the file */
+    const struct manifest_field *keyed =
+        field; /* the nearest field or ancestor whose key appears in the file */
     while (keyed->parent != NULL && (keyed->key == NULL || keyed->value == NULL)) {
         keyed = keyed->parent;
     }

@@ -9,7 +9,7 @@
 #include "sim/import/read/items.h"
 #include "sim/import/workload/scenario.h"
 
-/* One Kubernetes object. Its strings were made printable by import_name. */
+/* One Kubernetes object. Its strings come from import_intern_printable. */
 struct manifest_document {
     struct import_job *job;
     const char *kind, *name, *namespace_name;
@@ -34,7 +34,7 @@ struct manifest_controller {
     struct manifest_document *document;
     const struct manifest_field *spec, *pod_spec, *container;
     struct import_workload_setup *setup;
-    struct import_node new_pod; /* has the role of pods that are added later */
+    struct import_node new_pod; /* a template that holds the role for pods added later */
     import_texts node_ids;
     int64_t replicas;
     int64_t replacement_s; /* how long replacing one pod may take, according to its fields */
@@ -75,11 +75,12 @@ enum manifest_mark { MANIFEST_UNUSED, MANIFEST_PARTLY_USED, MANIFEST_USED };
 enum manifest_mark manifest_field_usage(const struct manifest_field *field);
 void manifest_mark_used(const struct manifest_field *field);
 
-/* These readers mark the field as used and return its value. If present, it is added to `pairs` (may be NULL). */
+/* These readers mark the field as used and return its value. A field that is present is also appended to `pairs` (may
+ * be NULL) as a Lua "key = value". */
 int64_t manifest_number(const struct manifest_field *field, int64_t missing, import_texts *pairs);
 /* Reads a number of pods, or a percentage such as "25%". Returns the count or percent, or -1 if it is missing. */
 int64_t manifest_read_int_or_percent(const struct manifest_field *field, import_texts *pairs);
-/* Reads one of two words, and returns true for the second. */
+/* Reads a field whose value must be `first` or `second`. Returns true if it is `second`. */
 bool manifest_read_choice(const struct manifest_field *field, const char *first, const char *second,
                           import_texts *pairs);
 /* Marks a quantity such as 10Gi as used and returns it as a Lua string, or NULL if it is missing or zero. */

@@ -1,4 +1,4 @@
-/* Reads the pod template: probes, the time to stop, and where pods may run. */
+/* Reads the pod template: probes, termination settings, anti-affinity and tolerations. */
 #include <inttypes.h>
 
 #include "sim/import/manifest/manifest.h"
@@ -137,7 +137,7 @@ void manifest_read_pod(struct manifest_controller *controller)
     read_probe(controller, "livenessProbe");
     read_anti_affinity(controller);
     read_toleration(controller);
-    /* setup_read has read these fields, and lists the settings that it ignores. */
+    /* setup_read_workload has already read these fields, and reports the settings that it ignores. */
     mark_list_used(manifest_field_at_path(container, "env"));
     mark_list_used(manifest_field_at_path(container, "envFrom"));
     manifest_mark_used(manifest_field_at_path(container, "image"));

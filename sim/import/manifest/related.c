@@ -1,4 +1,4 @@
-/* Reads the objects that belong to a controller because they select its pods. */
+/* Reads the PodDisruptionBudgets and Services that select a controller's pods. */
 #include "sim/import/manifest/manifest.h"
 
 bool manifest_is_kind_in_namespace(const struct manifest_document *document, const char *kind,

@@ -61,7 +61,7 @@ static void read_named_claim(const struct manifests *manifests,
     add_volume_claim_argument(controller, NULL, false);
 }
 
-/* Whether files survive on volumes that are deleted with their pods depends on how long copying them takes. */
+/* Warns about volumes that are deleted with their pods: their files survive only if replication copies them in time. */
 static void warn_of_ephemeral_volume(const struct manifest_controller *controller)
 {
     import_note(controller->job, IMPORT_WARNING,

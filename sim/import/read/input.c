@@ -70,7 +70,8 @@ static int consume_byte(struct import_input *input)
     return byte;
 }
 
-/* The last line of a log may lack its line end, so the closing marker is sought at every byte. */
+/* Skips the container logs in a `kubectl cluster-info dump`. A log's last line may lack a newline, so the end marker is
+ * searched for at every byte. */
 static void skip_dumped_logs(struct import_input *input)
 {
     while (import_input_peek(input) == '=' &&

@@ -78,7 +78,8 @@ static const char *diagnose_unsupported_format(const char *text, bool is_inciden
     return NULL;
 }
 
-/* Reads YAML. A kubectl message above it is reported only if reading fails, since it may parse as a harmless key. */
+/* Reads YAML. A kubectl warning or error at the top of the file is reported only if parsing fails, since such a line
+ * may parse as a harmless key. */
 static void read_yaml(struct import_reader *reader)
 {
     struct import_file_location place = reader->place;
@@ -137,8 +138,8 @@ static bool is_list_kind(const char *kind)
     return length >= 4 && strcmp(kind + length - 4, "List") == 0;
 }
 
-/* Gives the kind of a typed list to an item without one. Returns false if the item must wait for that. Events and pods
- * are known by their fields, since their lists may be too long to be held back. */
+/* Sets an item's missing `kind` from its typed list, such as a StatefulSetList. Returns false if the list's kind has
+ * not been read yet. Events and pods are recognized by their fields, since their lists may be too long to buffer. */
 static bool inherit_kind_from_list(json_t *item, const json_t *list)
 {
     const char *kind = import_json_string(list, "kind");
@@ -223,7 +224,8 @@ json_t *import_new_json_number(double number)
     return is_whole ? json_integer((json_int_t)number) : json_real(number);
 }
 
-/* Jansson's values have no room for a line number, so it is looked up by address. No order depends on addresses. */
+/* Builds the key under which a field's line number is stored. Jansson values cannot hold a line number, so the key uses
+ * the object's address. No ordering depends on these addresses. */
 static size_t make_line_lookup_key(const json_t *object, const char *key,
                                    char key_out[LINE_KEY_BYTES])
 {

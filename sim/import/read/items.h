@@ -17,12 +17,12 @@ struct import_parsed_object {
     size_t memory_bytes; /* an estimate for `value` and `lines` */
 };
 
-/* What the reader finds in an incident's file other than objects. */
+/* Metadata about an incident's event file, collected while its objects are read. */
 struct import_event_file_info {
     size_t skipped_count, first_skipped_line;
     int64_t printed_s;     /* when the table of events was printed; 0 if the file is not a table */
     bool is_dated;         /* `printed_s` is the real time, not a placeholder */
-    bool has_coarse_times; /* some times of the table are known only to the minute or less */
+    bool has_coarse_times; /* some ages in the table are rounded to minutes, hours or days */
 };
 
 struct import_item_consumer {
@@ -77,7 +77,7 @@ bool import_deliver_item(struct import_reader *reader, json_t *value);
 /* Delivers the items that were held back. Must also be called after an error, to free them. */
 bool import_end_list(struct import_reader *reader);
 void import_record_key_line(json_t *lines, const json_t *object, const char *key, size_t line);
-/* Returns a number as kubectl passes it on: 3.0 is the integer 3. The caller owns the result. */
+/* Returns a JSON number normalized as kubectl does: 3.0 becomes the integer 3. The caller owns the result. */
 json_t *import_new_json_number(double number);
 
 static inline bool import_is_too_large(struct import_item_size size)

@@ -54,8 +54,8 @@ static bool fail_expected(struct json_reader *reader, const char *cause)
     return fail_syntax(reader, cause);
 }
 
-/* Feeds Jansson one byte per call, because it does not return what it has read ahead. It reads past a number or keyword
- * to find the end, so end of input is reported there. */
+/* Feeds Jansson one byte per call, because Jansson discards bytes that it has read ahead. Jansson would read past a
+ * number or keyword to find its end, so this function reports end of input there. */
 static size_t feed_json_parser(void *buffer, size_t room_bytes, void *context)
 {
     struct json_reader *reader = context;
@@ -199,7 +199,8 @@ static bool read_top_level_value(struct json_reader *reader)
     return is_read;
 }
 
-/* In a log, skips a line of text, or the prefix of a line with an event. Returns false at the beginning of JSON. */
+/* In a log file, skips a plain-text line, or the text before a JSON event on its line. Returns false if JSON comes
+ * next. */
 static bool skip_log_text(struct json_reader *reader)
 {
     static const char blanks[] = " \t\r\n";

@@ -14,7 +14,7 @@
 #define BLANKS        " \t"
 #define DEFAULT_NOW_S INT64_C(946728000) /* 2000-01-01T12:00:00Z */
 #define LATENCY_S                                                                                  \
-    2 /* the longest delay allowed for generating an event's name or printing a table */
+    2 /* the most time assumed for naming an event, or for kubectl to print the table */
 
 struct event_age {
     int64_t rounded_s; /* -1 if unknown */
@@ -28,7 +28,7 @@ struct event_row {
     int64_t count;
     int64_t created_s; /* from the event's name in `-o wide`; 0 if unknown */
     int64_t tie_index,
-        *tie_count; /* the position among the rows that have the same age, and their number */
+        *tie_count; /* this row's index among the rows of the same age, and their count */
 };
 
 typedef SIM_ARRAY(struct event_row *) row_array;
@@ -208,7 +208,8 @@ static void reject_watch_output(struct import_reader *reader, const row_array *r
     }
 }
 
-/* Returns when the table was printed, if the names of the events agree on that with their ages. Returns 0 otherwise. */
+/* Infers when the table was printed from each event's age and the timestamp in its name. Returns 0 if the rows
+ * disagree. */
 static int64_t print_time_from_event_names(const row_array *rows)
 {
     int64_t earliest_s = 0, latest_s = INT64_MAX;
@@ -223,8 +224,8 @@ static int64_t print_time_from_event_names(const row_array *rows)
     return earliest_s <= latest_s ? earliest_s : 0;
 }
 
-/* Numbers the rows that have the same age. A table that is sorted by time orders all of them; any other table orders
- * only those of one object. */
+/* Numbers the rows that have the same age, to preserve their order. If the table is sorted by time, the numbering spans
+ * all objects; otherwise each object's rows are numbered separately. */
 static void number_rows_of_equal_age(struct import_job *job, const row_array *rows)
 {
     bool is_sorted = true, is_grouped = true;
@@ -254,7 +255,8 @@ static const char *object_kind(struct import_job *job, const char *object)
                : import_copy_prefix(job, object, strcspn(object, "/"));
 }
 
-/* Rows of one age are spread evenly over the interval that the age stands for. Returns NULL for invalid UTF-8. */
+/* Converts a row to an Event object. Rows with the same rounded age are spread evenly over the time range that this age
+ * covers. Returns NULL for invalid UTF-8. */
 static json_t *event_from_row(struct import_job *job, const struct event_row *row, int64_t now_s,
                               bool is_named)
 {

@@ -13,13 +13,14 @@ struct yaml_reader {
     struct import_reader *items;
     struct import_input *input;
     yaml_parser_t parser;
-    yaml_event_t event;               /* owned; the current event */
-    json_t *anchors;                  /* owned; maps a name to [value, bytes, values, height] */
+    yaml_event_t event; /* owned; the current event */
+    json_t
+        *anchors; /* owned; anchor name -> [JSON value, text bytes, value count, nesting depth] */
     struct import_item_size anchored; /* the size of all anchored values of the document */
     size_t fed_line;                  /* the line that the parser gets next */
-    size_t fed_bytes;                 /* the bytes fed since the item began */
-    size_t deepest;                   /* the deepest level within the current value */
-    size_t braces_line;               /* the last line with "{{", or 0 */
+    size_t fed_bytes;                 /* the bytes passed to libyaml since the current item began */
+    size_t deepest;                   /* the maximum nesting depth within the current value */
+    size_t braces_line; /* the last line with "{{" (a sign of a Helm template), or 0 */
     int last_byte;
     bool is_list, has_content, has_comment;
 };
@@ -30,7 +31,8 @@ static struct import_file_location current_event_location(const struct yaml_read
                                          reader->event.start_mark.line + 1};
 }
 
-/* Gives libyaml one line per call, so that `braces_line` is not far ahead of the parser. */
+/* Feeds libyaml one line per call, so that `braces_line` (the last line with "{{") stays close to the line that is
+ * being parsed. */
 static int feed_yaml_parser(void *context, unsigned char *buffer, size_t room_bytes,
                             size_t *length_out)
 {
@@ -98,7 +100,7 @@ static void begin_item(struct yaml_reader *reader)
     reader->items->place = current_event_location(reader);
 }
 
-/* Adds to a size, and fails the job if it exceeds the limits of an item. */
+/* Adds `bytes` and `values` to `size`. Fails the job if the total exceeds the size limit for one object. */
 static bool add_size_within_limit(struct yaml_reader *reader, struct import_item_size *size,
                                   size_t bytes, size_t values)
 {
@@ -138,7 +140,8 @@ static json_t *parse_plain_number(const char *text)
     }
     double number = strtod(digits, &end);
     bool is_decimal = *end == '\0' && strspn(digits, "+-.0123456789eE") == length;
-    return is_decimal ? import_new_json_number(number) : NULL; /* Infinity gives NULL too. */
+    return is_decimal ? import_new_json_number(number)
+                      : NULL; /* An infinite number also gives NULL. */
 }
 
 /* Follows YAML 1.1 as far as kubectl does: dates and numbers such as 1:30 stay strings. */
@@ -208,8 +211,8 @@ static bool read_elements(struct yaml_reader *reader, json_t *array, size_t dept
     return is_read && reader->event.type == YAML_SEQUENCE_END_EVENT;
 }
 
-/* In kubectl, `<<` overrides the keys that precede it, though YAML says otherwise. Among several merged mappings, the
- * first one wins. */
+/* Applies a YAML merge key (`<<`). As in kubectl, and unlike the YAML specification, merged keys override the keys that
+ * precede `<<`. Among several merged mappings, the first one wins. */
 static bool apply_merge_key(struct yaml_reader *reader, json_t *object, json_t *source)
 {
     size_t count = json_is_array(source) ? json_array_size(source) : 1;
@@ -245,7 +248,8 @@ static bool read_member(struct yaml_reader *reader, json_t *object, const char *
     return is_read;
 }
 
-/* A key may have an anchor, or be an alias of a string. Returns NULL for any other key. */
+/* Returns the text of the current mapping key: a scalar, which may have an anchor, or an alias of a string. Returns
+ * NULL for any other kind of key. */
 static const char *key_text(struct yaml_reader *reader)
 {
     if (reader->event.type == YAML_ALIAS_EVENT) {
@@ -381,7 +385,7 @@ void import_read_yaml(struct import_reader *items)
             break;
         }
     }
-    /* kubectl accepts a manifest that is commented out. */
+    /* A manifest file that has only comments is not an error, because kubectl accepts it. */
     if (!reader.has_content && !(items->consumer.source == NULL && reader.has_comment)) {
         (void)import_fail(items->job, (struct import_file_location){items->place.file, 0},
                           "the file is empty");

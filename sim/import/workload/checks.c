@@ -41,7 +41,8 @@ static void refuse_shared_storage(const struct import_workload_setup *setup)
     }
 }
 
-/* Arc accepts a number with an optional unit of its own, but not a Kubernetes quantity such as 4Gi. */
+/* Returns true if Arc accepts the text as a memory limit: a number with an optional Arc unit, not a quantity like
+ * 4Gi. */
 static bool is_memory_limit(const char *text)
 {
     const size_t digits = strspn(text, "0123456789.");

@@ -133,7 +133,7 @@ static void add_cluster_release_keys(struct import_job *job, struct import_clust
 
 struct node_selection {
     import_texts ids;
-    bool has_replaceable; /* one node is a pod of a Deployment, whose successor has another id */
+    bool has_replaceable; /* a selected node is in a Deployment, so its replacement gets a new id */
 };
 
 static void add_node_to_selection(struct import_job *job, struct node_selection *choice,

@@ -180,11 +180,12 @@ bool import_is_config_source_used(struct import_job *job, const char *kind, cons
 struct config_source_ref {
     const json_t *spec;
     const char *name; /* such as "ConfigMap settings" */
-    const char *mark; /* precedes each value */
+    const char *mark; /* the prefix of each value: IMPORT_MARK_SECRET for a Secret, else "" */
     json_t *entries;  /* NULL if the input lacks the object */
 };
 
-/* Looks up the ConfigMap or Secret that `holder` names under one of the two keys. `spec` is NULL if it has neither. */
+/* Looks up the ConfigMap or Secret that `holder` references under `config_map_key` or `secret_key`. The result's `spec`
+ * is NULL if `holder` has neither key. */
 static struct config_source_ref resolve_config_source_ref(const struct import_workload_setup *setup,
                                                           const json_t *holder,
                                                           const char *config_map_key,
@@ -214,7 +215,8 @@ static struct config_source_ref resolve_config_source_ref(const struct import_wo
                                       is_secret ? IMPORT_MARK_SECRET : "", entries};
 }
 
-/* Returns the key's value in the referenced ConfigMap or Secret, or NULL if that is in the input and lacks the key. */
+/* Returns the key's value in the referenced ConfigMap or Secret. Returns NULL if the input has that object but the
+ * object lacks the key. */
 static const char *config_source_value(const struct import_workload_setup *setup,
                                        const struct config_source_ref *reference, const char *key,
                                        bool is_required)
@@ -400,7 +402,7 @@ static json_t *pod_volume(const struct import_workload_setup *setup, const json_
                                     import_json_string(mount, "name"));
 }
 
-/* `source` is a volume or one source of a projected volume. `path` is absolute within it. */
+/* Reads a file from `source`, a volume or one source of a projected volume. `path` is absolute within the volume. */
 static const char *read_volume_source_file(const struct import_workload_setup *setup,
                                            const json_t *source, const char *path)
 {
@@ -436,7 +438,7 @@ const char *setup_read_mounted_file(const struct import_workload_setup *setup, c
         import_clean_path(job, import_json_string(mount, "subPath"), rest + (*rest == '/'));
     const char *text = read_volume_source_file(setup, volume, inner);
     for (size_t index = 0; index < json_array_size(sources) && index < MOUNTS_MAX; index += 1) {
-        /* A source that is in the input wins over one that only might have the file. */
+        /* Prefer a ConfigMap or Secret that is in the input over a missing one that might hold the file. */
         const char *other = read_volume_source_file(setup, json_array_get(sources, index), inner);
         if (other != NULL && (text == NULL || strstr(other, IMPORT_MARK_UNKNOWN) == NULL)) {
             text = other;
@@ -445,7 +447,7 @@ const char *setup_read_mounted_file(const struct import_workload_setup *setup, c
     return import_json_has_path(mount, "subPathExpr") ? IMPORT_MARK_UNKNOWN : text;
 }
 
-/* Rates a mount as the data volume: claims score highest, a name that mentions data adds 1, and 0 rules it out. */
+/* Scores how likely a mount is the data volume. PVCs score highest, "data" in the name adds 1, and 0 rules it out. */
 static int volume_score(const struct import_workload_setup *setup, const json_t *claims,
                         const json_t *mount)
 {

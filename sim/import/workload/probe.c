@@ -4,7 +4,7 @@
 
 #include "sim/import/workload/setup.h"
 
-/* Arc serves these routes, each of which is simulated by `path`. */
+/* Maps Arc's HTTP routes (`pattern`) to the simulated probe paths (`path`). */
 static const struct {
     const char *pattern, *path, *warning;
 } ARC_ROUTES[] = {
@@ -44,7 +44,7 @@ static const char *probe_request_path(struct import_job *job, const json_t *prob
                               job, "", import_copy_prefix(job, path, strcspn(path, "? \n\"';|&)")));
 }
 
-/* None of Arc's routes waits for catch-up, so no probe of Arc becomes /readyz. */
+/* Maps an Arc probe to a simulated path. The result is never /readyz, because no Arc route waits for catch-up. */
 static const char *simulated_arc_probe_path(const struct import_workload_setup *setup,
                                             const char *name, const json_t *probe, const char *path)
 {

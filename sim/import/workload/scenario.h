@@ -6,7 +6,7 @@
 
 /* Users edit these scenarios, so unlike sim/base/literal.h these functions keep UTF-8 and write "1m30s". */
 
-/* Returns a quoted string. The text must have been made printable by import_name. */
+/* Returns a quoted string. The text must come from import_intern_printable. */
 const char *import_lua_string(struct import_job *job, const char *text);
 /* Returns a duration such as 1h2m3.5s, without quotation marks. */
 const char *import_lua_duration(struct import_job *job, int64_t duration_ms);
@@ -38,7 +38,8 @@ struct import_scenario_header {
     int64_t span_s;   /* roughly how long the scenario takes */
 };
 
-/* Writes everything from `return {` to the warnings and the first files at the beginning of `run`. */
+/* Writes the start of the Lua scenario: from `return {` through the first statements of its `run` function, which
+ * report the warnings and write the initial files. */
 void import_begin_scenario(struct import_job *job, const struct import_cluster *cluster,
                            const struct import_scenario_header *heading);
 #define IMPORT_SCENARIO_END "  end,\n}\n"

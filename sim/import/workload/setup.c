@@ -160,7 +160,8 @@ static void parse_value_like_arc(struct import_job *job, struct import_setting *
     }
 }
 
-/* If the value is unknown, `enabled` and any boolean from a Secret count as on; other keys stay unchanged. */
+/* Handles a setting whose value is not in the input. `enabled` and any boolean from a Secret are assumed to be true;
+ * other settings stay unchanged. */
 static void apply_unknown_setting(struct import_workload_setup *setup,
                                   struct import_setting setting, bool is_secret)
 {
@@ -261,7 +262,7 @@ static void read_toml(struct import_workload_setup *setup, const char *path,
                 (unsigned)toml.line, import_intern_printable(job, note));
             break;
         }
-        /* `cluster_enabled` at the top level has the same variable as `enabled` in [cluster]. */
+        /* Skip top-level keys: `cluster_enabled` would map to the same variable as `enabled` in [cluster]. */
         if (!has_entry || memchr(entry.key.bytes, '.', entry.key.length_bytes) == NULL) {
             continue;
         }
@@ -313,7 +314,8 @@ static const char *find_arc_toml_path(const struct import_workload_setup *setup)
     return NULL;
 }
 
-/* A command that names the directory of a file is assumed to copy the file, to run in that directory or to pass it on. */
+/* Returns true if the command mentions the file or its directory. A command that mentions the directory is assumed to
+ * copy the file, to run in that directory or to pass it to the program. */
 static bool command_mentions_path(struct import_job *job, const char *command, const char *path)
 {
     const char *directory = import_copy_prefix(job, path, (size_t)(strrchr(path, '/') - path));
@@ -415,7 +417,8 @@ static void apply_defaults(struct import_workload_setup *setup)
     setup->is_standalone = enabled != NULL ? !setup_flag_is_on(setup, enabled->variable)
                                            : is_arc && !setup->has_unread_source;
     if (setup->is_standalone && enabled != NULL) {
-        /* Only registered files can count as lost, so the simulated nodes stay members and copy nothing. */
+        /* Only files in the file manifest can count as lost, so simulate standalone nodes as cluster members with
+         * replication off. */
         setup_find_setting(setup, enabled->variable)->key = NULL;
         replication.is_variable = enabled->is_variable;
     }

@@ -1,8 +1,8 @@
 /* A setup describes what runs in the pods of a workload: the release of their image, and their configuration, read as
  * that program reads it. Both importers use it. Only booleans and numbers reach the scenario, never a string.
  *
- * Call import_keep_configmap_or_secret for every object of the input and setup_read_workload for each workload, fill in the `nodes` of each
- * setup, and then call import_combine_setups. */
+ * Call import_keep_configmap_or_secret for every object of the input and setup_read_workload for each workload,
+ * fill in the `nodes` of each setup, and then call import_combine_setups. */
 #ifndef REPLISIM_SIM_IMPORT_WORKLOAD_SETUP_H
 #define REPLISIM_SIM_IMPORT_WORKLOAD_SETUP_H
 
@@ -18,11 +18,11 @@ enum import_program { IMPORT_OTHER_PROGRAM, IMPORT_ARC, IMPORT_REPLISIM };
 
 /* The effective value of one configuration key. */
 struct import_setting {
-    const char *variable; /* the key spelled as a variable, even if a file sets it */
+    const char *variable; /* the environment variable's name, even if a file sets the value */
     const char *key;      /* the name in protocol/config.h; NULL if it is not simulated */
-    const char *text;     /* may be a secret, and may contain marks */
-    const char *warning;  /* NULL unless Arc reads another value than the one that was written */
-    bool is_variable;     /* the value overrides any file */
+    const char *text;     /* the value; may be secret, and may contain IMPORT_MARK_* bytes */
+    const char *warning;  /* set if Arc interprets the value differently than written; else NULL */
+    bool is_variable;     /* set by an environment variable, which overrides any file */
     bool is_in_command;   /* a shell command sets it, so `text` is a guess */
 };
 
@@ -35,12 +35,13 @@ struct import_workload_setup {
     enum import_program program;
     enum rp_release release;
     SIM_ARRAY(struct import_setting) settings;
-    import_texts ignored;   /* the names of settings that are not simulated */
-    bool is_standalone;     /* clustering is off */
-    enum import_role role;  /* the role in the configuration, or IMPORT_NO_ROLE */
-    import_nodes nodes;     /* the nodes that run at the beginning, in the order of ordinals */
-    import_texts services;  /* the names of the Services that select the pods */
-    const char *lua_config; /* the `config` of a new pod; NULL if the cluster's is enough */
+    import_texts ignored;  /* the names of settings that are not simulated */
+    bool is_standalone;    /* clustering is off */
+    enum import_role role; /* the role in the configuration, or IMPORT_NO_ROLE */
+    import_nodes nodes;    /* the nodes that run at the beginning, in the order of ordinals */
+    import_texts services; /* the names of the Services that select the pods */
+    const char
+        *lua_config; /* the Lua `config` for a new pod; NULL if the cluster's config applies */
 };
 typedef SIM_ARRAY(struct import_workload_setup *) import_setups;
 
@@ -48,7 +49,7 @@ typedef SIM_ARRAY(struct import_workload_setup *) import_setups;
 
 /* Rates how likely a container of this name is to be the node. A sidecar has a negative score. */
 int import_container_score(const struct import_job *job, const char *name, const char *workload);
-/* Returns the container that is the node, or NULL if the pod has no container or lacks that of --container. */
+/* Returns the database container, or NULL if the pod has no containers or none that matches --container. */
 json_t *import_main_container(const struct import_job *job, const json_t *pod,
                               const char *workload);
 /* Keeps the data of a ConfigMap or Secret, replacing an earlier one of its name. Returns false for other kinds. */
@@ -115,7 +116,7 @@ bool setup_knows_data_directory(const struct import_workload_setup *setup);
 
 /* Refuses shared storage, and warns if the program would not start or would not join a cluster. */
 void setup_check_configuration(const struct import_workload_setup *setup);
-/* Returns the `path` that simulates a probe of the container, such as "readinessProbe", without quotation marks. */
+/* Returns the simulated HTTP path, unquoted, for the container's probe `probe_name`, such as "readinessProbe". */
 const char *setup_probe_path(const struct import_workload_setup *setup, const char *probe_name);
 /* Returns how many seconds the container's preStop hook sleeps, or -1 if it has none or does something else. */
 int64_t import_pre_stop_s(struct import_job *job, const json_t *container);

@@ -26,7 +26,7 @@ static enum import_role parse_role(const char *text, const char *separators)
     return IMPORT_NO_ROLE;
 }
 
-/* Returns the first word of the name that is a role, or the end of the name. */
+/* Returns a pointer to the first word in `name` that names a role, or to the terminating NUL if none does. */
 static const char *find_role_word(const char *name)
 {
     while (*name != '\0' && parse_role(name, "-") == IMPORT_NO_ROLE) {
@@ -133,7 +133,7 @@ bool import_assign_default_roles(struct import_job *job, const import_nodes *nod
         writer->role = IMPORT_WRITER;
         import_note(job, IMPORT_ASSUMED, "%s writes (--role)", writer->name);
     } else if (writer != NULL) {
-        /* A pod of a Deployment has no successor that could inherit its role, so all of them write. */
+        /* A Deployment's replacement pod cannot inherit a role by name, so make all its pods writers. */
         assign_role_where_unset(nodes, writer->workload, IMPORT_WRITER);
         import_note(job, IMPORT_ASSUMED, "each pod of %s writes (--role)", writer->workload->name);
     }
@@ -242,8 +242,8 @@ static const char *join_workload_names(struct import_job *job, const import_work
     return import_join(job, &names, IMPORT_NAMES_SHOWN_MAX);
 }
 
-/* Selects the workloads that the options ask for and that may be nodes. Returns the first one of the kind that is the
- * most likely to store files, or NULL. */
+/* Selects the workloads that match the options and may run database nodes. Returns the first selected workload of the
+ * kind that most likely stores files (StatefulSet before Deployment), or NULL. */
 static const struct import_workload *select_candidates(const struct import_options *options,
                                                        const import_workloads *workloads)
 {

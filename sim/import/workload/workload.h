@@ -16,7 +16,7 @@ enum import_role {
 /* Controller kinds, ordered from the most to the least likely to store files. */
 enum import_kind { IMPORT_STATEFULSET, IMPORT_DEPLOYMENT, IMPORT_OTHER_KIND };
 
-/* A workload is the set of pods of one controller. Its strings were made printable by import_name. */
+/* A workload is the set of pods of one controller. Its strings come from import_intern_printable. */
 struct import_workload {
     const char *name, *namespace_name;
     enum import_kind kind;
@@ -49,8 +49,8 @@ const char *import_application_name(struct import_job *job, const char *name);
 const char *import_role_name(enum import_role role);
 /* Returns the role that the container's environment or the pod's labels name. */
 enum import_role import_role_by_pod(const json_t *pod, const json_t *container);
-/* Returns the first role that one of these gives: --role for the pod, --role for the workload, `first`, `second`, and a
- * word in the workload's name. */
+/* Returns the first role that is set, in this order: --role for the pod, --role for the workload, the arguments `first`
+ * and `second`, and a role word in the workload's name. */
 enum import_role import_choose_role(const struct import_job *job, const char *pod_name,
                                     const char *workload_name, enum import_role first,
                                     enum import_role second);

@@ -1,5 +1,5 @@
-/* Measures a disk through the store of a real node. Small files give the time of a call and of a sync, and a large
- * file gives the throughput. */
+/* Measures a disk through the file store of a real node. Small files measure the latency of a store call and of a sync,
+ * and a large file measures the throughput. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -24,7 +24,7 @@ struct calibrate_disk {
     bool is_done;
     int error;
     uint64_t called_ns, done_ns;
-    struct rp_block *block; /* owned; has PIECE_BYTES */
+    struct rp_block *block; /* owned; a buffer of PIECE_BYTES bytes */
     unsigned file_count;
     char log[256]; /* why the disk failed */
 };
@@ -99,7 +99,7 @@ static double time_chunk_read(struct calibrate_disk *disk, rp_store_handle reade
 
 /* ---- Files ------------------------------------------------------------------------------------------- */
 
-/* Times the calls that write a file and serve it to a peer. Only publishing waits for the disk. */
+/* Times the store calls that write a small file and read it for a peer. Only the publish call syncs to disk. */
 static bool measure_small_file(struct calibrate_disk *disk, struct calibrate_samples *all)
 {
     char name[64];

@@ -27,7 +27,7 @@ struct loopback_endpoint {
     uv_loop_t loop;
     struct real_net *net;
     struct rp_net_port port;
-    struct rp_block *block; /* owned; has PIECE_BYTES */
+    struct rp_block *block; /* owned; a buffer of PIECE_BYTES bytes */
     rp_conn conn;           /* the current connection, or 0 */
     /* The client uses these members. */
     bool is_connected;

@@ -20,7 +20,7 @@
 struct node_process {
     pid_t pid;
     int log_fd;
-    char log[LOG_BYTES]; /* the end of the log */
+    char log[LOG_BYTES]; /* the most recent log output of the node */
     size_t log_bytes;
 };
 
@@ -48,7 +48,7 @@ static bool start_node_process(struct node_process *process, const char *folder)
     return process->pid > 0;
 }
 
-/* Returns false at the end of the log, or after a timeout. */
+/* Reads more of the node's log output. Returns false at the end of the log, or after a timeout. */
 static bool read_log(struct node_process *process)
 {
     struct pollfd ready = {.fd = process->log_fd, .events = POLLIN};
@@ -65,7 +65,8 @@ static bool read_log(struct node_process *process)
     return got > 0;
 }
 
-/* Stops the node gracefully, or kills it if its log falls silent without ending. Returns true for exit code 0. */
+/* Stops the node gracefully, or kills it if it neither logs nor exits within the timeout. Returns true for exit code
+ * 0. */
 static bool stop_node_process(struct node_process *process)
 {
     int status = 0;

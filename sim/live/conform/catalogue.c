@@ -7,9 +7,9 @@
 #include "sim/base/memory.h"
 #include "sim/live/conform/session.h"
 
-/* The outcome of an item. OTHER means that the peer gave the opposite answer, as releases with a known weakness do.
- * Any other misbehaviour is WRONG in every release. UNSAFE means that the item was not tried, for the session's
- * `reason`. */
+/* The outcome of a conformance check. FOUND_OTHER: the peer gave the opposite of the right answer, as releases with a
+ * known weakness do. FOUND_WRONG: any other misbehaviour, which fails in every release. FOUND_UNSAFE: the check was not
+ * run, and `session->reason` says why. */
 enum finding { FOUND_RIGHT, FOUND_OTHER, FOUND_WRONG, FOUND_UNSAFE };
 
 #define OTHER_CLUSTER   "replisim-conform-other"
@@ -49,7 +49,8 @@ static enum finding expect_close_without_answer(struct conform_session *session)
                                              : FOUND_WRONG;
 }
 
-/* Expects a refusal with this code. For releases without codes, any refusal but the two known texts passes. */
+/* Expects a refusal with this error code. A release that sends no codes passes with any refusal, except the two error
+ * texts that session_refusal_code maps to codes. */
 static enum finding expect_refusal(struct conform_session *session, const char *code,
                                    struct session_fetch_options fetch)
 {
@@ -154,7 +155,7 @@ static enum finding check_key_case(struct conform_session *session)
     return expect_ack(session);
 }
 
-/* The MAC covers the node id, so it is valid only if the last duplicate key wins. */
+/* Sends the node id key twice. The MAC covers the node id, so the MAC is valid only if the last duplicate wins. */
 static enum finding check_last_duplicate_key_wins(struct conform_session *session)
 {
     build_heartbeat_with_json(session, "\"node_id\":\"somebody-else\",");
@@ -302,7 +303,7 @@ struct fetched_body {
     bool is_longer;
 };
 
-/* Hashes a piece of the body, of which `left` bytes were still due. Returns how many are due afterwards. */
+/* Hashes a chunk of the body. `left` bytes were outstanding before the chunk; returns how many remain after it. */
 static int64_t hash_body_chunk(struct rp_view piece, int64_t left, struct rp_sha256 *whole,
                                struct rp_sha256 *tail, const struct fetched_body *body)
 {

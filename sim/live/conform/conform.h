@@ -12,8 +12,9 @@
 #define CONFORM_NOTE_BYTES 256
 #define CONFORM_NODE_ID    "replisim-conform" /* the suite's own node id */
 
-/* The suite's I/O interface: connections to the peer under test, time and randomness. All calls block. */
+/* The outcome of waiting for bytes from the peer under test. */
 enum conform_received { CONFORM_RECEIVED, CONFORM_ENDED, CONFORM_SILENT };
+/* The suite's I/O interface: connections to the peer under test, time and randomness. All calls block. */
 struct conform_port {
     void *state;
     int (*dial)(void *state);                     /* returns a connection, or a negative number */
@@ -30,7 +31,7 @@ struct conform_port {
     struct rp_random_port random;
 };
 
-/* A file that the peer serves, for items about offsets and bodies. */
+/* A file that the peer serves, for the checks of fetch offsets and bodies. */
 struct conform_file {
     const char *path;   /* if NULL, the items that need a file are skipped */
     const char *sha256; /* lowercase hex; NULL accepts any hash */
@@ -42,13 +43,13 @@ struct conform_spec {
     enum rp_release release;
     struct rp_view secret, cluster;
     struct conform_file file;
-    bool is_quick; /* skips items that wait for a timeout */
+    bool is_quick; /* skips the checks that wait for a timeout */
 };
 
 enum conform_verdict {
     CONFORM_HELD,
     CONFORM_FAILED,
-    CONFORM_WEAK, /* a known weakness of the release */
+    CONFORM_WEAK, /* the check failed, but the release is known to fail it */
     CONFORM_SKIPPED,
     CONFORM_VERDICT_COUNT
 };
@@ -68,8 +69,9 @@ struct conform_item {
     const char *section; /* the section of docs/wire.md */
     const char *claim;   /* for example "an unknown key is ignored" */
     bool needs_file, needs_time;
-    bool (*is_weak)(const struct rp_traits *traits); /* NULL if every release passes */
-    const char *weakness; /* what releases with this weakness do instead */
+    /* whether a release is known to fail this check; NULL if none is */
+    bool (*is_weak)(const struct rp_traits *traits);
+    const char *weakness; /* what the releases that fail the check do instead */
 };
 static inline bool conform_is_known_weakness(const struct conform_item *item,
                                              const struct rp_traits *traits)
@@ -83,18 +85,18 @@ const struct conform_item *conform_item_at(size_t index);
 struct conform_session *conform_session_new(const struct conform_spec *spec);
 void conform_session_free(struct conform_session *session); /* NULL is fine */
 
-/* Mistakes in the user's set-up that the items would otherwise blame on the peer. */
+/* Mistakes in the user's set-up, which would otherwise show up as failed checks of the peer. */
 enum conform_outlook {
     CONFORM_GOOD,     /* no mistake was detected */
     CONFORM_STRANGER, /* the peer refuses signed requests: wrong secret, cluster, release or time */
-    CONFORM_NO_FILE,  /* the peer says that it lacks the file of the spec */
+    CONFORM_NO_FILE,  /* the peer says that it lacks the test file (conform_spec.file) */
     CONFORM_MUTE      /* the peer answers neither a heartbeat nor a fetch; it may want TLS */
 };
-/* Checks the set-up. Call it before the items. This function and those below return the error of a request that
- * could not be signed or encoded. */
+/* Detects mistakes in the user's set-up. Call it before conform_run_item. This function and those below return an error
+ * if a request could not be signed or encoded. */
 RP_MUST_USE int conform_check_setup(struct conform_session *session,
                                     enum conform_outlook *outlook_out);
-/* Runs one item of the catalogue. Run the items in order, because the first one learns the peer's id. */
+/* Runs one conformance check. Run the checks in order, because the first one learns the peer's node id. */
 RP_MUST_USE int conform_run_item(struct conform_session *session, size_t index,
                                  struct conform_result *result_out);
 
@@ -103,7 +105,7 @@ RP_MUST_USE int conform_run_item(struct conform_session *session, size_t index,
 /* Whether the peer's cluster would make the suite's listener a Raft voter. */
 enum conform_vote {
     CONFORM_VOTE_NONE,  /* the peer is a replisim node, or proves that it is Arc 26.09.2 or later */
-    CONFORM_VOTE_GIVEN, /* the peer answers like an earlier Arc */
+    CONFORM_VOTE_GIVEN, /* the peer answers like an Arc release before 26.09.2 */
     CONFORM_VOTE_UNKNOWN /* any other peer */
 };
 /* Finds out whether joining would make the suite a Raft voter, without sending a join that a peer could accept. */
@@ -112,8 +114,8 @@ RP_MUST_USE int conform_query_voter_status(struct conform_session *session,
 /* Writes the peer's node id, or "" if it does not answer a heartbeat. */
 RP_MUST_USE int conform_query_node_id(struct conform_session *session,
                                       char node_id_out[CONFORM_NOTE_BYTES]);
-/* Sends the listener's leave notice. Returns true when the peer has closed the connection, which it does after it has
- * removed the member. */
+/* Tells the peer that the suite's listener leaves the cluster. Returns true once the peer has closed the connection,
+ * which it does after it has removed the listener from its members. */
 bool conform_send_leave_notice(struct conform_session *session);
 
 #endif

@@ -95,7 +95,7 @@ static void evaluate_request_items(struct conform_listener *listener)
     }
 }
 
-/* Skips all items that have no verdict yet. */
+/* Skips all conformance checks that have no verdict yet. */
 static void skip_remaining_items(struct conform_listener *listener, const char *why)
 {
     for (size_t i = 0; i < conform_listen_item_count(); i++) {
@@ -132,7 +132,8 @@ void listen_record_verdict(struct conform_listener *listener, size_t index,
     delete_test_files_and_end(listener);
 }
 
-/* Clean-up waits for a request in flight, which could otherwise overtake the deletions or the leave notice. */
+/* Clean-up waits for any request in flight, which could otherwise take effect after the test files were deleted or the
+ * listener has left the cluster. */
 void conform_listener_cancel(struct conform_listener *listener)
 {
     listener->error = RP_ERR_CANCELLED;
@@ -154,7 +155,7 @@ static bool complete_pending_request(struct conform_listener *listener)
 
 /* ---- The beginning ------------------------------------------------------------------------------- */
 
-/* Fails an item that all others depend on, and skips the rest. */
+/* Fails a conformance check that all others depend on, and skips the rest. */
 static void fail_item_and_skip_remaining(struct conform_listener *listener, size_t index,
                                          const char *what, struct rp_view text)
 {

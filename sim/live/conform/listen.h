@@ -18,19 +18,20 @@
 
 struct conform_listener;
 
-/* All pointers are borrowed. */
+/* The configuration of the conformance suite's listener. All pointers are borrowed. */
 struct conform_listen_spec {
     struct rp_net_port net; /* listens at `own_address` */
     struct rp_clock_port clock;
     struct rp_random_port random;
     struct rp_hash_port hash;
-    enum rp_release release; /* the node's; its leader must accept forwarded commands */
+    /* the release of the node under test; its leader must accept forwarded commands */
+    enum rp_release release;
     struct rp_view secret, cluster;
     struct rp_view peer_address; /* the node's address */
     struct rp_view own_address;  /* where the node dials the listener */
-    bool is_quick;               /* skips items that wait for a timeout */
+    bool is_quick;               /* skips the checks that wait for a timeout */
     void *context;
-    /* Receives the results in the order of the catalogue. */
+    /* Receives the result of each conformance check, in catalogue order. */
     void (*judged)(void *context, size_t index, const struct conform_result *result);
     /* Called when all items are judged and their files deleted. After an error some items have no verdict:
      * RP_ERR_NOMEM, RP_ERR_NOT_LEADER (the node names the leader), RP_ERR_NO_LEADER, RP_ERR_CANCELLED. */
@@ -47,7 +48,7 @@ struct conform_listener *conform_listener_new(const struct conform_listen_spec *
 void conform_listener_free(struct conform_listener *listener);
 const struct rp_net_events *conform_listener_net_events(struct conform_listener *listener);
 void conform_listener_start(struct conform_listener *listener);
-/* Skips the remaining items and deletes the files; `done` then reports RP_ERR_CANCELLED. */
+/* Skips the remaining checks and deletes the test files; `done` then reports RP_ERR_CANCELLED. */
 void conform_listener_cancel(struct conform_listener *listener);
 /* Returns the leader's address as the node reported it. Valid after RP_ERR_NOT_LEADER. */
 const char *conform_listener_leader_address(const struct conform_listener *listener);

@@ -69,7 +69,8 @@ static void send_message(struct conform_listener *listener, const struct rp_mess
 
 /* ---- Signed messages ----------------------------------------------------------------------------- */
 
-/* Completes the tuple, which has the kind and the content of the request, and signs it. Returns false after ending the run. */
+/* Signs a request. The caller sets the request's kind and content in `tuple`, and this function adds the remaining
+ * signed fields. On an error, ends the run and returns false. */
 static bool sign_request(struct conform_listener *listener, struct rp_auth_tuple tuple,
                          struct request_signature *proof)
 {

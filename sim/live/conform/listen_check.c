@@ -4,7 +4,7 @@
 
 #define CHECK_TIMEOUT_NS (10 * RP_NS_PER_S)
 
-/* A fetch from the node, which shows whether it has the right file. */
+/* A fetch of a test file from the node under test, which verifies that the node stored the right bytes. */
 struct verification_fetch {
     struct listen_probe *probe;
     struct rp_fetch_client *client;

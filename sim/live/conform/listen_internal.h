@@ -53,10 +53,12 @@ enum listen_answer {
 
 struct listen_item {
     struct conform_item item;
-    /* The answers to the first requests. From the first LISTEN_RIGHT on, all answers are valid. */
+    /* How the listener answers the node's successive fetches of the test file. From the first LISTEN_RIGHT on, all
+     * answers are valid. */
     enum listen_answer answers[4];
     bool needs_resume; /* the second request must resume where the first answer ended */
-    /* NULL for an item with a test file. Otherwise runs after the quick items and returns the problem, or NULL. */
+    /* NULL for a check that has a test file. Other checks call this function once the checks that need no timeout are
+     * done; it returns the problem found, or NULL. */
     const char *(*judge)(const struct conform_listener *listener);
 };
 
@@ -75,7 +77,8 @@ struct listen_link_type {
     void (*ended)(struct listen_link *link);
     void (*clear)(void *state); /* If set, releases what `state` owns. */
 };
-extern const struct listen_link_type LISTEN_SERVER; /* for links that the node dials */
+/* the callbacks for connections that the node opens */
+extern const struct listen_link_type LISTEN_SERVER;
 
 struct listen_link {
     struct conform_listener *listener;
@@ -124,28 +127,28 @@ struct listen_probe {
     rp_time_ns began_ns;
     struct rp_timer timer;
     size_t asked_count;
-    size_t half_bytes;   /* body bytes sent by an interrupted answer */
+    size_t half_bytes;   /* body bytes sent by an answer that was deliberately cut short */
     bool is_answered;    /* the node got a valid answer and should soon have the file */
     bool is_doubted;     /* the last answer was invalid */
     bool is_checking;    /* the listener is fetching the file from the node */
     rp_time_ns until_ns; /* deadline for retrying the fetch from the node */
     const char *fault;   /* the first problem, or NULL */
     bool is_other;       /* the problem is a known weakness of some releases */
-    const char *skipped; /* why the item shows nothing about this node */
+    const char *skipped; /* why the check was skipped for this node */
 };
 
-/* Returns the byte at offset `at` of the probe's file. */
+/* Returns the byte at offset `at` of the probe's test file. */
 uint8_t listen_probe_file_byte_at(const struct listen_probe *probe, size_t at);
 void listen_probe_init(struct conform_listener *listener, size_t index);
 void listen_probe_mark_registered(
     struct listen_probe *probe); /* called when its test file is being registered */
-/* Returns the answer to the node's request for the file. */
+/* Chooses how to answer the node's next fetch of the test file. */
 enum listen_answer listen_probe_choose_answer(struct listen_probe *probe, int64_t byte_offset);
-/* Arms the probe's timer, which lets the node stay idle for `span_ns`. */
+/* Arms the probe's timeout: the node has `span_ns` for its next action. */
 void listen_probe_arm_timeout(struct listen_probe *probe, rp_time_ns span_ns);
 /* Records that a valid answer was sent. */
 void listen_probe_on_valid_answer(struct listen_probe *probe);
-/* Records that an invalid answer was sent. If the node does not ask again soon, it may have accepted it. */
+/* Records that an invalid answer was sent. If the node does not fetch again soon, it may have accepted the bad data. */
 void listen_probe_on_invalid_answer(struct listen_probe *probe);
 void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_other);
 
@@ -158,7 +161,7 @@ void listen_probe_on_file_verified(struct listen_probe *probe, enum rp_fetch_cla
 
 /* ---- The run ------------------------------------------------------------------------------------ */
 
-/* Findings about all fetch requests of the node. */
+/* What the listener found wrong with the MACs, timestamps and nonces of the node's fetch requests. */
 struct listen_request_findings {
     size_t count;
     bool has_wrong_mac, has_stale_time, has_wrong_nonce, has_no_binding, has_wrong_binding;
@@ -175,16 +178,16 @@ struct conform_listener {
     struct rp_timer heartbeat_timer;
     char peer_id[256]; /* the node's id, from its answer to the join */
     size_t peer_id_bytes;
-    char run[9]; /* distinguishes this run's files from others */
+    char run[9]; /* an id that distinguishes this run's test files from others */
     struct listen_probe probes[CONFORM_LISTEN_MAX];
-    size_t reported_count; /* This many results have been passed to `judged`. */
+    size_t reported_count; /* the number of results passed to the callback `spec.judged` */
     struct listen_request_findings requests;
-    bool is_patient;      /* the items that wait for timeouts have started */
+    bool is_patient;      /* the slow checks, which wait for timeouts, have started */
     size_t pending_count; /* joins and registrations that await their answer */
     bool is_cleaning_up;
     bool is_over;
-    int error;        /* the result for `done` */
-    char leader[128]; /* printable; "" if the node leads or knows no leader */
+    int error;        /* the error code to pass to the callback `spec.done` */
+    char leader[128]; /* the leader's address; "" if the node leads or knows no leader */
 };
 
 void listen_record_verdict(struct conform_listener *listener, size_t index,

@@ -58,7 +58,7 @@ struct listen_link *listen_link_dial(struct conform_listener *listener,
     const struct rp_net_port *net = &listener->spec.net;
     struct listen_link *link = new_link(listener, type, state);
     if (net->dial(net->state, listener->spec.peer_address, &link->conn) != 0) {
-        link->conn = 0; /* matches no connection; the link will time out */
+        link->conn = 0; /* the dial failed: no network event matches 0, so the link will time out */
     }
     return link;
 }

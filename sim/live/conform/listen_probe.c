@@ -120,7 +120,7 @@ void listen_probe_mark_registered(struct listen_probe *probe)
     listen_probe_arm_timeout(probe, LISTEN_PATIENCE_NS);
 }
 
-/* Checks the offset of the second request in an item about resuming. */
+/* For a check of resumed downloads, verifies the byte offset of the node's second fetch. */
 static void check_resume_offset(struct listen_probe *probe, int64_t byte_offset)
 {
     if (byte_offset == 0) {

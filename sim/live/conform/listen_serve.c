@@ -1,13 +1,14 @@
 #include "protocol/base/panic.h"
 #include "sim/live/conform/listen_internal.h"
 
-/* Answers the requests of the node under test.
+/* Answers the heartbeats and fetches of the node under test.
  *
- * An answer consists of its bytes, their timing, and how the connection ends: the listener closes or resets it, or
- * the node must close it within a time limit. */
+ * Each conformance check chooses the bytes of the answer, their timing, and how the connection ends: either the
+ * listener closes or resets it, or the node must close it within a time limit. */
 
-#define HANG_UP_NS (5 * RP_NS_PER_S) /* time for a node to close after a bad answer */
-#define SLACK_NS   (5 * RP_NS_PER_S) /* added to the timeouts of wire.md 6 */
+/* how long a node may take to disconnect after an invalid answer */
+#define HANG_UP_NS (5 * RP_NS_PER_S)
+#define SLACK_NS   (5 * RP_NS_PER_S) /* tolerance added to the timeouts of wire.md 6 */
 #define RESET_NS   (100 * RP_NS_PER_MS)
 /* wire.md 6: the default of `replication_fetch_timeout_ms`. */
 #define FETCH_LIMIT_NS (60 * RP_NS_PER_S)
@@ -15,10 +16,10 @@
 enum ending { END_CLOSE, END_RESET, END_HANG_UP };
 
 struct fetch_response {
-    struct listen_probe *probe; /* NULL if no item has this file */
+    struct listen_probe *probe; /* NULL if the requested path is not a test file */
     size_t sent_bytes;
     size_t first_bytes;  /* bytes sent at once; the rest follows in chunks */
-    size_t piece_bytes;  /* 0 doubles the amount sent each time */
+    size_t piece_bytes;  /* chunk size; 0 means that the amount sent doubles each time */
     rp_time_ns pause_ns; /* delay between chunks */
     rp_time_ns until_ns; /* deadline for the node to disconnect */
     enum ending ending;
@@ -115,7 +116,7 @@ static void write_answer(struct listen_link *link, enum listen_answer answer, si
     }
 }
 
-/* Plans how the answer is sent, and how long the node may take. */
+/* Sets the chunk size and pauses of the answer, and the node's deadline for disconnecting. */
 static void plan_response_timing(const struct listen_link *link, enum listen_answer answer)
 {
     const struct conform_listener *listener = link->listener;
@@ -142,7 +143,7 @@ static void plan_response_timing(const struct listen_link *link, enum listen_ans
 
 /* ---- Sending ------------------------------------------------------------------------------------- */
 
-/* Sends the next piece, or waits for the node to close. Closes the link at the end. */
+/* Sends the next chunk of the answer. After the last one, closes the connection or waits for the node to close it. */
 static void send_next_chunk(struct listen_link *link)
 {
     struct fetch_response *serving = link->state;
@@ -261,7 +262,7 @@ static struct listen_probe *find_probe(struct conform_listener *listener,
     return NULL;
 }
 
-/* wire.md 5.4: a node may report a wrong checksum by asking for the end of the file. */
+/* wire.md 5.4: a node may report a checksum mismatch with a fetch whose offset equals the file's size. */
 static bool is_checksum_mismatch_report(const struct listen_probe *probe,
                                         const struct rp_fetch_file *request)
 {
@@ -272,7 +273,8 @@ static bool is_checksum_mismatch_report(const struct listen_probe *probe,
     return was_wrong && request->byte_offset == LISTEN_FILE_SIZE;
 }
 
-/* Serves a fetch. Other members get nothing, because the node under test could fetch the file from them. */
+/* Serves a fetch, but only to the node under test. If other members got the test file, that node could fetch it from
+ * them and bypass the check. */
 static void serve_fetch_request(struct listen_link *link, const struct rp_fetch_file *request)
 {
     struct conform_listener *listener = link->listener;

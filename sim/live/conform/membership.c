@@ -1,4 +1,5 @@
-/* Requests that keep the listener's membership from endangering the peer's cluster. */
+/* Requests that make it safe for the suite's listener to join the peer's cluster: finding out whether it would become a
+ * Raft voter, asking for node ids, and leaving. */
 #include <stdio.h>
 
 #include "protocol/wire/probe.h"

@@ -1,8 +1,9 @@
-/* Checks whether the items can give meaningful results for this peer. A peer with a defect must still reach the
- * items, so only answers that no single defect explains end the run here. */
+/* Detects set-up mistakes, such as a wrong secret, that would make the conformance checks meaningless. A peer with a
+ * bug must still be checked, so the run ends here only on answers that no single bug explains. */
 #include "sim/live/conform/session.h"
 
-/* Fetches without a second MAC, which needs the peer's id; a peer that answers no heartbeat does not reveal it. */
+/* Diagnoses the set-up with a fetch. The fetch omits the addressee MAC, which needs the peer's node id, because that id
+ * is unknown if the peer answers no heartbeat. */
 static enum conform_outlook diagnose_setup_by_fetch(struct conform_session *session,
                                                     enum session_response heartbeat)
 {

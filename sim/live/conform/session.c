@@ -24,7 +24,7 @@ struct conform_session *conform_session_new(const struct conform_spec *spec)
     session->connection = -1;
     rp_arena_init(&session->arena, alloc);
     rp_frame_reader_init(&session->reader, alloc);
-    /* Some requests are longer than a frame may be. */
+    /* Some test requests deliberately exceed the maximum frame length. */
     rp_buffer_init(&session->frame, alloc, (size_t)4 * RP_FRAME_LENGTH_MAX);
     sim_must_succeed(rp_auth_new(session->traits, spec->secret, alloc, &session->auth));
     sim_must_succeed(
@@ -135,7 +135,7 @@ void session_build_fetch(struct conform_session *session, struct session_fetch_o
     }
     encode_request_frame(session, &message);
     if (!is_bound && fetch.addressee != NULL) {
-        /* Peers that do not support a second MAC ignore this key. */
+        /* Peers that do not support the addressee MAC (wire.md 8.7) ignore this key. */
         char *member = sim_format("\"bound_hmac\":\"%.*s\",", RP_SHA256_HEX, session->bound_mac);
         session_insert_json(session, member);
         free(member);
@@ -171,7 +171,7 @@ void session_build_forged_join(struct conform_session *session, struct rp_view c
     request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
     request->role = rp_view_text("reader");
     request->cluster_name = cluster;
-    /* The join has no Raft address, so a peer that overlooks the MAC has no voter to add. */
+    /* The join has no Raft address, so even a peer that fails to check the MAC cannot add a voter. */
     request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
     request->version = rp_view_text("0");
     request->core_count = 1;
@@ -294,7 +294,7 @@ void session_send_and_read_answer(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     if (session_dial(session)) {
-        /* A peer that closes early may already have answered. */
+        /* Ignore a failed send: a peer that closes early may already have answered. */
         (void)port->send(port->state, session->connection, rp_buffer_view(&session->frame));
         session_read_answer(session);
     }
@@ -302,7 +302,7 @@ void session_send_and_read_answer(struct conform_session *session)
 
 /* ---- Answers ----------------------------------------------------------------------------------- */
 
-/* wire.md 7: if the code is missing, two known error texts stand for their codes. */
+/* wire.md 7: if the ack has no error code, the code is derived from its error text, for two known texts. */
 struct rp_view session_refusal_code(const struct rp_fetch_file_ack *ack)
 {
     if (ack->code.length_bytes > 0) {

@@ -23,16 +23,17 @@ enum session_response {
 struct conform_session {
     const struct conform_spec *spec;
     const struct rp_traits *traits;
-    struct rp_auth *auth;   /* owned: signs as the release does */
-    struct rp_auth *binder; /* owned: second MACs (wire.md 8.7), for peers of all releases */
-    char peer_id[256];      /* the peer's own id; "" before the first item */
+    struct rp_auth *auth; /* owned; signs requests as the peer's release does */
+    /* owned; computes the addressee MAC (`bound_hmac`, wire.md 8.7) for any release */
+    struct rp_auth *binder;
+    char peer_id[256]; /* the peer's node id; "" until the first check has run */
     int error;
-    const char *reason; /* why the item failed; NULL if the peer's answer explains it */
+    const char *reason; /* why the check failed; NULL if the peer's answer explains it */
     struct rp_buffer frame;
 
     int connection;
     enum session_response heard;
-    struct rp_message answer; /* HEARD_MESSAGE: valid until the next request */
+    struct rp_message answer; /* set if `heard` is HEARD_MESSAGE; valid until the next request */
     size_t answer_bytes;      /* the size of the answer's frame */
     struct rp_view rest;      /* bytes after the frame; points into `piece` */
     struct rp_arena arena;
@@ -50,25 +51,25 @@ struct session_fetch_options {
     const char *path; /* NULL selects a path that no peer has */
     int64_t byte_offset, age_s;
     bool is_forged;
-    bool is_unbound;       /* omit the second MAC, as non-members may (wire.md 8.7) */
-    const char *addressee; /* NULL selects the peer under test */
+    bool is_unbound;       /* omit the addressee MAC, as non-members may (wire.md 8.7) */
+    const char *addressee; /* node id in the addressee MAC; NULL for the peer under test */
 };
 void session_build_fetch(struct conform_session *session, struct session_fetch_options fetch);
 void session_build_leave_notice(struct conform_session *session);
 /* Builds a join for `cluster` with a wrong MAC. Note that Arc without a secret checks no MAC. */
 void session_build_forged_join(struct conform_session *session, struct rp_view cluster);
-/* Builds a command in the peer's own name, so that only its wrong MAC is a reason to refuse it. */
+/* Builds a command with the peer's own id as the sender, so that the wrong MAC is the only reason to refuse it. */
 void session_build_forged_command(struct conform_session *session);
 /* Builds a request of exactly these bytes, without a frame. */
 void session_build_raw_request(struct conform_session *session, struct rp_view bytes);
-/* Inserts members at the start of the JSON object in `frame`. */
+/* Inserts the JSON key-value pairs in `members` at the start of the JSON object in `frame`. */
 void session_insert_json(struct conform_session *session, const char *members);
 
 /* ---- Asking ------------------------------------------------------------------------------------ */
 
 /* Opens a new connection, sends `frame`, and reads the answer. */
 void session_send_and_read_answer(struct conform_session *session);
-/* Connecting and reading the answer: the first and the last step of session_send_and_read_answer. */
+/* session_dial and session_read_answer are the first and the last step of session_send_and_read_answer. */
 bool session_dial(struct conform_session *session);
 void session_read_answer(struct conform_session *session);
 /* Receives the next bytes of the answer into `rest`. Returns SILENT once `until_ns` has passed. */

@@ -131,8 +131,8 @@ static bool receive_response_chunk(int fd, struct sim_builder *text)
     return length > 0;
 }
 
-/* Waits for "100 Continue" and removes it. Returns false if the final response has begun, even right after it: then
- * the node does not take the body. */
+/* Waits for "100 Continue" and removes it from `text`. Returns false if the final response has already begun, with or
+ * without a "100 Continue" before it, because the node then does not read the body. */
 static bool await_100_continue(int fd, struct sim_builder *text)
 {
     static const char CONTINUE[] = "HTTP/1.1 100 ";

@@ -16,8 +16,9 @@ struct live_request {
     const char *node; /* "host:port" */
     const char *method, *target;
     const char *authorization; /* NULL if the request is not signed */
-    bool skips_barrier;        /* see protocol/uv/control/request.h */
-    int body_fd;               /* -1 if there is no body */
+    /* skip the Raft barrier for a new file; see protocol/uv/control/request.h */
+    bool skips_barrier;
+    int body_fd; /* -1 if there is no body */
     uint64_t body_bytes;
     unsigned timeout_s; /* for connecting, and for each send or receive */
     unsigned startup_s; /* how long a refused connection is retried */

@@ -1,4 +1,4 @@
-/* Runs a real node, with an optional trace and an optional drill of faults. */
+/* Runs a real node, optionally recording a trace and injecting faults from a script (a "drill"). */
 #ifndef REPLISIM_SIM_LIVE_NODE_NODE_H
 #define REPLISIM_SIM_LIVE_NODE_NODE_H
 
@@ -7,7 +7,7 @@
 #include "sim/script/script_drill.h"
 
 struct live_node_spec {
-    struct real_host_spec host;       /* live_node_run sets its member `around`. */
+    struct real_host_spec host;       /* live_node_run sets the hooks in `host.around`. */
     const char *trace_path;           /* may be NULL */
     const struct script_drill *drill; /* may be NULL */
     uint64_t drill_seed;

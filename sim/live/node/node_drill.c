@@ -66,7 +66,7 @@ static void change_disk_fault(struct node_drill *drill, enum fault_disk_kind kin
     if (spec.has_free_bytes) {
         spec.free_bytes = fault_disk_left(drill->disk, free_bytes);
     }
-    /* A new stall starts now, even if its duration equals that of the previous one. */
+    /* A new disk stall starts now, even if its duration equals that of the previous stall. */
     if (kind == FAULT_DISK_STUCK) {
         spec.stuck_ns = 0;
         fault_disk_set(drill->disk, &spec, free_bytes);
@@ -224,7 +224,8 @@ static rp_time_ns next_action_time_ns(const struct node_drill *drill)
     return drill->hostile_until_ns < due_ns ? drill->hostile_until_ns : due_ns;
 }
 
-/* Performs the earliest due action. A fault that expires ends before a step of the same time. */
+/* Performs the earliest due action: a scripted step or the expiry of a fault. At equal times, the expiry comes
+ * first. */
 static void run_next_due_action(struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
@@ -295,7 +296,8 @@ static void install_fault_decorators(struct node_drill *drill, struct rp_ports *
 
 #define NAMES_MAX 8 /* node names in one log line */
 
-/* Logs the nodes that the drill names, because a misspelt name looks like another node. */
+/* Logs the node names that the fault script targets. A misspelt name would otherwise go unnoticed, since it looks like
+ * the name of another node. */
 static void log_drill_target_nodes(const struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;

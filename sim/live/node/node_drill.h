@@ -22,9 +22,9 @@ struct node_drill_spec {
     struct node_trace *trace; /* borrowed; may be NULL */
 };
 
-/* Replaces the store, network and clock in `ports` by fault decorators, and starts the time of the drill. */
+/* Wraps the store, network and clock in `ports` with fault injectors, and starts the fault script's timeline. */
 struct node_drill *node_drill_begin(const struct node_drill_spec *spec, struct rp_ports *ports);
-/* Returns the callbacks that the network must call instead of the node's. */
+/* Returns the callbacks to register with the network in place of the node's own, so that faults can be injected. */
 const struct rp_net_events *node_drill_net_events(struct node_drill *drill,
                                                   const struct rp_net_events *node_events);
 /* Call this after the node is freed. Accepts NULL. */

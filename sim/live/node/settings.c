@@ -77,7 +77,7 @@ bool live_settings_apply(const struct live_settings *settings, struct rp_config 
     return is_valid;
 }
 
-/* `secret` and `path` are the current values of KEY and KEY_file. */
+/* Reads a secret from its file. `secret` and `path` are the current values of the settings `<key>` and `<key>_file`. */
 static bool read_secret(const char *key, const char *secret, const char *path,
                         struct rp_config *config, struct sim_builder *error_out)
 {

@@ -7,7 +7,8 @@
 
 #define LIVE_SETTINGS_MAX 64
 
-/* All strings are borrowed. A key ends at its first "=", if it has one. */
+/* The sources of a node's configuration. All strings are borrowed. A key string ends at its first "=", if it has
+ * one. */
 struct live_settings {
     const char *files[LIVE_SETTINGS_MAX];
     size_t file_count;
@@ -15,8 +16,8 @@ struct live_settings {
     size_t key_count;
 };
 
-/* Applies the files, then the environment, then the single keys. A later value overrides an earlier one. A single key
- * must not be a secret, because every user of a host can read a command line. */
+/* Applies the configuration files, then the environment, then the keys given on the command line. A later value
+ * overrides an earlier one. Secrets are refused on the command line, because every user of a host can read it. */
 bool live_settings_apply(const struct live_settings *settings, struct rp_config *config,
                          struct sim_builder *error_out);
 

@@ -74,8 +74,9 @@ static void send_once(const struct live_signed_request *request, const char *tar
     }
 }
 
-/* A retry keeps its nonce and gets a later time. So all attempts are one request to the cluster, and a refused one
- * cannot be replayed after a later one has succeeded. Earlier versions of the node refuse a known nonce with 403. */
+/* A retry reuses the nonce with a later timestamp. The cluster therefore treats all attempts as one request, and a
+ * refused attempt cannot be replayed after a later one has succeeded. Older node versions refuse a reused nonce with
+ * 403. */
 static void send_with_retries(const struct live_signed_request *request, const char *target,
                               struct request_attempt *attempt)
 {
@@ -87,7 +88,7 @@ static void send_with_retries(const struct live_signed_request *request, const c
         if (count == 0) {
             request->on_retry(request, attempt->reason);
         }
-        /* time() may lag by a tick of the system's clock. */
+        /* Sleep slightly over a second, because time() may lag by one clock tick. */
         (void)nanosleep(&(struct timespec){.tv_sec = 1, .tv_nsec = 20000000}, NULL);
         send_once(request, target, attempt);
         if (attempt->status == 403) {

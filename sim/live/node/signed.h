@@ -13,15 +13,16 @@ struct live_signed_request {
     int body_fd;                    /* -1 if there is no body */
     uint64_t body_bytes;
     const char *body_sha256;
-    bool skips_barrier; /* see protocol/uv/control/request.h */
-    unsigned retry_s;   /* how long to repeat the request while the node answers 503 */
+    /* skip the Raft barrier for a new file; see protocol/uv/control/request.h */
+    bool skips_barrier;
+    unsigned retry_s; /* how long to repeat the request while the node answers 503 */
     /* Called before the first retry. */
     void (*on_retry)(const struct live_signed_request *request, const char *reason);
 };
 
 enum live_signed_result {
     LIVE_SIGNED_DONE,
-    LIVE_SIGNED_REPLACED, /* done, and the path held a file before */
+    LIVE_SIGNED_REPLACED, /* success; the upload replaced an existing file */
     LIVE_SIGNED_NOT_FOUND,
     LIVE_SIGNED_FAILED
 };
@@ -39,8 +40,8 @@ struct live_file {
     uint64_t size_bytes;
     char sha256[RP_SHA256_HEX + 1];
 };
-/* These two functions return NULL, or the reason why the file cannot be used. The caller closes it in either case.
- * The path becomes database/measurement/year/month/day/hour/name, with the current hour, as a database would choose. */
+/* These two functions return NULL, or the reason why the file cannot be used. The caller closes the file in either
+ * case. `file->path` is set to database/measurement/year/month/day/hour/name for the current hour, as in a database. */
 const char *live_file_open(struct live_file *file, const char *database, const char *measurement);
 const char *live_file_hash(struct live_file *file);
 void live_file_close(const struct live_file *file);

@@ -12,7 +12,7 @@ struct transfer_time_span {
     rp_time_ns first_ns, last_ns;  /* 0 until observed */
 };
 
-/* The fetches of one reader from one server. Each bounds how far the server's clock is ahead. */
+/* Bounds on how far a server's clock is ahead of a fetching node's clock, from all fetches between the two. */
 struct clock_pair_bounds {
     size_t reader, server;
     SIM_ARRAY(int64_t) lows, highs;
@@ -104,8 +104,8 @@ static int compare_times(const void *left, const void *right)
     return (a > b) - (a < b);
 }
 
-/* Takes the bounds on which seven of eight fetches agree. If they contradict each other, a clock has moved meanwhile,
- * and the bounds must cover all fetches. */
+/* Picks the offset bounds that seven eighths of the fetches satisfy. If the lower bound then exceeds the upper, a clock
+ * has changed during the trace, and the bounds are widened to cover all fetches. */
 static void combine_bounds(struct clock_pair_bounds *pair)
 {
     int64_t *lows = pair->lows.items, *highs = pair->highs.items;
@@ -154,7 +154,8 @@ static int64_t offset_uncertainty_ns(const struct clock_offset *clock)
     return clock->is_known ? clock->high_ns - clock->low_ns : INT64_MAX;
 }
 
-/* Derives the other clock of a pair from a known one. Returns true if that narrows its bounds. */
+/* Derives the offset of clock `to` from the known offset of `from` and the bounds on their difference. Returns true if
+ * that narrows the bounds of `to`. */
 static bool derive_offset(const struct clock_offset *from, struct clock_offset *to, int64_t low_ns,
                           int64_t high_ns)
 {
@@ -178,7 +179,8 @@ static size_t count_agreeing_clocks(const struct clock_offset *clocks, size_t co
     return agreeing;
 }
 
-/* Makes the offsets relative to the time that most clocks can agree on, so that a single wrong clock gets the blame. */
+/* Makes the offsets relative to the majority of the clocks, so that a single wrong clock is the one that shows an
+ * offset. */
 static void rebase_offsets_on_majority(struct clock_offset *clocks, size_t count)
 {
     int64_t best_ns = 0;

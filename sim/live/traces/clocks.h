@@ -1,9 +1,9 @@
-/* Estimates the clock offsets of real nodes from their observations of the same fetches.
+/* Estimates the clock offsets of real nodes by comparing their timestamps of the same fetches.
  *
- * A reader dials, then the server begins to serve, and then the reader receives the ack. The server's timestamp lies
- * between the reader's two, so each fetch bounds the offset of two clocks from both sides. Servers do not record
- * whom they serve, so the first and the last timestamp of a file are used, which still gives valid bounds. An eighth
- * of the fetches may be outliers, because killed nodes lose lines. */
+ * The fetching node (reader) dials, then the server begins to serve, and then the reader receives the ack. The server's
+ * timestamp lies between the reader's two, so each fetch gives a lower and an upper bound for the offset between the
+ * two clocks. Servers do not record whom they serve, so the first and the last timestamp for a file are used, which
+ * still gives valid bounds. Up to an eighth of the fetches may be outliers, because killed nodes lose trace lines. */
 #ifndef REPLISIM_SIM_LIVE_TRACES_CLOCKS_H
 #define REPLISIM_SIM_LIVE_TRACES_CLOCKS_H
 
@@ -11,7 +11,7 @@
 #include "sim/base/arena.h"
 
 struct trace_clocks {
-    struct rp_arena *arena; /* borrowed; owns the spans */
+    struct rp_arena *arena; /* borrowed; owns the entries of `spans` */
     struct rp_table spans;
     uint64_t stride; /* only every stride-th file is sampled, which bounds the memory */
 };
@@ -19,11 +19,11 @@ struct trace_clocks {
 void trace_clocks_init(struct trace_clocks *clocks, struct rp_arena *arena, uint64_t stride);
 void trace_clocks_clear(struct trace_clocks *clocks);
 
-/* Takes the observations node by node, each in the order of its trace. */
+/* Adds one observation of a node. Call it for one node after another, in the order of each node's trace. */
 void trace_clocks_add_observation(struct trace_clocks *clocks, struct rp_view node,
                                   const struct rp_observation *seen, rp_time_ns time_ns);
 
-/* A clock is between `low_ns` and `high_ns` ahead of the time on which most nodes can agree. */
+/* A node's clock offset: it is between `low_ns` and `high_ns` ahead of the clocks of most nodes. */
 struct clock_offset {
     bool is_known;
     int64_t low_ns, high_ns;

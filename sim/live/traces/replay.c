@@ -12,8 +12,9 @@
 #include "sim/lag/transfers.h"
 
 struct replay_node {
-    struct rp_view label; /* such as "green/reader-1" outside the first simulated cluster */
-    struct rp_view id;    /* the label without its cluster prefix */
+    /* the node's name in results: "reader-1", or "green/reader-1" outside the first cluster */
+    struct rp_view label;
+    struct rp_view id; /* the label without its cluster prefix */
     uint64_t number, incarnation;
     rp_time_ns first_start_ns, ended_ns;
     bool is_up, is_ready, is_frozen, is_gone;
@@ -30,23 +31,25 @@ struct replay_file {
     bool is_registered;
     const struct sim_lag_version *committed; /* borrowed */
     rp_time_ns commit_ns;
-    /* The index of the last command about the file, and the process that reported it. A restart applies the log again. */
+    /* The Raft index of the last command about the file, and the node and process that reported it. A restarted node
+     * applies the log again, and so repeats the command. */
     uint64_t index, reporter, reporter_incarnation;
     uint32_t *held; /* owned; the version on each node's disk by node number, or 0 */
     size_t held_max;
 };
 
-/* A file that has vanished from a disk. The trace lists the losses of a crash before the crash itself. */
+/* A file that has vanished from a node's disk. The trace lists the files lost in a crash before the crash itself. */
 struct replay_lost_copy {
     struct replay_node *node;
     struct replay_file *file;
 };
 
 struct sim_replay {
-    struct rp_arena arena;               /* owns the records of the tables, and `names` */
-    struct sim_replay_disk_lookup disks; /* set for real nodes */
+    struct rp_arena arena; /* owns the records of the tables, and `names` */
+    /* tells which files a node had on disk; only for real nodes */
+    struct sim_replay_disk_lookup disks;
     bool is_real;
-    uint32_t releases; /* one bit for each release that a mark named */
+    uint32_t releases; /* one bit for each Arc release that the trace names */
     struct sim_paths paths;
     struct sim_lag_copies *copies;
     struct sim_staleness *staleness;
@@ -293,8 +296,8 @@ static void end_process(struct sim_replay *replay, struct replay_node *node)
     update_node_readiness(replay, node);
 }
 
-/* For real nodes, the missing files follow from what the new process finds. Simulated nodes have reported their
- * losses. */
+/* Handles the start of a node's process. For a real node, its missing files are derived from the disk checks of the new
+ * process. A simulated node has already traced which files it lost. */
 static void begin_process(struct sim_replay *replay, struct replay_node *node)
 {
     size_t cursor = 0;
@@ -411,7 +414,8 @@ static void on_deleted(struct sim_replay *replay, const struct replay_node *repo
     }
 }
 
-/* A node that publishes a newer version of its own has not lost its copy. */
+/* Handles a file that a node has stored. Replacing the committed version with a newer one does not count as a lost
+ * copy. */
 static void on_published(struct sim_replay *replay, const struct replay_node *node,
                          const struct rp_observation *seen)
 {
@@ -420,8 +424,8 @@ static void on_published(struct sim_replay *replay, const struct replay_node *no
     update_copy_lag(replay, file, node);
 }
 
-/* A node that replays its log looks for old versions too. That one of them is absent says nothing
- * about the version on its disk. */
+/* Handles a node's report that a file version is not on its disk. A node that replays its Raft log also checks old
+ * versions, and their absence says nothing about the version that it has. */
 static void on_absent(struct sim_replay *replay, const struct replay_node *node,
                       const struct rp_observation *seen)
 {
@@ -466,7 +470,7 @@ static void replay_observation(struct sim_replay *replay, struct replay_node *no
 {
     struct rp_observation seen = entry->seen;
     if (seen.code.length_bytes !=
-        0) { /* Intern the code: the metrics keep that of the last failure. */
+        0) { /* Intern the error code, because the metrics keep the last one. */
         seen.code = sim_arena_intern(&replay->arena, &replay->codes, seen.code);
     }
     if (replay->is_real && !node->is_up) {
@@ -564,7 +568,9 @@ void sim_replay_process_entry(struct sim_replay *replay, const struct sim_trace_
                               rp_time_ns now_ns)
 {
     RP_ASSERT(now_ns >= replay->now_ns);
-    if (replay->is_closed) { /* The restarts of the final checks count only as transfers. */
+    if (replay->is_closed) {
+        /* After the scenario has ended, only file transfers are still counted, such as those after restarts in the
+         * final checks. */
         if (entry->is_observation) {
             replay_transfer_observation(replay, find_or_add_node(replay, entry->node),
                                         &entry->seen);
@@ -624,8 +630,8 @@ static void drop_in_flight_copies(struct sim_replay *replay)
     }
 }
 
-/* A node that is down at the end of the scenario was stopped for good, unless it restarts before the cluster is
- * idle. */
+/* A node that is down at the end of the scenario counts as permanently stopped, unless it restarts before the cluster
+ * becomes idle. */
 static void retire_node_if_stopped(struct sim_replay *replay, struct replay_node *node)
 {
     if (node->incarnation != 0 && !node->is_up && node->ended_ns <= replay->over_ns) {

@@ -15,7 +15,8 @@
 
 struct sim_replay;
 
-/* The result of a process's first check for a version of a file. A node's processes are numbered from 1. */
+/* Whether a node's process found a file version on its disk when it first checked. A node's processes are numbered from
+ * 1. */
 enum sim_disk { SIM_DISK_UNKNOWN, SIM_DISK_HAD, SIM_DISK_LACKED };
 struct sim_replay_disk_lookup {
     const void *context;
@@ -28,7 +29,8 @@ uint64_t sim_replay_version_id(struct rp_view sha256);
 /* A file copy still in flight when the traces of real nodes end counts as missing only if it is older than this. */
 #define SIM_REPLAY_GRACE_NS (10 * RP_NS_PER_S)
 
-/* `disks` is NULL for a simulated run. Its context is borrowed. */
+/* Creates a replay. `disks` tells which files real nodes had on disk, and is NULL for a simulated run. `disks->context`
+ * is borrowed. */
 struct sim_replay *sim_replay_new(const struct sim_replay_disk_lookup *disks);
 void sim_replay_free(struct sim_replay *replay);
 
@@ -49,7 +51,7 @@ bool sim_replay_finish(struct sim_replay *replay, rp_time_ns now_ns);
 /* ---- The results, which are available after the end. */
 struct sim_replay_totals {
     size_t nodes, files;
-    uint32_t releases; /* one bit for each release that the traces name; older traces name none */
+    uint32_t releases; /* one bit for each Arc release that the traces name; 0 for older traces */
     uint64_t bytes;    /* the bytes that all nodes downloaded */
     double seconds;    /* the duration of the scenario */
 };

@@ -51,7 +51,8 @@ enum sim_disk trace_survey_lookup_presence(const void *context, struct rp_view n
     return sim_hash_set_contains(&survey->present, key) ? SIM_DISK_HAD : SIM_DISK_LACKED;
 }
 
-/* Flushed versions are recorded under an empty node name and incarnation 0. */
+/* Returns true if a trace shows this file version being written (flushed). Such versions are recorded under an empty
+ * node name and incarnation 0. */
 static bool is_flush_in_traces(const struct trace_first_pass *survey,
                                const struct pre_trace_registration *registration)
 {

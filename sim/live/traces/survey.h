@@ -7,9 +7,9 @@
 #include "sim/base/hash_set.h"
 #include "sim/live/traces/replay.h"
 
-/* A registration that was made before its node's trace began. */
+/* A file registration (Raft log entry) that was made before the node's trace began. */
 struct pre_trace_registration {
-    struct rp_view key; /* index and path */
+    struct rp_view key; /* the Raft log index and the path */
     uint64_t index;
     int64_t stamp_unix_ns;
     struct rp_view path, sha256, origin;
@@ -17,7 +17,8 @@ struct pre_trace_registration {
 
 struct trace_first_pass {
     struct rp_arena *arena; /* borrowed; owns the records of the tables */
-    /* The versions that each process has checked, and those among them that it found present at first. */
+    /* Sets of (process, file version): `probed` has those that the process looked for on disk, and `present` those that
+     * its first check found. */
     struct sim_hash_set probed, present;
     struct rp_table old_registrations; /* struct pre_trace_registration by its key */
     struct rp_table names;             /* the nodes that answered a fetch, as struct rp_view */
@@ -31,13 +32,14 @@ void trace_survey_clear(struct trace_first_pass *survey);
 void trace_survey_add_entry(struct trace_first_pass *survey, const struct sim_trace_entry *entry,
                             uint64_t incarnation, rp_time_ns first_ns);
 
-/* Implements struct sim_replay_disks, with the survey as its context. */
+/* Returns whether a process found a file version on its disk. Implements struct sim_replay_disk_lookup; `context` is
+ * the struct trace_first_pass. */
 enum sim_disk trace_survey_lookup_presence(const void *context, struct rp_view node,
                                            uint64_t incarnation, struct rp_view path,
                                            uint64_t version);
 
-/* Returns the old registrations in log order, as an array that the caller frees. A file whose flush appears in a trace is
- * never listed, whatever its timestamp. */
+/* Returns the file registrations that predate the traces, in log order, as an array that the caller frees. A file that
+ * a traced node wrote (flushed) is never listed, whatever its timestamp. */
 const struct pre_trace_registration **
 trace_survey_old_registrations(const struct trace_first_pass *survey, size_t *count_out);
 

@@ -7,7 +7,8 @@
 #include "protocol/limits.h"
 #include "sim/base/memory.h"
 
-/* The longest line holds a path with four characters for each byte, and less than that for everything else. */
+/* Fits the longest trace line: its path takes up to four characters per byte, and all other fields together take less
+ * than that. */
 #define BUFFER_BYTES   (UINT64_C(16) * RP_PATH_BYTES_MAX)
 #define NODE_BYTES_MAX 512u
 

@@ -14,7 +14,7 @@ struct trace_file {
     FILE *file;
     char *buffer; /* owned */
     size_t begin, end;
-    uint64_t left_bytes; /* unread; bytes appended after opening are ignored */
+    uint64_t left_bytes; /* bytes not read yet; bytes appended after opening are ignored */
     uint64_t size_bytes, line_number, truncated_count;
     struct rp_arena arena;
 };

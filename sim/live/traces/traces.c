@@ -5,11 +5,11 @@
 #include "sim/live/traces/clocks.h"
 #include "sim/live/traces/survey.h"
 
-/* Real nodes write a line at least every 10 s. A node that is silent for this long is not running. */
+/* Real nodes write a trace line at least every 10 s. A node that writes none for this long is not running. */
 #define SILENT_NS (15 * RP_NS_PER_S)
 /* Up to this trace size, all fetches are used to compare clocks. Larger traces are sampled. */
 #define CLOCK_SAMPLE_BYTES (UINT64_C(64) << 20)
-/* Timestamps below this one are virtual, and those above it come from a wall clock. */
+/* Timestamps below this value are simulated time, and those above it come from a wall clock. */
 #define WALL_NS_MIN    (UINT64_C(100000000) * RP_NS_PER_S)
 #define PROGRESS_LINES 16384u
 
@@ -21,18 +21,20 @@ struct trace_source {
     rp_time_ns first_ns, last_ns, back_ns; /* by the node's own clock */
     bool is_stopping;                      /* the node's last process began a graceful stop */
     rp_time_ns stop_ns;
-    int64_t ahead_ns;             /* the correction of the node's clock */
+    int64_t ahead_ns;             /* the offset by which the node's timestamps are corrected */
     struct sim_trace_entry entry; /* the next line */
     bool has_entry;
-    rp_time_ns at_ns;          /* the corrected time of `entry` */
+    rp_time_ns at_ns;          /* the time of `entry`, corrected for the clock offset */
     struct trace_source *next; /* a later file of the same node */
 };
 
 struct trace_set_reader {
-    struct rp_arena arena;        /* owns the records of the survey and the clocks */
+    /* owns the records of the first pass and of the clock comparison */
+    struct rp_arena arena;
     struct trace_source *sources; /* owned */
     size_t source_count;
-    /* The current file of each node, as an owned array. In the second pass it is a heap, ordered by the next line. */
+    /* An owned array with the current trace file of each node. In the second pass it is a min-heap, ordered by the time
+     * of each file's next line. */
     struct trace_source **heads;
     size_t head_count;
     struct trace_first_pass survey;
@@ -126,7 +128,8 @@ static int scan_line_first_pass(struct trace_set_reader *reader, struct trace_so
     return 0;
 }
 
-/* `incarnation` continues the count of processes from the node's earlier files. */
+/* Scans one trace file in the first pass. `incarnation` counts the node's processes, continuing from its earlier
+ * files. */
 static int scan_file_first_pass(struct trace_set_reader *reader, struct trace_source *source,
                                 uint64_t *incarnation)
 {

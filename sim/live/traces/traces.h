@@ -9,11 +9,12 @@
 #include "sim/live/traces/replay.h"
 #include "sim/live/traces/trace_file.h"
 
-/* Facts about one node that a report must mention with its metrics. */
+/* Facts about one node's trace and clock, which a report must show next to the node's metrics. */
 struct sim_traces_node {
     char *name; /* owned */
     bool has_trace, is_compared;
-    double ahead_s;    /* the correction of the node's clock against the majority, or 0 */
+    /* how far the node's clock was ahead of the majority, if corrected; else 0 */
+    double ahead_s;
     double within_s;   /* the uncertainty of `ahead_s` */
     double set_back_s; /* the largest backward jump of the node's clock */
     double gone_s; /* how long before the end the node fell silent without a graceful stop, or 0 */
@@ -31,14 +32,15 @@ void sim_traces_metadata_clear(struct sim_traces_metadata *about);
 
 struct sim_traces_progress {
     void *context;
-    void (*read)(void *context, double share); /* may be NULL */
+    /* progress callback, with the share read so far; may be NULL */
+    void (*read)(void *context, double share);
 };
 
 /* Returns true if the file begins with a line of a trace. */
 bool sim_traces_is_trace_file(const char *path);
 
-/* Returns an ended replay, which the caller frees. The caller must clear `about_out` even after an error. Errors:
- * RP_ERR_IO and RP_ERR_TYPE, with the file, line and cause in `note_out`. */
+/* Reads the trace files and returns the finished replay, which the caller frees. The caller must clear `about_out` even
+ * after an error. Errors: RP_ERR_IO and RP_ERR_TYPE, with the file, line and cause in `note_out`. */
 RP_MUST_USE int sim_traces_read(const char *const *paths, size_t path_count,
                                 const struct sim_traces_progress *progress,
                                 struct sim_replay **replay_out,

@@ -14,7 +14,7 @@ extern const struct script_call script_check_calls[], script_cluster_calls[],
 
 /* The options of n:disk, n:clock and n:hostile are read into these structs, in simulations and in drills. */
 struct script_disk_options {
-    bool is_any; /* An empty table ends all faults. */
+    bool is_any; /* false for an empty table, which ends all disk faults */
     struct script_disk_change {
         bool is_given, is_set; /* The fault begins if is_set, and ends otherwise. */
         uint64_t value;
@@ -35,8 +35,9 @@ struct script_hostile_options {
  * sleep for SCRIPT_REGISTERED_POLL_NS. `since` is 0 at first, and is passed on as the context of that sleep. */
 #define SCRIPT_REGISTERED_POLL_NS (5 * RP_NS_PER_MS)
 bool script_awaits_registration(struct sim_world *world, struct rp_view path, lua_KContext *since);
-/* Sleeps briefly and continues in `again`, so that load survives restarts. `since` is as above. If the `run` function
- * itself waits for five minutes, `liveness` is violated with `reason` as its message. */
+/* Sleeps briefly while a node is down and continues in `again`, so that a workload survives restarts. `since` is 0 at
+ * first, and is passed on as the context of the sleep. If the scenario's `run` function itself waits for five minutes,
+ * the property `liveness` is violated with `reason` as its message. */
 int script_wait_for_process(lua_State *lua, const char *reason, lua_KContext since,
                             lua_KFunction again);
 /* Raises an error if the node is a reader whose files the leader would not register. */

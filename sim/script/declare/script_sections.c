@@ -136,8 +136,8 @@ static size_t table_name_prefix_length(const char *key, const char *path)
     return 0;
 }
 
-/* Assigns the value on top to `path`, the end of `key`, in the table at `target`. Tables on the way
- * are copied or created. */
+/* Assigns the value on top of the Lua stack to the dotted `path`, a suffix of `key`, in the table at `target`.
+ * Intermediate tables are copied or created. */
 static void assign_nested_key(lua_State *lua, int target, int params, const char *key,
                               const char *path)
 {
@@ -169,7 +169,7 @@ void script_join_section(lua_State *lua, const char *section, int params)
     int given = lua_gettop(lua), settings = given + 1;
     /* A section that is not a table is an error, which is raised where it is read. */
     bool has_keys = (lua_isnil(lua, given) || lua_istable(lua, given)) && push_settings(lua);
-    /* The order of script_next puts a table before its keys. */
+    /* script_next yields a table's setting before the settings of the keys inside that table. */
     for (lua_pushnil(lua); has_keys && script_next(lua, settings); lua_settop(lua, settings + 1)) {
         const char *key = lua_tostring(lua, -2);
         const char *path = strip_section_prefix(key, section);

@@ -10,7 +10,7 @@ extern const struct script_call script_controller_calls[], script_machine_calls[
 
 /* The default timeout of a rollout or a drain. */
 #define SCRIPT_KUBERNETES_TIMEOUT_NS (600 * RP_NS_PER_S)
-/* A call that makes the control plane work is charged this many Lua instructions. */
+/* A call that makes the simulated control plane work costs this much of the scenario's Lua instruction budget. */
 #define SCRIPT_KUBERNETES_WORK 20000
 
 /* Receives the options of calls that change a controller, or that wait. */
@@ -21,9 +21,10 @@ struct script_kubernetes_options {
     bool changes_template;
 };
 
-/* The variants of script_controller_options. */
+/* Bit flags for `variant`, which select the entries of script_controller_options that apply to a call. */
 enum { SCRIPT_STATEFULSET = 1, SCRIPT_DEPLOYMENT = 2, SCRIPT_CREATES = 4, SCRIPT_WAITS = 8 };
-#define SCRIPT_WAITING_PASS (-1) /* `wait` and `timeout` are read before the keys are checked. */
+#define SCRIPT_WAITING_PASS                                                                        \
+    (-1) /* `wait` and `timeout` are read first, before keys are validated. */
 extern const struct script_option script_controller_options[], script_waiting_options[];
 
 /* Checks and reads the fields of a controller, for the kind of controller that `options->spec` has. */

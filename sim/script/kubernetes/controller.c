@@ -22,7 +22,7 @@ struct nodes_to_adopt {
     bool is_listed; /* The option `nodes` listed the nodes. */
 };
 
-/* Searches the first `count` nodes for `node`, its predecessor or its successor. Returns NULL if none is there. */
+/* Returns the one of the first `count` nodes that is `node`, replaced it or was replaced by it, or else NULL. */
 static const struct sim_pod *find_same_pod(const struct nodes_to_adopt *adoption, size_t count,
                                            const struct sim_pod *node)
 {

@@ -1,4 +1,4 @@
-/* The calls of a node that are about its pod (docs/scenario-api.md, Kubernetes). */
+/* The Lua methods of a node object that act on its Kubernetes pod (docs/scenario-api.md, Kubernetes). */
 #include "sim/script/kubernetes/calls.h"
 
 /* The default of the kubelet's --eviction-pressure-transition-period. */

@@ -7,7 +7,7 @@
 
 /* ---- string.* ---------------------------------------------------------------------------------- */
 
-/* The registry keeps the stock string.find, since a scenario may replace it in the library. */
+/* The Lua registry keeps the original string.find under this key, since a scenario may overwrite string.find. */
 #define FIND_KEY "replisim string.find"
 
 bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern)
@@ -21,7 +21,7 @@ bool script_find(lua_State *lua, struct rp_view subject, struct rp_view pattern)
     return is_found;
 }
 
-/* Passes all arguments to the stock function, which is the upvalue. */
+/* Passes all arguments to Lua's original library function, which is the upvalue. */
 static int call_original_lua_function(lua_State *lua)
 {
     lua_pushvalue(lua, lua_upvalueindex(1));
@@ -119,7 +119,7 @@ static int table_unpack(lua_State *lua)
 {
     lua_Integer last = lua_isnoneornil(lua, 3) ? luaL_len(lua, 1) : luaL_checkinteger(lua, 3);
     uint64_t count = range_length(luaL_optinteger(lua, 2, 1), last);
-    script_spend(lua, count > 1000000 ? 0 : count); /* The stock function refuses more. */
+    script_spend(lua, count > 1000000 ? 0 : count); /* Lua's own unpack refuses larger counts. */
     return call_original_lua_function(lua);
 }
 

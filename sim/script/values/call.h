@@ -13,8 +13,8 @@ struct script_value;
  * CHANCE are stored as integers. A DURATION, SIZE or DRAWN_COUNT may be a range, from which one value is drawn. */
 #define SCRIPT_TYPE_TABLE(X)                                                                       \
     X(FLAG, "boolean")                                                                             \
-    X(WORD, "string")   /* is stored as its index in `words` */                                    \
-    X(EITHER, "string") /* a WORD out of two; errors say "is neither ... nor" */                   \
+    X(WORD, "string")   /* one of the option's `words`, stored as its index */                     \
+    X(EITHER, "string") /* a WORD with two choices; errors say "is neither ... nor" */             \
     X(CHOICE, "string") /* one of two words, stored as whether it is the first */                  \
     X(RELEASE, "string")                                                                           \
     X(COUNT, "replisim.Count")                                                                     \
@@ -26,7 +26,7 @@ struct script_value;
     X(CHANCE, "replisim.Probability")                                                              \
     X(DURATION_RANGE, "replisim.Duration")                                                         \
     X(INTERVAL, "replisim.Duration") /* a DURATION_RANGE that is not always zero */                \
-    X(FILE_SIZE, "replisim.Size")    /* is stored as a range */                                    \
+    X(FILE_SIZE, "replisim.Size")    /* stored as a range of sizes */                              \
     X(TEXT, "string")                                                                              \
     X(NAME, "string")                                                                              \
     X(PATH, "string") /* is stored as a view */                                                    \
@@ -68,23 +68,25 @@ enum script_label { SCRIPT_LABEL_BOTH, SCRIPT_LABEL_TABLE, SCRIPT_LABEL_KEY };
 struct script_option {
     const char *key;
     enum script_type type;
-    /* Rows are read by ascending pass, and in their order within a pass. Ranges draw random numbers, so a change of
-     * that order changes the runs of existing scenarios. */
+    /* Options are read in ascending order of `pass`, then in array order. Reading a range draws a random number, so
+     * changing this order changes the runs of existing scenarios. */
     int pass;
-    struct script_struct_field to;                  /* receives the value */
-    struct script_struct_field given;               /* a bool that is set if the key is present */
-    void (*read)(const struct script_value *value); /* replaces the reader of the type */
-    const char *const *words;            /* the allowed values of a WORD, EITHER or CHOICE */
-    const struct script_option *options; /* the rows of an inner table */
-    uint64_t min, max;                   /* `min` defaults to 1; a `max` of zero is no limit. */
-    const char *if_smaller; /* enforces `min`; follows the name of the option in the error */
-    const char *if_missing; /* makes the key required; follows the key in the error */
+    struct script_struct_field to;    /* receives the value */
+    struct script_struct_field given; /* a bool that is set if the key is present */
+    void (*read)(
+        const struct script_value *value); /* if set, overrides the type's default parser */
+    const char *const *words;              /* the allowed values of a WORD, EITHER or CHOICE */
+    const struct script_option *options;   /* the rows of an inner table */
+    uint64_t min, max;                     /* `min` defaults to 1; a `max` of zero is no limit. */
+    const char *if_smaller; /* if set, `min` is enforced; the error text after the option's name */
+    const char *if_missing; /* if set, the key is required; the error text after the key */
     const char *annotation; /* overrides the type's annotation for the Lua language server */
     const char *summary;
     enum script_label label;
-    unsigned variant;     /* The row applies only to tables that have all of these bits. */
-    bool is_manual;       /* The function of the call reads the key itself. */
-    bool is_required;     /* A missing key is read as nil, which its type refuses. */
+    unsigned
+        variant; /* The option applies only if the call's or table's `variant` has all these bits. */
+    bool is_manual;       /* The call's C function reads this key itself. */
+    bool is_required;     /* A missing key is read as nil, which raises a type error. */
     bool may_be_function; /* A function of the scenario's parameters may compute the value. */
     bool may_be_false;    /* `read` accepts false too. */
 };
@@ -92,21 +94,21 @@ struct script_option {
 /* The kind of a call decides how it is recorded, and how it is treated when a failing scenario is minimized. */
 enum script_call_kind {
     SCRIPT_CALL_FAULT,  /* begins or ends a fault */
-    SCRIPT_CALL_WORK,   /* does what users and operators do */
+    SCRIPT_CALL_WORK,   /* a normal operation by a user or an operator */
     SCRIPT_CALL_WAIT,   /* waits for the cluster */
-    SCRIPT_CALL_TIME,   /* orders the steps of the scenario */
-    SCRIPT_CALL_JUDGE,  /* evaluates a function or a value of the scenario */
-    SCRIPT_CALL_LOOK,   /* changes nothing */
+    SCRIPT_CALL_TIME,   /* controls when the scenario's steps run */
+    SCRIPT_CALL_JUDGE,  /* a check: evaluates a function or a value of the scenario */
+    SCRIPT_CALL_LOOK,   /* only reads state */
     SCRIPT_CALL_RANDOM, /* injects random faults, which are recorded one by one */
     SCRIPT_CALL_UNKNOWN
 };
 
-/* The guard is checked before the function of a call runs. The last two guards include the check of SCRIPT_READS. */
+/* A guard is a check made before a call's C function runs. SCRIPT_CHANGES and SCRIPT_SLEEPS imply SCRIPT_READS. */
 enum script_guard {
-    SCRIPT_UNGUARDED, /* The function checks its receiver itself. */
-    SCRIPT_READS,     /* The receiver must be the right kind of object. */
-    SCRIPT_CHANGES,   /* A condition, such as the function of c:wait, may not make the call. */
-    SCRIPT_SLEEPS     /* The caller must be able to yield, and may not be a condition. */
+    SCRIPT_UNGUARDED, /* No check; the function validates its Lua `self` itself. */
+    SCRIPT_READS,     /* The Lua `self` must be the right kind of object. */
+    SCRIPT_CHANGES, /* The call is refused inside a predicate, such as the function given to c:wait. */
+    SCRIPT_SLEEPS /* The call is refused inside a predicate, and wherever Lua cannot yield. */
 };
 
 #define SCRIPT_PARAMETER_MAX 3
@@ -123,15 +125,15 @@ struct script_call {
     } parameters[SCRIPT_PARAMETER_MAX];
     const struct script_option *options; /* the keys of a table that follows the parameters */
     const char *label;                   /* replaces `name` in errors about options */
-    const char *result;                  /* as an annotation for the Lua language server */
-    unsigned variant;                    /* selects among the rows of `options` */
+    const char *result;                  /* the return type, for the Lua language server */
+    unsigned variant;                    /* bit flags that select which `options` apply */
     int argument;                        /* distinguishes calls that share a function */
     bool needs_options;                  /* The table may not be omitted. */
     bool accepts_false;                  /* The function accepts false in place of the table. */
     bool works_in_drills;
 };
 
-/* Declares one row. The summary may be followed by designated members. A zeroed row ends an array of rows. */
+/* Declares one struct script_call. Designated initializers may follow the summary. A zeroed struct ends an array. */
 #define SCRIPT_CALL(call, c_function, call_kind, call_guard, ...)                                  \
     {                                                                                              \
         .name = (call), .function = (c_function), .kind = SCRIPT_CALL_##call_kind,                 \
@@ -145,6 +147,6 @@ static inline bool script_option_applies(const struct script_option *option, uns
 }
 
 const char *script_call_text(enum script_call_kind kind);
-const char *script_call_method(const struct script_call *call); /* "stop" */
+const char *script_call_method(const struct script_call *call); /* returns "stop" for "n:stop" */
 
 #endif

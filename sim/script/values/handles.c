@@ -15,7 +15,8 @@ const struct script_object_names script_objects[SCRIPT_OBJECT_COUNT] = {
     [SCRIPT_OBJECT_MACHINE] = {"m", "m", "m"},
 };
 
-/* Scratch userdata can occupy the index of a missing argument, so the type alone proves nothing. */
+/* Returns the handle at `index`, or NULL. Being userdata is not enough: if an argument is missing, a temporary userdata
+ * can occupy its stack index. */
 static struct script_handle *to_handle_of_any_kind(lua_State *lua, int index)
 {
     if (lua_type(lua, index) != LUA_TUSERDATA || !lua_getmetatable(lua, index)) {
@@ -155,7 +156,7 @@ const char *script_push_label(lua_State *lua, const struct sim_pod *pod)
 
 /* ---- Nodes as arguments ------------------------------------------------------------------------ */
 
-/* Looks up an id in the receiver's cluster, then a label, then the name of a pod. */
+/* Finds a node by its id in the cluster of `self`, or else by label ("other/reader-1"), or else by pod name. */
 static struct sim_pod *require_node_by_name(lua_State *lua, int index, const char *what)
 {
     struct sim_world *world = script_world(lua);

@@ -40,7 +40,7 @@ void *script_self(lua_State *lua);
 struct sim_pod *script_self_node(lua_State *lua);
 /* Returns the name of the receiver if it is a controller or a machine, and NULL otherwise. */
 const char *script_self_name(lua_State *lua);
-/* Returns the cluster of the receiver, or else the scenario's own. */
+/* Returns the cluster that the Lua `self` belongs to, or else the scenario's main cluster. */
 struct sim_world *script_world(lua_State *lua);
 
 /* Pushes a new object of `size_bytes`, which is zero beyond its handle. */
@@ -50,14 +50,15 @@ void script_push_cached_object(lua_State *lua, struct script_handle handle);
 void script_push_node(lua_State *lua, struct sim_pod *pod); /* Pushes nil for NULL. */
 /* Replaces the table of parameters on top of the stack by a cluster object. */
 void script_push_cluster(lua_State *lua, struct sim_world *world);
-/* Pushes the field of the receiver whose key is at index 2. Returns false if there is no such field. */
+/* Pushes the field of the Lua `self` whose key is at stack index 2. Returns false if there is no such field. */
 bool script_push_field(lua_State *lua);
 /* Pushes the label of a pod for an error message, and returns it. */
 const char *script_push_label(lua_State *lua, const struct sim_pod *pod);
 
 /* Reads a node, given as an object, an id or a label ("other/reader-1"). A cluster's calls accept only its nodes. */
 struct sim_pod *script_take_node(lua_State *lua, int index, const char *what);
-/* Reads a node, a list of nodes or "all", in the same way unless `is_any_cluster`. The array stays on the stack. */
+/* Reads a node, a list of nodes or "all", like script_take_node. With `is_any_cluster`, nodes of other clusters are
+ * accepted too. The returned array lives on the Lua stack. */
 struct sim_pod **script_take_nodes(lua_State *lua, int index, const char *what, bool is_any_cluster,
                                    size_t *count_out);
 

@@ -42,7 +42,8 @@ static const struct kubernetes_name_hint calls[] = {
     {"uncordon", "here it is c:machine(name):uncordon()"},
 };
 
-/* Names that scenarios have too, such as `name` and `partition`, are not listed. */
+/* Hints for Kubernetes field names. Names that are valid scenario keys too, such as `name` and `partition`, have
+ * none. */
 static const struct kubernetes_name_hint names[] = {
     {"activeDeadlineSeconds", "here it is 'limit', in virtual time"},
     {"affinity", PLACEMENT},

@@ -157,7 +157,7 @@ void script_read_value(const struct script_value *value)
 
 /* ---- Tables ------------------------------------------------------------------------------------ */
 
-/* Returns the name of an option in errors. It avoids snprintf, since conditions read options very often. */
+/* Returns how error messages name an option. It avoids snprintf, since polled predicates read options very often. */
 static const char *option_error_label(const struct script_table *table,
                                       const struct script_option *option,
                                       char label[LABEL_BYTES_MAX])

@@ -6,7 +6,7 @@
 #include "sim/script/values/call.h"
 #include "sim/script/values/handles.h"
 
-/* The first upvalue of every API method. Its function and guard equal those in `call`, except in drills. */
+/* The first upvalue of every API method. Its function and guard are copied from `call`; only drills override them. */
 struct script_binding {
     const struct script_call *call;
     enum script_object object;

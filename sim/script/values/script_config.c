@@ -44,7 +44,7 @@ static void reject_reserved_config_key(lua_State *lua, const char *prefix, struc
     }
 }
 
-/* Sets the key at stack index `key` to the value above it. Errors put `prefix` before the key. */
+/* Sets the configuration key at stack index `key` to the value at `key` + 1. Errors put `prefix` before the key. */
 static void set_config_key(lua_State *lua, int key, const char *prefix, struct rp_config *config)
 {
     struct rp_config_value value;

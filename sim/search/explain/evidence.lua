@@ -2,7 +2,7 @@
 local evidence = {}
 
 local LINES_MAX = 20
-local OTHER_LINES_MAX = 6 -- lines about other subjects, once something more relevant is shown
+local OTHER_LINES_MAX = 6 -- the most lines about unrelated events, if more relevant events are shown too
 local SMALL_CLUSTER_NODES = 6
 local WIDESPREAD_NODES_MIN = 3
 
@@ -55,7 +55,7 @@ local function text_mentions_name(text, name)
   return name ~= "" and (" " .. text .. " "):find(pattern) ~= nil
 end
 
---- Returns the latest file with a failure after which no node received it or learned of it.
+--- Returns the path of the latest failed event whose file no node received or learned of afterwards, or "".
 local function find_lost_file(events)
   local arrived_s = {}
   for _, event in ipairs(events) do
@@ -71,7 +71,8 @@ local function find_lost_file(events)
   return ""
 end
 
---- Returns the file that the failure names, or else that of the failing node's last event.
+--- Returns the path that the explanation is about: the file that the failure names, or else the file of the failing
+--- node's last event.
 local function find_subject(events, node)
   if #events.file > 0 then return events.file[#events.file].path end
   if node == "" then return find_lost_file(events.property) end
@@ -95,7 +96,7 @@ local function find_involved_nodes(faults, run)
   return is_involved
 end
 
---- Adds the fields that are derived from the failure.
+--- Adds to `seen` the fields that are derived from the failure.
 ---@param seen explain.Evidence
 ---@param small shrink.Small
 function evidence.prepare(seen, small)
@@ -119,7 +120,8 @@ local function is_about_subject_file(seen, event)
   return seen.subject ~= "" and event.path == seen.subject
 end
 
---- In a large cluster, a message needs both ends involved in the failure, if any such message exists.
+--- Returns whether the event concerns a node that is involved in the failure. In a large cluster, both the sender and
+--- the recipient of a message must be involved, provided that any such message exists.
 local function involves(seen, event)
   local is_sender = seen.is_involved[event.node]
   if not event.is_message or event.peer == "" then return is_sender end
@@ -146,7 +148,8 @@ local function is_worth_showing(seen, relevance, event)
   return (seen.subject == "" or event.path == "") and involves(seen, event)
 end
 
---- Failures of files, and the origin and copies of a lost file, take precedence over later events.
+--- Returns whether to show the event in preference to more recent ones: it is a failed operation on a file, the origin
+--- of the file being explained, or a change to the copies of a lost file.
 local function is_decisive_event(seen, relevance, event)
   return event.is_failure or seen.failure.is_loss and event.changes_copy
     or event.is_origin and relevance ~= "file" and is_about_subject_file(seen, event)
@@ -176,7 +179,7 @@ function evidence.choose(seen, relevance, count_max)
   return chosen
 end
 
---- Describes an event. If there are several files or versions, it says which.
+--- Describes an event in words. If several files or file versions occur, the description names the one concerned.
 ---@param seen explain.Evidence
 ---@param event explain.Event
 ---@return string
@@ -196,7 +199,7 @@ local function format_event_line(seen, event, has_path)
   return ("%s (%d times, last at %.6f s)"):format(text, event.count, event.last_s)
 end
 
---- Returns the most relevant events under headings, and the number of the others.
+--- Returns the most relevant events, grouped under headings, and the number of events that are not shown.
 ---@param seen explain.Evidence
 ---@return {heading: string, lines: string[]}[], integer
 function evidence.sections(seen)
@@ -209,7 +212,7 @@ function evidence.sections(seen)
     if #lines > 0 then sections[#sections + 1] = { heading = heading, lines = lines } end
     shown_count = shown_count + #lines
   end
-  -- The first two sections leave lines for later ones. For a lost file, only the first section has events.
+  -- The first two sections reserve some of LINES_MAX for later ones. For a lost file, only the first has events.
   add("file", "about the file", seen.failure.is_loss and LINES_MAX or LINES_MAX - 8)
   add("property", "about the property, on the nodes involved", LINES_MAX - 4 - shown_count)
   add("other", "what else these nodes did",

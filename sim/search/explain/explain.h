@@ -5,7 +5,8 @@
 
 #include "sim/search/shrink/shrink.h"
 
-/* Returns the record explain.Explanation of explain.lua, which the caller owns. `small` must have a text. */
+/* Returns the explanation as JSON (explain.Explanation in explain.lua), which the caller owns. `small`, the shrunk
+ * scenario, must have its source text. */
 json_t *explain_failure(const struct shrink_request *request, const struct shrink_small *small);
 
 #endif

@@ -23,7 +23,7 @@ local explain = {}
 ---@field picture string
 ---@field json table the output of --json
 
---- Describes the run without a fault. The text continues "the run ...".
+--- Describes how a rerun with one fault removed ended. The text completes the sentence "the run ...".
 local function describe_trial_outcome(target, run)
   local failure = run.failure
   if not run.is_complete and not failure then return "has no known end: " .. run.error end
@@ -38,7 +38,7 @@ local function describe_trial_outcome(target, run)
     return ("fails in another way: it loses %d file%s, but not this file in this way")
       :format(run.lost_count, run.lost_count == 1 and "" or "s")
   end
-  local message = failure.check ~= "" and ": " .. run.message or "" -- All checks share a few places.
+  local message = failure.check ~= "" and ": " .. run.message or "" -- `place` alone does not identify a check.
   return ("fails in another way: %s at %s%s"):format(failure.property, failure.place, message)
 end
 
@@ -94,7 +94,7 @@ local function explanation_to_json(explanation)
   }
 end
 
---- Returns the members that an explain.Explanation adds to the result of the search, or overrides.
+--- Explains the failure of a shrunk scenario. Returns the explain.Explanation fields to set on the shrinker's result.
 ---@param small explain.Explanation
 ---@param trials explain.Trials
 ---@return table

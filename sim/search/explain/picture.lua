@@ -69,7 +69,7 @@ local function add_event(diagram, column, seen, event)
 end
 
 local function add_faults(diagram, column, faults)
-  local widespread_s -- Widespread faults that begin together share one point.
+  local widespread_s -- Faults that hit many nodes and begin together share one point in the diagram.
   for index = math.max(#faults - FAULTS_MAX + 1, 1), #faults do
     local fault = faults[index]
     local time_s, label = fault.begin_s, fault.description

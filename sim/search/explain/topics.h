@@ -15,10 +15,10 @@ enum topic {
     TOPIC_ROUTINE = 32   /* activity that any run has */
 };
 
-/* Returns TOPIC_FILES for an unknown property. */
+/* Returns the topic bits of a property, or TOPIC_FILES if the property is unknown. */
 unsigned property_topics(const char *property);
 unsigned observation_topics(const struct rp_observation *seen);
-/* Returns whether the node gives up on registering or fetching a file. */
+/* Returns whether the observation says that a node gave up on registering or fetching a file. */
 bool observation_is_final_failure(const struct rp_observation *seen);
 /* Returns a constant phrase that follows the name of the node, such as "has the file". */
 const char *observation_describe(const struct rp_observation *seen);

@@ -10,7 +10,8 @@
 #include "sim/search/explain/topics.h"
 #include "sim/search/explain/witness_internal.h"
 
-#define MERGE_WINDOW 16 /* A new event may merge with an equal one among the last this many. */
+#define MERGE_WINDOW                                                                               \
+    16 /* A new event is compared with this many recent events, to merge duplicates. */
 
 static const struct {
     const char *name;
@@ -36,7 +37,7 @@ static bool is_name_byte(char byte)
     return isalnum((unsigned char)byte) || byte == '_' || byte == '-' || byte == '/';
 }
 
-/* Returns whether the failure's message has this whole path. */
+/* Returns whether the failure message contains this path as a whole, not as part of a longer one. */
 static bool failure_mentions_path(const struct witness *witness, const char *path)
 {
     const char *text = witness->known.detail;
@@ -82,7 +83,7 @@ static size_t ring_kept_event_count(const struct witness_ring *ring)
     return ring->count < ring->capacity ? (size_t)ring->count : ring->capacity;
 }
 
-/* Returns the index of a kept event. The latest has the age 1. */
+/* Returns the array index of the `age`-th most recent event in the ring. The newest has age 1. */
 static size_t ring_index_at_age(const struct witness_ring *ring, size_t age)
 {
     RP_ASSERT(age >= 1 && age <= ring_kept_event_count(ring));
@@ -113,8 +114,8 @@ static bool is_same_event_repeated(const struct witness_event *left,
            strcmp(left->path, right->path) == 0;
 }
 
-/* Returns an equal event after which nothing else happened on the node that it reaches, or NULL. Requests are never
- * merged, because each may get a different answer. */
+/* Returns an earlier, equal event to merge `event` into, or NULL. Nothing else may have happened since then on the
+ * event's node (for a message, its recipient). Requests are never merged, because each may get a different answer. */
 static struct witness_event *find_mergeable_event(struct witness_ring *ring,
                                                   const struct witness_event *event)
 {

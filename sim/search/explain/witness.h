@@ -13,7 +13,7 @@
 
 struct witness;
 
-/* Copies `known`, the report of the earlier run. */
+/* Creates an event recorder. Copies `known`, the failure report of an earlier run of the same scenario. */
 struct witness *witness_new(const struct shrink_report *known);
 void witness_free(struct witness *witness);
 
@@ -21,7 +21,8 @@ void witness_free(struct witness *witness);
 void witness_begin_recording(void *context, struct sim_world *world);
 void witness_end_recording(void *context);
 
-/* Returns the record explain.Evidence of evidence.lua, which the caller owns, or NULL if the run did not end. */
+/* Returns the recorded events as JSON (explain.Evidence in evidence.lua), which the caller owns, or NULL if the run did
+ * not end. */
 json_t *witness_json(const struct witness *witness);
 
 #endif

@@ -1,4 +1,4 @@
-/* Turns the faults of a run into intervals on nodes, and the losses of a copy into events. */
+/* Records each fault of a run as a time interval on a node, and each lost file copy as an event. */
 #include <math.h>
 #include <string.h>
 
@@ -8,7 +8,8 @@
 #include "sim/engine/fault_record.h"
 #include "sim/search/explain/witness_internal.h"
 
-/* Returns NULL if the list is full, and during the final checks, whose restarts are not faults. */
+/* Starts a fault interval. Returns NULL if the list is full, or during the final checks, whose restarts are not
+ * faults. */
 static struct fault_interval *begin_fault_interval(struct witness *witness, const char *mark,
                                                    const char *band, double now_s,
                                                    struct rp_view node, const char *description)
@@ -103,7 +104,7 @@ static const struct {
     [SIM_FAULT_CORRUPT] = {"somebody damages", "instant"},
 };
 
-/* Counts a degraded link in the interval of the node's other links, if they degraded at the same time. */
+/* Adds a degraded link to the fault interval of the node's other links, if they all degraded at the same time. */
 static bool merge_into_link_interval(struct witness *witness, double now_s, struct rp_view node)
 {
     for (size_t at = witness->fault_count; at > 0; at -= 1) {
@@ -156,7 +157,7 @@ static void record_fault_start(struct witness *witness, double now_s,
 
 static void on_fault(struct witness *witness, double now_s, const struct sim_fault_record *fault)
 {
-    /* When a file was lost, `on_lost_copy` reports the damage to that file only. */
+    /* If the failure is a lost file, hide instant faults: `on_lost_copy` reports those that hit that file. */
     bool is_shown = kinds[fault->kind].description != NULL &&
                     !(witness->is_loss && strcmp(kinds[fault->kind].band, "instant") == 0);
     if (fault->kind == SIM_FAULT_PARTITION && !fault->is_end) {
@@ -170,7 +171,7 @@ static void on_fault(struct witness *witness, double now_s, const struct sim_fau
     }
 }
 
-/* Adds an event when a disk loses its copy of the lost file. */
+/* Adds an event when a disk loses its copy of the file whose loss is being explained. */
 static void on_lost_copy(struct witness *witness, const struct sim_trace_record *record)
 {
     static const struct {

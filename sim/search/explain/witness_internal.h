@@ -1,4 +1,4 @@
-/* Declares the state that the files of the witness share. */
+/* Declares the state that the witness*.c files share. The witness records the events before a failure (witness.h). */
 #ifndef REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_INTERNAL_H
 #define REPLISIM_SIM_SEARCH_EXPLAIN_WITNESS_INTERNAL_H
 
@@ -23,7 +23,7 @@ enum relevance {
     RELEVANCE_COUNT
 };
 
-/* An event is something that a node did, or a message from `node` to `peer`. Unknown strings are empty. */
+/* An event is something that a node did, or a message from `node` to `peer`. Strings are empty if not known. */
 struct witness_event {
     uint64_t number; /* Events are numbered in the order in which they ended. */
     double time_s, arrived_s;
@@ -35,8 +35,9 @@ struct witness_event {
     char node[WITNESS_ID_BYTES], peer[WITNESS_ID_BYTES], path[WITNESS_PATH_BYTES];
     char description[96];
     uint64_t request; /* A request is identified by the digest of its nonce. Other events have 0. */
-    unsigned version; /* Versions of the failure's file count from 1. An event without one has 0. */
-    unsigned count;   /* Equal events in a row are merged; `last_s` is the time of the last. */
+    unsigned
+        version;    /* which version of the failure's file the event concerns, from 1; 0 if none */
+    unsigned count; /* Equal events in a row are merged; `last_s` is the time of the last. */
     double last_s;
 };
 
@@ -49,13 +50,15 @@ struct witness_ring {
 
 /* A fault interval is one fault on one node. */
 struct fault_interval {
-    const char *band;      /* constant; the kind of band in the diagram, or "instant" */
-    const char *mark;      /* constant; matches the fault's end record to this interval */
+    const char *band; /* string constant; how the diagram shades the interval, or "instant" */
+    const char
+        *mark; /* string constant; the tag by which the fault's end record finds this interval */
     double begin_s, end_s; /* The end is HUGE_VAL while the fault lasts. */
     char node[WITNESS_ID_BYTES], description[160];
-    uint64_t partition_id; /* Faults other than partitions have 0. */
+    uint64_t partition_id; /* 0 unless the fault is a network partition */
     bool is_healed;        /* The partition has ended, perhaps in the current event. */
-    unsigned link_count;   /* Links of a node that degrade together share one interval. */
+    unsigned
+        link_count; /* how many of the node's links degraded together and share this interval */
 };
 
 /* A pending message was sent, and may still arrive or be replayed. */
@@ -97,9 +100,11 @@ struct witness {
     uint64_t frame_count;
     struct witness_event last_flush;
 
-    char first_file[WITNESS_PATH_BYTES]; /* the first seen of the files that the failure names */
+    char first_file
+        [WITNESS_PATH_BYTES]; /* the first path seen in the run that the failure message names */
     bool has_several_files;
-    uint64_t versions[WITNESS_VERSIONS_MAX]; /* the digest of each version's hash */
+    uint64_t
+        versions[WITNESS_VERSIONS_MAX]; /* a 64-bit digest of each file version's content hash */
     unsigned version_count;
 
     /* The time of the running simulator event, and its destination if it delivers a Raft message. */
@@ -116,7 +121,7 @@ struct witness_event witness_event_from_record(const struct witness *witness,
                                                const struct sim_trace_record *record);
 /* Returns a 64-bit hash of the text, or 0 if the text is empty. */
 uint64_t witness_hash_text(struct rp_view text);
-/* Numbers the versions of the failure's file from 1. Returns 0 if the hash is empty. */
+/* Returns the number, from 1, of the version of the failure's file that has this hash, or 0 if the hash is empty. */
 unsigned witness_file_version_number(struct witness *witness, const char *path,
                                      struct rp_view sha256);
 enum relevance witness_event_relevance(const struct witness *witness, const char *path,
@@ -136,7 +141,7 @@ void witness_on_network_send(void *context, const struct sim_net_passage *passag
                              struct rp_chunk *chunk);
 /* Adds the consensus messages that were delivered or lost in the simulator event that has just ended. */
 void witness_record_raft_deliveries(struct witness *witness);
-/* Adds as lost the messages that are overdue at the end of the run. */
+/* Records the messages that are still in flight and overdue at the end of the run as lost. */
 void witness_add_overdue_messages(struct witness *witness);
 
 /* ---- witness_fault.c ---- */

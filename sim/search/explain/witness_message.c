@@ -128,7 +128,7 @@ static struct pending *find_request(struct witness *witness, const struct rp_obs
     return NULL;
 }
 
-/* A request that arrives a second time is a replay, perhaps by another sender. */
+/* Records the arrival of a request. A second arrival of the same request is a replay, perhaps by another sender. */
 void witness_request_received(struct witness *witness, const struct sim_trace_record *record)
 {
     const struct rp_observation *seen = &record->observation;
@@ -242,7 +242,8 @@ static bool find_failure_path_in_entries(const struct witness *witness,
     return false;
 }
 
-/* Describes a message and returns its topics. The messages of an idle cluster are routine. */
+/* Describes a Raft message and returns its topic bits (topics.h). Messages that an idle cluster sends too are
+ * routine. */
 static unsigned describe_raft_message(const struct sim_raft_message *message, char *description,
                                       size_t description_bytes)
 {
@@ -305,7 +306,7 @@ void witness_on_network_send(void *context, const struct sim_net_passage *passag
     pending->to = passage->to;
 }
 
-/* The network releases its reference to a message when it delivers or loses the message. */
+/* Detects that a Raft message was delivered or lost by the network having released its reference to the message. */
 void witness_record_raft_deliveries(struct witness *witness)
 {
     for (size_t at = 0; at < witness->pending_count;) {

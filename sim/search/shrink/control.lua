@@ -1,7 +1,8 @@
 -- Builds control runs, which show whether a scenario's own check still fails for the original reason.
 --
--- Such a check also fails when the shrinker removes something that it needs. It then fails without any fault, and
--- on a correct implementation. So each control of a candidate must end as well as that of the original (trial.c).
+-- A scenario's check can also fail because the shrinker removed a step that the check needs. It then fails even without
+-- faults, or on a correct implementation. Control runs test these cases: each control run of a shrunk candidate must
+-- end no worse than the same control run of the original scenario (trial.c).
 local edit = require "sim.search.shrink.edit"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local native = require "sim.search.shrink.native"
@@ -14,7 +15,7 @@ local function is_assigned_literal(text, literal)
   return text:sub(at - 1, at):find("^[^=~<>]=$") ~= nil
 end
 
---- Replaces each release of Arc that the scenario sets by `current`.
+--- Replaces each Arc release name that the scenario assigns with the release name "current".
 ---@param text string
 ---@return string
 function control.as_current(text)

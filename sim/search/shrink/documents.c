@@ -1,4 +1,4 @@
-/* Converts the results of a search to the records that native.lua declares. */
+/* Converts the results of a shrink search to JSON for the Lua code, with the fields that native.lua declares. */
 #include <inttypes.h>
 #include <stdlib.h>
 

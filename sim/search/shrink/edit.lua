@@ -53,7 +53,7 @@ function edit.removal(text, first, last)
   return { first = first, last = has_blank_before and after - 1 or last }
 end
 
---- Returns seconds without trailing zeros, such as 12.5.
+--- Formats a time as seconds without trailing zeros, such as 12.5.
 ---@param time_ns integer not negative
 ---@return string
 function edit.seconds(time_ns)

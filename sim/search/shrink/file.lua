@@ -1,4 +1,4 @@
--- Writes the file that `replisim shrink` leaves: a heading, and the small scenario with the original's warnings.
+-- Builds the output file of `replisim shrink`: a header comment, and the shrunk scenario with the original's warnings.
 local file = {}
 
 local COMMENT_BYTES_MAX = 400
@@ -10,7 +10,7 @@ local function format_comment_line(template, ...)
   return "-- " .. shown .. (#text > #shown and "...\n" or "\n")
 end
 
---- Keeps the \xNN escapes of a printable text, which Lua reads as the original bytes.
+--- Returns the source of a c:warn call. \xNN escapes in the warning are kept, so Lua reads them as the original bytes.
 local function format_warn_call(warning)
   local escaped = warning.text:gsub('()(["\\])', function(at, byte)
     if not warning.text:find("^\\x[0-9a-f][0-9a-f]", at) then return "\\" .. byte end

@@ -74,7 +74,7 @@ local function apply_recorded_header(text, head)
   return ("%s%s\n  %s,\n}\n"):format(preamble, head, (lua_tree.source(tree, run):gsub("[,;]$", "")))
 end
 
---- Returns "" if a file cannot be read or parsed.
+--- Returns the scenario as one self-contained source text, or "" if a file cannot be read or parsed.
 ---@param path string
 ---@param record shrink.Recording
 ---@param has_decisions boolean replaces c:nemesis by what it decided

@@ -13,7 +13,7 @@ function guards.wrap(statement)
   return OPENING .. statement .. CLOSING
 end
 
---- Returns the guards in source order.
+--- Returns the pcall wrappers around recorded calls, in source order.
 ---@param tree shrink.Tree
 ---@return shrink.Node[]
 function guards.find(tree)
@@ -26,7 +26,7 @@ function guards.find(tree)
   return found
 end
 
---- Replaces guards by the statements within them.
+--- Replaces pcall wrappers with the statements that they wrap.
 ---@param tree shrink.Tree
 ---@param chosen? shrink.Node[] all guards by default
 ---@return string

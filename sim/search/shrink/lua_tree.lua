@@ -170,7 +170,7 @@ function Parser:constructor()
   while not self:accept("}") do self:node("field", self.field) end
 end
 
---- Parses the arguments of a call. Returns false if there are none.
+--- Parses the arguments of a call. Returns false if no argument list follows.
 function Parser:arguments()
   if self.token == "<string>" then
     self:node("string", self.advance)
@@ -231,7 +231,7 @@ end
 
 -- Statements --------------------------------------------------------------------------------------
 
---- Each rule parses the rest of a statement after its first token, and returns Node.statement.
+--- Parsers by a statement's first token. Each parses the rest, and returns the statement's kind (Node.statement).
 local statements = {}
 
 statements["if"] = function(parser)
@@ -361,7 +361,7 @@ function lua_tree.source(tree, node)
   return tree.text:sub(node.first, node.last)
 end
 
---- Returns the field with this key in the table that the text returns.
+--- Returns the field with this key in the table constructor of the parsed file's `return` statement.
 ---@param tree shrink.Tree
 ---@param key string
 ---@return shrink.Node?

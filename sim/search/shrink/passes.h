@@ -1,4 +1,4 @@
-/* Calls the Lua modules that shrink and explain a scenario. Their functions in C are declared in native.lua. */
+/* Calls the Lua modules that shrink and explain a scenario. native.lua declares the C functions that they can use. */
 #ifndef REPLISIM_SIM_SEARCH_SHRINK_PASSES_H
 #define REPLISIM_SIM_SEARCH_SHRINK_PASSES_H
 

@@ -38,7 +38,7 @@ local function split_tab_fields(line, count)
   return field:find("^%d+$") and tonumber(field) or field, split_tab_fields(rest, count - 1)
 end
 
---- Each reader gets the recording, the state of the reading, and the line after its tag.
+--- Parsers by line tag. Each gets the recording being built, the parser state, and the rest of the line.
 local readers = {}
 
 function readers.C(record, state, line)
@@ -114,7 +114,7 @@ function recording.read(text)
   return record
 end
 
---- Replaces each reference to `f` by the path that the file had in the recorded run.
+--- Replaces each reference to a flushed file (`f[n]`) with the path that the file had in the recorded run.
 ---@param record shrink.Recording
 ---@param text string
 ---@return string

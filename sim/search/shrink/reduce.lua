@@ -1,17 +1,18 @@
 -- Delta debugging: finds a small sublist that still has a property of the whole list.
 --
--- The caller tests several sublists at a time, so that it can run them in parallel. Equal answers give equal results.
+-- The caller tests several sublists at a time, so that it can run them in parallel. The result depends only on the
+-- outcomes of those tests.
 
-local PAIRS_LIMIT = 12 -- Longer lists are not searched for pairs.
+local PAIRS_LIMIT = 12 -- Removing two items at once is tried only on lists up to this length.
 
---- Returns the items from `first` to `last`, or all others.
+--- Returns the items from `first` to `last`, or with `is_complement` all items outside that range.
 local function slice(items, first, last, is_complement)
   if not is_complement then return table.move(items, first, last, 1, {}) end
   return table.move(items, last + 1, #items, first, table.move(items, 1, first - 1, 1, {}))
 end
 
---- Returns each of `count` chunks, or each complement. Complements drop the last chunk first, because late
---- steps are the least likely to matter.
+--- Splits the items into `count` chunks and returns the chunks, or with `is_complement` the list without each chunk.
+--- The last chunk is dropped first, because late steps are the least likely to matter.
 local function chunks_or_complements(items, count, is_complement)
   local parts = {}
   for chunk = 1, count do
@@ -41,7 +42,7 @@ local function reduce_by_chunks(items, try, is_over)
   return #items == 1 and not is_over() and try({ {} }) or items
 end
 
---- Returns the list without each pair. Some items can only be removed together, such as a kill and its start.
+--- Returns every sublist that lacks two items. Some items can only be removed together, such as a kill and the restart.
 local function sublists_without_each_pair(items)
   local parts = {}
   for left = 1, #items do
@@ -52,7 +53,7 @@ local function sublists_without_each_pair(items)
   return parts
 end
 
---- Returns a sublist from which no item, and no pair of a short list, can be removed, unless the search was cut short.
+--- Returns a sublist from which no single item can be removed (nor any two, if it is short), unless stopped early.
 ---@generic T
 ---@param items T[]
 ---@param find_first fun(parts: T[][]): integer? returns the index of the first part that has the property

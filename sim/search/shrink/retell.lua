@@ -1,4 +1,4 @@
--- Writes a recorded run as a scenario that makes the same calls, without loops, random draws or parameters.
+-- Converts a recorded run into a scenario that makes the same API calls, without loops, random draws or parameters.
 local edit = require "sim.search.shrink.edit"
 local fold = require "sim.search.shrink.fold"
 local guards = require "sim.search.shrink.guards"
@@ -15,7 +15,8 @@ local retell = {}
 local SECTIONS = { "name", "about", "params", "cluster", "network", "storage", "closing", "limit" }
 local CHILD_DELAY_NS = 10 -- A coroutine starts this long after the call that started it.
 
---- The small scenario must fail, so its `expect` keeps only `accept` and gains the limit that was exceeded.
+--- Returns the fields of the new scenario's `expect` table. That scenario must fail, so it keeps only the original's
+--- `accept`, and adds the limit that the run exceeded.
 local function expect_fields(sections)
   local tree, fields = lua_tree.parse("return " .. (sections.expect or "{}")), {}
   local accept = tree and lua_tree.returned_field(tree, "accept")
@@ -24,7 +25,7 @@ local function expect_fields(sections)
   return table.concat(fields, ", ")
 end
 
---- Returns the beginning of the scenario's table, up to its `run` function.
+--- Returns the source text that opens the new scenario's table: the sections that precede its `run` function.
 ---@param sections table<string, string>
 ---@param has_params boolean
 ---@return string
@@ -51,7 +52,8 @@ function Writer:includes(call)
     and not (call.kind == "wait" and self.options.is_absolute)
 end
 
---- Returns the reference in `f` to the file with this path literal, if its flush has ended by `now_ns`.
+--- Returns the expression that refers to this path in the generated scenario's table of flushed files, `f`. Returns nil
+--- if the flush that creates the file has not ended by `now_ns`.
 function Writer:reference(literal, now_ns)
   for _, file in ipairs(self.files_by_literal[literal] or {}) do
     local flush = file.flush
@@ -77,8 +79,8 @@ function Writer:statement(call)
   return guards.wrap(target and target .. " = " .. source or source)
 end
 
---- Returns when a call starts in the new scenario. A call that followed an omitted wait, or the start of its
---- coroutine, comes slightly later, after the other events of that instant.
+--- Returns when a call starts in the new scenario. A call is delayed slightly if it followed a wait that is now
+--- omitted, or is the first of its coroutine, so that it still runs after the other events of that instant.
 function Writer:start_ns(call)
   local previous = call.previous
   if not previous then
@@ -90,13 +92,13 @@ function Writer:start_ns(call)
   return call.begin_ns + (follows_wait and 1 or 0)
 end
 
---- Returns whether both calls are included, and the second began when the first ended.
+--- Returns whether both calls appear in the new scenario, and the second began exactly when the first ended.
 function Writer:are_adjacent(call, following)
   return call and following and self:includes(call) and self:includes(following)
     and call.end_ns == following.begin_ns
 end
 
---- Writes one c:at for a call and those that are adjacent to it.
+--- Writes one c:at block that contains the call and the calls that follow it without a pause.
 function Writer:scheduled_block(call)
   local time = edit.seconds(self:start_ns(call))
   if not self:are_adjacent(call, call.next) then
@@ -128,7 +130,7 @@ function Writer:sleep(duration_ns)
   if duration_ns > 0 then self:line("    c:sleep(%s)", edit.duration(duration_ns)) end
 end
 
---- Writes the calls of the `run` function with sleeps between them, and sleeps past the events at `end_ns`.
+--- Writes the calls of the `run` function with sleeps between them, then a last sleep until just after `end_ns`.
 function Writer:sequential_calls(calls, end_ns)
   local now_ns, has_returned = 0, true
   for _, call in ipairs(calls) do

@@ -31,7 +31,7 @@ local ROUNDS_MAX = 4
 ---@field add_controls fun(text: string)
 ---@field confirm fun(text: string): string? runs a text to its end, and returns the record if it fails alike
 
---- A search holds `trials`, and in `tree` the smallest failing scenario so far.
+--- The state of a search: `trials` runs the candidates, and `tree` is the smallest failing scenario so far.
 local Search = {}
 Search.__index = Search
 
@@ -47,7 +47,7 @@ function Search:try(candidates)
   return text ~= nil
 end
 
---- Removes as many of the units as possible. Returns true if the text changed.
+--- Removes as many `removable` parts of the scenario as possible while it still fails. Returns true if any was removed.
 function Search:remove_some(removable)
   local text, group_count, groups = self.tree.text, math.min(#removable, GROUPS_MAX), {}
   for group = 1, group_count do groups[group] = group end
@@ -68,7 +68,8 @@ function Search:remove_some(removable)
   return smaller ~= text
 end
 
---- Repeats while units were grouped, because parts of a group may be removable.
+--- Removes the parts that `find_units` lists. Repeats while there are so many that they are tried in groups, because
+--- single members of a group may still be removable.
 function Search:remove(find_units, depth)
   while not self.trials.is_over() do
     local removable = find_units(self.tree, depth)
@@ -117,13 +118,14 @@ function Search:round()
 end
 
 function Search:minimize(request)
-  if request.failure.check ~= "" then -- Any cause can make a script's own check fail.
+  if request.failure.check ~= "" then -- The scenario's own check can fail for unrelated reasons too.
     self.trials.begin_phase("looking for what the failure needs")
     self.trials.add_controls(self.tree.text)
   end
   self:remove_faults()
   if request.is_faults_only then return end
-  -- Shorten the final checks only after removing faults, because a restart in the full checks can replace a fault.
+  -- Shorten the final checks only after removing faults. The full checks restart nodes, which can trigger the failure
+  -- in place of an injected fault.
   self:try_short_final_checks()
   for _ = 1, ROUNDS_MAX do
     local before = self.tree.text
@@ -171,13 +173,13 @@ local function initial_candidates(request, record)
   }
 end
 
---- Returns equivalent forms of the result, the most readable first.
+--- Returns equivalent source texts of the shrunk scenario, the most readable first.
 local function final_forms(tree)
   local live = fold.drop_dead_calls(tree)
   return { fold.loops(tidy(guards.unwrap(units.analyze(live)))), fold.loops(live), tree.text }
 end
 
---- Returns the small scenario, or an error.
+--- Runs the search. Returns the shrunk scenario, or an error.
 ---@param request shrink.Small
 ---@param trials shrink.Trials
 ---@return {text?: string, fault_count?: integer, kept_count?: integer, is_cut_short?: boolean, error?: string}

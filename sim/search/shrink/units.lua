@@ -48,8 +48,8 @@ local function inherit_parent_attributes(node, parent)
   node.table_depth = (parent.table_depth or 0) + (parent.kind == "table" and 1 or 0)
 end
 
---- Parses a scenario and sets the fields above. A text that does not parse gets a tree without nodes,
---- so that every pass leaves it unchanged.
+--- Parses a scenario and annotates each node with the shrink.Node fields above. A text that does not parse gets a tree
+--- without nodes, so that every shrinking pass leaves it unchanged.
 ---@param text string
 ---@return shrink.Tree
 function units.analyze(text)
@@ -59,8 +59,9 @@ function units.analyze(text)
   return tree
 end
 
---- Returns whether a literal may be weakened. Timeouts and intervals may not: less time fails any wait, and a shorter
---- interval means more work. A scenario with checks offers only the literals of acting calls, loops and declarations.
+--- Returns whether the shrinker may reduce a literal. Timeouts and intervals are excluded: a shorter timeout fails any
+--- wait, and a shorter interval means more work. If the scenario has its own checks, only literals in calls that do
+--- more than read state, in loops and in `return` statements may be reduced.
 ---@param tree shrink.Tree
 ---@param literal shrink.Node
 ---@return boolean
@@ -88,7 +89,8 @@ function units.scheduled_ns(tree, node)
   return math.tointeger((seconds * 1e9 + 0.5) // 1) or 0
 end
 
---- Detects `local a, b` and `local a = {}` with a name that is used later, and would become a global.
+--- Returns true for a declaration like `local a, b` or `local a = {}` whose variable is used later. Removing such a
+--- declaration would turn the variable into a global.
 local function is_needed_declaration(tree, node)
   if node.statement ~= "local" then return false end
   local names, rest = lua_tree.source(tree, node):match("^local([^=(]*)(.*)")
@@ -99,7 +101,7 @@ local function is_needed_declaration(tree, node)
   return false
 end
 
---- Returns the outermost nodes that `is_unit` accepts and that are not frozen.
+--- Returns the outermost syntax nodes that `is_unit` accepts, except those inside the scenario's checks (`is_frozen`).
 local function find_removable_units(tree, is_unit)
   local found, node = {}, tree.nodes[1]
   while node do

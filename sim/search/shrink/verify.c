@@ -1,4 +1,4 @@
-/* Verifies a written scenario in a process that shares no state with the search. */
+/* Checks that the shrunk scenario file still fails, in a process that shares no state with the search. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <sys/wait.h>

@@ -1,7 +1,7 @@
 -- Proposes variants of a scenario with weaker values: shorter, fewer, smaller, rounder or earlier.
 --
--- Each exported function changes the `number`-th place of its kind. It returns the variants in the order in which
--- to try them, the largest change first, or nil if the scenario has fewer places.
+-- Each exported function changes one kind of thing (a literal or a time gap, for example), at its `number`-th
+-- occurrence. It returns the variants to try, the largest change first, or nil if there are fewer occurrences.
 local edit = require "sim.search.shrink.edit"
 local guards = require "sim.search.shrink.guards"
 local lua_tree = require "sim.search.shrink.lua_tree"
@@ -85,7 +85,7 @@ local function weakened_literal_variants(tree, literal)
   return variants
 end
 
---- Weakens one literal.
+--- Returns variants of the scenario in which one literal has a smaller or rounder value.
 ---@param tree shrink.Tree
 ---@param number integer
 ---@return string[]?
@@ -111,7 +111,7 @@ local function shift_schedule_earlier(tree, from_ns, shift_ns)
   return edit.apply(tree.text, edits)
 end
 
---- Shortens the gap before one c:at, counted in the order of time. All later calls move with it.
+--- Shortens the time gap before the `number`-th c:at in time order. All later calls move earlier by the same amount.
 ---@param tree shrink.Tree
 ---@param number integer
 ---@return string[]?
@@ -129,7 +129,7 @@ function weaken.gap(tree, number)
   return variants
 end
 
---- Removes one guard.
+--- Removes the pcall wrapper (guards.lua) from one call.
 ---@param tree shrink.Tree
 ---@param number integer
 ---@return string[]?

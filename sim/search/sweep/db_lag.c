@@ -1,5 +1,5 @@
-/* Tables that hold one part of a result each, most of them about lag (docs/results.md). Early databases of version 3
- * may lack them. */
+/* Defines and fills the database tables that each store one part of a run's JSON result, mostly replication lag
+ * (docs/results.md). Early databases of schema version 3 may lack these tables. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,13 +10,13 @@
 
 struct column {
     const char *name, *type;
-    const char *key; /* the key in each row; NULL selects the row's index */
+    const char *key; /* the JSON key of the value in each row; NULL stores the row's index */
 };
 
 struct lag_table {
     const char *name;
-    const char
-        *key; /* the result's array of rows, or object of rows by node; NULL: the result itself */
+    const char *
+        key; /* JSON key of the rows (an array, or an object by node); NULL: the result is the row */
     const char *unique;                 /* the primary key's columns after `run` */
     struct column columns[COLUMNS_MAX]; /* ends at the first column without a name */
 };
@@ -161,7 +161,7 @@ static void bind_column_value(sqlite3_stmt *statement, int at, const struct colu
     }
 }
 
-/* Inserts one row. `node` is its key if the rows are an object by node, and otherwise NULL. */
+/* Inserts one row. `node` is the row's JSON key if the rows are an object keyed by node, and otherwise NULL. */
 static bool add_row(struct sweep_db *db, sqlite3_stmt *statement, const struct lag_table *table,
                     size_t number, const char *node, const json_t *row)
 {

@@ -94,7 +94,7 @@ void sweep_db_finalize_all(struct sweep_db *db)
     rp_table_clear(&db->statements);
 }
 
-/* Returns true on a row. Otherwise resets the statement, and records any failure as `error`. */
+/* Steps the statement and returns true if it yields a row. Otherwise resets it, and records any failure as `error`. */
 static bool step_statement(struct sweep_db *db, sqlite3_stmt *statement, int error)
 {
     if (statement != NULL && sqlite3_step(statement) == SQLITE_ROW) {

@@ -1,7 +1,8 @@
 #include "protocol/base/digest.h"
 #include "tests/lib/test.h"
 
-/* A view is mixed in as its length, and then its bytes as little-endian 64-bit numbers. */
+/* Adding a byte string to a digest is the same as adding its length, and then its bytes as
+ * little-endian 64-bit numbers. */
 TEST(view_is_mixed_as_its_numbers)
 {
     static const char TEXT[] = "db/cpu/2026/04/11/14/\xff\x80.parquet";

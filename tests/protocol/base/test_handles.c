@@ -5,8 +5,8 @@
 
 #define ENTRY_COUNT 300
 
-/* Adds and removes numbers that differ in their low or high half, with occasional allocation
- * failures. Looks up every number after each step. */
+/* Adds and removes handles that differ only in their low or high bits, with occasional allocation
+ * failures. Looks up every handle after each step. */
 TEST(finds_what_a_plain_list_has)
 {
     struct test_alloc memory;

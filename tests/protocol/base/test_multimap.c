@@ -1,4 +1,4 @@
-/* protocol/base/multimap.c, against a plain array. */
+/* Tests protocol/base/multimap.c by comparing it with a plain array. */
 
 #include "protocol/base/error.h"
 #include "protocol/base/multimap.h"

@@ -73,7 +73,8 @@ static void teardown(void)
 
 /* ---- Helpers --------------------------------------------------------------------------------- */
 
-/* A version's hash encodes which rows it contains. */
+/* Returns a fake file hash that encodes the bit set `rows`, so that a manifest entry shows which
+ * rows its file holds. */
 static struct rp_view hash_encoding_rows(uint64_t rows)
 {
     static char texts[8][RP_SHA256_HEX + 1];
@@ -197,7 +198,7 @@ TEST(output_takes_the_place_of_its_sources)
     ck_assert(rows_in_entry(replaced) == 1 && replaced->size_bytes == 10);
 }
 
-/* A merge that needs several commands: all sources stay until the last one. */
+/* When a merge is split over several commands, all source files stay in the manifest until the last command. */
 TEST(cut_merge_comes_into_force_with_its_last_command)
 {
     ck_assert_int_eq(register_file("d/a", 1, 0), 0);
@@ -252,8 +253,8 @@ TEST(source_that_changes_leaves_the_merge, .end = 2)
     ck_assert(is_successor("d/b", ""));
 }
 
-/* Only a pending output can be withdrawn. A withdrawal decided before the merge took effect would
- * otherwise delete the only copy of its rows. */
+/* A merge output can be withdrawn only while it is pending. Otherwise a delayed withdrawal,
+ * arriving after the merge took effect, would delete the only copy of the merged rows. */
 TEST(output_in_force_is_not_taken_back)
 {
     ck_assert_int_eq(register_file("d/a", 1, 0), 0);
@@ -350,11 +351,12 @@ static bool is_on_disk(const void *context, const struct rp_file_entry *version)
     return strchr(names, version->path.bytes[2]) != NULL;
 }
 
-/* "d/a" and "d/b" were merged into "d/o", and that and "d/c" into "d/p", which is in effect. */
+/* "d/a" and "d/b" were merged into "d/o". Then "d/o" and "d/c" were merged into "d/p", and that
+ * merge has taken effect. */
 static const struct {
     const char *name, *disk;
     const char *stand_ins; /* source files that are read in place of "d/p" */
-    bool is_covered;       /* those copies hold all rows of "d/p" */
+    bool is_covered;       /* the stand-ins hold all rows of "d/p" */
 } DISKS[] = {
     {"nothing", "", "", false},
     {"all sources", "a b c", "a b c", true},

@@ -13,8 +13,8 @@ TEST(alias_is_the_name_and_the_end_of_the_raft_id)
     ck_assert(rp_view_equal(alias, rp_view_text("reader-2~0f3a09c1")));
 }
 
-/* 123 two-byte characters fit. The first byte of the next one would fit too, and must be
- * dropped. */
+/* An alias has room for 123 two-byte UTF-8 characters of the name. The first byte of the next
+ * character would fit too, but must be dropped. */
 TEST(long_name_is_cut_between_characters)
 {
     char name[400], text[RP_ALIAS_BYTES_MAX];

@@ -1,4 +1,4 @@
-/* protocol/membership/folder_check.c */
+/* Tests protocol/membership/folder_check.c, which decides whether a data folder belongs to the cluster being joined. */
 #include <stdlib.h>
 
 #include "protocol/membership/folder_check.h"
@@ -43,7 +43,8 @@ TEST(other_versions_claim_nothing, .end = ROWS(OTHER_VERSIONS))
     ck_assert_uint_eq(rp_folder_claim_parse(rp_view_text(OTHER_VERSIONS[_i])).cluster_id, 0);
 }
 
-/* A leader may have stored an id that was never committed, and a snapshot gives its records in any order. */
+/* The cluster id comes from the latest applied member record. A leader may have stored an id that
+ * was never committed, and a snapshot delivers its records in any order. */
 TEST(latest_applied_id_counts)
 {
     struct rp_folder_check check = {0};

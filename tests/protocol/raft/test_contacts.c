@@ -9,8 +9,7 @@ static bool raft_id_is_multiple(void *context, uint64_t raft_id)
     return raft_id % *(const uint64_t *)context == 0;
 }
 
-/* Members make contact in an order that differs from their ids. The trim keeps all, some or none of
- * them. */
+/* Members are added to the contact table out of id order. rp_contacts_trim then keeps all, some or none of them. */
 TEST(trim_keeps_what_is_known_of_those_that_stay, .end = 3)
 {
     uint64_t step = (const uint64_t[]){1, 3, MEMBER_COUNT + 1}[_i];

@@ -99,8 +99,8 @@ TEST(snapshot_brings_its_members)
     rp_buffer_clear(&bytes);
 }
 
-/* A count that exceeds the message is refused before any allocation. Here it is the last eight
- * bytes before the MAC. */
+/* An element count too large for the message is refused before any allocation. In this message the
+ * count is the last eight bytes before the MAC. */
 TEST(false_count_asks_for_no_memory)
 {
     struct rp_raft_message message;
@@ -192,7 +192,7 @@ TEST(message_for_others_is_not_meant)
     ck_assert(!rp_raft_guard_is_meant(&guard, &message));
 }
 
-/* The lookup gives the same row for any hint, even one that is out of range. */
+/* Looking up a raft id gives the same table row whichever row is passed as a hint, even one that is out of range. */
 TEST(row_is_found_whatever_the_guess)
 {
     static const uint64_t ROWS[][2] = {{2, 4}, {4, 8}, {6, 2}, {8, 6}, {10, 1}};

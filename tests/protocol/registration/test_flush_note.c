@@ -39,7 +39,7 @@ TEST(note_comes_back_as_it_was)
     ck_assert_uint_eq(memory.live_count, 0);
 }
 
-/* Each version of a path has its own note, and so do two paths with the same content. */
+/* Each version of a path gets its own flush note name, and so do two paths with the same content. */
 TEST(each_version_has_its_name)
 {
     static const struct {

@@ -1,5 +1,5 @@
-/* Tests protocol/replication/progress.c, which records the files read at startup for the next start
- * (behaviour.md 7.3). */
+/* Tests protocol/replication/progress.c, which records which files a node has read at startup, for
+ * use after its next restart (behaviour.md 7.3). */
 #include "protocol/replication/progress.h"
 
 #include <stdlib.h>

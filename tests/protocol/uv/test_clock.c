@@ -1,4 +1,4 @@
-/* protocol/uv/ports/clock.c */
+/* Tests protocol/uv/ports/clock.c, the real clock and its timers. */
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
@@ -93,7 +93,8 @@ TEST(timers_never_fire_early)
     tear_down_fixture(&fixture);
 }
 
-/* A passed deadline fires from the loop, not from within the call, and once. */
+/* A timer whose deadline has already passed fires exactly once, from the event loop rather than
+ * inside the call that arms it. */
 TEST(passed_deadline_fires_later_and_once)
 {
     struct fixture fixture;

@@ -1,4 +1,4 @@
-/* protocol/uv/raft/consensus.c: members of one process, on loopback and in temporary folders. */
+/* Tests protocol/uv/raft/consensus.c, with several members in one process, on loopback and in temporary folders. */
 #include "protocol/uv/raft/consensus.h"
 
 #include <errno.h>
@@ -385,7 +385,7 @@ TEST(killed_log_is_read)
     group_close(&group);
 }
 
-/* Without its id a member would vote as another one, with a log that is not its own. */
+/* A Raft log without its member id is refused: the member would vote under a new id, with a log that is not its own. */
 TEST(log_without_identity_is_refused, .end = 2)
 {
     char path[160];
@@ -400,7 +400,7 @@ TEST(log_without_identity_is_refused, .end = 2)
     group_close(&group);
 }
 
-/* Two processes on one folder would overwrite each other's log. */
+/* A folder that is in use is refused, because two processes would overwrite each other's Raft log. */
 TEST(folder_in_use_is_refused)
 {
     group_open(&group, 2, "127.0.0.1:0");

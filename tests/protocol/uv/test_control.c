@@ -434,7 +434,8 @@ TEST(order_counts_once)
         send_http_request("POST " PATH " HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 3), "403 "));
 }
 
-/* A client repeats its nonce with a later time after 503. Both attempts must get the same request id. */
+/* After HTTP 503, a client retries with the same nonce and a later timestamp. Both attempts must
+ * get the same request id. */
 TEST(retry_is_the_same_request)
 {
     struct signed_request order = RIGHT;
@@ -485,7 +486,7 @@ TEST(bad_name_is_refused_with_its_reason, .end = ROWS(BAD_NAMES))
     ck_assert_str_eq(flushed_path, "");
 }
 
-/* Both secrets share one nonce cache. */
+/* Requests signed with either of the two accepted secrets share one nonce cache, so a nonce works only once. */
 TEST(second_secret_gives_orders_once)
 {
     struct signed_request second = RIGHT;

@@ -1,4 +1,4 @@
-/* protocol/uv/control/lag.c */
+/* Tests protocol/uv/control/lag.c, which measures replication lag in a real process. */
 #include <stdlib.h>
 
 #include "protocol/uv/control/lag.h"
@@ -15,7 +15,7 @@ static int64_t wall_unix_ns(void *state)
 
 #define STEPS_MAX 6
 
-/* The path is always "p". Times are seconds since the process started. */
+/* One event that the node observes, always for the file "p". Times are seconds since the process started. */
 struct observation_step {
     int64_t at_s;
     enum rp_observation_kind kind;

@@ -1,4 +1,4 @@
-/* protocol/uv/ports/log.c */
+/* Tests protocol/uv/ports/log.c, which writes JSON log lines without blocking. */
 #include <fcntl.h>
 #include <jansson.h>
 #include <signal.h>

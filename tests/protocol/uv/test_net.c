@@ -1,4 +1,4 @@
-/* protocol/uv/net*.c and tls.c: two ends in one process, over loopback. */
+/* Tests protocol/uv/net*.c and tls.c, with a client and a server in one process, over loopback. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netdb.h>
@@ -532,8 +532,8 @@ TEST(half_closed_peer_is_answered)
     tear_down_fixture(&fixture);
 }
 
-/* Bytes sent in one loop iteration arrive in one piece, together with the end of the stream. This
- * matters because each piece costs both sides more than a small file does. */
+/* Bytes sent in one loop iteration arrive in one read, together with the end of the stream. This
+ * matters because each extra write and read costs more than the bytes of a small file do. */
 TEST(small_pieces_come_together)
 {
     struct fixture fixture;
@@ -578,7 +578,8 @@ TEST(callers_wait_for_a_free_file)
     tear_down_fixture(&fixture);
 }
 
-/* With no descriptor free, the first client gets the reserved one, and the next client evicts the idle first. */
+/* When the process is out of file descriptors, the first client gets a reserved descriptor. The
+ * next client takes it over, because the first is idle. */
 TEST(reserve_lets_callers_in_without_a_free_file)
 {
     struct fixture fixture;
@@ -639,7 +640,7 @@ static void make_certificates(const struct fixture *fixture)
     certificate_clear(&ca);
 }
 
-/* The certificates decide which connections are accepted. */
+/* Each row of TRUSTS combines certificates and CAs, and says whether the TLS connection must be accepted. */
 TEST(certificates_decide, .end = ROWS(TRUSTS))
 {
     struct fixture fixture;

@@ -1,4 +1,4 @@
-/* protocol/uv/ports/random.c */
+/* Tests protocol/uv/ports/random.c, the source of random bytes in a real process. */
 #define OPENSSL_SUPPRESS_DEPRECATED /* the test uses RAND_set_rand_method to break OpenSSL's RNG */
 #include <openssl/rand.h>
 #include <signal.h>

@@ -1,4 +1,4 @@
-/* protocol/uv/refusals.c */
+/* Tests protocol/uv/refusals.c, which logs refused requests and failed pulls with their causes. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -147,7 +147,8 @@ TEST(a_failed_pull_names_its_cause, .end = ROWS(CAUSES))
     ck_assert_str_eq(fixture.line, expected);
 }
 
-/* Pulls run concurrently, ask several peers several times, and are repeated later. */
+/* Failure causes are kept per file and peer, because pulls run concurrently, ask several peers
+ * several times, and are repeated later. */
 TEST(causes_are_kept_by_file_and_peer)
 {
     struct fixture fixture;

@@ -125,8 +125,8 @@ static void list_page(struct store_world *world, const char *prefix, const char 
 
 /* ---- The contract of the port ---------------------------------------------------------------- */
 
-/* Staged bytes are invisible. Publishing shows all of them under a new identity. An open reader
- * keeps the old object. */
+/* Bytes written to a staging file are invisible until published. Then they all appear at once, with
+ * a new object identity. A reader that is already open keeps the old object. */
 TEST(object_is_replaced_in_one_step, .end = 2)
 {
     struct store_world world;
@@ -207,7 +207,7 @@ static const struct {
     {"", "a/zz", "b "},
 };
 
-/* A prefix may end within a name, and the cursor need not exist. */
+/* A listing's prefix may end in the middle of a name, and its start-after cursor need not name an existing file. */
 TEST(list_begins_behind_the_cursor, .end = 2 * ROWS(PAGES))
 {
     struct store_world world;
@@ -482,7 +482,7 @@ TEST(full_disk_is_told)
     store_world_clear(&world);
 }
 
-/* Two processes would overwrite each other's files. */
+/* A second process cannot open the store's folder, because the two would overwrite each other's files. */
 TEST(folder_belongs_to_one_process)
 {
     struct store_world world;

@@ -5,7 +5,8 @@
 #include "tests/lib/test_alloc.h"
 #include "tests/lib/vectors.h"
 
-/* The MACs of Arc 26.09: each is made by the sender of `arc-26.09`, and accepted by its receiver. */
+/* Checks MACs recorded from Arc 26.09: as release `arc-26.09`, the sending code must produce each
+ * MAC, and the receiving code must accept it. */
 
 /* ---- Fixture --------------------------------------------------------------------------------- */
 

@@ -1,5 +1,5 @@
--- A reader misses a deletion and a rewrite. Then the other voters lose their logs, so it can never learn of either,
--- although a second reader holds the new version.
+-- A reader misses a deletion and a rewrite. Then the other voters lose their Raft logs, so the reader can never learn
+-- of either change, although a second reader holds the new version.
 return {
   name = "no-leader-to-learn-from",
   cluster = { writers = 1, readers = 3 },

@@ -1,4 +1,4 @@
--- The output of a merge does not fit beside its sources on the compactor. A smaller merge does.
+-- The compactor's disk has no space for a merge's output in addition to its sources. A smaller merge fits.
 return {
   name = "no-room-on-the-compactor",
   cluster = { writers = 1, compactors = 1, readers = 1, capacities = { ["compactor-1"] = "1MiB" } },

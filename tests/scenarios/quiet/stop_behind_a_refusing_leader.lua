@@ -1,5 +1,5 @@
--- The leader accepts no connection, so a writer at a new address can neither join nor register. No peer learns of that
--- writer, and its stop gives up early.
+-- The leader accepts no connections, so a writer at a new address can neither join nor register files. No peer learns
+-- of that writer, so its graceful stop gives up waiting early.
 return {
   name = "stop-behind-a-refusing-leader",
   cluster = { writers = 2, readers = 2, voters = 1 },

@@ -1,4 +1,5 @@
-/* The arguments of a run, and the reader of the `repeat` line of earlier releases. */
+/* Tests the arguments of a run, and parsing the `repeat` line (the command that reproduces a run)
+ * of earlier versions. */
 #include "sim/base/arguments.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
-/* Event sequences that violate the properties of the catch-up walk: concurrent manifest changes,
- * pacing, and pull order. */
+/* Event sequences that violate the properties of the catch-up walk (a node's pass over the manifest
+ * to find missing files): concurrent manifest changes, pacing, and pull order. */
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "tests/sim/check/bad_story.h"
@@ -12,7 +12,8 @@ static void announce_file_from_walk(struct sim_world *world, const struct fake_f
 
 /* ---- Changes that overtake the walk ----------------------------------------------------------- */
 
-/* The walk skips a rewritten file that the log has announced. A deletion makes the walk's counts match. */
+/* The catch-up walk over the manifest skips a file that was rewritten meanwhile and announced from
+ * the Raft log. Another file is deleted, so the walk's file counts still match. */
 static void walk_skips_rewritten_file(struct sim_world *world)
 {
     (void)story_flushed(world, "db/cpu/a");

@@ -177,7 +177,7 @@ static void send_ack(struct sim_world *world, const char *json)
                              CHUNK_OF(encode_ack_frame(json, bytes)));
 }
 
-/* The server grants the file from byte 1000, and sends the given byte range after the ack. */
+/* The server accepts a fetch that resumes at byte 1000, and sends the given byte range after its ack. */
 static void send_body_range(struct sim_world *world, uint64_t offset_bytes, size_t length_bytes)
 {
     const struct fake_file *file = accept_fetch(world);

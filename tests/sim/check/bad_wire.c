@@ -134,7 +134,7 @@ static void valid_fetch_refused(struct sim_world *world)
 
 /* ---- The nonce cache ------------------------------------------------------------------------- */
 
-/* Accepts sixteen requests, `apart_s` apart. The node remembers at most `kept_max` of them. */
+/* Accepts sixteen requests, one every `apart_s` seconds. The node remembers at most `kept_max` of their nonces. */
 static void accept_sixteen_requests(struct sim_world *world, int64_t apart_s, size_t kept_max)
 {
     struct sim_pod *pod = &world->pods[WRITER];

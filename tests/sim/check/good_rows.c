@@ -52,8 +52,8 @@ static void new_files_arrive_after_delay(struct sim_world *world)
     }
 }
 
-/* An input changed while the output's registration was in flight. No node needs a pending
- * output. */
+/* A merge is abandoned, because a source file changed while the output's registration was in
+ * flight. No node has to pull an output that is still pending. */
 static void merge_abandoned(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
@@ -63,8 +63,7 @@ static void merge_abandoned(struct sim_world *world)
     fake_remove_by_node(world, WRITER, output);
 }
 
-/* The file counts as missing until the node has it, and may still count until the node has checked
- * it. */
+/* A node must report a file as missing until it has the file, and may go on doing so until it has verified the file. */
 static void missing_file_counted(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");

@@ -1,4 +1,4 @@
-/* Large clusters take a shortcut through set-up and through the final stop (docs/architecture.md, A run). */
+/* Tests the faster set-up and final stop that the simulator uses for large clusters (docs/architecture.md, "A run"). */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -20,7 +20,7 @@ struct final_cluster_state {
     size_t founder_count, stopped_count;
 };
 
-/* Returns -1 if `other` is not a member. */
+/* Returns the membership rank of `other` as `pod` sees it, or -1 if `other` is not a member. */
 static int member_rank_seen_by(struct sim_pod *pod, const struct sim_pod *other)
 {
     struct rp_member_view members[NODES_MAX];

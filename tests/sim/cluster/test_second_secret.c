@@ -90,8 +90,8 @@ TEST(request_of_the_second_secret_counts_once)
     script_outcome_clear(&outcome);
 }
 
-/* If the transport does not authenticate, the checker still distinguishes a third secret from the
- * second. */
+/* With consensus authentication disabled, the checker still reports messages signed with an unknown
+ * third secret, but not those signed with the accepted second one. */
 TEST(consensus_with_a_third_secret_is_found_out, .end = 2)
 {
     struct script_outcome outcome;

@@ -1,5 +1,5 @@
-/* Tests the workarounds for libraft bugs in protocol/raft/libraft_guards.c, by the numbers used
- * there. Each test fails when its guard is removed. */
+/* Tests the workarounds for libraft bugs. "Guard N" is workaround number N in
+ * protocol/raft/libraft_guards.c. Each test fails when its guard is removed. */
 
 #include "protocol/base/error.h"
 #include "protocol/raft/bridge_internal.h"
@@ -111,8 +111,8 @@ TEST(commit_index_never_falls, .first = 1, .end = 4)
     cluster_close(&cluster);
 }
 
-/* Guard 12: a leader that has no answer from a follower goes back in its log, through entries that
- * the follower has already compacted, to the first entry. */
+/* Guard 12: a leader that gets no answer from a follower retries with ever older entries, back to
+ * the first one. The follower must accept entries that it has already compacted into a snapshot. */
 TEST(entries_of_a_snapshot_are_known, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -140,8 +140,8 @@ TEST(entries_of_a_snapshot_are_known, .first = 1, .end = 5)
 
 /* ---- Membership changes ---------------------------------------------------------------------- */
 
-/* Guard 3: a follower that was offline receives a new member after other entries, in one message.
- * It can then lead and admit another member. */
+/* Guard 3: a follower that was offline receives one message in which a membership change follows
+ * other entries. The follower must then be able to lead and to admit another member. */
 TEST(change_behind_an_entry_counts, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -168,8 +168,8 @@ TEST(change_behind_an_entry_counts, .first = 1, .end = 5)
     cluster_close(&cluster);
 }
 
-/* Guard 3: a follower learns that a change is committed in the same message as the next change,
- * which is later abandoned. The first change stays. */
+/* Guard 3: one message tells a follower that a membership change is committed, and also carries the
+ * next change, which is later abandoned. The first change must stay in effect. */
 TEST(change_before_one_given_up_stays, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -279,8 +279,8 @@ TEST(lost_snapshot_is_sent_again, .first = 1, .end = 4)
     cluster_close(&cluster);
 }
 
-/* Guard 8: a leader starts to read an earlier term's snapshot for a follower, but gets one of its
- * own term that it has just stored. */
+/* Guard 8: a leader asks for an earlier term's snapshot to send to a follower, but the read returns
+ * a snapshot of the current term, which the leader has just stored. */
 TEST(snapshot_has_its_own_term, .first = 1, .end = 5)
 {
     struct cluster cluster;
@@ -374,7 +374,8 @@ TEST(only_voter_begins_a_term, .first = 1, .end = 3)
     cluster_close(&cluster);
 }
 
-/* Guard 13: the member with the longest log has the lowest term, and the one with the shortest the highest. */
+/* Guard 13: the member with the longest log has the lowest term, and the member with the shortest
+ * log has the highest term. The former must learn the higher term. */
 TEST(longest_log_learns_the_term, .first = 1, .end = 5)
 {
     struct cluster cluster;

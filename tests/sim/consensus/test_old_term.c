@@ -1,5 +1,6 @@
-/* Figure 8 of the Raft paper: an entry of an older term is on most disks, and another one can still replace it. So it
- * is not committed by counting copies, but together with an entry of the leader's own term. */
+/* Tests Figure 8 of the Raft paper: an entry from an older term can be overwritten even when a
+ * majority has stored it. A leader must therefore commit such an entry only together with an entry
+ * of its own term. */
 
 #include "protocol/base/error.h"
 #include "tests/lib/test.h"
@@ -10,7 +11,7 @@
 
 struct old_term_scenario {
     struct cluster cluster;
-    struct node *first, *second; /* the leaders, in that order */
+    struct node *first, *second; /* the first leader and its successor */
 };
 
 static struct rp_bridge *node_raft_bridge(const struct node *node)
@@ -53,7 +54,8 @@ static bool has_old_entry(const struct node *node)
     return is_found;
 }
 
-/* The founder is missing from the member table until it joins under another leader. */
+/* Starts five voters, and transfers leadership once: the node that bootstrapped the cluster appears
+ * in the member table only after it has joined under another leader. */
 static void open_five_voter_cluster(struct old_term_scenario *story, uint64_t seed)
 {
     struct cluster *cluster = &story->cluster;
@@ -66,8 +68,9 @@ static void open_five_voter_cluster(struct old_term_scenario *story, uint64_t se
     ck_assert_uint_eq(cluster_count(cluster, RP_MEMBER_VOTER), NODES);
 }
 
-/* (a) The first leader has an entry on two disks. (b) The second one, elected by the other three, has another entry at
- * the same index, on its own. */
+/* Figure 8, step (a): the first leader stores an entry on two nodes. Step (b): a second leader,
+ * elected by the other three nodes, stores a different entry at the same index, on its own disk
+ * only. */
 static void create_conflicting_entries(struct old_term_scenario *story, struct outcome outcomes[2])
 {
     struct cluster *cluster = &story->cluster;
@@ -85,9 +88,9 @@ static void create_conflicting_entries(struct old_term_scenario *story, struct o
     cluster_run(cluster, 20 * RP_NS_PER_MS);
 }
 
-/* (c) A third leader copies the old entry to a majority. Before any node applies it, an entry of
- * the leader's own term follows it on a majority too. So (d) no node without the old entry can be
- * elected. */
+/* Figure 8, step (c): a third leader copies the old-term entry to a majority. No node may apply it
+ * until a majority also has an entry of that leader's own term. This rules out step (d), the
+ * election of a node without the old entry. */
 TEST(old_entry_is_not_committed_by_counting, .first = 1, .end = 9)
 {
     struct old_term_scenario story = {.first = NULL};

@@ -25,7 +25,8 @@ static struct import_file open_memory_file(const char *name, struct rp_view text
     return (struct import_file){name, stream};
 }
 
-/* Imports manifests if `pods` is NULL, and events otherwise. "" stands for no file of pods. */
+/* Imports `text` as Kubernetes manifests if `pods` is NULL, and as events otherwise. An empty
+ * `pods` means that the events come without a pod list. */
 static struct import_result import_with_options(struct rp_view text, const char *pods,
                                                 struct import_options options)
 {
@@ -408,7 +409,8 @@ TEST(every_truncation_is_refused)
     sim_text_clear(&text);
 }
 
-/* Each Service of about 120,000 values counts as 30 MiB, so five exceed the 128 MiB limit. */
+/* The importer's memory is limited to 128 MiB. It counts each Service of about 120,000 JSON values
+ * as 30 MiB, so five exceed the limit. */
 TEST(kept_objects_are_limited)
 {
     struct sim_builder text = {NULL, 0, 0};
@@ -423,7 +425,8 @@ TEST(kept_objects_are_limited)
     sim_builder_clear(&text);
 }
 
-/* Jansson's limit of 2,048 levels holds for each member of a pod as it is read, and later for the whole pod. */
+/* The JSON parser's nesting limit of 2,048 levels applies twice: to each field of a pod as it is
+ * read, and later to the whole pod. */
 TEST(pod_at_the_nesting_limit_is_refused)
 {
     struct sim_builder pod = {NULL, 0, 0};
@@ -442,7 +445,8 @@ TEST(pod_at_the_nesting_limit_is_refused)
 
 /* ---- Mutations ------------------------------------------------------------------------------- */
 
-/* These values replace a quoted string or a word. Those that attempt code injection contain ESCAPED. */
+/* The fuzz test substitutes these for a quoted string or a word of the input. The code injection
+ * attempts among them call ESCAPED(). */
 static const char *const intruders[] = {"\"\\\"..ESCAPED()..\\\"-1\"",
                                         "\"x\\nESCAPED()--\"",
                                         "\"x\\rESCAPED()--\"",

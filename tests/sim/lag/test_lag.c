@@ -9,7 +9,7 @@
 #include "sim/base/memory.h"
 #include "tests/lib/test.h"
 
-/* These macros allocate in the variable `report`. */
+/* These macros allocate memory that belongs to the caller's local variable `report`. */
 #define REPORT_TEXT(text)              sim_lag_report_copy_text(&report, rp_view_text(text))
 #define REPORT_ROWS(count, size_bytes) sim_lag_report_alloc_rows(&report, count, size_bytes)
 
@@ -29,7 +29,7 @@ static void assert_json_member(const struct sim_lag_report *report, const char *
     json_decref(members);
 }
 
-/* A run without copies has every list, and no quantile has a numeric value. */
+/* If no file was replicated, the report's JSON still has every list, and no lag quantile has a numeric value. */
 TEST(nothing_measured_has_every_key_and_no_zero_lag)
 {
     struct sim_lag_report report = {
@@ -232,8 +232,8 @@ static const struct sim_lag_node_window_stats *find_report_part(const struct sim
     ck_abort_msg("no %s of %s in window %zu", sim_lag_kind_keys[kind], node, window);
 }
 
-/* Has one copy for each outcome. The missing copy has infinite lag, and so the maximum is
- * infinite. */
+/* Records one file copy for each way in which replication can end. The copy that never arrives has
+ * infinite lag, so the maximum lag is infinite. */
 TEST(each_copy_ends_in_one_way)
 {
     struct lag_fixture record = new_lag_fixture();
@@ -288,7 +288,8 @@ TEST(filling_counts_from_birth)
     free_fixture_and_report(&record, &report);
 }
 
-/* A node loses its disk while it is down: the refill counts from its next start, and the copy is not counted twice. */
+/* A node loses its disk while it is down. The time to fetch the file again is measured from the
+ * node's next start, and the file is not counted as a second replicated copy. */
 TEST(lost_disk_is_refilled_and_counted_apart)
 {
     struct lag_fixture record = new_lag_fixture();
@@ -300,7 +301,7 @@ TEST(lost_disk_is_refilled_and_counted_apart)
                                   rp_view_text("reader-1"), seconds_to_ns(30)));
     sim_lag_lacks(record.copies, record.version, READER, seconds_to_ns(30));
     record_copy_arrival(&record, "a", READER, 33);
-    sim_lag_life_ends(record.copies, READER, seconds_to_ns(40)); /* this time the disk stays */
+    sim_lag_life_ends(record.copies, READER, seconds_to_ns(40)); /* the node keeps its disk */
     ck_assert(!sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
                                    rp_view_text("reader-1"), seconds_to_ns(41)));
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
@@ -316,8 +317,8 @@ TEST(lost_disk_is_refilled_and_counted_apart)
     free_fixture_and_report(&record, &report);
 }
 
-/* A node is stopped permanently. Its outstanding copies count as retired, not lost, and it needs no
- * new files. */
+/* A node is stopped permanently. The files that it had yet to pull count as retired, not lost, and
+ * it is not expected to pull newer files. */
 TEST(node_stopped_for_good_owes_nothing_more)
 {
     struct lag_fixture record = new_lag_fixture();
@@ -333,8 +334,8 @@ TEST(node_stopped_for_good_owes_nothing_more)
     free_fixture_and_report(&record, &report);
 }
 
-/* A copy that was committed or became due in a window counts for that window, and for the whole
- * scenario. */
+/* A scenario can be split into named time windows. A copy's lag counts for the whole scenario, and
+ * for the window in which the file was committed or the node began to need it. */
 TEST(windows_divide_the_story)
 {
     struct lag_fixture record = new_lag_fixture();
@@ -357,8 +358,8 @@ TEST(windows_divide_the_story)
     free_fixture_and_report(&record, &report);
 }
 
-/* After a refused attempt, a restart and a second attempt, each second belongs to one stage, and
- * the stages add up. */
+/* A pull is refused, the node restarts, and a second attempt succeeds. Each second of the lag is
+ * attributed to exactly one stage of the pull, so the stages add up to the lag. */
 TEST(stages_add_up_to_the_lag)
 {
     struct lag_fixture record = new_lag_fixture();
@@ -458,7 +459,7 @@ static const struct quantile_row quantile_rows[] = {
     {"a thousand", 1000, 500, 900, 990, 1000},
 };
 
-/* Quantiles are the nearest rank, checked by counting on consecutive whole numbers. */
+/* Quantiles use the nearest-rank method. The lags are 1, 2, 3, ... seconds, so each quantile equals its rank. */
 TEST(quantiles_are_nearest_rank, .end = ROWS(quantile_rows))
 {
     const struct quantile_row *row = &quantile_rows[_i];
@@ -474,8 +475,8 @@ TEST(quantiles_are_nearest_rank, .end = ROWS(quantile_rows))
     free(lags_s);
 }
 
-/* There are 32 buckets per doubling. A copy is in the first bucket whose bound is at least its lag,
- * which overstates the lag by at most 2.2 %. */
+/* The lag histogram has 32 buckets per doubling. A lag goes into the first bucket whose upper bound
+ * is at least that lag, which overstates it by at most 2.2 %. */
 TEST(buckets_are_narrow_and_complete)
 {
     struct lag_fixture record = new_lag_fixture();

@@ -27,14 +27,14 @@ enum step_kind { END, LACKS, HAS, SAYS, RETIRES };
 struct staleness_step {
     enum step_kind kind;
     uint32_t at_s;
-    uint32_t what; /* a file, or the state that the node reports */
+    uint32_t what; /* a file number, or the state that the node reports */
 };
 
 static const struct {
     const char *name;
     struct staleness_step steps[STEP_ROWS_MAX]; /* the scenario lasts 20 s */
     double max_s, max_at_s, ready_max_s, behind_s, not_ready_s, down_s;
-    const char *curve; /* times without trailing zeros */
+    const char *curve; /* expected staleness over time, as format_staleness_curve prints it */
 } rows[] = {
     {"it grows with the oldest file, whatever comes later",
      {{SAYS, 0, SIM_NODE_READY}, {LACKS, 2, 7}, {LACKS, 4, 3}, {HAS, 6, 3}, {HAS, 9, 7}},
@@ -138,7 +138,7 @@ static struct sim_staleness *replay_staleness_steps(const struct staleness_step 
         }
     }
     sim_staleness_end(stale, 20 * S);
-    sim_staleness_lacks(stale, 0, 9, true, 25 * S); /* too late to count */
+    sim_staleness_lacks(stale, 0, 9, true, 25 * S); /* ignored: recording ended at 20 s */
     return stale;
 }
 
@@ -189,7 +189,8 @@ TEST(staleness_is_that_of_the_oldest_file, .end = ROWS(rows))
     sim_staleness_free(stale);
 }
 
-/* Covers all four states. Each interval appears once, and node names are escaped. */
+/* Checks the output of a node's state timeline, with all four states. Each interval appears once,
+ * and node names are escaped. */
 TEST(lanes_say_what_a_node_said)
 {
     static const struct staleness_step steps[] = {
@@ -220,7 +221,7 @@ TEST(lanes_say_what_a_node_said)
     sim_staleness_free(stale);
 }
 
-/* For any order of additions and removals, the result matches a scan of all files. */
+/* After any sequence of missed and received files, the oldest missing file is the same as a scan of all files finds. */
 TEST(the_oldest_is_found_among_many)
 {
     enum { FILES = 40, STEPS = 4000 };
@@ -250,8 +251,8 @@ TEST(the_oldest_is_found_among_many)
 
 /* ---- Faults ------------------------------------------------------------------------------------------ */
 
-/* Two partitions are two faults. A disk fault that is set twice is one. An active fault ends with
- * the scenario. */
+/* Two network partitions are recorded as two faults, but a disk fault that is set twice as one. A
+ * fault that is still active ends when the scenario ends. */
 TEST(faults_last_until_their_end)
 {
     static const struct {
@@ -312,7 +313,8 @@ static void record_fault_via_trace(struct sim_faults *faults, const struct sim_f
     sim_builder_clear(&line);
 }
 
-/* Each disk setting is a fault of its own, and an end refers to its partition even if a newer one is active. */
+/* Each disk setting is recorded as a separate fault. The end of a network partition is matched to
+ * that partition, even if a newer one is active. */
 TEST(each_fault_has_its_own_row)
 {
     struct sim_faults *faults = sim_faults_new(sim_libc_alloc());

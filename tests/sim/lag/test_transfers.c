@@ -70,7 +70,7 @@ static void free_transfers_fixture(struct sim_transfers *transfers)
     sim_paths_clear(&pullers);
 }
 
-/* `wanted`: files, bytes, wasted bytes, refused, broken, retries. */
+/* `wanted` holds the row's expected counts: files, bytes, wasted bytes, refused fetches, broken transfers, retries. */
 static void assert_transfer_row(const struct sim_lag_report *report, size_t row, const char *server,
                                 const char *puller, const uint64_t wanted[6])
 {
@@ -113,7 +113,8 @@ TEST(bytes_are_wasted_when_no_later_attempt_goes_on_with_them)
     free_transfers_fixture(transfers);
 }
 
-/* Bytes that are never published are wasted. A refusal is not a broken transfer. */
+/* Downloaded bytes that never become a stored file count as wasted. A refused fetch does not count
+ * as a broken transfer. */
 TEST(an_attempt_ends_in_one_way)
 {
     struct sim_transfers *transfers = new_transfers_fixture();
@@ -135,7 +136,8 @@ TEST(an_attempt_ends_in_one_way)
     free_transfers_fixture(transfers);
 }
 
-/* The server-puller pairs with the most bytes keep their own rows; the other pairs are summed in one row. */
+/* The report keeps a row for each of the (serving node, pulling node) pairs that moved the most
+ * bytes. All other pairs are summed in one row. */
 TEST(pairs_beyond_the_largest_are_one_row)
 {
     struct sim_transfers *transfers = new_transfers_fixture();
@@ -172,7 +174,7 @@ static const struct {
     {"wrong_bytes", 1, 1 << 20, UINT64_MAX, 1},
 };
 
-/* Every byte that nodes downloaded has a server and a puller. */
+/* Every downloaded byte is attributed to a serving node and a pulling node. */
 TEST(bytes_add_up_to_those_of_the_run, .end = ROWS(rows), .timeout_s = 60)
 {
     char word[64];

@@ -1,4 +1,4 @@
-/* sim/live/conform/: the suite itself, on virtual time, with peers that behave badly. */
+/* Tests the conformance suite itself (sim/live/conform/), on virtual time and against misbehaving peers. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -119,7 +119,7 @@ static void run_conformance_check(struct slow_peer *peer, const char *name,
     conform_session_free(session);
 }
 
-/* An answer that trickles in costs the suite 5 s, not the hours that a frame of 1 MiB could take. */
+/* The conformance suite abandons a very slow answer after 5 s, instead of waiting hours for a frame of 1 MiB. */
 TEST(a_trickling_answer_is_given_up)
 {
     struct slow_peer peer = {.now_ns = 0};

@@ -1,5 +1,5 @@
-/* Tests drills: the steps that a scenario is compiled to before a node starts, and which scenarios
- * are refused. */
+/* Tests drills, which are scenarios compiled to a list of timed steps before a node starts: the
+ * resulting steps, and which scenarios are refused. */
 #include "sim/script/script_drill.h"
 #include "tests/lib/scratch.h"
 #include "tests/lib/test.h"
@@ -114,7 +114,7 @@ TEST(what_no_real_node_can_do_is_refused, .end = ROWS(refusals))
     ck_assert_uint_eq(drill.step_count, 0);
 }
 
-/* Ranges are drawn from the random seed, so the seed in the log reproduces the drill. */
+/* A value given as a range is drawn using the random seed, so the seed in the log reproduces the drill's steps. */
 TEST(seed_decides_what_is_drawn)
 {
     struct script_drill drills[3];

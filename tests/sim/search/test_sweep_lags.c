@@ -18,7 +18,8 @@ static void add_run_with_lag(struct sweep_lags *lags, const char *name, uint64_t
     run_clear(&made);
 }
 
-/* The median of five runs is reported, whatever the others did. A run without copies is ignored. */
+/* The summary reports the median of five runs, however extreme the other four are. A run that
+ * replicated no file is ignored. */
 TEST(the_median_run_stands_for_all)
 {
     struct sweep_lags lags = {.count = 0};

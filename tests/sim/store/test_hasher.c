@@ -71,7 +71,8 @@ static void expect_hash_of_fed_bytes(void)
     assert_final_digest(hash, hex);
 }
 
-/* Returns a referenced chunk, which may be shorter than requested, and adds its bytes to `fed`. */
+/* Returns a chunk of a file body, possibly shorter than requested, and appends its bytes to `fed`.
+ * The caller must release the chunk. */
 static struct rp_chunk take_body_chunk(sim_body_key key, uint64_t offset_bytes, size_t length_bytes)
 {
     struct rp_chunk chunk;
@@ -101,7 +102,8 @@ static struct rp_chunk join_chunks(struct rp_chunk first, struct rp_chunk second
     return rp_chunk_of(block);
 }
 
-/* Replaces the last chunk taken by a copy in its own block, with the bits of `mask` flipped. */
+/* Replaces `chunk`, the last one from take_body_chunk, with a newly allocated copy in which the
+ * bits of `mask` are flipped. */
 static struct rp_chunk copy_chunk_flipping_bits(struct rp_chunk chunk, uint8_t mask)
 {
     struct rp_block *block;
@@ -173,8 +175,8 @@ TEST(any_mixture_has_the_hash_of_its_bytes, .end = 4)
     ck_assert(!check->is_on || (check->compared_count > 300 && check->compared_count < 700));
 }
 
-/* Hashes three copies that are split differently, one by reads that span pieces. Then hashes a
- * prefix, whose digest differs. */
+/* Hashes three copies of a file body, each split into chunks differently; one has chunks that cross
+ * piece boundaries. Then hashes a prefix of the body, which must give a different digest. */
 TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes, .first = GENERATED, .end = LITERAL)
 {
     const uint64_t length_bytes = 2 * SIM_BODY_PIECE_BYTES + 100;
@@ -200,7 +202,8 @@ TEST(copies_of_a_body_are_hashed_once_and_need_no_bytes, .first = GENERATED, .en
     ck_assert_uint_eq(sim_bodies_made_bytes(bodies), 0);
 }
 
-/* Feeds the first piece twice. That equals a sparse body, but not a generated one. */
+/* Hashes a body's first piece twice in a row. Those bytes equal the start of a sparse body, but not
+ * of a generated body. */
 TEST(a_repeated_piece_has_the_hash_of_its_bytes, .first = GENERATED, .end = LITERAL)
 {
     restart_hash();

@@ -78,7 +78,7 @@ static void drain_event_queue(void)
 
 static sim_body_key held[DISK_COUNT][NAME_COUNT];
 
-/* A listing must return the rows from `row` up to `end` that the disk holds. */
+/* The files that a listing must return: those of names[row] to names[end - 1] that are on the disk. */
 struct expected_listing {
     int disk;
     size_t row, end;
@@ -105,7 +105,7 @@ static void on_page(struct rp_store_request *request, int error)
     RP_ASSERT(!request->has_more || request->item_count == PAGE_MAX);
 }
 
-/* Checks one page of the listing of the row's folder, starting after that row. */
+/* Lists one page of the folder that contains names[row], starting after that name, and checks the result. */
 static void expect_listing_page(int disk, size_t row)
 {
     struct expected_listing listing = {disk, row + 1, (row / 100 + 1) * 100};
@@ -152,7 +152,8 @@ static void restore_or_wipe_disk(int disk, int source)
 
 /* ---- Tests -------------------------------------------------------------------------------------- */
 
-/* The disks hold few files at a time, so the shared name index is swept often and reuses its numbers. */
+/* The disks hold few files at a time, so the name index that they share often drops unused names
+ * and reuses their numbers. */
 TEST(each_disk_shows_what_was_done_to_it, .end = 4)
 {
     struct sim_rng rng;
@@ -250,7 +251,7 @@ TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
     ck_assert_uint_eq(requests[1].chunk.length_bytes, FILE_BYTES);
 }
 
-/* Each allocation of a first put fails in turn. */
+/* Fails each memory allocation of the first file write in turn. */
 TEST(a_put_without_memory_leaves_nothing, .first = 1, .end = 9)
 {
     memory.fail_at = memory.call_count + (size_t)_i;

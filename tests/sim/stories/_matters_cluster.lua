@@ -1,4 +1,4 @@
--- Rows of matters.lua: the calls of `c`.
+-- Test cases (rows) for matters.lua, which check that each call on the cluster object `c` has an effect.
 local function manifest_count(c) return #c:manifest() end
 
 local function flushed(c, options)
@@ -251,7 +251,7 @@ local function consensus(row)
   end)
 end
 
--- Random faults take some node down. (The row passes if the program has no c:nemesis.)
+-- Adds a row that checks that random faults take a node down. The row passes if c:nemesis is not built in.
 local function trouble(row)
   row("c:nemesis", true, false, function(c, with)
     if with and not pcall(function() return c.nemesis end) then return true end

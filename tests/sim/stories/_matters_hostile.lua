@@ -1,4 +1,4 @@
--- Rows of matters.lua: hostile peers and attackers.
+-- Test cases (rows) for matters.lua, which check that each hostile-peer and attacker call has an effect.
 local one = { cluster = { readers = 1 } }
 
 local function only(with, options) return with and options or {} end

@@ -1,4 +1,4 @@
--- Rows of matters.lua: controllers, pods and Nodes. Their rules are in tests/kubernetes.
+-- Test cases (rows) for matters.lua on controllers, pods and Nodes. tests/kubernetes tests their detailed behaviour.
 local function readers(c) return c:statefulset{ name = "set", role = "reader", start_delay = 1 } end
 
 local function state(c) return c:node("reader-1"):pod().state end

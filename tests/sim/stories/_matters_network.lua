@@ -1,4 +1,4 @@
--- Rows of matters.lua: the calls of `c.net`.
+-- Test cases (rows) for matters.lua, which check that each `c.net` call has an effect.
 local one = { cluster = { readers = 1 } }
 
 local function only(with, options) return with and options or {} end
@@ -37,7 +37,7 @@ local function cuts(row)
     c.net:isolate("reader-1", only(with, { for_ = "1s" }))
     return arrives(c, "20s")
   end, one)
-  -- The leader dies. The others need the connections between them, which have been silent since one of them led.
+  -- Adds a row in which the leader dies, and the other nodes need their long-idle connections through a firewall.
   local function firewall(name, yes, no, options_of)
     row("c.net:firewall" .. name, yes, no, function(c, with)
       c:transfer_leader("writer-2")
@@ -97,7 +97,7 @@ local function links(row)
     c.net:link("writer-1", "reader-1", { latency = "200ms", oneway = with })
     return seconds(c) < 1
   end, one)
-  -- Both act on datagrams: consensus messages.
+  -- The `duplicate` and `reorder` link options affect only datagrams, which carry the consensus messages.
   row("c.net:link duplicate", true, false, function(c, with)
     if with then c.net:link("all", "all", { duplicate = 1 }) end
     local before = c:events("reader-1")
@@ -134,7 +134,7 @@ local function streams(row)
     c.net:segment("writer-1", "reader-1", { coalesce = with })
     return events(c, 1000, 10) < 90
   end, one)
-  -- Handle reuse must have no visible effect here; tests/sim/net/test_net.c checks the numbers themselves.
+  -- Reusing connection handles must have no visible effect here. tests/sim/net/test_net.c checks the handle values.
   row("c.net:reuse_handles", true, false, function(c, with)
     c.net:reuse_handles(with)
     seconds(c)

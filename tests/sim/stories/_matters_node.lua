@@ -1,4 +1,4 @@
--- Rows of matters.lua: the calls of a node, its disk and its clock.
+-- Test cases (rows) for matters.lua, which check that each call on a node, its disk or its clock has an effect.
 local function only(with, options) return with and options or {} end
 
 local function flushed(c, options)

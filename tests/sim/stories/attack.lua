@@ -83,7 +83,7 @@ function stories.pieces(c)
   c:check(cap and cap.type == "FetchFile" and cap.from == "reader-1", "its kind and origin")
 end
 
--- Every kind of message that passes can be captured, and its fields are those of the wire.
+-- An attacker can capture every message type on its link, and sees the same fields as in the wire format.
 function stories.kinds(c)
   local writer, reader = nodes(c)
   local a = c:attacker{ on_path = { writer, reader } }
@@ -117,7 +117,7 @@ function stories.tls(c)
   c:check(cap == nil, "an encrypted request was read")
 end
 
--- Messages without a MAC, or with a wrong one, of every kind: refused, and nothing changes.
+-- Messages of every type are sent with a missing or wrong MAC. All are refused, and no state changes.
 function stories.send(c)
   local writer = nodes(c)
   local a = c:attacker{}
@@ -186,8 +186,8 @@ function stories.flood(c)
   c:settle("2m")
 end
 
--- Either end of the path may be "all". A message may be replayed as another type. An answer of one frame ends the call,
--- although the connection stays open.
+-- Tests variants of attacker calls: `on_path` may name "all" at either end, a message may be replayed as another type,
+-- and a call returns after a one-frame answer although the connection stays open.
 function stories.forms(c)
   local a = c:attacker{ on_path = { "reader-1", "all" } }
   local everywhere = c:attacker{ on_path = "all" }

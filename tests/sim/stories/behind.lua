@@ -20,7 +20,7 @@ function stories.rewritten(c)
   c:settle("5m")
 end
 
--- The writer is cut off with a newer version than anybody else knows of.
+-- The writer rewrites a file while it is isolated, so no other node knows of the new version.
 function stories.rewrites_alone(c)
   local path = flush_settled(c, { files = 1 })[1]
   c.net:isolate("writer-1", { for_ = "20s" })
@@ -30,7 +30,7 @@ function stories.rewrites_alone(c)
   c:settle("1m")
 end
 
--- The files are older than the node.
+-- A reader joins ten minutes after the files were committed.
 function stories.joins_late(c)
   flush_settled(c)
   c:sleep("10m")
@@ -74,7 +74,7 @@ function stories.broken_off(c)
   c:settle("5m")
 end
 
--- At first the writer sends other bytes than those of the file.
+-- The writer at first serves corrupt bytes for a file.
 function stories.wrong_bytes(c)
   c:node("writer-1"):hostile{ kind = "corrupt-body", for_ = "10s" }
   c:flush{ bytes = "1MiB" }

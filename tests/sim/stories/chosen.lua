@@ -49,7 +49,7 @@ function stories.deletions_slept_through(c)
   for row = 5, 6 do c:check(shows(late, paths[row]), "what is registered stays") end
 end
 
--- A node restarts from a snapshot taken after a deletion, while its copy was still in the grace period.
+-- A node restarts from a snapshot taken after a file's deletion, before the delayed removal of its local copy.
 function stories.killed_in_grace(c)
   local node = c:node("reader-2")
   local paths = c:flush{ files = 3 }
@@ -191,7 +191,7 @@ function stories.compact_disk(c)
   c:check(count(c:manifest()) == 1, "now it is one")
 end
 
--- Garbage under the name of a completion file is left alone, and blocks nothing.
+-- Garbage files named like the compactor's job records ("compaction:...") are left alone, and block no compaction.
 function stories.compact_rubbish(c)
   local compactor = c:node("compactor-1")
   compactor:put("compaction:job-1", "10KiB")
@@ -280,7 +280,7 @@ function stories.compact_at_once(c)
   c:check(count(c:manifest()) == 3 and bytes == 12 * 10240, "every row once: " .. bytes)
 end
 
--- A node that is already down counts towards the unavailable limit, and is rotated first.
+-- In a rolling restart, a node that is already down counts towards the limit of unavailable nodes, and goes first.
 function stories.rotate_with_one_down(c)
   c:node("reader-2"):kill{}
   local fewest = #c:readers()
@@ -292,7 +292,7 @@ function stories.rotate_with_one_down(c)
   c:check(not is_fine and tostring(why):find("reader%-1 was replaced"), "a replaced node has no turn")
 end
 
--- A gated query shows nothing.
+-- A node that is still catching up refuses queries, and returns no files.
 function stories.gated(c)
   c:flush{ files = 10, bytes = "1MiB" }
   c:settle("5m")

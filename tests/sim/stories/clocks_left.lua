@@ -1,5 +1,5 @@
--- Two nodes share a wrong time, and the scenario ends without correcting it. If the final checks set their clocks back,
--- they would refuse all timestamps of the next minutes, whose nonces they may have dropped.
+-- Two nodes' clocks are still equally far ahead when the scenario ends. The final checks must not set them back: the
+-- nodes would then refuse every request for minutes, because they may already have dropped the nonces of that period.
 return {
   name = "clocks-left",
   about = "Clocks that the story leaves wrong agree again in the closing, and none is set back for it.",

@@ -163,7 +163,7 @@ function stories.held_back(c)
   c:settle("1m")
 end
 
--- A tampered message counts as lost, like a dropped one. Both kinds of rule apply only where `match` holds.
+-- A tampered message counts as lost, like a dropped one. Tamper and drop rules affect only messages that fit `match`.
 function stories.rules(c)
   local x, y = pair(c)
   local a = c:attacker{ on_path = { x, y } }

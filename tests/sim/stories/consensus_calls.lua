@@ -19,7 +19,7 @@ local function count(c, x, y, type, d, which)
   return all, some
 end
 
--- A doubled heartbeat is answered twice.
+-- When the link duplicates a heartbeat, the follower answers both copies.
 function stories.duplicate(c)
   local x, y = c:node("writer-1"), c:node("reader-1")
   local before = count(c, y, x, "AppendEntriesResult", "10s")
@@ -31,7 +31,7 @@ function stories.duplicate(c)
   c:check(healed < 1.2 * before, ("%d answers when healed"):format(healed))
 end
 
--- Entries that overtake others do not fit the follower's log: it refuses them, and they come again.
+-- A follower rejects AppendEntries messages that arrive out of order, and the leader resends the entries.
 function stories.reorder(c)
   local x, y = c:node("writer-1"), c:node("reader-1")
   local function refused()
@@ -45,7 +45,7 @@ function stories.reorder(c)
   c:settle("1m")
 end
 
--- Lost messages are not answered.
+-- When the link drops consensus messages, they get no answer.
 function stories.loss(c)
   local x, y = c:node("writer-1"), c:node("reader-1")
   local before = count(c, y, x, "AppendEntriesResult", "10s")
@@ -128,7 +128,7 @@ function stories.snapshot_of_the_dying(c)
   end
 end
 
--- The node is cut off from the leader for longer than one request lasts, so the request has to be repeated.
+-- The node is isolated for longer than the timeout of a snapshot request, so c:snapshot has to retry.
 function stories.asked_again(c)
   local y = c:node("reader-2")
   c.net:isolate(y, { for_ = "40s" })

@@ -1,5 +1,5 @@
--- A writer's own file waits in its full pull queue to be checked, and is damaged meanwhile. The node hashed it when it
--- wrote it, and the disk reports no change, so the node cannot know.
+-- A file is damaged on its writer's disk while it waits in the full pull queue to be checked. The writer hashed the
+-- file when writing it, and the disk reports no change, so the writer cannot detect the damage.
 return {
   name = "damage-in-queue",
   about = "Damage under a verdict that the node remembers is excused until it reads the file again.",

@@ -1,5 +1,5 @@
--- A file is deleted while its writer rewrites it, and the rewrite fails. The removal was deferred because of the
--- rewrite, and nothing will request it again, so it has to wait for the rewrite's outcome.
+-- A file is deleted while its writer rewrites it, and the rewrite fails. The removal from disk was deferred for the
+-- rewrite, and is never requested again, so it must stay queued until the rewrite ends.
 return {
   name = "deleted-under-a-rewrite",
   about = "A deleted copy goes though a rewrite of it was under way, when that rewrite fails.",

@@ -24,7 +24,7 @@ stories.write_error = blocks("reader-1", { write_error = 1 }, { write_error = fa
 stories.sync_error = blocks("reader-1", { sync_error = 1 }, { sync_error = 0 })
 stories.several = blocks("reader-1", { write_error = 0.5, sync_error = 1 })
 
--- A node that cannot look at its files cannot know that they are there: it pulls them again.
+-- A node whose stat calls fail cannot confirm that it has its files, so it pulls them again.
 function stories.stat_error(c)
   local reader = c:node("reader-1")
   c:flush{ files = 3, bytes = "10KiB" }
@@ -129,7 +129,7 @@ function stories.lie_about_sync(c)
   c:settle("5m")
 end
 
--- The next kill loses what was not synced, even where the host stays; the one after it does not.
+-- With lose_unsynced, the next kill loses unsynced data even if the host stays up. The second kill loses nothing.
 function stories.lose_unsynced(c)
   local reader = c:node("reader-1")
   reader:disk{ lie_about_sync = true, lose_unsynced = true }
@@ -148,7 +148,7 @@ function stories.lose_unsynced(c)
   c:settle("5m")
 end
 
--- Nothing is concluded from a listing that fails.
+-- When listing the disk fails, reconciliation must not conclude that the files are gone.
 function stories.list_error(c)
   local reader = c:node("reader-1")
   c:flush{ files = 3, bytes = "10KiB" }
@@ -165,7 +165,7 @@ function stories.list_error(c)
   c:check(errors() == 0, "it did not end")
 end
 
--- Bodies break off in transit. If the disk can append, they are resumed (in partial files, as `arc` does it).
+-- File transfers are interrupted. They resume only if the disk supports appending (to partial files, as in `arc`).
 function stories.no_append(c)
   local writer, reader = c:node("writer-1"), c:node("reader-1")
   local function resumed(path)

@@ -28,7 +28,7 @@ return {
     pcall(c.compact, c, { inputs = 2 })
     pcall(r.flush, r, {})
 
-    -- Node calls, at random times.
+    -- Calls on a node, made at random times.
     c:every("7s", function() pcall(w.flush, w, { bytes = "2KiB" }) end)
     for _ = 1, 2 do
       local node = c.rng:pick(c:readers())
@@ -71,14 +71,14 @@ return {
     c:wait(function() return added:ready() end, "5m", "the new node")
     c:rotate{ nodes = { added }, start_delay = "1s" }
 
-    -- Consensus.
+    -- Calls that trigger consensus events.
     c:snapshot(w)
     c:truncate_log()
     c:transfer_leader("writer-2")
     c:force_election{ wait = false }
     c:sleep("20s")
 
-    -- The network.
+    -- Calls that inject network faults.
     c.net:partition({ "reader-1" }, { "reader-2" }, { for_ = "1s..2s" })
     c.net:isolate("reader-2", { for_ = "1s" })
     c.net:link(w, r, { latency = "1ms..3ms", loss = 0.01 })
@@ -92,7 +92,7 @@ return {
     c:sleep("1s")
     c.net:heal()
 
-    -- Another cluster, and an attacker on a path in this one.
+    -- Creates a second cluster, and an attacker on a link of the first cluster.
     local other = c:cluster{ name = "other-one", writers = 1, readers = 1, share_secret = true }
     other:flush{ bytes = "1KiB" }
     other:node("writer-1"):restart{ down = "1s", force_new_cluster = true }

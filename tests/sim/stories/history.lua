@@ -1,4 +1,4 @@
--- Clusters that discard committed entries: forced ones, and restored ones. test_history.c has the expected outcomes.
+-- Scenarios that discard committed entries, by forcing a new cluster or restoring volumes. test_history.c checks them.
 local FILE = { bytes = "4KiB" }
 local LOST = { identity = "stable", volume = "lost", grace = 0 }
 local stories = {}
@@ -9,7 +9,7 @@ local function settled(c, options)
   return paths
 end
 
--- writer-2 is cut off while `act` changes the manifest.
+-- Isolates writer-2, and then runs `act`, so that writer-2 misses the manifest changes that `act` makes.
 local function behind_its_back(c, act)
   c.net:isolate("writer-2")
   act()
@@ -41,17 +41,17 @@ end
 
 function stories.unknown_file(c, keeps)
   behind_its_back(c, function() c:node("writer-1"):flush(FILE) end)
-  if keeps ~= "nobody" then c:snapshot(keeps) end -- so that its next process has the file in its manifest
+  if keeps ~= "nobody" then c:snapshot(keeps) end -- the node's next process then has the file in its manifest
   force(c, { [keeps] = true })
 end
 
--- A writer recovers a file with such a name only by its on-disk note, which was removed after the registration.
+-- A writer recovers a file with a non-standard path only from its flush note, which is deleted after registration.
 function stories.unknown_odd_file(c)
   behind_its_back(c, function() c:node("writer-1"):flush{ path = "odd/name.parquet" } end)
   force(c, { ["writer-1"] = true })
 end
 
--- The reader begins to check the newer version, which its own snapshot names.
+-- A forced new cluster undoes a rewrite. The reader starts checking the rewritten version, which its snapshot lists.
 function stories.unknown_rewrite(c)
   local path = settled(c)[1]
   behind_its_back(c, function() c:node("writer-1"):rewrite(path) end)
@@ -132,7 +132,7 @@ function stories.superseded_only_voter(c)
   c:sleep("10s")
 end
 
--- Two forced nodes both lead again, in the same term, before the loser has the winner's snapshot.
+-- Two nodes each force a new cluster. After a restart both lead in one term, until one installs the other's snapshot.
 function stories.rivals(c)
   local rivals = c:writers()
   settled(c)
@@ -152,14 +152,14 @@ function stories.rivals(c)
   settled(c)
 end
 
--- The forced node sends its first heartbeats in a term in which another node leads.
+-- A node started with force_new_cluster sends its first heartbeats in a term in which another node is the leader.
 function stories.beside_a_leader(c)
   settled(c)
   c:node("writer-1"):restart{ force_new_cluster = true }
   c:sleep("10s")
 end
 
--- Each restart reads a log with the largest possible terms and indexes.
+-- Forces the highest cluster generation, so each restart reads a Raft log with the largest possible terms and indexes.
 function stories.last_generation(c)
   local writer = c:node("writer-1")
   writer:restart{ force_new_cluster = 10 }
@@ -182,7 +182,7 @@ end
 function stories.one_restored(c, log)
   local reader = c:node("reader-1")
   local deleted = settled(c)[1]
-  c:sleep("31s") -- until the files of older releases are durable
+  c:sleep("31s") -- Arc's releases never fsync: wait until the operating system has written the files
   snapshot_all(c)
   c:delete(deleted)
   settled(c)
@@ -227,7 +227,7 @@ function stories.all_restored(c)
   c:sleep("10s")
 end
 
--- Older releases sync nothing; the operating system does after half a minute, and when a volume is unmounted.
+-- Arc's releases never call fsync. The operating system writes files out after 30 s, or when the volume is unmounted.
 function stories.unsynced(c)
   local reader = c:node("reader-1")
   local path = settled(c)[1]

@@ -15,7 +15,7 @@ local function all_hold(c)
   return true
 end
 
--- Only the writer has the files, so no reader gets one while it misbehaves; afterwards all do.
+-- Only the hostile writer has the files, so no reader gets one while the writer misbehaves. Afterwards all readers do.
 function stories.kind(c)
   local writer = c:node("writer-1")
   writer:hostile{ kind = c.params.kind, after_bytes = c.params.after >= 0 and c.params.after or nil }
@@ -29,7 +29,7 @@ function stories.kind(c)
   c:settle("10m")
 end
 
--- Honest peers have the files too: the hostile one costs tries, not files.
+-- Honest peers have the files too, so the hostile peer causes failed attempts, but every file still arrives.
 function stories.contained(c)
   local writer, liar = c:node("writer-1"), c:node("reader-1")
   writer:flush{ files = 3, bytes = "200KiB" }

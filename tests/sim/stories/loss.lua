@@ -10,7 +10,7 @@ local function flush_unfetched(c)
   local writer = c:node("writer-1")
   for _, n in ipairs(c:readers()) do
     n:stop{}
-    c:sleep("1s") -- Arc removes one voter at a time, and needs the other one for that
+    c:sleep("1s") -- Arc removes one voter at a time, and needs the other reader's vote to commit that
   end
   local path = writer:flush{}[1]
   c:wait(function() return #c:manifest() == 1 end, "1m", "it is committed")
@@ -43,7 +43,7 @@ function stories.damaged(c)
   for _, n in ipairs(c:nodes{}) do n:corrupt(path) end
 end
 
--- phase2 syncs nothing.
+-- Power fails on the host with the only copy of a file. Release phase2 never calls fsync, so it loses the file.
 function stories.power(c)
   local writer = flush_unfetched(c)
   writer:kill{ host = true }
@@ -73,7 +73,7 @@ function stories.elsewhere(c)
   other:node("writer-1"):remove(path)
 end
 
--- Without the others nothing is committed.
+-- The readers are stopped, so there is no quorum: the file is removed from the disk before it was ever committed.
 function stories.unregistered(c)
   for _, n in ipairs(c:readers()) do n:stop{} end
   local writer = c:node("writer-1")
@@ -82,7 +82,7 @@ function stories.unregistered(c)
   writer:remove(path)
 end
 
--- The merged file has only ever been on one disk, but its rows were on three.
+-- The merged file exists on one disk only, although its source files were on three.
 function stories.merged_alone(c)
   local paths = c:flush{ files = 3 }
   c:settle("1m")
@@ -143,7 +143,7 @@ function stories.compacted(c)
   c:settle("1m")
 end
 
--- The merged file is gone, but its sources are still on the disk of a node that never got it.
+-- Every copy of a merged file is lost, but an isolated reader that never pulled it still has its source files.
 function stories.merged_from_these(c)
   c:flush{ files = 3 }
   c:settle("1m")

@@ -1,5 +1,5 @@
--- Runs a scenario once with and once without each call and fault: the observed result must differ as its row specifies.
--- Without a row's name, the names of all rows are printed.
+-- Checks that every scenario call and fault has an effect. Each test case (row) runs with and without its call, and
+-- names the two expected results. If no row is selected, the names of all rows are printed.
 local rows, names = {}, {}
 
 -- Adds a row. `fn(c, with)` returns the observed result. `more` may have `cluster` and other sections, and `violates`:

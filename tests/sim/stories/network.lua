@@ -41,7 +41,7 @@ stories.partition = slows(5, function(c, w, r) c.net:partition(w, r, { for_ = "6
 stories.oneway = slows(5, function(c, w, r) c.net:partition(w, r, { oneway = true, for_ = "6s" }) end)
 stories.isolate = slows(5, function(c, w, r) c.net:isolate(r, { for_ = "6s" }) end)
 
--- Nothing is fetched while the fault is on.
+-- Returns a scenario in which no file is fetched while the fault that `set` injects is active.
 local function blocks(set)
   return function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")

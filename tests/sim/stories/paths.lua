@@ -1,4 +1,4 @@
--- Deletes, odd names, empty files, the same path twice.
+-- Scenarios with deletions, unusual file names, empty files, and a path that is written twice.
 local stories = {}
 function stories.delete_in_pull(c)
   c.net:link("all", "all", { bandwidth = "2Mbit/s" })

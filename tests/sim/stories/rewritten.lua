@@ -1,4 +1,4 @@
--- Another writer rewrites a file: older releases go on naming the first one as its origin.
+-- A second writer rewrites a file. Arc's releases keep naming the first writer as the file's origin.
 return {
   name = "rewritten",
   about = "The node that rewrites a file becomes its origin.",

@@ -1,6 +1,6 @@
--- A writer is cut off while the output of a merge waits, and rewrites its copy. The others complete the merge and delete
--- the output. When the writer applies these entries, its rewrite is readable between them. The name was not used again,
--- so `rows-stay` must not report the rewrite as an old copy.
+-- An isolated writer rewrites its copy of a pending merge output. The other nodes complete the merge and delete the
+-- output. While the writer later applies those two log entries, its rewritten copy is briefly readable. The path was
+-- never reused, so the property `rows-stay` must not report that copy as outdated.
 return {
   name = "rewritten-while-it-waits",
   about = "A lagging node may read its own rewrite of a merged file until it applies the deletion.",

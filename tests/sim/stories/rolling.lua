@@ -1,4 +1,4 @@
--- Rotations under load.
+-- Restarts or replaces nodes one at a time (rotation) while files are being flushed.
 return {
   name = "rolling",
   about = "Rotations under load, with or without new names and lost volumes, lose no file.",
@@ -8,7 +8,7 @@ return {
   run = function(c)
     c:flush{ files = c.params.files, bytes = "1KiB..100KiB" }
     c:settle("5m")
-    -- A lost volume may hold the only copy of what its node just wrote: others write meanwhile.
+    -- Rotates `nodes` while only other writers flush, since a lost volume may hold the only copy of a new file.
     local function rotate(nodes, is_writing)
       local is_over = false
       c:go(function()

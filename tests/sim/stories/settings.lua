@@ -1,4 +1,4 @@
--- Settings at the edges of what is admissible.
+-- Runs the cluster with configuration values at the limits of their valid ranges.
 local settings = {
   queue2 = { replication_queue_size = 2 },
   worker1 = { replication_pull_workers = 1 },

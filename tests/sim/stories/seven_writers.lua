@@ -1,4 +1,4 @@
--- Three of seven writers crash at once. Where all of them vote the others go on; five votes are not enough.
+-- Three of seven writers crash at once. The cluster keeps a quorum if all seven are voters, but not if only five are.
 return {
   name = "seven-writers",
   about = "In Arc's releases all writers vote, also beyond five.",

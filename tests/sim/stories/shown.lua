@@ -1,4 +1,4 @@
--- Defects of older releases, each shown by a scenario that expects it. `current` is expected to violate nothing.
+-- Each scenario demonstrates a defect of Arc's releases. Release `current` must violate no property in any of them.
 local stories = {}
 
 -- behaviour.md 7.3: a file of the right size is not checked again, so c:settle times out.
@@ -9,7 +9,7 @@ function stories.same_size(c)
   c:settle("2m")
 end
 
--- wire.md 6: nothing bounds the reading of a body.
+-- wire.md 6: reading a file body has no timeout, so a stalled peer blocks the fetch.
 function stories.stalled(c)
   c:node("writer-1"):hostile{ kind = "stall", after_bytes = "10KiB" }
   c:flush{ files = 3, bytes = "100KiB" }
@@ -23,7 +23,7 @@ function stories.no_hash(c)
   c:sleep("30s")
 end
 
--- wire.md 8.1: the MACs of fetches and forwards do not cover the message type, and a path may equal a command's hash.
+-- wire.md 8.1: MACs omit the message type, so a fetch whose path is a command's hash can be replayed as that command.
 function stories.fetch_for_forward(c)
   local command = '{"type":8,"payload":"eyJwYXRoIjoiZGIvY3B1L3ZpY3RpbS5wYXJxdWV0IiwicmVhc29uIjoieCJ9"}'
   local hash = "c049d0424af53c8bc7b929d45693b6dc2ac27699e2779b09f364ef49689cd8fe"
@@ -103,7 +103,7 @@ function stories.odd_name(c)
   c:sleep("30s")
 end
 
--- behaviour.md 10.4: what a full queue drops is not tried again.
+-- behaviour.md 10.4: a pull that is dropped because the pull queue is full is never retried.
 function stories.overflow(c)
   c:flush{ files = 60 }
   c:sleep("1m")

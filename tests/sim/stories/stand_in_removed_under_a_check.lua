@@ -1,5 +1,5 @@
--- A reader starts with the sources of a merge whose output is lost, and hashes them on a slow disk. Meanwhile a small file
--- takes the place of the output, so the reader removes the sources. Their checks must not report them as present.
+-- A merge's output is lost, and a starting reader hashes the merge's source files on a slow disk. Meanwhile a small
+-- file replaces the output, so the reader removes the sources. The running hash checks must not report them as present.
 return {
   name = "stand-in-removed-under-a-check",
   about = "A stand-in that is removed while it is being hashed does not count as present.",

@@ -1,4 +1,4 @@
--- A writer is stopped while files come in.
+-- A writer is stopped while it is still being asked to flush files.
 return {
   name = "stop-ingesting",
   about = "What a writer took in before and during its stop is registered.",
@@ -9,11 +9,11 @@ return {
     local delay = writer.release:match("^arc") and 10 or 0 -- from SIGTERM to the stop
     c:at(math.max(delay - 0.2, 0), function()
       for _ = 1, 400 do
-        if #writer:flush{ files = 1, bytes = "1MiB" } == 0 then return end -- until it refuses flushes
+        if #writer:flush{ files = 1, bytes = "1MiB" } == 0 then return end -- the writer now refuses flushes
       end
     end)
     c:sleep(math.max(0.2 - delay, 0))
     writer:stop{}
-    c:sleep("10s") -- it restarts only after the scenario has ended, so it gets no more flushes
+    c:sleep("10s") -- the writer restarts only after the scenario ends, so it gets no more flushes
   end,
 }

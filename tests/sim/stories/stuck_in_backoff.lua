@@ -1,5 +1,5 @@
--- A disk is stuck between two attempts, and recovers in the very instant in which the next one can begin. That attempt
--- is late, and the checker must blame the disk for it.
+-- A disk hangs between two pull attempts, and recovers at the very instant when the next attempt can begin. That
+-- attempt is late, and the checker must attribute the delay to the disk, not to the node.
 return {
   name = "stuck-in-backoff",
   about = "An attempt that a stuck disk held up is not late when the disk is well again.",

@@ -1,5 +1,5 @@
--- Two nodes on scratch volumes are replaced. The first takes one of the two logs with it, so the successors cannot join,
--- and the second waits until its deadline. No force was used, so the loss of its files must fail the run.
+-- Both nodes are stopped and lose their volumes. The first stop costs the quorum, so no new node can join, and the
+-- second node waits in vain to hand over its files. Both stops were graceful, so losing the files must fail the run.
 return {
   name = "successors-without-a-majority",
   about = "Rows that are lost because graceful stops cost the majority violate last-copy.",

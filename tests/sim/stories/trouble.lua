@@ -33,7 +33,7 @@ function kinds.pause_stop(c, n)
   n:stop{ grace = "30s" }
   n:start()
 end
--- The node's timeouts keep running while it is frozen, so its fetches time out after less time awake.
+-- A node is paused during fetches. Its timeouts keep running, so the fetches time out sooner after it resumes.
 function kinds.pause_fetch(c, n)
   c.net:link("all", n, { latency = "200ms" })
   c:sleep("2s")

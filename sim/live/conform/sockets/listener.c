@@ -90,7 +90,7 @@ static int add_members(struct listener_run *run, const struct conform_spec *spec
     return error;
 }
 
-/* Several addresses may lead to one node. */
+/* Detects a node that is listed twice, since several addresses may lead to the same node. */
 static bool is_duplicate_member(const struct listener_run *run, size_t index)
 {
     const struct cluster_member *member = &run->members[index];
@@ -134,8 +134,8 @@ static bool keeps_quorum_after_join(const struct listener_run *run)
     return false;
 }
 
-/* The peer channel reveals the members only to a node that has joined, so the user must name them.
- * Errors: RP_ERR_NOMEM, or RP_ERR_IO after printing an error. */
+/* Checks that joining cannot cost the cluster its quorum. The user must name the voters with --voters, because only a
+ * node that has already joined can list the members. Errors: RP_ERR_NOMEM, or RP_ERR_IO after printing an error. */
 static int check_join_is_safe(struct listener_run *run,
                               const struct conform_socket_options *options)
 {
@@ -201,7 +201,7 @@ static void on_signal(uv_signal_t *handle, int number)
     }
 }
 
-/* The network port logs only why it cannot listen. */
+/* The only message that the network layer logs is the reason why it cannot listen. */
 static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 {
     const struct listener_run *run = state;
@@ -211,7 +211,7 @@ static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 
 /* ---- The run -------------------------------------------------------------------------------------- */
 
-/* A SIGHUP that nohup ignores stays ignored. */
+/* Does not handle SIGHUP if it is already ignored, as under nohup. */
 static void install_signal_handlers(struct listener_run *run)
 {
     for (size_t i = 0; i < SIGNAL_COUNT; i++) {
@@ -283,7 +283,7 @@ static int listen_and_check(struct listener_run *run, const struct conform_spec 
         error = check_join_is_safe(run, options);
     }
     if (error == 0) {
-        /* The node dials the given host at the port that was bound. */
+        /* Advertise the host that the user gave, with the port that was actually bound. */
         const char *given = options->own_address;
         char address[ADDRESS_BYTES];
         (void)snprintf(address, sizeof address, "%.*s:%u", (int)(strrchr(given, ':') - given),

@@ -12,11 +12,11 @@ struct conform_socket_options {
     const char *peer_address; /* the numeric address of the node */
     const char *peer_name;    /* the address as the user gave it */
     const char *voters;       /* the value of --voters; NULL if not given */
-    bool is_own;              /* the voters may be on other hosts */
-    /* Receives the results in the order of the catalogue. */
+    bool is_own;              /* the user owns the nodes, so non-loopback addresses are allowed */
+    /* Receives the result of each conformance check, in catalogue order. */
     void (*on_result)(void *context, size_t index, const struct conform_result *result);
     void *context;
-    /* Receives errors and notices at once, because leaving the cluster may still take seconds. */
+    /* Prints errors and notices as they occur, because leaving the cluster may delay the return by seconds. */
     bool (*on_message)(const char *format, ...) __attribute__((format(printf, 1, 2)));
 };
 

@@ -160,7 +160,7 @@ static enum conform_received receive(void *state, int connection, rp_time_ns tim
     return CONFORM_RECEIVED;
 }
 
-/* Go's TLS server closes the connection on plain bytes without an alert, so only a real handshake reveals it. */
+/* Go's TLS server closes a plaintext connection without sending an alert, so only a real handshake detects TLS. */
 bool conform_peer_speaks_tls(struct conform_peer *peer)
 {
     enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };

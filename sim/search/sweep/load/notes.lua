@@ -1,4 +1,4 @@
--- The caveats that a result computed from traces carries in `notes`.
+-- Builds the caveats for the `notes` field of a result that was computed from traces.
 local format = require "sim.base.lua.format"
 local words = require "reports.lag.words"
 

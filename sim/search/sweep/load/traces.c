@@ -152,7 +152,7 @@ static json_t *trace_caveats_json(const struct sim_traces_metadata *about)
     return notes;
 }
 
-/* Returns the greatest uncertainty of a clock, or null if no two clocks could be compared. */
+/* Returns the greatest uncertainty of any node's clock, or JSON null if no two clocks could be compared. */
 static json_t *max_clock_uncertainty_json(const struct sim_traces_metadata *about)
 {
     double within_s = 0;
@@ -164,7 +164,7 @@ static json_t *max_clock_uncertainty_json(const struct sim_traces_metadata *abou
     return compared < 2 ? json_null() : sim_json_real(within_s);
 }
 
-/* Returns the command that reports this run alone. It quotes the path only if a shell would interpret it. */
+/* Returns the `replisim report` command for this run alone. The path is quoted only if a shell would interpret it. */
 static json_t *report_command_json(const char *path)
 {
     json_t *arguments = sim_arguments_new("report", path);

@@ -1,5 +1,5 @@
-/* Summarizes the replication lag of a sweep by scenario. The unit is a run rather than a copy, because the copies of
- * one run share its faults. `replisim report` gives more detail, with confidence intervals. */
+/* Summarizes the replication lag of a sweep by scenario. Each run is one sample, rather than each file copy, because
+ * the copies of one run share its faults. `replisim report` gives more detail, with confidence intervals. */
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_LAGS_H
 #define REPLISIM_SIM_SEARCH_SWEEP_SUMMARY_LAGS_H
 
@@ -10,7 +10,7 @@ struct sweep_lag {
     uint64_t run_count;    /* runs in which a file had to be copied */
     double p50_s, p99_s;   /* medians over the runs; INFINITY if copies never arrived */
     double max_s;          /* over all runs; INFINITY if a copy never arrived */
-    uint64_t worst_seed;   /* the first run with that maximum */
+    uint64_t worst_seed;   /* the seed of the first run that reached `max_s` */
     char *repeat;          /* the command that reproduces that run */
     uint64_t missing_count;
 };
@@ -28,7 +28,7 @@ void sweep_lags_add(struct sweep_lags *lags, const struct sweep_run *run);
 /* Completes the summary after the last run. */
 void sweep_lags_end(struct sweep_lags *lags);
 void sweep_lags_clear(struct sweep_lags *lags);
-/* Returns the member `lag` of the summary. */
+/* Returns the JSON value of the key `lag` in a sweep's summary. */
 json_t *sweep_lags_json(const struct sweep_lags *lags);
 
 #endif

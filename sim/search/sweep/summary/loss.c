@@ -42,7 +42,7 @@ void sweep_losses_add(struct sweep_losses *losses, const struct sweep_run *run)
         return;
     }
     if (losses->count == 0 || strcmp(losses->list[losses->count - 1].path, run->path) != 0) {
-        /* The scenario's first run is its example. */
+        /* The scenario's first run with a loss serves as the example in the summary. */
         *SIM_APPEND_IN(sim_libc_alloc(), losses->list, losses->count, losses->capacity) =
             (struct sweep_loss){
                 .scenario = sim_copy_text(run->scenario),

@@ -13,7 +13,7 @@ struct sweep_loss {
     uint64_t seeds[SWEEP_LOSS_SEEDS_MAX]; /* seeds of the first runs */
     char *example;                        /* "PATH: reason" for the first lost file */
     char *repeat;                         /* the command that reproduces the first run */
-    json_t *arguments; /* owned; that command in parts (sim/base/arguments.h), or NULL */
+    json_t *arguments; /* owned; `repeat` as separate arguments (sim/base/arguments.h), or NULL */
 };
 
 /* The loss summary of all scenarios. A zeroed struct is an empty summary. */
@@ -34,7 +34,7 @@ bool sweep_run_loss(const struct sweep_run *run, struct sweep_run_loss *loss_out
 /* Adds a run, unless it lost nothing. The runs of one scenario must be added consecutively. */
 void sweep_losses_add(struct sweep_losses *losses, const struct sweep_run *run);
 void sweep_losses_clear(struct sweep_losses *losses);
-/* Returns the member `lost` of the summary. */
+/* Returns the JSON value of the key `lost` in a sweep's summary. */
 json_t *sweep_losses_json(const struct sweep_losses *losses);
 
 #endif
