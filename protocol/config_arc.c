@@ -109,7 +109,7 @@ static bool cast_boolean(enum rp_toml_kind kind, const char *text)
 
 /* ---- Settings ---------------------------------------------------------------------------------- */
 
-static bool is_list(enum rp_toml_kind kind)
+static bool is_toml_array(enum rp_toml_kind kind)
 {
     return kind == RP_TOML_ARRAY || kind == RP_TOML_NESTED;
 }
@@ -125,7 +125,7 @@ static void warn_of_misread_value(struct rp_arc_setting *setting, const struct r
     const char *quote = kind == RP_TOML_STRING ? "\"" : "";
     bool is_default = strcmp(setting->number, "0") == 0 && strncmp(key->rule, "<= 0", 4) == 0;
     (void)snprintf(setting->warning, sizeof setting->warning, "%s: Arc reads %s%s%s as %s%s",
-                   key->name, quote, is_list(kind) ? "a list" : shown, quote, setting->number,
+                   key->name, quote, is_toml_array(kind) ? "a list" : shown, quote, setting->number,
                    is_default ? ", which selects the default" : "");
 }
 
@@ -195,7 +195,7 @@ static void read_setting(size_t index, enum rp_toml_kind kind, struct rp_view wr
     setting->value = written;
     if (key->kind != RP_CONFIG_TEXT) {
         read_scalar(setting, key, kind, written);
-    } else if (is_list(kind)) {
+    } else if (is_toml_array(kind)) {
         setting->value = rp_view_text("");
         if (kind == RP_TOML_NESTED || written.length_bytes > 0) {
             (void)snprintf(setting->warning, sizeof setting->warning,
@@ -264,8 +264,7 @@ struct arc_config_reader {
 };
 
 /* NOLINTNEXTLINE(readability-non-const-parameter): the signature is that of rp_toml_take. */
-static int forward_entry_as_setting(void *context, const struct rp_toml_entry *entry,
-                                    char note_out[160])
+static int forward_setting(void *context, const struct rp_toml_entry *entry, char note_out[160])
 {
     const struct arc_config_reader *reader = context;
     struct rp_arc_setting setting;
@@ -280,5 +279,5 @@ int rp_arc_read_config_file(struct rp_view text, const struct rp_alloc *alloc, r
                             void *context, char note_out[RP_CONFIG_FILE_NOTE_BYTES])
 {
     struct arc_config_reader reader = {take, context};
-    return rp_toml_read(text, alloc, forward_entry_as_setting, &reader, note_out);
+    return rp_toml_read(text, alloc, forward_setting, &reader, note_out);
 }

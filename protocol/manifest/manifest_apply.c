@@ -190,8 +190,8 @@ static bool is_registered(const struct rp_state *state, struct rp_view path, str
     return entry != NULL && (sha256.length_bytes == 0 || rp_view_equal(entry->sha256, sha256));
 }
 
-static bool may_be_replaced(const struct rp_state *state,
-                            const struct rp_command_operation *operation)
+static bool may_become_merge_source(const struct rp_state *state,
+                                    const struct rp_command_operation *operation)
 {
     struct rp_view output = operation->replaced_by;
     struct rp_view named = rp_merge_successor(state, operation->path);
@@ -207,7 +207,7 @@ static bool delete_precondition_holds(const struct rp_state *state,
                                       const struct rp_command_operation *operation)
 {
     if (operation->replaced_by.length_bytes > 0) {
-        return may_be_replaced(state, operation);
+        return may_become_merge_source(state, operation);
     }
     bool is_version = operation->sha256.length_bytes == 0 ||
                       is_registered(state, operation->path, operation->sha256);

@@ -63,7 +63,7 @@ static uint64_t parse_hex_field(struct rp_view version, size_t position)
     return number;
 }
 
-struct rp_data_folder_identity rp_folder_claim_parse(struct rp_view version)
+struct rp_data_folder_identity rp_folder_identity_parse(struct rp_view version)
 {
     struct rp_data_folder_identity claim = {
         parse_hex_field(version, 0), parse_hex_field(version, 1), {0}};

@@ -80,7 +80,7 @@ void rp_folder_generate_cluster_id(struct rp_folder_check *check, int64_t wall_u
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
                                        char text[RP_FOLDER_VERSION_BYTES]);
 /* Parses the cluster id, session and member ids from the `version` text of a join. Any bytes are accepted. */
-struct rp_data_folder_identity rp_folder_claim_parse(struct rp_view version);
+struct rp_data_folder_identity rp_folder_identity_parse(struct rp_view version);
 
 /* Applies a peer's verdict, and returns true if the data folder is now refused. `is_active` means that the folder's own
  * cluster is running: this node leads, or has received a Raft message since it started. */

@@ -121,7 +121,7 @@ static void free_forced_snapshot(struct rp_bridge *bridge)
 }
 
 /* Starts consensus once the snapshot is stored. Storing fails only when the raft_io is closed. */
-static void on_stored(struct raft_io_snapshot_put *request, int status)
+static void on_snapshot_stored(struct raft_io_snapshot_put *request, int status)
 {
     struct rp_bridge *bridge = request->data;
     char text[TEXT_BYTES];
@@ -160,7 +160,7 @@ static int store_snapshot(struct rp_bridge *bridge, const struct rp_stored_log *
     forcing->request.data = bridge;
     int error = make_snapshot(bridge, log);
     if (error == 0 &&
-        io->snapshot_put(io, 0, &forcing->request, &forcing->snapshot, on_stored) != 0) {
+        io->snapshot_put(io, 0, &forcing->request, &forcing->snapshot, on_snapshot_stored) != 0) {
         error = RP_ERR_NOMEM;
     }
     if (error != 0) {

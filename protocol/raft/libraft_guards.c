@@ -384,7 +384,7 @@ static void receive_vote_request(struct rp_guards *guards, struct raft_message *
 }
 
 /* The library votes only if its own configuration lists this node, which an empty one does not. */
-static void receive_vote_request_no_log(struct rp_guards *guards, struct raft_message *message)
+static void receive_vote_request_empty_log(struct rp_guards *guards, struct raft_message *message)
 {
     struct raft *raft = guards->raft;
     if (raft_configuration_add(&raft->configuration, raft->id, raft->address, RAFT_STANDBY) == 0) {
@@ -444,7 +444,7 @@ void rp_guards_receive(struct rp_guards *guards, struct raft_message *message)
         rp_guards_step_down(guards);
     } else if (message->type == RAFT_REQUEST_VOTE && guards->votes_without_log &&
                raft->configuration.n == 0) {
-        receive_vote_request_no_log(guards, message);
+        receive_vote_request_empty_log(guards, message);
     } else if (message->type == RAFT_REQUEST_VOTE) {
         receive_vote_request(guards, message);
     } else if (message->type == RAFT_APPEND_ENTRIES) {

@@ -44,7 +44,7 @@ struct host {
     struct real_consensus *consensus;
     struct real_lag *lag;
     struct real_failure_log refusals;
-    struct real_milestones milestones;
+    struct real_join_progress_log milestones;
     struct rp_observer
         observer; /* the node's observer; forwards its events to the three fields above */
     struct rp_entry_pool *pool;
@@ -183,7 +183,7 @@ static void schedule_shutdown(struct host *host)
     clock->arm(clock->state, &host->end, clock->now_ns(clock->state));
 }
 
-static void on_stopped(void *context)
+static void on_node_stopped(void *context)
 {
     struct host *host = context;
     real_log_printf(&host->unlimited_log, RP_LOG_INFO, "stopped");
@@ -216,7 +216,7 @@ static void on_signal(uv_signal_t *handle, int number)
     host->is_stopping = true;
     host->stopping_ns = now_ns;
     real_log_printf(&host->unlimited_log, RP_LOG_INFO, "stopping");
-    if (rp_node_stop(host->node, on_stopped, host) != 0) {
+    if (rp_node_stop(host->node, on_node_stopped, host) != 0) {
         schedule_shutdown(host);
     }
 }
@@ -229,7 +229,7 @@ static struct real_tls_files tls_files(const struct rp_config *config)
                                    config->tls_ca_file};
 }
 
-static void on_hangup(uv_signal_t *handle, int number)
+static void on_sighup_reload_certs(uv_signal_t *handle, int number)
 {
     struct host *host = handle->data;
     const struct real_tls_files files = tls_files(&host->config);
@@ -324,13 +324,14 @@ static int open_control_server(struct host *host)
 /* ---- Start ------------------------------------------------------------------------------------- */
 
 /* Call this before the loop runs, so that no signal is missed. */
-static void open_signals(struct host *host)
+static void install_signal_handlers(struct host *host)
 {
     static const int NUMBERS[SIGNAL_COUNT] = {SIGTERM, SIGINT, SIGHUP};
     for (size_t row = 0; row < SIGNAL_COUNT; row += 1) {
         (void)uv_signal_init(&host->loop, &host->signals[row]);
         host->signals[row].data = host;
-        (void)uv_signal_start(&host->signals[row], NUMBERS[row] == SIGHUP ? on_hangup : on_signal,
+        (void)uv_signal_start(&host->signals[row],
+                              NUMBERS[row] == SIGHUP ? on_sighup_reload_certs : on_signal,
                               NUMBERS[row]);
     }
 }
@@ -456,7 +457,7 @@ static int open_consensus(struct host *host)
 
 /* wire.md 5.6: handles a peer that is not a replisim node. A cluster member skips it. A new node exits, since waiting
  * would not correct its seed addresses. */
-static void on_foreign_peer(struct host *host, struct rp_view address)
+static void on_non_replisim_peer(struct host *host, struct rp_view address)
 {
     int address_bytes =
         address.length_bytes < ADDRESS_BYTES ? (int)address.length_bytes : ADDRESS_BYTES;
@@ -486,7 +487,7 @@ static void on_foreign_peer(struct host *host, struct rp_view address)
 
 /* Exits because a peer refused this node's data folder (behaviour.md 17). The stop is not graceful, since peers would
  * mistake our leave notice for a member's. */
-static void on_folder_refused(struct host *host, const struct rp_observation *seen)
+static void on_data_folder_refused_by_peer(struct host *host, const struct rp_observation *seen)
 {
     host->error = RP_ERR_INVALID;
     (void)snprintf(host->note, REAL_HOST_NOTE_BYTES, "refused by %.*s: %.*s",
@@ -501,12 +502,12 @@ static void dispatch_observation(void *context, const struct rp_observation *see
     struct host *host = context;
     rp_observe(real_lag_observer(host->lag), seen);
     real_failure_log_observe(&host->refusals, seen);
-    real_milestones_observe(&host->milestones, seen);
+    real_join_progress_log_observe(&host->milestones, seen);
     if (seen->kind == RP_SEE_JOIN_END && seen->error == RP_ERR_UNSUPPORTED) {
-        on_foreign_peer(host, seen->peer_address);
+        on_non_replisim_peer(host, seen->peer_address);
     }
     if (seen->kind == RP_SEE_FOLDER_REFUSED) {
-        on_folder_refused(host, seen);
+        on_data_folder_refused_by_peer(host, seen);
     }
     if (host->spec->around.see != NULL) {
         host->spec->around.see(host->spec->around.context, seen);
@@ -570,11 +571,11 @@ static int open_node(struct host *host)
                                             .has_clustering_license = true};
     error = rp_node_new(&options, &host->node, host->note);
     if (error == 0) {
-        real_milestones_begin(&host->milestones, host->node, host->config.advertise_addr,
-                              &host->ports.clock, &host->ports.consensus, host->ports.log);
+        real_join_progress_log_begin(&host->milestones, host->node, host->config.advertise_addr,
+                                     &host->ports.clock, &host->ports.consensus, host->ports.log);
         rp_node_guard_joins(host->node);
-        real_net_attach(host->net, net_events_of(host));
-        real_consensus_bind(host->consensus, rp_node_consensus_events(host->node));
+        real_net_set_event_handlers(host->net, net_events_of(host));
+        real_consensus_set_event_handlers(host->consensus, rp_node_consensus_events(host->node));
         error = start_node(host);
     }
     return error;
@@ -606,7 +607,7 @@ static int open_all_components(struct host *host)
 static int check_can_join_or_bootstrap(const struct rp_config *config, char note_out[160])
 {
     if (config->is_raft_bootstrap || config->seeds[0] != '\0' ||
-        real_raft_folder_is_used(config->raft_data_dir)) {
+        real_raft_folder_was_ever_used(config->raft_data_dir)) {
         return 0;
     }
     (void)snprintf(
@@ -621,7 +622,7 @@ static int check_force_new_cluster(const struct real_host_spec *spec, char note_
     if (!rp_release_can_force(rp_release_traits(spec->release))) {
         return refuse_force_new_cluster(RP_FORCE_NO_ABILITY_TEXT, note_out);
     }
-    if (!real_raft_folder_is_used(spec->config->raft_data_dir)) {
+    if (!real_raft_folder_was_ever_used(spec->config->raft_data_dir)) {
         (void)snprintf(note_out, 160, "--force-new-cluster: %.70s: " RP_FORCE_NO_LOG_TEXT,
                        spec->config->raft_data_dir);
         return RP_ERR_INVALID;
@@ -664,9 +665,9 @@ int real_host_run(const struct real_host_spec *spec, char note_out[REAL_HOST_NOT
         return RP_ERR_IO;
     }
     host.ports.alloc = spec->alloc;
-    host.ports.random = real_random_pooled(&host.random);
+    host.ports.random = real_random_pooled_port(&host.random);
     host.end = (struct rp_timer){.fire = on_shutdown_timer, .context = &host};
-    open_signals(&host);
+    install_signal_handlers(&host);
     host.error = open_all_components(&host);
     if (host.error == 0) {
         log_listen_addresses(&host);

@@ -6,7 +6,7 @@
 #include "protocol/uv/ports/log.h"
 
 /* Logs a new leader. If the leader is not in this node's member list yet, it is logged once it appears there. */
-static void log_leader_change(struct real_milestones *milestones)
+static void log_leader_change(struct real_join_progress_log *milestones)
 {
     struct rp_consensus_status status = milestones->consensus->status(milestones->consensus->state);
     const struct rp_peer *peer = NULL;
@@ -29,7 +29,7 @@ static void log_leader_change(struct real_milestones *milestones)
                     REAL_LOG_VIEW(peer->id));
 }
 
-static void log_why_not_joined(struct real_milestones *milestones, rp_time_ns now_ns)
+static void log_why_not_joined(struct real_join_progress_log *milestones, rp_time_ns now_ns)
 {
     if (now_ns < milestones->complaint_ns || milestones->asked[0] == '\0') {
         return;
@@ -45,7 +45,7 @@ static void log_why_not_joined(struct real_milestones *milestones, rp_time_ns no
 
 static void log_node_state_changes(void *context)
 {
-    struct real_milestones *milestones = context;
+    struct real_join_progress_log *milestones = context;
     const struct rp_clock_port *clock = milestones->clock;
     rp_time_ns now_ns = clock->now_ns(clock->state);
     struct rp_node_inspection seen;
@@ -72,24 +72,24 @@ static void log_node_state_changes(void *context)
     }
 }
 
-void real_milestones_begin(struct real_milestones *milestones, struct rp_node *node,
-                           const char *own_address, const struct rp_clock_port *clock,
-                           const struct rp_consensus_port *consensus, struct rp_log_port log)
+void real_join_progress_log_begin(struct real_join_progress_log *milestones, struct rp_node *node,
+                                  const char *own_address, const struct rp_clock_port *clock,
+                                  const struct rp_consensus_port *consensus, struct rp_log_port log)
 {
     rp_time_ns now_ns = clock->now_ns(clock->state);
-    *milestones =
-        (struct real_milestones){.node = node,
-                                 .clock = clock,
-                                 .consensus = consensus,
-                                 .log = log,
-                                 .own_address = own_address,
-                                 .timer = {.fire = log_node_state_changes, .context = milestones},
-                                 .complaint_ns = now_ns + REAL_MILESTONES_PATIENCE_NS};
+    *milestones = (struct real_join_progress_log){
+        .node = node,
+        .clock = clock,
+        .consensus = consensus,
+        .log = log,
+        .own_address = own_address,
+        .timer = {.fire = log_node_state_changes, .context = milestones},
+        .complaint_ns = now_ns + REAL_MILESTONES_PATIENCE_NS};
     clock->arm(clock->state, &milestones->timer, now_ns + RP_NS_PER_S);
 }
 
 /* Detects a seed address that is this node: it equals our address, or we receive our own join request. */
-static void detect_join_to_self(struct real_milestones *milestones,
+static void detect_join_to_self(struct real_join_progress_log *milestones,
                                 const struct rp_observation *seen)
 {
     bool is_own =
@@ -98,7 +98,7 @@ static void detect_join_to_self(struct real_milestones *milestones,
         is_own || (milestones->is_asking_own && seen->kind != RP_SEE_JOIN_BEGIN);
 }
 
-static void record_seed_join_result(struct real_milestones *milestones,
+static void record_seed_join_result(struct real_join_progress_log *milestones,
                                     const struct rp_observation *seen)
 {
     if (milestones->is_asking_own && milestones->asked[0] != '\0') {
@@ -110,7 +110,8 @@ static void record_seed_join_result(struct real_milestones *milestones,
     milestones->is_asked_own = milestones->is_asking_own;
 }
 
-void real_milestones_observe(struct real_milestones *milestones, const struct rp_observation *seen)
+void real_join_progress_log_observe(struct real_join_progress_log *milestones,
+                                    const struct rp_observation *seen)
 {
     if (seen->kind == RP_SEE_JOIN_BEGIN || seen->kind == RP_SEE_JOIN_BELIEVED) {
         detect_join_to_self(milestones, seen);

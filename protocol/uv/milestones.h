@@ -11,7 +11,7 @@
 #define REAL_MILESTONES_PAUSE_NS                                                                   \
     (60 * RP_NS_PER_S) /* the interval between "not joined" log lines */
 
-struct real_milestones {
+struct real_join_progress_log {
     struct rp_node *node; /* borrowed */
     const struct rp_clock_port *clock;
     const struct rp_consensus_port *consensus;
@@ -30,10 +30,12 @@ struct real_milestones {
 };
 
 /* Call this before the node starts. The ports and the address are borrowed. Closing the clock ends the logging. */
-void real_milestones_begin(struct real_milestones *milestones, struct rp_node *node,
-                           const char *own_address, const struct rp_clock_port *clock,
-                           const struct rp_consensus_port *consensus, struct rp_log_port log);
+void real_join_progress_log_begin(struct real_join_progress_log *milestones, struct rp_node *node,
+                                  const char *own_address, const struct rp_clock_port *clock,
+                                  const struct rp_consensus_port *consensus,
+                                  struct rp_log_port log);
 /* Call this with every observation (event) that the node emits. */
-void real_milestones_observe(struct real_milestones *milestones, const struct rp_observation *seen);
+void real_join_progress_log_observe(struct real_join_progress_log *milestones,
+                                    const struct rp_observation *seen);
 
 #endif

@@ -31,7 +31,7 @@ static void emit_bool_field(const struct signed_field_sink *list, bool value)
 }
 
 /* Returns nanoseconds since 1970 modulo 2^64, as Arc counts them. */
-static int64_t nanoseconds_of(struct rp_wall_time time)
+static int64_t wall_time_to_unix_ns(struct rp_wall_time time)
 {
     return (int64_t)((uint64_t)time.unix_s * RP_NS_PER_S + (uint64_t)time.nsec);
 }
@@ -59,7 +59,7 @@ static void emit_heartbeat_fields(const struct signed_field_sink *list,
     emit_field(list, tuple->cluster);
     emit_field(list, said->state);
     emit_bool_field(list, said->is_leader);
-    emit_int_field(list, nanoseconds_of(said->timestamp));
+    emit_int_field(list, wall_time_to_unix_ns(said->timestamp));
 }
 
 static void emit_leave_notice_fields(const struct signed_field_sink *list,

@@ -16,19 +16,19 @@
 #define INNER_PAD 0x36
 #define OUTER_PAD 0x5c
 
-static void state_begin(SHA256_CTX *state)
+static void sha256_state_begin(SHA256_CTX *state)
 {
     int begun = SHA256_Init(state);
     RP_ASSERT(begun == 1);
 }
 
-static void state_update(SHA256_CTX *state, struct rp_view bytes)
+static void sha256_state_update(SHA256_CTX *state, struct rp_view bytes)
 {
     int taken = SHA256_Update(state, bytes.bytes, bytes.length_bytes);
     RP_ASSERT(taken == 1);
 }
 
-static void state_end(SHA256_CTX *state, uint8_t digest_out[RP_SHA256_SIZE])
+static void sha256_state_finish(SHA256_CTX *state, uint8_t digest_out[RP_SHA256_SIZE])
 {
     int ended = SHA256_Final(digest_out, state);
     RP_ASSERT(ended == 1);
@@ -49,7 +49,7 @@ int rp_sha256_new(const struct rp_alloc *alloc, struct rp_sha256 **hash_out)
         return RP_ERR_NOMEM;
     }
     hash->alloc = alloc;
-    state_begin(&hash->state);
+    sha256_state_begin(&hash->state);
     return 0;
 }
 
@@ -63,18 +63,18 @@ void rp_sha256_free(struct rp_sha256 *hash)
 
 void rp_sha256_begin(struct rp_sha256 *hash)
 {
-    state_begin(&hash->state);
+    sha256_state_begin(&hash->state);
 }
 
 void rp_sha256_update(struct rp_sha256 *hash, struct rp_view bytes)
 {
-    state_update(&hash->state, bytes);
+    sha256_state_update(&hash->state, bytes);
 }
 
 void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX])
 {
     uint8_t digest[RP_SHA256_SIZE];
-    state_end(&hash->state, digest);
+    sha256_state_finish(&hash->state, digest);
     rp_hex_write(digest, hex_out);
 }
 
@@ -93,8 +93,8 @@ static void begin_with_key(SHA256_CTX *state, const uint8_t key[SHA256_CBLOCK], 
     for (size_t index = 0; index < sizeof block; index += 1) {
         block[index] = key[index] ^ pad;
     }
-    state_begin(state);
-    state_update(state, rp_view_make(block, sizeof block));
+    sha256_state_begin(state);
+    sha256_state_update(state, rp_view_make(block, sizeof block));
     OPENSSL_cleanse(block, sizeof block);
 }
 
@@ -108,9 +108,9 @@ int rp_hmac_new(const struct rp_alloc *alloc, struct rp_view key, struct rp_hmac
     }
     hmac->alloc = alloc;
     if (key.length_bytes > sizeof block) {
-        state_begin(&hmac->running);
-        state_update(&hmac->running, key);
-        state_end(&hmac->running, block);
+        sha256_state_begin(&hmac->running);
+        sha256_state_update(&hmac->running, key);
+        sha256_state_finish(&hmac->running, block);
     } else
         rp_view_copy(block, key);
     begin_with_key(&hmac->inner, block, INNER_PAD);
@@ -136,13 +136,13 @@ void rp_hmac_begin(struct rp_hmac *hmac)
 
 void rp_hmac_update(struct rp_hmac *hmac, struct rp_view bytes)
 {
-    state_update(&hmac->running, bytes);
+    sha256_state_update(&hmac->running, bytes);
 }
 
 void rp_hmac_end(struct rp_hmac *hmac, uint8_t mac_out[RP_SHA256_SIZE])
 {
-    state_end(&hmac->running, mac_out);
+    sha256_state_finish(&hmac->running, mac_out);
     hmac->running = hmac->outer;
-    state_update(&hmac->running, rp_view_make(mac_out, RP_SHA256_SIZE));
-    state_end(&hmac->running, mac_out);
+    sha256_state_update(&hmac->running, rp_view_make(mac_out, RP_SHA256_SIZE));
+    sha256_state_finish(&hmac->running, mac_out);
 }

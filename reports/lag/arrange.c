@@ -7,7 +7,7 @@
 #include "reports/lag/many_internal.h"
 
 /* Compares numbers within the strings by value: "2" comes before "10". */
-static int natural_order(const char *left, const char *right)
+static int compare_in_natural_order(const char *left, const char *right)
 {
     while (*left != '\0' && *right != '\0') {
         if (isdigit((unsigned char)*left) && isdigit((unsigned char)*right)) {
@@ -32,19 +32,19 @@ static int compare_groups(const void *left_pointer, const void *right_pointer)
 {
     const struct many_run_group *left = left_pointer, *right = right_pointer;
     int order = strcmp(left->path, right->path);
-    order = order != 0 ? order : natural_order(left->params, right->params);
+    order = order != 0 ? order : compare_in_natural_order(left->params, right->params);
     order = order != 0 ? order
                        : strcmp(left->commit_time != NULL ? left->commit_time : "",
                                 right->commit_time != NULL ? right->commit_time : "");
     return order != 0 ? order
-                      : natural_order(left->value != NULL ? left->value : "",
-                                      right->value != NULL ? right->value : "");
+                      : compare_in_natural_order(left->value != NULL ? left->value : "",
+                                                 right->value != NULL ? right->value : "");
 }
 
 static int compare_nodes_by_name(const void *left, const void *right)
 {
-    return natural_order(((const struct many_node_totals *)left)->name,
-                         ((const struct many_node_totals *)right)->name);
+    return compare_in_natural_order(((const struct many_node_totals *)left)->name,
+                                    ((const struct many_node_totals *)right)->name);
 }
 
 static int compare_transfers_by_bytes(const void *left_pointer, const void *right_pointer)

@@ -46,9 +46,10 @@ static double to_gate_scale(const struct many_regression_gate *gate, double valu
 }
 
 /* Pairs the old and new runs that have the same random seed. The runs of both groups are sorted by seed. */
-static void collect_pairs(const struct many_result_set *old_set,
-                          const struct many_result_set *new_set,
-                          const struct many_metric_change *change, struct old_new_samples *sides)
+static void pair_runs_by_seed(const struct many_result_set *old_set,
+                              const struct many_result_set *new_set,
+                              const struct many_metric_change *change,
+                              struct old_new_samples *sides)
 {
     size_t old_end = change->old->first_run + change->old->run_count;
     size_t new_end = change->new->first_run + change->new->run_count;
@@ -68,7 +69,8 @@ static void collect_pairs(const struct many_result_set *old_set,
     sides->old_count = sides->new_count = sides->pair_count;
 }
 
-static void subtract_pairs(const struct many_regression_gate *gate, struct old_new_samples *sides)
+static void compute_pair_differences(const struct many_regression_gate *gate,
+                                     struct old_new_samples *sides)
 {
     for (size_t i = 0; i < sides->pair_count; i++) {
         sides->differences[i] = many_subtract_allowing_inf(to_gate_scale(gate, sides->new[i]),
@@ -182,7 +184,7 @@ static void compare_paired_medians(struct many_metric_change *change, struct old
     many_sort_ascending(sides->differences, count);
     change->before = many_median(sides->differences, count);
     use_absolute_gate_if_tiny(&change->gate, change->before.value);
-    subtract_pairs(&change->gate, sides);
+    compute_pair_differences(&change->gate, sides);
     change->probability = many_wilcoxon_p_value(sides->differences, count);
     bool is_same = is_unchanged(sides);
     many_sort_ascending(sides->differences, count);
@@ -204,7 +206,7 @@ static void measure_change(const struct many_result_set *old_set,
             many_collect_metric_values(new_set, change->new, change->gate.measure, sides->new);
         change->pairs = sides->old_count < sides->new_count ? sides->old_count : sides->new_count;
     } else {
-        collect_pairs(old_set, new_set, change, sides);
+        pair_runs_by_seed(old_set, new_set, change, sides);
         change->pairs = sides->pair_count;
     }
     change->probability = 1;

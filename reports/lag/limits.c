@@ -13,7 +13,8 @@ static bool run_has_metric(const struct many_run *run, enum sim_measure measure)
 }
 
 /* Returns false if a run lacks the measure. */
-static bool check_limit_on_worst_run(const struct many_result_set *set, struct many_limit *limit)
+static bool check_limit_on_worst_run(const struct many_result_set *set,
+                                     struct many_limit_result *limit)
 {
     enum sim_measure measure = limit->limit.measure;
     for (size_t i = 0; i < limit->group->run_count; i++) {
@@ -32,15 +33,15 @@ static bool check_limit_on_worst_run(const struct many_result_set *set, struct m
 }
 
 int many_limits_check(const struct many_result_set *set, const struct many_regression_gate *limits,
-                      size_t limit_count, struct many_limits *limits_out,
+                      size_t limit_count, struct many_limit_results *limits_out,
                       char note_out[REPORT_NOTE_BYTES])
 {
-    *limits_out = (struct many_limits){
+    *limits_out = (struct many_limit_results){
         .list = sim_calloc(limit_count * set->group_count + 1, sizeof *limits_out->list)};
     for (size_t i = 0; i < limit_count * set->group_count; i++) {
-        struct many_limit *limit = &limits_out->list[limits_out->count++];
-        *limit = (struct many_limit){.group = &set->groups[i % set->group_count],
-                                     .limit = limits[i / set->group_count]};
+        struct many_limit_result *limit = &limits_out->list[limits_out->count++];
+        *limit = (struct many_limit_result){.group = &set->groups[i % set->group_count],
+                                            .limit = limits[i / set->group_count]};
         if (!check_limit_on_worst_run(set, limit)) {
             snprintf(note_out, REPORT_NOTE_BYTES,
                      "--at-most %s: the results of %.100s do not say it; with --window only lag "
@@ -53,8 +54,8 @@ int many_limits_check(const struct many_result_set *set, const struct many_regre
     return REPORT_OK;
 }
 
-void many_limits_clear(struct many_limits *limits)
+void many_limits_clear(struct many_limit_results *limits)
 {
     free(limits->list);
-    *limits = (struct many_limits){.list = NULL};
+    *limits = (struct many_limit_results){.list = NULL};
 }

@@ -12,7 +12,7 @@ const char *many_copy_printable(struct many_result_set *set, const char *text)
     for (char *at = strpbrk(printable, "\n\t"); at != NULL; at = strpbrk(at, "\n\t")) {
         *at = ' ';
     }
-    char *line = sim_one_line_copy(printable);
+    char *line = sim_escape_to_one_line(printable);
     const char *kept = sim_arena_text(&set->arena, line);
     free(line);
     free(printable);

@@ -15,7 +15,7 @@ struct many_run_lags {
 };
 
 struct many_reader;
-typedef void many_take_part(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row);
+typedef void many_run_row_fn(struct many_reader *reader, struct many_run *run, sqlite3_stmt *row);
 
 /* The state of reading one results database (a "source") into a result set. */
 struct many_reader {
@@ -30,7 +30,7 @@ struct many_reader {
     /* Indices at which the last node and transfer were found. The next search starts near them. */
     size_t last_node, last_transfer;
     struct many_run_group *group; /* borrowed; the group into which settings are being read */
-    many_take_part *take_part;    /* callback for each row of the current per-run query */
+    many_run_row_fn *take_part;   /* callback for each row of the current per-run query */
     struct many_run_lags current;
     int status; /* the first error; no query runs after it */
     char *note; /* buffer of REPORT_NOTE_BYTES for the error message */

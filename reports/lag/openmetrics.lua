@@ -8,7 +8,7 @@ local function label(name, value)
   return ('%s="%s"'):format(name, (value:gsub('["\\]', "\\%0")))
 end
 
-local function labels_of(report, scenario, node)
+local function format_node_labels(report, scenario, node)
   local labels = { label("scenario", scenario.scenario), label("node", node.node) }
   if scenario.params ~= "" then labels[3] = label("parameters", scenario.params) end
   if scenario.value then
@@ -61,7 +61,7 @@ function openmetrics.render(source)
     lines[#lines + 1] = ("# HELP %s %s"):format(family.name, family.help)
     for _, scenario in ipairs(report.scenarios) do
       for _, node in ipairs(scenario.nodes) do
-        family.add(lines, family.name, labels_of(report, scenario, node), node)
+        family.add(lines, family.name, format_node_labels(report, scenario, node), node)
       end
     end
   end

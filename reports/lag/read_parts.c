@@ -18,7 +18,7 @@ static void dispatch_row_to_its_run(struct many_reader *reader, sqlite3_stmt *ro
 
 /* Like many_for_each_row, for a query whose first column is a run id. */
 static void for_each_row_by_run(struct many_reader *reader, const char *sql, const char *text,
-                                many_take_part *take)
+                                many_run_row_fn *take)
 {
     reader->take_part = take;
     many_for_each_row(reader, sql, text, dispatch_row_to_its_run);
@@ -122,7 +122,7 @@ static void parse_and_add_buckets(const char *text, uint64_t *lags, uint64_t *no
         if (end == at + 1 || *end != ',') {
             return;
         }
-        size_t bucket = sim_lag_merged_bucket(bound_s);
+        size_t bucket = sim_lag_nearest_merged_bucket(bound_s);
         uint64_t count = strtoull(end + 1, &end, 10);
         lags[bucket] += count;
         if (node_lags != NULL) {
@@ -179,8 +179,8 @@ static void read_legacy_lag_row(struct many_reader *reader, struct many_run *run
 
 /* Reads a row with the columns: run, node, seconds down, seconds not ready, seconds behind, maximum staleness, and
  * maximum staleness while ready. */
-static void read_node_presence_row(struct many_reader *reader, struct many_run *run,
-                                   sqlite3_stmt *row)
+static void read_node_availability_row(struct many_reader *reader, struct many_run *run,
+                                       sqlite3_stmt *row)
 {
     struct many_node_totals *node = find_or_add_node(reader, run, row);
     double behind_s = many_column_number(row, 4, 0), stalest_s = many_column_number(row, 5, NAN);
@@ -322,7 +322,7 @@ static void read_releases_and_warnings(struct many_reader *reader)
 /* The queries for the per-run tables. Each gets the name of the time window (--window) as its SQL parameter. */
 static const struct {
     const char *table, *sql;
-    many_take_part *take;
+    many_run_row_fn *take;
 } parts[] = {
     {"lag_part",
      "SELECT run, node, kind, arrived, after_story, superseded, deleted, missing, retired, max,"
@@ -331,7 +331,7 @@ static const struct {
     {"presence",
      "SELECT run, node, down_seconds, not_ready_seconds, behind_seconds, stalest_seconds,"
      " ready_stalest_seconds FROM presence",
-     read_node_presence_row},
+     read_node_availability_row},
     {"stage", "SELECT run, node, stage, seconds FROM stage WHERE stretch = ?1", read_lag_stage_row},
     {"transfer",
      "SELECT run, server, puller, files, bytes, wasted_bytes, refused, broken, retries"

@@ -306,7 +306,7 @@ static void add_comparison(const struct many_report *report, json_t *document)
 }
 
 static json_t *limit_result_to_json(const struct many_report *report,
-                                    const struct many_limit *limit)
+                                    const struct many_limit_result *limit)
 {
     const struct many_run *worst = limit->worst;
     const enum sim_measure measure = limit->limit.measure;

@@ -12,7 +12,7 @@ struct many_report {
     const struct many_query *query;           /* borrowed */
     struct many_summary *summaries;           /* owned; one for each group */
     const struct many_comparison *comparison; /* borrowed; may be NULL */
-    const struct many_limits *limits;         /* borrowed; may be NULL */
+    const struct many_limit_results *limits;  /* borrowed; may be NULL */
 };
 
 /* Makes a report without a comparison or limits, which the caller may then set. */

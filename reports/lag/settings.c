@@ -105,7 +105,7 @@ static const char *matching_setting_value(const struct many_run_group *group,
 
 /* Returns true if a setting differs between two groups. A value that only one group has counts only for parameters
  * and configuration keys, where absent means unset, and never for traces of real nodes, which record neither. */
-static bool is_different(const struct many_setting_difference *difference, bool is_traced)
+static bool is_setting_changed(const struct many_setting_difference *difference, bool is_traced)
 {
     if (difference->before == NULL || difference->now == NULL) {
         return !is_traced && (difference->kind == MANY_PARAM || difference->kind == MANY_CONFIG);
@@ -130,7 +130,7 @@ size_t many_list_changed_settings(const struct many_run_group *old,
                                                  .name = setting->name,
                                                  .before = matching_setting_value(old, setting),
                                                  .now = matching_setting_value(new, setting)};
-            count += is_different(&list_out[count], old->is_traced || new->is_traced);
+            count += is_setting_changed(&list_out[count], old->is_traced || new->is_traced);
         }
     }
     return count;

@@ -11,7 +11,7 @@ local function right(text, cell_of) return { text = text, is_number = true, cell
 
 local function name(text, link) return { text = text, is_name = true, link = link } end
 local function bad_if(is_bad, text) return { text = text, tone = is_bad and "bad" or nil } end
-local function bad_count(count) return bad_if(count > 0, words.count(count)) end
+local function failure_count_cell(count) return bad_if(count > 0, words.count(count)) end
 local function seconds(value) return bad_if(value == math.huge, words.seconds(value)) end
 local function estimate_cell(value) return bad_if(value[1] == math.huge, words.estimate(value)) end
 
@@ -21,11 +21,11 @@ local function member(key, show)
 end
 
 local function lost_files_cell(scenario)
-  return scenario.median_run.lost[1] and bad_count(scenario.lost_files) or "not known"
+  return scenario.median_run.lost[1] and failure_count_cell(scenario.lost_files) or "not known"
 end
 
 local function failed_runs_cell(scenario)
-  return bad_count(scenario.failed_runs + scenario.without_result)
+  return failure_count_cell(scenario.failed_runs + scenario.without_result)
 end
 
 local function behind_runs_cell(scenario)
@@ -47,7 +47,7 @@ function tables.scenarios(report, has_pages)
     left("scenario", function(row) return name(row.name, has_pages and row.page or nil) end),
     right("lost files", lost_files_cell),
     right("failed runs", failed_runs_cell),
-    right("missing", member("missing", bad_count)),
+    right("missing", member("missing", failure_count_cell)),
     right("ready but behind", behind_runs_cell),
     right("worst", worst),
     right("p99", p99),
@@ -64,7 +64,7 @@ end
 
 local BY_ROWS = {
   { "seeds", member("seeds", words.count) }, { "p50", p50 }, { "p99", p99 }, { "worst", worst },
-  { "ready but behind", behind_runs_cell }, { "missing", member("missing", bad_count) },
+  { "ready but behind", behind_runs_cell }, { "missing", member("missing", failure_count_cell) },
   { "lost files", lost_files_cell }, { "failed runs", failed_runs_cell },
 }
 local BY_VALUES_MAX = 23
@@ -178,7 +178,7 @@ function tables.quantiles(scenario)
 end
 
 --- A page has at most 200 rows in a table. report.csv and --json have all.
-local function first_rows(items)
+local function truncate_to_row_limit(items)
   return table.move(items, 1, math.min(#items, 200), 1, {})
 end
 
@@ -187,7 +187,7 @@ end
 ---@return grid.Grid
 function tables.stages(scenario, report)
   local rows, columns = {}, { left("node", member("node", name)) }
-  for _, node in ipairs(first_rows(scenario.nodes)) do
+  for _, node in ipairs(truncate_to_row_limit(scenario.nodes)) do
     local sum_s, copies = 0, 0.0
     for _, stage in ipairs(report.stages) do sum_s = sum_s + node.stages[stage.key] end
     for _, key in ipairs(report.ends) do copies = copies + node[key] end
@@ -211,13 +211,13 @@ function tables.nodes(scenario)
   local function mean_cell_getter(key)
     return function(node) return seconds(node.runs > 0 and node[key] and node[key] / node.runs) end
   end
-  return grid.new("Nodes", first_rows(scenario.nodes), {
+  return grid.new("Nodes", truncate_to_row_limit(scenario.nodes), {
     left("node", member("node", name)),
     right("ready but behind", mean_cell_getter("behind")),
     right("longest at once", member("ready_stalest", seconds)),
     right("latest", member("max", seconds)),
     right("stalest", member("stalest", seconds)),
-    right("missing", member("missing", bad_count)),
+    right("missing", member("missing", failure_count_cell)),
     right("arrived", member("arrived", words.count)),
     right("in the closing", member("after_story", words.count)),
     right("replaced before", function(node) return words.count(node.superseded + node.deleted) end),
@@ -229,7 +229,7 @@ end
 ---@param scenario lag.Scenario
 ---@return grid.Grid
 function tables.transfers(scenario)
-  return grid.new("Who served whom", first_rows(scenario.transfers), {
+  return grid.new("Who served whom", truncate_to_row_limit(scenario.transfers), {
     left("from", function(pair) return name(pair.server == "" and "all others" or pair.server) end),
     left("to", member("puller", name)),
     right("files", member("files", words.count)),

@@ -18,18 +18,18 @@ local function make_column_constructor(kind, show)
   end
 end
 
-local function as_is(value) return value end
-local function as_code(text) return html.fragment("<code>%s</code>", html.path(text)) end
+local function format_unchanged(value) return value end
+local function format_as_code(text) return html.fragment("<code>%s</code>", html.path(text)) end
 local function make_number_formatter(template)
   return function(number) return template:format(number) end
 end
 
-columns.name = make_column_constructor("name", as_is)
-columns.text = make_column_constructor("text", as_is)
-columns.sentence = make_column_constructor("path", as_is)
-columns.path = make_column_constructor("path", as_code)
-columns.code = make_column_constructor("text", as_code)
-columns.keyword = make_column_constructor("name", as_code)
+columns.name = make_column_constructor("name", format_unchanged)
+columns.text = make_column_constructor("text", format_unchanged)
+columns.sentence = make_column_constructor("path", format_unchanged)
+columns.path = make_column_constructor("path", format_as_code)
+columns.code = make_column_constructor("text", format_as_code)
+columns.keyword = make_column_constructor("name", format_as_code)
 columns.count = make_column_constructor("number", make_number_formatter("%.0f"))
 columns.real = make_column_constructor("number", make_number_formatter("%.6g"))
 columns.percent = make_column_constructor("number", make_number_formatter("%.0f %%"))

@@ -28,7 +28,7 @@ static size_t random_below(struct sim_attack_request *request, size_t bound)
     return (size_t)sim_rng_below(&request->attacker->rng, bound);
 }
 
-static const struct rp_traits *target_traits(const struct sim_attack_request *request)
+static const struct rp_traits *target_release_traits(const struct sim_attack_request *request)
 {
     return rp_release_traits(sim_pod_release(request->target));
 }
@@ -330,7 +330,7 @@ static int encode_register_or_update(struct sim_attack_request *request, struct 
 
 /* Encodes a command with an invalid file path. Every release that accepts forwarded commands refuses it (behaviour.md
  * 1.4). */
-static int encode_bad_path(struct sim_attack_request *request, struct rp_view sender)
+static int encode_command_with_bad_path(struct sim_attack_request *request, struct rp_view sender)
 {
     static const struct rp_view paths[] = {
         TEXT(""),
@@ -385,10 +385,11 @@ static int encode_malformed_command(struct sim_attack_request *request)
 /* Encodes a random command that the node must refuse. */
 static int encode_random_invalid_command(struct sim_attack_request *request, struct rp_view sender)
 {
-    bool is_origin_judged = target_traits(request)->forward_origin == RP_FORWARD_ORIGIN_SENDER;
+    bool is_origin_judged =
+        target_release_traits(request)->forward_origin == RP_FORWARD_ORIGIN_SENDER;
     switch (random_below(request, is_origin_judged ? 4 : 3)) {
     case 0: return encode_random_node_command(request);
-    case 1: return encode_bad_path(request, sender);
+    case 1: return encode_command_with_bad_path(request, sender);
     case 2: return encode_malformed_command(request);
     default: return encode_file_with_wrong_origin(request, sender);
     }
@@ -400,7 +401,7 @@ static int encode_random_invalid_command(struct sim_attack_request *request, str
  * another node is forwarded to the leader. */
 static void make_join(struct sim_attack_request *request, enum flaw flaw)
 {
-    const struct rp_traits *traits = target_traits(request);
+    const struct rp_traits *traits = target_release_traits(request);
     bool is_binding = traits->join_binding == RP_JOIN_BINDING_STATEMENT;
     if (!is_refused_by_every_release(flaw) && traits->unknown_role != RP_UNKNOWN_ROLE_REFUSED) {
         flaw = FLAW_WRONG_MAC;

@@ -4,7 +4,7 @@
 
 #define KEY(name, key)                       key,
 #define STAGE(name, key, label, description) {key, label, description},
-const char *const sim_lag_end_keys[] = {SIM_LAG_END_TABLE(KEY)};
+const char *const sim_lag_end_keys[] = {SIM_LAG_OUTCOME_TABLE(KEY)};
 const char *const sim_lag_kind_keys[] = {SIM_LAG_KIND_TABLE(KEY)};
 const struct sim_lag_stage_names sim_lag_stages[] = {SIM_LAG_STAGE_TABLE(STAGE)};
 
@@ -30,7 +30,7 @@ double sim_lag_merged_bound_s(size_t bucket)
     return exp2((double)bucket / SIM_LAG_BUCKETS_PER_OCTAVE) * 1e-9;
 }
 
-size_t sim_lag_merged_bucket(double bound_s)
+size_t sim_lag_nearest_merged_bucket(double bound_s)
 {
     double bucket = round(log2(bound_s * 1e9) * SIM_LAG_BUCKETS_PER_OCTAVE);
     return bucket > 0 ? (size_t)fmin(bucket, SIM_LAG_MERGED_BUCKET_COUNT - 1) : 0;

@@ -6,7 +6,7 @@
 #include <stddef.h>
 
 /* X(name, key): the possible outcomes of a copy, which is the replication of one file to one node. */
-#define SIM_LAG_END_TABLE(X)                                                                       \
+#define SIM_LAG_OUTCOME_TABLE(X)                                                                   \
     X(SIM_LAG_ARRIVED, "arrived")                                                                  \
     X(SIM_LAG_AFTER_STORY, "after_story") /* arrived only during the final checks */               \
     X(SIM_LAG_SUPERSEDED, "superseded")   /* the file was replaced before the copy arrived */      \
@@ -31,7 +31,7 @@
     X(SIM_LAG_VERIFY, "verify", "verify", "verify and publish")
 
 #define SIM_LAG_ENUM(name, ...) name,
-enum sim_lag_end { SIM_LAG_END_TABLE(SIM_LAG_ENUM) SIM_LAG_END_COUNT };
+enum sim_lag_end { SIM_LAG_OUTCOME_TABLE(SIM_LAG_ENUM) SIM_LAG_END_COUNT };
 enum sim_lag_kind { SIM_LAG_KIND_TABLE(SIM_LAG_ENUM) SIM_LAG_KIND_COUNT };
 enum sim_lag_stage { SIM_LAG_STAGE_TABLE(SIM_LAG_ENUM) SIM_LAG_STAGE_COUNT };
 #undef SIM_LAG_ENUM
@@ -58,6 +58,6 @@ double sim_lag_bucket_upper_bound_s(size_t bucket);
 #define SIM_LAG_MERGED_BUCKET_COUNT 1920
 double sim_lag_merged_bound_s(size_t bucket);
 /* Returns the bucket of the merged histogram whose upper bound is nearest to `bound_s`. */
-size_t sim_lag_merged_bucket(double bound_s);
+size_t sim_lag_nearest_merged_bucket(double bound_s);
 
 #endif

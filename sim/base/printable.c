@@ -91,7 +91,7 @@ static size_t one_line_safe_char_length(const char *text, const char *at, const 
     return *at == '\\' ? 1 : printable_char_length((const uint8_t *)at, (const uint8_t *)end);
 }
 
-char *sim_one_line_copy(const char *text)
+char *sim_escape_to_one_line(const char *text)
 {
     const char *end = text + strlen(text);
     char *copy = sim_must(malloc((size_t)(end - text) * SIM_PRINTABLE_GROWTH + 1)), *to = copy;
@@ -107,7 +107,7 @@ char *sim_one_line_copy(const char *text)
 
 void sim_one_line_write(const char *text, FILE *file)
 {
-    char *line = sim_one_line_copy(text);
+    char *line = sim_escape_to_one_line(text);
     (void)fputs(line, file);
     free(line);
 }

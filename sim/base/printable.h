@@ -29,6 +29,6 @@ void sim_one_line_write(const char *text, FILE *file);
 /* Writes each line of a text as sim_one_line_write does, between `before` and a line end. */
 void sim_lines_write(const char *before, const char *text, FILE *file);
 /* Returns what sim_one_line_write writes, as a string that the caller frees. */
-char *sim_one_line_copy(const char *text);
+char *sim_escape_to_one_line(const char *text);
 
 #endif

@@ -45,7 +45,7 @@ void sim_pod_prepare_member(struct sim_pod *pod)
                  pod->life);
 }
 
-static rp_time_ns draw_latency(struct sim_pod *pod, sim_site from, sim_site to)
+static rp_time_ns random_latency(struct sim_pod *pod, sim_site from, sim_site to)
 {
     const struct sim_link_faults *link = sim_net_link(pod->world->net, from, to);
     struct sim_range latency_ns =
@@ -55,12 +55,12 @@ static rp_time_ns draw_latency(struct sim_pod *pod, sim_site from, sim_site to)
 }
 
 /* The dialing side waits two round trips: for the challenge, and for the answer to its own challenge. */
-static rp_time_ns draw_handshake_duration(struct sim_pod *pod, sim_site from)
+static rp_time_ns random_handshake_duration(struct sim_pod *pod, sim_site from)
 {
     rp_time_ns total_ns = 0;
     for (int trip = 0; trip < 2; trip += 1) {
-        total_ns += draw_latency(pod, from, pod->site);
-        total_ns += draw_latency(pod, pod->site, from);
+        total_ns += random_latency(pod, from, pod->site);
+        total_ns += random_latency(pod, pod->site, from);
     }
     return total_ns;
 }
@@ -102,7 +102,7 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
         return true;
     }
     if (now_ns >= connection->inbound_until_ns && limit_ns != 0 && world->is_formed &&
-        draw_handshake_duration(pod, from) > limit_ns) {
+        random_handshake_duration(pod, from) > limit_ns) {
         return false;
     }
     connection->inbound_until_ns = now_ns + CONNECTION_TIMEOUT_NS;

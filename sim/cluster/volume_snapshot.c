@@ -128,8 +128,8 @@ void sim_pod_free_snapshots(struct sim_pod *pod)
 
 /* ---- Damage to the manifest's snapshots ------------------------------------------------------ */
 
-static struct sim_snapshot_damage draw_damage(const struct sim_pod *pod,
-                                              enum fault_snapshot_kind kind)
+static struct sim_snapshot_damage random_snapshot_damage(const struct sim_pod *pod,
+                                                         enum fault_snapshot_kind kind)
 {
     struct sim_rng rng;
     sim_rng_init(&rng, pod->world->spec.seed, "snapshot-damage", sim_pod_label(pod),
@@ -147,7 +147,7 @@ static void publish_snapshot_fault(struct sim_pod *pod, const char *which)
 
 bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind)
 {
-    const struct sim_snapshot_damage damage = draw_damage(pod, kind);
+    const struct sim_snapshot_damage damage = random_snapshot_damage(pod, kind);
     if (sim_raft_folder_damage(pod->folder, &damage) != 0) {
         return false;
     }
@@ -157,7 +157,7 @@ bool sim_pod_corrupt_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind
 
 void sim_pod_corrupt_next_snapshot(struct sim_pod *pod, enum fault_snapshot_kind kind)
 {
-    const struct sim_snapshot_damage damage = draw_damage(pod, kind);
+    const struct sim_snapshot_damage damage = random_snapshot_damage(pod, kind);
     sim_raft_folder_damage_next(pod->folder, &damage);
     publish_snapshot_fault(pod, "the next snapshot");
 }

@@ -95,7 +95,8 @@ static bool try_disk_op(struct raft_disk *disk, struct raft_disk_op *op)
 }
 
 /* A sync that has not begun yet makes this write durable too, because libraft batches the writes that are waiting. */
-static rp_time_ns draw_sync_duration(struct raft_disk *disk, rp_time_ns now_ns, rp_time_ns start_ns)
+static rp_time_ns draw_fsync_duration(struct raft_disk *disk, rp_time_ns now_ns,
+                                      rp_time_ns start_ns)
 {
     if (disk->sync_ns.high == 0 || disk->sync_begins_ns > now_ns) {
         return 0;
@@ -110,7 +111,7 @@ static void schedule_op_completion(struct raft_disk *disk, struct raft_disk_op *
     const rp_time_ns start_ns = disk->busy_until_ns > now_ns ? disk->busy_until_ns : now_ns;
     op->due_ns = start_ns + sim_rng_range(&disk->random, disk->latency_ns);
     if (op->kind != RAFT_DISK_SNAPSHOT_GET) {
-        op->due_ns += draw_sync_duration(disk, now_ns, start_ns);
+        op->due_ns += draw_fsync_duration(disk, now_ns, start_ns);
     }
     disk->busy_until_ns = op->due_ns;
     enqueue_op(&disk->taken, op);
@@ -121,7 +122,7 @@ static void schedule_op_completion(struct raft_disk *disk, struct raft_disk_op *
 
 /* ---- Turns ----------------------------------------------------------------------------------- */
 
-static void run_waiting_log_io(void *context);
+static void run_queued_log_io(void *context);
 static void write_term_and_vote(void *context);
 
 /* Requests a turn on the disk. That turn writes the log entries that are queued now; later entries need another
@@ -134,14 +135,14 @@ static void request_log_io(struct raft_disk *disk)
     for (const struct raft_disk_op *op = disk->waiting.first; op != NULL; op = op->next) {
         disk->asked_count += 1;
     }
-    if (sim_store_wait_turn(disk->volume, run_waiting_log_io, disk) != 0) {
+    if (sim_store_wait_turn(disk->volume, run_queued_log_io, disk) != 0) {
         disk->asked_count = 0;
         arm_disk_timer(disk, &disk->retry_timer, disk_now_ns(disk) + RETRY_NS);
     }
 }
 
 /* Runs the queued log operations in order. After a failed write, later writes stay queued, while reads may proceed. */
-static void run_waiting_log_io(void *context)
+static void run_queued_log_io(void *context)
 {
     struct raft_disk *disk = context;
     struct raft_disk_queue kept = {NULL, NULL};

@@ -4,7 +4,7 @@
 #include <xxhash.h>
 
 /* Returns a digest of the secret, which is never 0. */
-static uint64_t digest_of(struct rp_view secret)
+static uint64_t secret_digest(struct rp_view secret)
 {
     return XXH3_64bits(secret.bytes, secret.length_bytes) | 1;
 }
@@ -22,8 +22,8 @@ static struct rp_view second_shared_secret_of(const struct rp_config *config,
 struct sim_secrets sim_secrets_of(const struct rp_config *config, enum rp_release release)
 {
     const struct rp_view second = second_shared_secret_of(config, release);
-    return (struct sim_secrets){digest_of(rp_view_text(config->shared_secret)),
-                                second.length_bytes == 0 ? 0 : digest_of(second)};
+    return (struct sim_secrets){secret_digest(rp_view_text(config->shared_secret)),
+                                second.length_bytes == 0 ? 0 : secret_digest(second)};
 }
 
 bool sim_secrets_accept(struct sim_secrets receiver, struct sim_secrets signer)

@@ -63,7 +63,7 @@ static void add_invalid_file_entry(const struct rp_alloc *alloc, struct rp_state
     rp_file_entry_release(entry);
 }
 
-static void add_null_node(const struct rp_alloc *alloc, struct rp_state *state)
+static void add_null_node_entry(const struct rp_alloc *alloc, struct rp_state *state)
 {
     static const struct rp_node_record NOBODY;
     const struct rp_node_record *record = NULL;
@@ -86,7 +86,7 @@ static int add_invalid_entries(const struct rp_alloc *alloc, struct rp_view byte
         return error;
     }
     if (damage->kind == FAULT_SNAPSHOT_NULL_ENTRY) {
-        add_null_node(alloc, state);
+        add_null_node_entry(alloc, state);
     }
     for (size_t row = 0; row < sizeof BAD_ENTRIES / sizeof BAD_ENTRIES[0]; row += 1) {
         if (BAD_ENTRIES[row].kind == damage->kind) {

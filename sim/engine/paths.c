@@ -37,7 +37,7 @@ const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number)
 
 /* Tries a cache keyed by the text's address first. A node keeps a path at one address while using it, and a comparison
  * costs less than a search. */
-const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text)
+const struct sim_path *sim_paths_get_slow(struct sim_paths *paths, struct rp_view text)
 {
     uint64_t mixed = (uintptr_t)text.bytes * UINT64_C(0x9e3779b97f4a7c15);
     const struct sim_path **guess = &paths->guesses[(mixed >> 32) % SIM_PATHS_GUESS_COUNT];

@@ -32,7 +32,7 @@ void sim_paths_clear(struct sim_paths *paths);
 const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number);
 
 /* The slow path of sim_paths_get. */
-const struct sim_path *sim_paths_look_up(struct sim_paths *paths, struct rp_view text);
+const struct sim_path *sim_paths_get_slow(struct sim_paths *paths, struct rp_view text);
 
 /* Returns the record of any text, even the empty one, and creates it if it is new. */
 static inline const struct sim_path *sim_paths_get(struct sim_paths *paths, struct rp_view text)
@@ -40,7 +40,7 @@ static inline const struct sim_path *sim_paths_get(struct sim_paths *paths, stru
     const struct sim_path *last = paths->last;
     bool is_last = last != NULL && text.bytes == last->text.bytes &&
                    text.length_bytes == last->text.length_bytes;
-    return is_last ? last : sim_paths_look_up(paths, text);
+    return is_last ? last : sim_paths_get_slow(paths, text);
 }
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "sim/base/builder.h"
 
-static int is_manifest(const struct dirent *entry)
+static int is_manifest_file(const struct dirent *entry)
 {
     const char *dot = strrchr(entry->d_name, '.');
     return dot != NULL &&
@@ -35,7 +35,7 @@ static const char *helm_or_kustomize_advice(const char *name)
 const char *import_list_directory(const char *directory, import_paths *paths)
 {
     struct dirent **entries = NULL;
-    const int entry_count = scandir(directory, &entries, is_manifest, compare_names);
+    const int entry_count = scandir(directory, &entries, is_manifest_file, compare_names);
     if (entry_count < 0) {
         return strerror(errno);
     }

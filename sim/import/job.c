@@ -230,7 +230,8 @@ void import_note_with_subject(struct import_job *job, enum import_section sectio
     }
 }
 
-const char *import_note_text(struct import_job *job, enum import_section section, size_t index)
+const char *import_get_summary_note(struct import_job *job, enum import_section section,
+                                    size_t index)
 {
     const struct import_note *note = job->notes[section].items[index];
     const char *subjects = import_join(job, &note->subjects, SUBJECTS_SHOWN_MAX);
@@ -283,7 +284,7 @@ void import_write_notes(struct import_job *job, struct sim_builder *output)
                 title = titles[section];
                 sim_builder_format(output, "%.2s\n%s%s:\n", margin, margin, title);
             }
-            write_note(output, margin, import_note_text(job, section, index));
+            write_note(output, margin, import_get_summary_note(job, section, index));
         }
     }
     if (!is_comment && !job->options->is_verbose && job->notes[IMPORT_DETAIL].count > 0) {

@@ -108,7 +108,8 @@ void import_note(struct import_job *job, enum import_section section, const char
 /* Adds "SUBJECT: TEXT". Subjects with the same text share one line. */
 void import_note_with_subject(struct import_job *job, enum import_section section,
                               const char *subject, const char *text);
-const char *import_note_text(struct import_job *job, enum import_section section, size_t index);
+const char *import_get_summary_note(struct import_job *job, enum import_section section,
+                                    size_t index);
 /* Writes the notes to `output`. The summary gets all sections; the scenario gets all but the warnings, as a Lua
  * comment. */
 void import_write_notes(struct import_job *job, struct sim_builder *output);

@@ -124,7 +124,7 @@ bool import_parse_time(const char *text, int64_t *unix_s_out)
     return true;
 }
 
-const char *import_time_text(struct import_job *job, int64_t unix_s)
+const char *import_format_timestamp(struct import_job *job, int64_t unix_s)
 {
     int64_t days = rp_floor_div(unix_s, RP_SECONDS_PER_DAY);
     int second = (int)(unix_s - days * RP_SECONDS_PER_DAY);

@@ -25,6 +25,6 @@ bool import_is_in_word_list(const char *text, const char *words);
  * text is not a quantity, is negative, or is 8Ei or more. */
 bool import_parse_quantity(const char *text, uint64_t *size_bytes_out);
 /* Returns a time such as "2026-03-14T09:30:00Z". */
-const char *import_time_text(struct import_job *job, int64_t unix_s);
+const char *import_format_timestamp(struct import_job *job, int64_t unix_s);
 
 #endif

@@ -67,14 +67,14 @@ struct kube_pod *kube_pod_of_node(const struct sim_pod *node)
     return pod;
 }
 
-bool kube_is_available(const struct kube_pod *pod)
+bool kube_pod_is_available(const struct kube_pod *pod)
 {
     if (pod == NULL || !pod->is_ready || pod->is_deleted) {
         return false;
     }
     return pod->ready_since_ns == 0 ||
-           kube_is_due(pod->controller->kube,
-                       pod->ready_since_ns + pod->controller->spec.min_ready_ns);
+           kube_is_due_or_schedule_sync(pod->controller->kube,
+                                        pod->ready_since_ns + pod->controller->spec.min_ready_ns);
 }
 
 static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordinal,
@@ -261,8 +261,8 @@ static void adopt_node_as_pod(struct sim_controller *controller, size_t place, s
         sim_pod_keep(next, &controller->kube->keeper);
     }
     kube_bind_pod(pod, kube_pick_machine(pod));
-    kube_kubelet_adopt(pod);
-    kube_deployment_adopt(controller);
+    kube_kubelet_adopt_process(pod);
+    kube_deployment_adopt_pod(controller);
 }
 
 int sim_controller_new(struct sim_kubernetes *kube, const char *name, const char *role,

@@ -18,7 +18,7 @@ static struct revision_pod_counts count_pods(const struct sim_controller *deploy
     for (const struct kube_pod *pod = NULL; (pod = kube_next_pod(deployment, pod)) != NULL;) {
         if (pod->revision == revision) {
             tally.active_count += !pod->is_deleted;
-            tally.available_count += kube_is_available(pod);
+            tally.available_count += kube_pod_is_available(pod);
         }
     }
     return tally;
@@ -48,7 +48,7 @@ static struct kube_pod *pick_pod_to_scale_down(const struct sim_controller *depl
                                                const struct kube_revision *revision)
 {
     struct kube_pod *picked = NULL;
-    kube_count_colocated(deployment, false);
+    kube_count_pods_per_machine(deployment, false);
     for (struct kube_pod *pod = NULL; (pod = kube_next_pod(deployment, pod)) != NULL;) {
         if (pod->revision == revision && !pod->is_deleted &&
             (picked == NULL || scales_down_before(pod, picked))) {
@@ -89,7 +89,7 @@ static void resize_replica_set(struct sim_controller *deployment, struct kube_re
     }
 }
 
-void kube_deployment_adopt(struct sim_controller *deployment)
+void kube_deployment_adopt_pod(struct sim_controller *deployment)
 {
     deployment->update->desired_count += 1;
     deployment->update->total_max = replicas_plus_surge(&deployment->spec);

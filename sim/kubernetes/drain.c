@@ -85,8 +85,8 @@ void kube_drain_sync(struct sim_machine *machine)
 {
     struct sim_kubernetes *kube = machine->kube;
     machine->is_draining = machine->is_draining && !kube->is_over && has_pod_to_wait_for(machine) &&
-                           !kube_is_due(kube, machine->drain_until_ns);
-    if (!machine->is_draining || !kube_is_due(kube, machine->evict_at_ns)) {
+                           !kube_is_due_or_schedule_sync(kube, machine->drain_until_ns);
+    if (!machine->is_draining || !kube_is_due_or_schedule_sync(kube, machine->evict_at_ns)) {
         return;
     }
     for (struct kube_pod *pod = NULL; (pod = next_pod_on_machine(machine, pod)) != NULL;) {

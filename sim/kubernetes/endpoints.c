@@ -30,7 +30,7 @@ static void queue_dns_change(struct sim_controller *controller, struct sim_pod *
     controller->last_change = change;
 }
 
-void kube_endpoint_adopt(struct kube_pod *pod)
+void kube_endpoint_adopt_running_pod(struct kube_pod *pod)
 {
     pod->published = pod->node;
     memcpy(pod->published_host, pod->node->host, sizeof pod->published_host);
@@ -56,7 +56,7 @@ void kube_endpoint_sync(struct kube_pod *pod)
     }
     if (is_wanted && pod->published == NULL) {
         queue_dns_change(pod->controller, pod->node, pod->node->host);
-        kube_endpoint_adopt(pod);
+        kube_endpoint_adopt_running_pod(pod);
     }
 }
 
@@ -64,8 +64,9 @@ void kube_endpoint_sync(struct kube_pod *pod)
 void kube_dns_sync(struct sim_controller *controller)
 {
     struct sim_kubernetes *kube = controller->kube;
-    while (controller->first_change != NULL &&
-           (kube->is_over || kube_is_due(kube, controller->first_change->due_ns))) {
+    while (
+        controller->first_change != NULL &&
+        (kube->is_over || kube_is_due_or_schedule_sync(kube, controller->first_change->due_ns))) {
         struct kube_endpoint_change *change = controller->first_change;
         controller->first_change = change->next;
         if (change->node->keeper != NULL) {

@@ -14,7 +14,7 @@
  * kubelet may see volume sizes that are a minute old. */
 #define MEASURE_NS (10 * RP_NS_PER_S)
 
-static struct sim_kubernetes *kube_of(const struct kube_pod *pod)
+static struct sim_kubernetes *kubernetes_of_pod(const struct kube_pod *pod)
 {
     return pod->controller->kube;
 }
@@ -28,7 +28,7 @@ void kube_set_ready(struct kube_pod *pod, bool is_ready)
 {
     if (pod->is_ready != is_ready && !pod->is_unlisted) {
         pod->is_ready = is_ready;
-        pod->ready_since_ns = kube_now(kube_of(pod));
+        pod->ready_since_ns = kube_now(kubernetes_of_pod(pod));
         kube_record_event(pod, is_ready ? "Ready" : "NotReady", "");
     }
 }
@@ -48,12 +48,12 @@ static void record_container_start(struct kube_pod *pod)
     pod->restart_count += pod->has_run;
     pod->is_running = pod->has_run = true;
     pod->is_backing_off = false;
-    pod->began_ns = kube_now(kube_of(pod));
+    pod->began_ns = kube_now(kubernetes_of_pod(pod));
     pod->measure_at_ns = pod->began_ns + MEASURE_NS;
     pod->start_at_ns = RP_TIME_NEVER;
 }
 
-void kube_kubelet_adopt(struct kube_pod *pod)
+void kube_kubelet_adopt_process(struct kube_pod *pod)
 {
     pod->is_admitted = true;
     if (!kube_mount_volume(pod) || !sim_pod_is_up(pod->node)) {
@@ -63,13 +63,13 @@ void kube_kubelet_adopt(struct kube_pod *pod)
     record_container_start(pod);
     kube_probes_begin(pod, is_ready);
     pod->is_ready = pod->passes_readiness = pod->passes_readiness || is_ready;
-    kube_endpoint_adopt(pod);
+    kube_endpoint_adopt_running_pod(pod);
 }
 
 /* The first restart comes at once. The waits before later ones double. */
 static void schedule_container_restart(struct kube_pod *pod)
 {
-    rp_time_ns now_ns = kube_now(kube_of(pod));
+    rp_time_ns now_ns = kube_now(kubernetes_of_pod(pod));
     rp_time_ns wait_ns = now_ns - pod->began_ns > BACK_OFF_RESET_NS ? 0 : pod->back_off_ns;
     pod->back_off_ns = wait_ns == 0 ? BACK_OFF_FIRST_NS : 2 * wait_ns;
     if (pod->back_off_ns > BACK_OFF_MAX_NS) {
@@ -129,7 +129,7 @@ static void detect_container_changes(struct kube_pod *pod)
 
 static void start_container(struct kube_pod *pod)
 {
-    struct sim_kubernetes *kube = kube_of(pod);
+    struct sim_kubernetes *kube = kubernetes_of_pod(pod);
     if (pod->node->boot_event != 0 || pod->node->replace_count != 0 || !kube_mount_volume(pod)) {
         return;
     }
@@ -142,7 +142,7 @@ static void start_container(struct kube_pod *pod)
 
 void kube_stop_container(struct kube_pod *pod, rp_time_ns grace_ns, const char *why)
 {
-    rp_time_ns now_ns = kube_now(kube_of(pod));
+    rp_time_ns now_ns = kube_now(kubernetes_of_pod(pod));
     rp_time_ns hook_ns = pod->revision->template.pre_stop_ns;
     rp_time_ns term_at_ns = now_ns + (hook_ns < grace_ns ? hook_ns : grace_ns);
     rp_time_ns kill_at_ns =
@@ -158,12 +158,13 @@ void kube_stop_container(struct kube_pod *pod, rp_time_ns grace_ns, const char *
 
 static void send_due_stop_signals(struct kube_pod *pod)
 {
-    struct sim_kubernetes *kube = kube_of(pod);
+    struct sim_kubernetes *kube = kubernetes_of_pod(pod);
     rp_time_ns crash_after_ns = pod->revision->template.crash_after_ns;
-    if (kube_is_due(kube, pod->kill_at_ns) ||
-        (crash_after_ns != RP_TIME_NEVER && kube_is_due(kube, pod->began_ns + crash_after_ns))) {
+    if (kube_is_due_or_schedule_sync(kube, pod->kill_at_ns) ||
+        (crash_after_ns != RP_TIME_NEVER &&
+         kube_is_due_or_schedule_sync(kube, pod->began_ns + crash_after_ns))) {
         sim_pod_kill(pod->node, false);
-    } else if (kube_is_due(kube, pod->term_at_ns)) {
+    } else if (kube_is_due_or_schedule_sync(kube, pod->term_at_ns)) {
         pod->term_at_ns = RP_TIME_NEVER;
         sim_pod_stop(pod->node, pod->kill_at_ns - kube_now(kube), NULL);
     }
@@ -184,23 +185,24 @@ void sim_kube_pod_evict(struct sim_pod *node, const char *reason, rp_time_ns gra
 {
     struct kube_pod *pod = kube_pod_of_node(node);
     RP_ASSERT(pod != NULL && pod->machine != NULL);
-    rp_time_ns until_ns = kube_now(kube_of(pod)) + pressure_ns;
+    rp_time_ns until_ns = kube_now(kubernetes_of_pod(pod)) + pressure_ns;
     if (until_ns > pod->machine->pressure_until_ns) {
         pod->machine->pressure_until_ns = until_ns;
     }
     evict_pod(pod, reason, grace_ns);
-    kube_sync(kube_of(pod));
+    kube_sync(kubernetes_of_pod(pod));
 }
 
 /* The sizeLimit of an emptyDir refuses no write. The kubelet measures usage periodically and evicts the pod. */
 static void enforce_empty_dir_limit(struct kube_pod *pod)
 {
     uint64_t limit_bytes = pod->revision->template.size_limit_bytes;
-    if (limit_bytes == 0 || pod->is_ending || !kube_is_due(kube_of(pod), pod->measure_at_ns)) {
+    if (limit_bytes == 0 || pod->is_ending ||
+        !kube_is_due_or_schedule_sync(kubernetes_of_pod(pod), pod->measure_at_ns)) {
         return;
     }
-    pod->measure_at_ns = kube_now(kube_of(pod)) + MEASURE_NS;
-    kube_of(pod)->has_changed = true;
+    pod->measure_at_ns = kube_now(kubernetes_of_pod(pod)) + MEASURE_NS;
+    kubernetes_of_pod(pod)->has_changed = true;
     if (sim_store_used_bytes(pod->node->store) > limit_bytes) {
         evict_pod(pod, "its emptyDir exceeds the sizeLimit", 0);
     }
@@ -266,7 +268,7 @@ static bool is_pod_termination_done(const struct kube_pod *pod)
 
 /* Updates the kubelet's view of the pod from the API. If the pod is already gone from the API, the kubelet never learns
  * the deletion's grace period and uses the template's. */
-static void read_control_plane(struct kube_pod *pod)
+static void sync_pod_from_api_server(struct kube_pod *pod)
 {
     if (pod->is_unlisted && !pod->is_ending) {
         pod->grace_ns = pod->revision->template.grace_ns;
@@ -281,10 +283,10 @@ bool kube_kubelet_sync(struct kube_pod *pod)
         return true;
     }
     if (reaches_control_plane(pod)) {
-        read_control_plane(pod);
+        sync_pod_from_api_server(pod);
     }
     detect_container_changes(pod);
-    if (kube_of(pod)->is_over && !pod->is_deleted) {
+    if (kubernetes_of_pod(pod)->is_over && !pod->is_deleted) {
         release_node_from_kubelet(pod);
         return true;
     }
@@ -303,6 +305,6 @@ bool kube_kubelet_sync(struct kube_pod *pod)
     kube_unbind_pod(pod);
     sim_pod_keep(pod->node, NULL);
     kube_unmount_volume(pod);
-    kube_of(pod)->has_changed = true;
+    kubernetes_of_pod(pod)->has_changed = true;
     return false;
 }

@@ -48,7 +48,7 @@ static void schedule_next_sync(struct sim_kubernetes *kube)
     }
 }
 
-bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns)
+bool kube_is_due_or_schedule_sync(struct sim_kubernetes *kube, rp_time_ns at_ns)
 {
     if (at_ns <= kube_now(kube)) {
         return true;
@@ -60,7 +60,7 @@ bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns)
 }
 
 /* This callback runs within the node's start or stop, so it only schedules a sync and must not change the node. */
-static void on_node_changed(void *context)
+static void on_process_started_or_stopped(void *context)
 {
     struct sim_kubernetes *kube = context;
     kube->has_changed = true;
@@ -128,7 +128,7 @@ struct sim_kubernetes *sim_kubernetes_get_or_create(struct sim_world *world)
     if (world->kubernetes == NULL) {
         struct sim_kubernetes *kube = sim_world_hold(world, sizeof *kube);
         kube->world = world;
-        kube->keeper = (struct sim_pod_keeper){kube, on_node_changed};
+        kube->keeper = (struct sim_pod_keeper){kube, on_process_started_or_stopped};
         sim_rng_init(&kube->rng, world->spec.seed, "kubernetes",
                      rp_view_text(world->spec.cluster.name), 0);
         world->kubernetes = kube;

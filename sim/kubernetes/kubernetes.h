@@ -164,7 +164,7 @@ struct sim_kube_pod_status {
 /* Returns the node that runs in the named pod, or NULL if there is no such pod. */
 struct sim_pod *sim_kube_node_by_pod_name(const struct sim_world *world, struct rp_view pod_name);
 /* Returns the database node that will run in place of `node` once all pending pod replacements are done. */
-const struct sim_pod *sim_kube_final_successor(const struct sim_pod *node);
+const struct sim_pod *sim_kube_last_replacement_node(const struct sim_pod *node);
 /* Returns true if a controller manages the node: the node or its replacement runs in a pod, or is reserved for one. */
 bool sim_kube_node_has_controller(const struct sim_pod *node);
 /* Returns false if the node does not run in a controller's pod. */

@@ -2,7 +2,7 @@
  *
  * Like Kubernetes, all of it is level-triggered. Each part has a `sync` function that compares the actual state with
  * the desired one, and may be called at any time. kube_sync calls them all until none changes anything. Time enters
- * only through kube_is_due, which schedules another kube_sync for that moment. So there is one event, and no timer that
+ * only through kube_is_due_or_schedule_sync, which schedules another kube_sync for that moment. So there is one event, and no timer that
  * could outlive its pod. Times are true virtual time. All memory is the world's (sim_world_hold). */
 #ifndef REPLISIM_SIM_KUBERNETES_KUBERNETES_INTERNAL_H
 #define REPLISIM_SIM_KUBERNETES_KUBERNETES_INTERNAL_H
@@ -38,7 +38,7 @@ struct sim_machine {
     bool is_draining;
     rp_time_ns drain_until_ns, evict_at_ns;
     uint32_t pod_count;
-    uint32_t colocated_count; /* set by kube_count_colocated */
+    uint32_t colocated_count; /* set by kube_count_pods_per_machine */
 };
 
 /* A template as it was applied. For a Deployment, this is a ReplicaSet. */
@@ -133,7 +133,7 @@ struct kube_pod {
 void kube_sync(struct sim_kubernetes *kube);
 rp_time_ns kube_now(const struct sim_kubernetes *kube);
 /* Returns true if `at_ns` has been reached. Otherwise schedules a sync for that time. */
-bool kube_is_due(struct sim_kubernetes *kube, rp_time_ns at_ns);
+bool kube_is_due_or_schedule_sync(struct sim_kubernetes *kube, rp_time_ns at_ns);
 /* Records a Kubernetes event and a trace mark, and sets `has_changed`. The strings must live as long as the world. */
 void kube_record_event(struct kube_pod *pod, const char *reason, const char *message);
 
@@ -149,7 +149,7 @@ struct kube_pod *kube_create_pod(struct sim_controller *controller, size_t ordin
                                  struct kube_revision *revision);
 void kube_delete_pod(struct kube_pod *pod, const char *why);
 /* Returns true if the pod has been ready for minReadySeconds and is not deleted. NULL is not available. */
-bool kube_is_available(const struct kube_pod *pod);
+bool kube_pod_is_available(const struct kube_pod *pod);
 /* Removes the pod from the API after a forced deletion or a confirmed end. Its name becomes free. */
 void kube_remove_pod_from_api(struct kube_pod *pod);
 void kube_controller_free(struct sim_controller *controller);
@@ -160,14 +160,14 @@ void kube_statefulset_sync(struct sim_controller *set);
 /* Returns true if every pod has the revision that the controller wants for it. */
 bool kube_statefulset_is_updated(const struct sim_controller *set);
 /* Counts an adopted, already running pod toward the Deployment's newest revision. */
-void kube_deployment_adopt(struct sim_controller *deployment);
+void kube_deployment_adopt_pod(struct sim_controller *deployment);
 void kube_deployment_sync(struct sim_controller *deployment);
 
 /* ---- machine.c, drain.c ----------------------------------------------------------------------- */
 
 void kube_machine_sync(struct sim_machine *machine);
 /* Stores in each Node how many of this controller's pods it has. */
-void kube_count_colocated(const struct sim_controller *controller, bool counts_deleted);
+void kube_count_pods_per_machine(const struct sim_controller *controller, bool counts_deleted);
 bool kube_is_schedulable(const struct sim_machine *machine);
 /* Returns the Node for a new pod, or NULL if none has room. */
 struct sim_machine *kube_pick_machine(const struct kube_pod *pod);
@@ -183,7 +183,7 @@ uint32_t kube_disruptions_allowed(const struct sim_controller *controller);
 
 void kube_kubelet_init(struct kube_pod *pod);
 /* Adopts a node that was running before it had a pod. */
-void kube_kubelet_adopt(struct kube_pod *pod);
+void kube_kubelet_adopt_process(struct kube_pod *pod);
 /* Returns false once the pod has ended and the kubelet has released it. */
 bool kube_kubelet_sync(struct kube_pod *pod);
 void kube_set_ready(struct kube_pod *pod, bool is_ready);
@@ -200,7 +200,7 @@ bool kube_mount_volume(struct kube_pod *pod);
 void kube_unmount_volume(struct kube_pod *pod);
 /* Wipes the local PVCs (claims pinned to one Node) whose Node was destroyed. */
 void kube_claims_sync(struct sim_controller *controller);
-void kube_endpoint_adopt(
+void kube_endpoint_adopt_running_pod(
     struct kube_pod *pod); /* adds an already running node that DNS already lists */
 void kube_endpoint_sync(struct kube_pod *pod);
 void kube_dns_sync(struct sim_controller *controller);

@@ -74,15 +74,17 @@ void kube_machine_sync(struct sim_machine *machine)
     struct sim_kubernetes *kube = machine->kube;
     bool can_recover =
         machine->fault != SIM_MACHINE_SOUND && machine->fault != SIM_MACHINE_DESTROYED;
-    if (can_recover && (kube->is_over || kube_is_due(kube, machine->recovers_at_ns))) {
+    if (can_recover &&
+        (kube->is_over || kube_is_due_or_schedule_sync(kube, machine->recovers_at_ns))) {
         machine->fault = SIM_MACHINE_SOUND;
     }
-    machine->is_not_ready = machine->fault == SIM_MACHINE_DESTROYED ||
-                            (machine->fault != SIM_MACHINE_SOUND &&
-                             kube_is_due(kube, machine->silent_since_ns + MONITOR_GRACE_NS));
+    machine->is_not_ready =
+        machine->fault == SIM_MACHINE_DESTROYED ||
+        (machine->fault != SIM_MACHINE_SOUND &&
+         kube_is_due_or_schedule_sync(kube, machine->silent_since_ns + MONITOR_GRACE_NS));
 }
 
-static void apply_isolation(struct kube_pod *pod)
+static void apply_machine_isolation(struct kube_pod *pod)
 {
     struct sim_net *net = pod->controller->kube->world->net;
     bool is_isolated = pod->machine->fault == SIM_MACHINE_ISOLATED;
@@ -97,7 +99,7 @@ static void apply_isolation(struct kube_pod *pod)
 }
 
 /* On an unreachable Node, the control plane can only request a pod's deletion. No kubelet confirms it. */
-static void handle_unreachable(struct kube_pod *pod)
+static void handle_pod_on_unreachable_node(struct kube_pod *pod)
 {
     const struct sim_machine *machine = pod->machine;
     if (machine->fault == SIM_MACHINE_DESTROYED) {
@@ -110,7 +112,7 @@ static void handle_unreachable(struct kube_pod *pod)
         kube_set_ready(pod, false);
     }
     rp_time_ns tolerated_ns = MONITOR_GRACE_NS + pod->revision->template.toleration_ns;
-    if (kube_is_due(machine->kube, machine->silent_since_ns + tolerated_ns)) {
+    if (kube_is_due_or_schedule_sync(machine->kube, machine->silent_since_ns + tolerated_ns)) {
         kube_delete_pod(pod, "its machine is unreachable");
     }
 }
@@ -120,7 +122,7 @@ static void handle_unreachable(struct kube_pod *pod)
 bool kube_is_schedulable(const struct sim_machine *machine)
 {
     return !machine->is_cordoned && !machine->is_not_ready &&
-           kube_is_due(machine->kube, machine->pressure_until_ns);
+           kube_is_due_or_schedule_sync(machine->kube, machine->pressure_until_ns);
 }
 
 /* Returns an empty Node, or adds one as an autoscaler would. */
@@ -141,7 +143,7 @@ static struct sim_machine *pick_autoscaled_machine(struct sim_kubernetes *kube)
     return machine;
 }
 
-void kube_count_colocated(const struct sim_controller *controller, bool counts_deleted)
+void kube_count_pods_per_machine(const struct sim_controller *controller, bool counts_deleted)
 {
     for (struct sim_machine *each = controller->kube->machines; each != NULL; each = each->next) {
         each->colocated_count = 0;
@@ -170,7 +172,7 @@ struct sim_machine *kube_pick_machine(const struct kube_pod *pod)
         return pick_autoscaled_machine(controller->kube);
     }
     struct sim_machine *best = NULL;
-    kube_count_colocated(controller, true);
+    kube_count_pods_per_machine(controller, true);
     for (size_t row = 0; row < controller->spec.machine_count; row += 1) {
         struct sim_machine *machine = controller->machines[row];
         bool is_excluded =
@@ -223,8 +225,8 @@ void kube_placement_sync(struct kube_pod *pod)
     if (pod->machine == NULL) {
         return;
     }
-    apply_isolation(pod);
+    apply_machine_isolation(pod);
     if (pod->machine->is_not_ready) {
-        handle_unreachable(pod);
+        handle_pod_on_unreachable_node(pod);
     }
 }

@@ -108,11 +108,11 @@ static void sync_probe(struct kube_pod *pod, enum sim_probe_kind kind)
     struct sim_kubernetes *kube = pod->controller->kube;
     const struct sim_probe_spec *spec = pod_probe_spec(pod, kind);
     struct kube_probe *probe = &pod->probes[kind];
-    if (!kube_is_due(kube, probe->due_ns)) {
+    if (!kube_is_due_or_schedule_sync(kube, probe->due_ns)) {
         return;
     }
     bool answers = sim_pod_state(pod->node) != SIM_POD_PAUSED;
-    if (!answers && !kube_is_due(kube, probe->due_ns + spec->timeout_ns)) {
+    if (!answers && !kube_is_due_or_schedule_sync(kube, probe->due_ns + spec->timeout_ns)) {
         return;
     }
     probe->due_ns += spec->period_ns;

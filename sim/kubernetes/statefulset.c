@@ -10,7 +10,7 @@ static struct kube_pod *pod_at(const struct sim_controller *set, size_t ordinal)
 /* Kubernetes docs, "Partitioned rolling updates": a pod below the partition keeps its revision, even when it is deleted
  * and recreated. If updateStrategy has no rollingUpdate block, the number of pods that still have the current revision
  * serves as the partition. */
-static struct kube_revision *revision_for(const struct sim_controller *set, size_t ordinal)
+static struct kube_revision *revision_for_ordinal(const struct sim_controller *set, size_t ordinal)
 {
     size_t boundary = set->spec.has_rolling_update ? set->spec.partition : set->current_count;
     return set->spec.is_rolling && ordinal < boundary ? set->current : set->update;
@@ -27,10 +27,10 @@ static bool create_missing_pods(struct sim_controller *set)
 {
     for (size_t ordinal = 0; ordinal < set->spec.replicas; ordinal += 1) {
         if (pod_at(set, ordinal) == NULL &&
-            kube_create_pod(set, ordinal, revision_for(set, ordinal)) == NULL) {
+            kube_create_pod(set, ordinal, revision_for_ordinal(set, ordinal)) == NULL) {
             return false;
         }
-        if (uses_ordered_ready(set) && !kube_is_available(pod_at(set, ordinal))) {
+        if (uses_ordered_ready(set) && !kube_pod_is_available(pod_at(set, ordinal))) {
             return false;
         }
     }
@@ -41,7 +41,7 @@ static bool has_unavailable_lower_pod(const struct sim_controller *set, size_t o
 {
     size_t below = 0;
     while (below < ordinal &&
-           (pod_at(set, below) == NULL || kube_is_available(pod_at(set, below)))) {
+           (pod_at(set, below) == NULL || kube_pod_is_available(pod_at(set, below)))) {
         below += 1;
     }
     return below < ordinal;
@@ -57,7 +57,7 @@ static bool delete_surplus_pods(struct sim_controller *set)
         if (pod == NULL) {
             continue;
         }
-        if (!uses_ordered_ready(set) || kube_is_available(pod) ||
+        if (!uses_ordered_ready(set) || kube_pod_is_available(pod) ||
             !has_unavailable_lower_pod(set, ordinal)) {
             kube_delete_pod(pod, "scaled down");
         }
@@ -82,7 +82,7 @@ static void update_next_pod(struct sim_controller *set)
         if (is_outdated(set, pod)) {
             kube_delete_pod(pod, "rolling update");
         }
-        if (!kube_is_available(pod)) {
+        if (!kube_pod_is_available(pod)) {
             return;
         }
     }
@@ -90,12 +90,12 @@ static void update_next_pod(struct sim_controller *set)
 
 /* Kubernetes docs, "Maximum unavailable Pods": every unavailable pod counts against maxUnavailable, even one that the
  * update would repair. Contrary to the docs, the real controller rounds a percentage down, to no less than 1. */
-static void update_pods_within_limit(struct sim_controller *set)
+static void update_up_to_max_unavailable(struct sim_controller *set)
 {
     int64_t allowed = kube_pod_count_round_down(set->spec.max_unavailable, set->spec.replicas);
     allowed += allowed == 0;
     for (size_t ordinal = 0; ordinal < set->spec.replicas; ordinal += 1) {
-        allowed -= !kube_is_available(pod_at(set, ordinal));
+        allowed -= !kube_pod_is_available(pod_at(set, ordinal));
     }
     for (size_t ordinal = set->spec.replicas; ordinal-- > set->spec.partition && allowed > 0;) {
         if (is_outdated(set, pod_at(set, ordinal))) {
@@ -137,7 +137,7 @@ void kube_statefulset_sync(struct sim_controller *set)
     if (create_missing_pods(set) && delete_surplus_pods(set) && set->spec.is_rolling &&
         !set->kube->is_over) {
         if (set->kube->has_max_unavailable_gate) {
-            update_pods_within_limit(set);
+            update_up_to_max_unavailable(set);
         } else {
             update_next_pod(set);
         }

@@ -31,7 +31,7 @@ struct sim_pod *sim_kube_node_by_pod_name(const struct sim_world *world, struct 
     return pod == NULL ? NULL : pod->node;
 }
 
-const struct sim_pod *sim_kube_final_successor(const struct sim_pod *node)
+const struct sim_pod *sim_kube_last_replacement_node(const struct sim_pod *node)
 {
     while (node->successor != NULL) {
         node = node->successor;
@@ -50,7 +50,7 @@ bool sim_kube_node_has_controller(const struct sim_pod *node)
             }
         }
     }
-    return node->keeper != NULL || sim_kube_final_successor(node)->keeper != NULL;
+    return node->keeper != NULL || sim_kube_last_replacement_node(node)->keeper != NULL;
 }
 
 bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *status_out)
@@ -76,7 +76,7 @@ bool sim_kube_pod_status(struct sim_pod *node, struct sim_kube_pod_status *statu
 static bool blocks_rollout(const struct kube_pod *pod)
 {
     bool is_stranded = pod->is_deleted && pod->machine != NULL && pod->machine->is_not_ready;
-    return !kube_is_available(pod) &&
+    return !kube_pod_is_available(pod) &&
            !(is_stranded && pod->controller->spec.kind == SIM_DEPLOYMENT);
 }
 
@@ -98,8 +98,8 @@ bool sim_controller_is_rolled_out(const struct sim_controller *controller)
 bool sim_controller_missed_deadline(const struct sim_controller *controller)
 {
     return controller->spec.kind == SIM_DEPLOYMENT && controller->is_progressing &&
-           kube_is_due(controller->kube,
-                       controller->progressed_ns + controller->spec.progress_deadline_ns);
+           kube_is_due_or_schedule_sync(
+               controller->kube, controller->progressed_ns + controller->spec.progress_deadline_ns);
 }
 
 struct sim_controller_status sim_controller_status(const struct sim_controller *controller)
@@ -109,7 +109,7 @@ struct sim_controller_status sim_controller_status(const struct sim_controller *
         status.terminating_count += pod->is_deleted;
         status.replicas += !pod->is_deleted;
         status.ready_count += !pod->is_deleted && pod->is_ready;
-        status.available_count += kube_is_available(pod);
+        status.available_count += kube_pod_is_available(pod);
         status.updated_count += !pod->is_deleted && pod->revision == controller->update;
     }
     status.disruptions_allowed = kube_disruptions_allowed(controller);

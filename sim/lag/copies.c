@@ -117,10 +117,10 @@ void sim_lag_life_ends(struct sim_lag_copies *copies, uint64_t number, rp_time_n
 /* ---- Ends ------------------------------------------------------------------------------------- */
 
 /* Appends a record of a finished file copy and returns it. The pointer is valid until the next call. */
-static struct lag_ended_copy *add_ended_copy(struct sim_lag_copies *copies,
-                                             const struct lag_node *node,
-                                             const struct lag_pending_copy *open,
-                                             enum sim_lag_end end)
+static struct lag_ended_copy *append_finished_copy(struct sim_lag_copies *copies,
+                                                   const struct lag_node *node,
+                                                   const struct lag_pending_copy *open,
+                                                   enum sim_lag_end end)
 {
     struct lag_ended_copy *ended = SIM_APPEND(copies->ended);
     *ended = (struct lag_ended_copy){
@@ -135,9 +135,9 @@ static struct lag_ended_copy *add_ended_copy(struct sim_lag_copies *copies,
 }
 
 /* Refills (copies of files that a node lost) are reported separately, so they never count among the slowest copies. */
-static void record_slow_candidate(struct sim_lag_copies *copies,
-                                  const struct lag_pending_copy *open,
-                                  const struct lag_ended_copy *ended, const rp_time_ns *stages_ns)
+static void record_if_among_slowest(struct sim_lag_copies *copies,
+                                    const struct lag_pending_copy *open,
+                                    const struct lag_ended_copy *ended, const rp_time_ns *stages_ns)
 {
     struct lag_slow_copy slow = {
         .version = open->version,
@@ -160,11 +160,11 @@ void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_
     if (open == NULL) {
         return;
     }
-    struct lag_ended_copy *ended = add_ended_copy(
+    struct lag_ended_copy *ended = append_finished_copy(
         copies, node, open, now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED);
     ended->lag_ns = now_ns - open->from_ns;
     lag_split_into_stages(node, open, now_ns, ended->stages_ns);
-    record_slow_candidate(copies, open, ended, ended->stages_ns);
+    record_if_among_slowest(copies, open, ended, ended->stages_ns);
     rp_release(copies->alloc, open);
 }
 
@@ -175,7 +175,7 @@ void sim_lag_lapses(struct sim_lag_copies *copies, struct rp_view path, uint64_t
     struct lag_pending_copy *open =
         sim_dense_take(&node->open, sim_paths_get(copies->paths, path)->number);
     if (open != NULL) {
-        (void)add_ended_copy(copies, node, open, end);
+        (void)append_finished_copy(copies, node, open, end);
         rp_release(copies->alloc, open);
     }
 }
@@ -189,7 +189,7 @@ void sim_lag_retires(struct sim_lag_copies *copies, uint64_t number)
     node->is_retired = true;
     for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         if (open->from_ns < node->changed_ns) {
-            (void)add_ended_copy(copies, node, open, SIM_LAG_RETIRED);
+            (void)append_finished_copy(copies, node, open, SIM_LAG_RETIRED);
         }
     }
     sim_dense_release_all(copies->alloc, &node->open);
@@ -286,15 +286,15 @@ static void rank_nodes_by_label(struct sim_lag_copies *copies)
     free((void *)nodes);
 }
 
-static void end_open_copies_as_missing(struct sim_lag_copies *copies, struct lag_node *node,
-                                       rp_time_ns now_ns)
+static void mark_pending_copies_missing(struct sim_lag_copies *copies, struct lag_node *node,
+                                        rp_time_ns now_ns)
 {
     size_t cursor = 0;
     for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
         rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
         lag_split_into_stages(node, open, now_ns, stages_ns);
-        record_slow_candidate(copies, open, add_ended_copy(copies, node, open, SIM_LAG_MISSING),
-                              stages_ns);
+        record_if_among_slowest(
+            copies, open, append_finished_copy(copies, node, open, SIM_LAG_MISSING), stages_ns);
     }
     sim_dense_release_all(copies->alloc, &node->open);
 }
@@ -303,7 +303,7 @@ void sim_lag_closes(struct sim_lag_copies *copies, rp_time_ns now_ns)
 {
     size_t cursor = 0;
     for (struct lag_node *node; (node = sim_dense_next(&copies->nodes, &cursor)) != NULL;) {
-        end_open_copies_as_missing(copies, node, now_ns);
+        mark_pending_copies_missing(copies, node, now_ns);
     }
     copies->is_closed = true;
     rank_nodes_by_label(copies);

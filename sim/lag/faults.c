@@ -73,7 +73,7 @@ static struct fault_csv_row **find_open_interval(struct fault_csv_row **link,
     return link;
 }
 
-static void end_interval(struct fault_csv_row **link, rp_time_ns now_ns)
+static void close_fault_interval(struct fault_csv_row **link, rp_time_ns now_ns)
 {
     (*link)->to_ns = now_ns;
     *link = (*link)->next_open;
@@ -81,15 +81,15 @@ static void end_interval(struct fault_csv_row **link, rp_time_ns now_ns)
 
 /* Opens a row for a fault, unless the same fault is already active. A `key` with an empty `detail` clears that setting:
  * its open row ends, and no new one begins. */
-static void begin_interval(struct sim_faults *faults, const struct sim_fault_record *record,
-                           struct rp_view key, struct rp_view detail, rp_time_ns now_ns)
+static void open_fault_interval(struct sim_faults *faults, const struct sim_fault_record *record,
+                                struct rp_view key, struct rp_view detail, rp_time_ns now_ns)
 {
     struct fault_csv_row **link = find_open_interval(&faults->open, record, key);
     if (*link != NULL && !kinds[record->kind].can_overlap) {
         if (record->setting_count == 0 || rp_view_equal((*link)->detail, detail)) {
             return;
         }
-        end_interval(link, now_ns);
+        close_fault_interval(link, now_ns);
     }
     if (key.length_bytes != 0 && detail.length_bytes == 0) {
         return;
@@ -111,12 +111,12 @@ static void begin_interval(struct sim_faults *faults, const struct sim_fault_rec
 
 /* Opens one row for each setting that a disk or clock fault changes. The row's detail column is the record's text, or
  * "key = value" if it has no text. */
-static void begin_faults(struct sim_faults *faults, const struct sim_fault_record *record,
-                         rp_time_ns now_ns)
+static void open_rows_for_fault_record(struct sim_faults *faults,
+                                       const struct sim_fault_record *record, rp_time_ns now_ns)
 {
     bool has_text = record->text.length_bytes != 0;
     if (record->setting_count == 0 || record->kind == SIM_FAULT_HOSTILE) {
-        begin_interval(faults, record, rp_view_text(""), record->text, now_ns);
+        open_fault_interval(faults, record, rp_view_text(""), record->text, now_ns);
         return;
     }
     for (size_t row = 0; row < record->setting_count; row += 1) {
@@ -125,8 +125,8 @@ static void begin_faults(struct sim_faults *faults, const struct sim_fault_recor
         (void)snprintf(pair, sizeof pair, "%.*s = %.*s", (int)setting.key.length_bytes,
                        setting.key.bytes, (int)setting.value.length_bytes, setting.value.bytes);
         struct rp_view detail = has_text ? record->text : rp_view_text(pair);
-        begin_interval(faults, record, setting.key,
-                       setting.value.length_bytes == 0 ? setting.value : detail, now_ns);
+        open_fault_interval(faults, record, setting.key,
+                            setting.value.length_bytes == 0 ? setting.value : detail, now_ns);
     }
 }
 
@@ -136,20 +136,20 @@ void sim_faults_record(struct sim_faults *faults, const struct sim_fault_record 
     if (record->is_end || record->kind == SIM_FAULT_KILL) {
         struct fault_csv_row **link = &faults->open;
         while (*(link = find_open_interval(link, record, rp_view_text(""))) != NULL) {
-            end_interval(link, now_ns);
+            close_fault_interval(link, now_ns);
             if (kinds[record->kind].can_overlap) {
                 break; /* Traces without ids do not say which fault ended. Assume the newest. */
             }
         }
     } else if (kinds[record->kind].is_listed && !faults->is_over) {
-        begin_faults(faults, record, now_ns);
+        open_rows_for_fault_record(faults, record, now_ns);
     }
 }
 
 void sim_faults_end(struct sim_faults *faults, rp_time_ns now_ns)
 {
     while (faults->open != NULL) {
-        end_interval(&faults->open, now_ns);
+        close_fault_interval(&faults->open, now_ns);
     }
     faults->is_over = true;
 }

@@ -116,7 +116,7 @@ static json_t *stage_totals_json(const struct sim_lag_report *report)
     return list;
 }
 
-static json_t *make_slow_copies(const struct sim_lag_report *report)
+static json_t *slow_copies_json(const struct sim_lag_report *report)
 {
     json_t *list = json_array();
     for (size_t i = 0; i < report->slow_copy_count; i += 1) {
@@ -143,7 +143,7 @@ json_t *sim_lag_report_json(const struct sim_lag_report *report)
     return json_pack("{so so so so so so so}", "lag_seconds", all, "windows", windows_json(report),
                      "lag_parts", node_window_stats_json(report), "staleness",
                      staleness_json(report), "transfers", transfers_json(report), "stages",
-                     stage_totals_json(report), "slow_copies", make_slow_copies(report));
+                     stage_totals_json(report), "slow_copies", slow_copies_json(report));
 }
 
 json_t *sim_lag_by_node_json(const struct sim_lag_copies *copies)

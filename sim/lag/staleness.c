@@ -189,8 +189,9 @@ struct staleness_interval {
     enum sim_node_says state;
 };
 
-static struct staleness_interval interval_at(const struct sim_staleness *stale,
-                                             const struct node_staleness *node, size_t row)
+static struct staleness_interval staleness_interval_at(const struct sim_staleness *stale,
+                                                       const struct node_staleness *node,
+                                                       size_t row)
 {
     const struct node_state_change *moment = &node->moments[row];
     bool is_last = row + 1 == node->moment_count;
@@ -234,7 +235,7 @@ static void summarize_node_staleness(const struct sim_staleness *stale,
 {
     rp_time_ns behind_ns = 0, not_ready_ns = 0, down_ns = 0;
     for (size_t row = 0; row < node->moment_count; row += 1) {
-        struct staleness_interval interval = interval_at(stale, node, row);
+        struct staleness_interval interval = staleness_interval_at(stale, node, row);
         rp_time_ns length_ns = interval.to_ns - interval.from_ns;
         double oldest_s = staleness_s(interval.since_ns, interval.to_ns);
         if (interval.state != SIM_NODE_ABSENT && oldest_s > sums->max_s) {
@@ -273,8 +274,8 @@ void sim_staleness_report(const struct sim_staleness *stale, const struct rp_vie
 
 /* ---- CSV files ------------------------------------------------------------------------------- */
 
-static void write_curve_point(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view name,
-                              FILE *file)
+static void write_staleness_csv_row(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_view name,
+                                    FILE *file)
 {
     sim_csv_write_escaped_bytes(name, file);
     (void)fprintf(file, ",%.9f,%.9f\n", (double)at_ns / 1e9, staleness_s(since_ns, at_ns));
@@ -282,12 +283,13 @@ static void write_curve_point(rp_time_ns at_ns, rp_time_ns since_ns, struct rp_v
 
 /* Writes a node's staleness over time as the end points of straight segments. A point that two segments share is
  * written once. */
-static void write_curve(const struct sim_staleness *stale, const struct node_staleness *node,
-                        struct rp_view name, FILE *file)
+static void write_node_staleness_csv(const struct sim_staleness *stale,
+                                     const struct node_staleness *node, struct rp_view name,
+                                     FILE *file)
 {
     bool is_joined = false;
     for (size_t row = 0; row < node->moment_count;) {
-        struct staleness_interval line = interval_at(stale, node, row);
+        struct staleness_interval line = staleness_interval_at(stale, node, row);
         row += 1;
         if (line.state == SIM_NODE_ABSENT) {
             is_joined = false;
@@ -295,13 +297,13 @@ static void write_curve(const struct sim_staleness *stale, const struct node_sta
         }
         while (row < node->moment_count && node->moments[row].since_ns == line.since_ns &&
                node->moments[row].state != SIM_NODE_ABSENT) {
-            line.to_ns = interval_at(stale, node, row).to_ns;
+            line.to_ns = staleness_interval_at(stale, node, row).to_ns;
             row += 1;
         }
         if (!is_joined) {
-            write_curve_point(line.from_ns, line.since_ns, name, file);
+            write_staleness_csv_row(line.from_ns, line.since_ns, name, file);
         }
-        write_curve_point(line.to_ns, line.since_ns, name, file);
+        write_staleness_csv_row(line.to_ns, line.since_ns, name, file);
         is_joined =
             row < node->moment_count && staleness_s(line.since_ns, line.to_ns) ==
                                             staleness_s(node->moments[row].since_ns, line.to_ns);
@@ -313,7 +315,7 @@ int sim_staleness_write_curves(const struct sim_staleness *stale, const struct r
 {
     (void)fputs("node,time_s,staleness_s\n", file);
     for (size_t number = 0; number < stale->node_count; number += 1) {
-        write_curve(stale, &stale->nodes[number], names[number], file);
+        write_node_staleness_csv(stale, &stale->nodes[number], names[number], file);
     }
     return ferror(file) ? RP_ERR_IO : 0;
 }
@@ -355,7 +357,7 @@ static void write_node_timeline(const struct sim_staleness *stale,
     static const char behind[] = "behind";
     struct state_timeline_row lane = {.state = NULL};
     for (size_t row = 0; row < node->moment_count; row += 1) {
-        struct staleness_interval interval = interval_at(stale, node, row);
+        struct staleness_interval interval = staleness_interval_at(stale, node, row);
         rp_time_ns behind_ns = behind_since_ns(&interval);
         extend_timeline_row(&lane, states[interval.state], interval.from_ns, behind_ns, name, file);
         extend_timeline_row(&lane, behind, behind_ns, interval.to_ns, name, file);

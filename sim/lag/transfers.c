@@ -45,7 +45,8 @@ struct sim_transfers *sim_transfers_new(const struct rp_alloc *alloc, struct sim
     return transfers;
 }
 
-static void free_pull(const struct sim_transfers *transfers, struct unfinished_download *pull)
+static void free_unfinished_download(const struct sim_transfers *transfers,
+                                     struct unfinished_download *pull)
 {
     if (pull != NULL) {
         rp_release(transfers->alloc, pull->pieces);
@@ -124,8 +125,9 @@ static void discard_bytes_from_offset(struct unfinished_download *pull, uint64_t
     }
 }
 
-static void record_fetch_dial(struct sim_transfers *transfers, struct puller_transfers *puller,
-                              const struct rp_observation *seen)
+static void record_fetch_attempt_start(struct sim_transfers *transfers,
+                                       struct puller_transfers *puller,
+                                       const struct rp_observation *seen)
 {
     uint32_t path = path_number(transfers, seen);
     struct unfinished_download *pull = sim_dense_get(&puller->pulls, path);
@@ -168,12 +170,13 @@ void sim_transfers_see(struct sim_transfers *transfers, uint64_t number, struct 
                        const struct rp_observation *seen)
 {
     if (seen->kind == RP_SEE_DIAL) {
-        record_fetch_dial(transfers, get_or_create_puller(transfers, number, label), seen);
+        record_fetch_attempt_start(transfers, get_or_create_puller(transfers, number, label), seen);
     } else if (seen->kind == RP_SEE_FETCH_END) {
         record_fetch_end(transfers, get_or_create_puller(transfers, number, label), seen);
     } else if (seen->kind == RP_SEE_PUBLISHED && seen->error == 0) {
         struct puller_transfers *puller = get_or_create_puller(transfers, number, label);
-        free_pull(transfers, sim_dense_take(&puller->pulls, path_number(transfers, seen)));
+        free_unfinished_download(transfers,
+                                 sim_dense_take(&puller->pulls, path_number(transfers, seen)));
     }
 }
 
@@ -195,8 +198,9 @@ static char *server_label(const struct puller_transfers *puller,
 }
 
 /* Fills one row for each server that the puller has contacted, and returns the number of rows. */
-static size_t report_puller(const struct puller_transfers *puller, struct sim_lag_transfer *rows,
-                            struct sim_lag_report *report)
+static size_t fill_puller_transfer_rows(const struct puller_transfers *puller,
+                                        struct sim_lag_transfer *rows,
+                                        struct sim_lag_report *report)
 {
     size_t cursor = 0, count = 0;
     for (struct unfinished_download *pull;
@@ -250,7 +254,7 @@ void sim_transfers_report(struct sim_transfers *transfers, struct sim_lag_report
     cursor = count = 0;
     for (struct puller_transfers *puller;
          (puller = sim_dense_next(&transfers->pullers, &cursor)) != NULL;) {
-        count += report_puller(puller, rows + count, report);
+        count += fill_puller_transfer_rows(puller, rows + count, report);
     }
     qsort(rows, count, sizeof *rows, compare_transfers_by_bytes);
     if (count > SIM_TRANSFER_ROWS_MAX) {

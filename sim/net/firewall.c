@@ -18,7 +18,8 @@ struct net_firewall {
     uint8_t sides[]; /* indexed by network site: SIDE_LEFT, SIDE_RIGHT bits */
 };
 
-static bool is_between_sites(const struct net_firewall *firewall, sim_site left, sim_site right)
+static bool firewall_separates_sites(const struct net_firewall *firewall, sim_site left,
+                                     sim_site right)
 {
     return left < firewall->site_count && right < firewall->site_count &&
            (firewall->sides[left] & SIDE_LEFT) != 0 && (firewall->sides[right] & SIDE_RIGHT) != 0;
@@ -31,8 +32,8 @@ static const struct net_firewall *find_firewall_on_link(const struct sim_net *ne
     const sim_site from = link->from;
     const sim_site to = link->to;
     const struct net_firewall *firewall = from == to ? NULL : net->firewalls;
-    while (firewall != NULL && !is_between_sites(firewall, from, to) &&
-           !is_between_sites(firewall, to, from)) {
+    while (firewall != NULL && !firewall_separates_sites(firewall, from, to) &&
+           !firewall_separates_sites(firewall, to, from)) {
         firewall = firewall->next;
     }
     return firewall;

@@ -65,7 +65,7 @@ static void schedule_next_completion(struct sim_line *line)
     }
 }
 
-static void dequeue_load(struct sim_load *load)
+static void dequeue_transfer(struct sim_load *load)
 {
     struct sim_flow *flow = load->flow;
     load->flow = NULL;
@@ -94,7 +94,7 @@ static void on_transfer_complete(void *context, uint64_t argument)
     advance_flows_to_now(line);
     while (line->first != NULL && line->first->end_ns == line->served_ns) {
         struct sim_load *load = line->first->first;
-        dequeue_load(load);
+        dequeue_transfer(load);
         load->passed(load->context);
     }
     schedule_next_completion(line);
@@ -123,7 +123,7 @@ void sim_line_remove(struct sim_load *load)
 {
     if (load->flow != NULL) {
         struct sim_line *line = load->flow->line;
-        dequeue_load(load);
+        dequeue_transfer(load);
         schedule_next_completion(line);
     }
 }

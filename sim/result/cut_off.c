@@ -79,7 +79,7 @@ static bool has_same_node_and_cause(const struct sim_cut_off *left, const struct
                                         strcmp(subject->release, other->release) == 0;
 }
 
-static bool is_first_of_group(const struct sim_cut_off *rows, size_t index)
+static bool is_first_row_of_cause_group(const struct sim_cut_off *rows, size_t index)
 {
     size_t row = 0;
     while (row < index && !has_same_node_and_cause(&rows[row], &rows[index])) {
@@ -216,7 +216,7 @@ bool sim_cut_off_next_text(const struct sim_cut_off *rows, size_t count, size_t 
     struct sim_builder text = {0};
     size_t first = *cursor;
     text_out[0] = '\0';
-    while (first < count && !is_first_of_group(rows, first)) {
+    while (first < count && !is_first_row_of_cause_group(rows, first)) {
         first += 1;
     }
     *cursor = first + 1;

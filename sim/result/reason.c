@@ -36,7 +36,7 @@ static void append_excerpt(char *text, const char *quote, const char *stops)
     append(text, "%.*s%s", (int)length, quote, is_cut ? " [...]" : "");
 }
 
-static bool fails_run(const struct sim_violation *violation)
+static bool violation_fails_run(const struct sim_violation *violation)
 {
     return !violation->is_tolerated && !violation->is_awaited;
 }
@@ -66,7 +66,7 @@ static const struct sim_violation *find_primary_violation(const struct sim_resul
     const struct sim_violation *cause = NULL;
     for (size_t i = 0; i < result->violation_count; i++) {
         const struct sim_violation *violation = &result->violations[i];
-        if (fails_run(violation) &&
+        if (violation_fails_run(violation) &&
             (cause == NULL || violation_priority(violation) > violation_priority(cause))) {
             cause = violation;
         }
@@ -93,7 +93,7 @@ static const char *find_no_leader_reason(const struct sim_result *result)
 
 /* Appends a note about lost files or a missing leader, which are reported even if the run passed. Returns false if
  * there is nothing to report. */
-static bool append_file_and_leader_loss(const struct sim_result *result, char *text)
+static bool append_lost_files_and_no_leader(const struct sim_result *result, char *text)
 {
     const char *no_leader = find_no_leader_reason(result);
     if (result->lost_count > 0) {
@@ -149,7 +149,7 @@ static void append_other_violations(const struct sim_result *result,
         while (row < count && strcmp(named[row], violation->property) != 0) {
             row += 1;
         }
-        if (row < count || !fails_run(violation)) {
+        if (row < count || !violation_fails_run(violation)) {
             continue;
         }
         if (count > OTHERS_NAMED_MAX) {
@@ -165,7 +165,7 @@ static void append_other_violations(const struct sim_result *result,
 static void explain_failure(const struct sim_result *result, const struct sim_violation *cause,
                             char *text)
 {
-    bool has_damage = append_file_and_leader_loss(result, text);
+    bool has_damage = append_lost_files_and_no_leader(result, text);
     if (sim_is_loss(cause->place)) {
         append(text, ". The %sfile is gone because ", result->lost_count == 1 ? "" : "first ");
         append_excerpt(text, result->lost[0].reason, "\n");
@@ -185,7 +185,7 @@ static void explain_pass(const struct sim_result *result, char *text)
         awaited = result->violations[i].is_awaited ? result->violations[i].property : awaited;
         has_tolerated = has_tolerated || result->violations[i].is_tolerated;
     }
-    if (append_file_and_leader_loss(result, text)) {
+    if (append_lost_files_and_no_leader(result, text)) {
         append(text, ", which does not fail the run by itself%s.",
                result->lost_count > 0 ? " (--no-loss makes a loss fail it)" : "");
     }

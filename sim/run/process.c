@@ -9,21 +9,21 @@
 #include "sim/base/memory.h"
 #include "sim/consensus/raft_heap.h"
 
-static void *crypto_resize(void *block, size_t size_bytes, const char *file, int line)
+static void *openssl_realloc_hook(void *block, size_t size_bytes, const char *file, int line)
 {
     (void)file;
     (void)line;
     return sim_must(realloc(block, size_bytes == 0 ? 1 : size_bytes));
 }
 
-static void *crypto_allocate(size_t size_bytes, const char *file, int line)
+static void *openssl_malloc_hook(size_t size_bytes, const char *file, int line)
 {
-    return crypto_resize(NULL, size_bytes, file, line);
+    return openssl_realloc_hook(NULL, size_bytes, file, line);
 }
 
 void sim_process_prepare(void)
 {
-    (void)CRYPTO_set_mem_functions(crypto_allocate, crypto_resize,
+    (void)CRYPTO_set_mem_functions(openssl_malloc_hook, openssl_realloc_hook,
                                    NULL); /* NULL keeps OpenSSL's own free. */
     sim_raft_heap_install();
 #ifdef __GLIBC__ /* Keep released memory, since the next run would only ask for it again. */

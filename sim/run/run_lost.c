@@ -101,7 +101,7 @@ static void warn_if_stranded_on_volume(struct sim_world *world, const struct sim
 }
 
 /* Returns whether a rolled-back registration loses data rows. A merge loses none if its sources are current again. */
-static bool has_rolled_back_rows(const struct sim_version *version)
+static bool did_rollback_lose_data(const struct sim_version *version)
 {
     size_t part = 0;
     while (part < version->part_count && !version->parts[part]->is_undone) {
@@ -114,7 +114,7 @@ static bool has_rolled_back_rows(const struct sim_version *version)
 static void add_rolled_back_if_lost(struct lost_file_list *losses, struct sim_world *world,
                                     const struct sim_version *version)
 {
-    if (version->undoing.cause == SIM_LOSS_NONE || !has_rolled_back_rows(version)) {
+    if (version->undoing.cause == SIM_LOSS_NONE || !did_rollback_lose_data(version)) {
         return;
     }
     const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);

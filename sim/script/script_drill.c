@@ -207,7 +207,7 @@ static int node_hostile(lua_State *lua)
 
 /* ---- Objects ------------------------------------------------------------------------------------- */
 
-static void push_object(lua_State *lua, enum script_object object)
+static void push_drill_object(lua_State *lua, enum script_object object)
 {
     script_push_object(lua, (struct script_handle){.object = object}, sizeof(struct script_handle));
 }
@@ -220,7 +220,7 @@ static int call_node(lua_State *lua)
     if (!lua_isnil(lua, 2)) {
         (void)script_take_name(lua, 2, "c:node");
     }
-    push_object(lua, SCRIPT_OBJECT_NODE);
+    push_drill_object(lua, SCRIPT_OBJECT_NODE);
     lua_pushvalue(lua, 2);
     (void)lua_setiuservalue(lua, -2, 2);
     return 1;
@@ -259,16 +259,16 @@ static int set_up_drill_lua_api(lua_State *lua)
     script_bind_api(lua, rebind_call_for_drill);
     luaL_getmetatable(lua, SCRIPT_NODE_TYPE);
     script_set_text(lua, "__tostring", NULL); /* __tostring needs a pod, and drills have none. */
-    push_object(lua, SCRIPT_OBJECT_CLUSTER);
+    push_drill_object(lua, SCRIPT_OBJECT_CLUSTER);
     const int cluster = lua_gettop(lua);
     /* Store the cluster's fields in its method table (the upvalue of __index), so that errors suggest them too. */
     (void)luaL_getmetafield(lua, cluster, "__index");
     (void)lua_getupvalue(lua, -1, 1);
     lua_pushvalue(lua, 2);
     lua_setfield(lua, -2, "params");
-    push_object(lua, SCRIPT_OBJECT_RNG);
+    push_drill_object(lua, SCRIPT_OBJECT_RNG);
     lua_setfield(lua, -2, "rng");
-    push_object(lua, SCRIPT_OBJECT_NET);
+    push_drill_object(lua, SCRIPT_OBJECT_NET);
     lua_setfield(lua, -2, "net");
     lua_settop(lua, cluster);
     script_story_set(lua, 1);
@@ -293,7 +293,7 @@ static bool check_no_unfinished_tasks(struct script *script, const struct script
     return task == NULL;
 }
 
-static bool begins_fault(const struct script_drill_step *step)
+static bool step_begins_fault(const struct script_drill_step *step)
 {
     struct fault_disk_spec disk = {.free_bytes = 0};
     switch (step->kind) {
@@ -314,7 +314,7 @@ static bool check_no_fault_starts_at_end(struct script *script, const struct scr
         if (step->at_ns < drill->end_ns) {
             return true;
         }
-        if (!step->is_repeated && begins_fault(step)) {
+        if (!step->is_repeated && step_begins_fault(step)) {
             char text[SCRIPT_TEXT_MAX];
             const char *place = step->text + step->place_at;
             int place_length = (int)strlen(place) - 1;

@@ -141,7 +141,7 @@ static bool run_child_to_exit(struct fuzz_run *run, struct child_process *child)
 {
     int ends[2], status = 0;
     run->line_count = 0;
-    if (!process_pipe(ends)) {
+    if (!process_create_pipe(ends)) {
         return sim_fail(&run->error, "the target cannot be started: %s", strerror(errno));
     }
     (void)sigemptyset(&child->stop_signals);
@@ -166,7 +166,7 @@ static bool run_child_to_exit(struct fuzz_run *run, struct child_process *child)
 
 /* ---- Building and running -------------------------------------------------------------------- */
 
-static bool is_on_path(const char *program)
+static bool is_program_in_path_env(const char *program)
 {
     const char *at = getenv("PATH");
     while (at != NULL && *at != '\0') {
@@ -198,11 +198,11 @@ static bool has_sources_and_build_tools(struct fuzz_run *run, const char *source
             "%s does not hold the sources (%s is missing); name their folder with --source DIR",
             source, file);
     }
-    return (is_on_path("clang") && is_on_path("cmake")) ||
+    return (is_program_in_path_env("clang") && is_program_in_path_env("cmake")) ||
            sim_fail(&run->error,
                     "%s is not installed; the targets need cmake and clang with "
                     "libFuzzer (Debian: cmake ninja-build clang libclang-rt-14-dev)",
-                    is_on_path("clang") ? "cmake" : "clang");
+                    is_program_in_path_env("clang") ? "cmake" : "clang");
 }
 
 static enum fuzz_result run_build_command(struct fuzz_run *run, const char *source,

@@ -23,7 +23,7 @@ struct rerun_job {
 
 /* ---- What may be run --------------------------------------------------------------------------- */
 
-static bool is_command(const json_t *arguments, const char *command)
+static bool is_replisim_subcommand(const json_t *arguments, const char *command)
 {
     return strcmp(report_text(arguments, "command", ""), command) == 0 &&
            report_text(arguments, "path", NULL) != NULL;
@@ -36,7 +36,8 @@ static bool is_safe_run_command(const json_t *arguments)
     static const char *const known[] = {"--seed",    "--set",       "--config",
                                         "--without", "--decisions", "--at-most"};
     const json_t *options = json_object_get(arguments, "options");
-    bool is_safe = is_command(arguments, "run") && report_text(arguments, "path", "")[0] != '-';
+    bool is_safe =
+        is_replisim_subcommand(arguments, "run") && report_text(arguments, "path", "")[0] != '-';
     for (size_t at = 0; at < json_array_size(options) && is_safe; at++) {
         const json_t *option = json_array_get(options, at);
         const char *name = json_string_value(json_array_get(option, 0));
@@ -51,7 +52,7 @@ static bool is_safe_run_command(const json_t *arguments)
 /* A real cluster's run is reproduced by `replisim report`, which reads its traces again. */
 static bool is_report_command(const json_t *arguments)
 {
-    return is_command(arguments, "report") &&
+    return is_replisim_subcommand(arguments, "report") &&
            json_array_size(json_object_get(arguments, "options")) == 0;
 }
 

@@ -35,7 +35,7 @@ static bool chunk_continues_file_body(const struct sim_hash *own, struct rp_chun
 }
 
 /* Returns true, and adds the chunk's length, if the whole chunk continues the file body hashed so far. */
-static bool track_body_prefix(struct sim_hash *own, struct rp_chunk chunk)
+static bool try_extend_file_body_prefix(struct sim_hash *own, struct rp_chunk chunk)
 {
     struct sim_hash after = *own;
     while (chunk.length_bytes > 0) {
@@ -55,7 +55,7 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
 {
     struct sim_hash *own = (struct sim_hash *)hash;
     const struct sim_hasher *hasher = own->hasher;
-    own->is_one_body = own->is_one_body && track_body_prefix(own, chunk);
+    own->is_one_body = own->is_one_body && try_extend_file_body_prefix(own, chunk);
     if (!own->is_one_body && !own->is_real_fed) {
         own->is_real_fed = true;
         rp_hash_begin(own->real);

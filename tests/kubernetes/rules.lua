@@ -41,7 +41,7 @@ end
 
 -- Loads the rules of the file selected by `part`. A rule's `more` table may override sections of the scenario. With
 -- `breaks_cluster`, the rule passes if its function raises no error, whatever the checkers find.
-local function read(params)
+local function load_selected_rule(params)
   local rules, names = {}, {}
   require("_" .. params.part)(t, function(name, source, story, more)
     assert(rules[name] == nil, name .. " is there twice")
@@ -51,9 +51,9 @@ local function read(params)
   return rules[params.rule], names
 end
 
-local function section(key, default)
+local function overridable_section(key, default)
   return function(params)
-    local rule = read(params)
+    local rule = load_selected_rule(params)
     return rule and rule.more[key] or default
   end
 end
@@ -62,13 +62,13 @@ return {
   name = "kubernetes-rules",
   about = "Controllers, kubelets and machines do what the Kubernetes documentation says.",
   params = { part = "statefulset", rule = "" },
-  cluster = section("cluster", { writers = 1, readers = 3, consensus = "ideal" }),
-  network = section("network"),
-  expect = section("expect"),
+  cluster = overridable_section("cluster", { writers = 1, readers = 3, consensus = "ideal" }),
+  network = overridable_section("network"),
+  expect = overridable_section("expect"),
   closing = "short",
   limit = "2h",
   run = function(c)
-    local rule, names = read(c.params)
+    local rule, names = load_selected_rule(c.params)
     if c.params.rule ~= "" then
       assert(rule, "no such rule").story(c)
       if rule.more.breaks_cluster then print("held in a broken cluster") end

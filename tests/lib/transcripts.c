@@ -155,27 +155,27 @@ static bool request_contains_any(const json_t *one_case, enum rp_release release
     return false;
 }
 
-static bool requests_rejected_entry(const json_t *one_case, enum rp_release release)
+static bool asks_for_rejected_entry(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"\"top.parquet\"", "/nohash.parquet", "/neg.parquet",
                                         "/one.parquet/child"};
     return request_contains_any(one_case, release, texts, sizeof texts / sizeof texts[0]);
 }
 
-static bool requests_wrong_size_file(const json_t *one_case, enum rp_release release)
+static bool asks_for_wrong_size_file(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"/shortdisk.parquet", "/longdisk.parquet",
                                         "/isdir.parquet"};
     return request_contains_any(one_case, release, texts, sizeof texts / sizeof texts[0]);
 }
 
-static bool requests_empty_file(const json_t *one_case, enum rp_release release)
+static bool asks_for_empty_file(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"/empty.parquet"};
     return request_contains_any(one_case, release, texts, 1);
 }
 
-static bool requests_rewritten_path(const json_t *one_case, enum rp_release release)
+static bool asks_for_rewritten_path(const json_t *one_case, enum rp_release release)
 {
     static const char *const texts[] = {"a..b/c.parquet"};
     return request_contains_any(one_case, release, texts, 1);
@@ -197,11 +197,11 @@ static bool has_nul_field(const json_t *one_case, enum rp_release release)
 static const struct vectors_rule RULES[] = {
     {"wide-drift", "the wrapping timestamp is not fresh", has_overflowing_timestamp},
     {"nul-field", "a NUL in a signed field fails the MAC already", has_nul_field},
-    {"admission", "strict admission keeps the entry out of the manifest", requests_rejected_entry},
+    {"admission", "strict admission keeps the entry out of the manifest", asks_for_rejected_entry},
     {"other-size", "an object of another size is not the version: not_found",
-     requests_wrong_size_file},
-    {"empty-file", "offset 0 of an empty file is served", requests_empty_file},
-    {"exact-names", "names are looked up as they are", requests_rewritten_path},
+     asks_for_wrong_size_file},
+    {"empty-file", "offset 0 of an empty file is served", asks_for_empty_file},
+    {"exact-names", "names are looked up as they are", asks_for_rewritten_path},
 };
 
 /* ---- Replay -------------------------------------------------------------------------------------- */

@@ -365,7 +365,7 @@ TEST(no_run_may_be_above_a_limit, .end = 5)
                 {"stale.max=1h", true}};
     struct comparison_side side;
     struct many_regression_gate limit;
-    struct many_limits limits;
+    struct many_limit_results limits;
     generate_runs(&side, 4, 1, 7);
     for (size_t i = 0; i < 4; i++) {
         set_lags(&side.runs[i], 0.5);

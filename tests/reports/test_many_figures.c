@@ -68,7 +68,7 @@ static void draw_correlated_runs(struct many_result_set *set, struct many_run_gr
         for (size_t k = 0; k < COPIES; k++) {
             double lag_s = 0.1 * exp(shared + draw_normal(state));
             bins[group->bin_count++] =
-                (struct many_histogram_bin){i, (uint16_t)sim_lag_merged_bucket(lag_s), 1};
+                (struct many_histogram_bin){i, (uint16_t)sim_lag_nearest_merged_bucket(lag_s), 1};
             runs[i].values[SIM_MEASURE_LAG_MAX] = fmax(runs[i].values[SIM_MEASURE_LAG_MAX], lag_s);
         }
     }

@@ -14,7 +14,7 @@ local function voters(c)
   return table.concat(ids, " ")
 end
 
-local function stop_time(c, node)
+local function measure_stop_seconds(c, node)
   local began = c:now()
   node:stop{}
   return c:now() - began
@@ -30,7 +30,7 @@ local function keeps_up(c, disturb)
   return reader:has(path)
 end
 
-local function restart_behind(c, latency)
+local function restart_with_latency(c, latency)
   return function(reader)
     reader:stop{}
     c.net:link(reader, c:writers(), { latency = latency })
@@ -137,7 +137,7 @@ end)
 local SMALL = { writers = 3, readers = 1 }
 
 fact("a stop begins 10 s after SIGTERM", LATE, SMALL, function(c)
-  local took = stop_time(c, c:node("reader-1"))
+  local took = measure_stop_seconds(c, c:node("reader-1"))
   assert(took >= 10 and took < 11, took)
 end)
 
@@ -168,7 +168,7 @@ fact("a terminating leader keeps its connections without its DNS name", LATE, {
 end)
 
 fact("a stop begins at once", EARLY, SMALL, function(c)
-  assert(stop_time(c, c:node("reader-1")) < 1)
+  assert(measure_stop_seconds(c, c:node("reader-1")) < 1)
 end)
 
 fact("a short grace period leaves no time for a leave notice", LATE, SMALL, function(c)
@@ -195,8 +195,8 @@ fact("a pause of 11 s is survived, and one of 12 s is not", LATE, SMALL, functio
 end)
 
 fact("the handshake fails above 100 ms each way", LATE, SMALL, function(c)
-  assert(keeps_up(c, restart_behind(c, "95ms")))
-  assert(not keeps_up(c, restart_behind(c, "105ms")))
+  assert(keeps_up(c, restart_with_latency(c, "95ms")))
+  assert(not keeps_up(c, restart_with_latency(c, "105ms")))
 end)
 
 fact("an open connection needs no handshake", LATE, SMALL, function(c)
@@ -204,7 +204,7 @@ fact("an open connection needs no handshake", LATE, SMALL, function(c)
 end)
 
 fact("there is no handshake", EARLY, SMALL, function(c)
-  assert(keeps_up(c, restart_behind(c, "150ms")))
+  assert(keeps_up(c, restart_with_latency(c, "150ms")))
   assert(keeps_up(c, function(reader) reader:pause("20s") end))
 end)
 

@@ -62,7 +62,7 @@ void node_note_read(struct node_note *note, struct rp_view path, node_done_fn *d
 
 /* ---- Writing ------------------------------------------------------------------------------------ */
 
-static void on_discarded(void *owner, int error)
+static void on_staged_file_discarded(void *owner, int error)
 {
     call_done_callback(owner, error == 0 ? RP_ERR_IO : error);
 }
@@ -80,7 +80,7 @@ static void on_written(void *owner, int error)
         if (note->refused != NULL) {
             note->refused(note->owner, error);
         }
-        NODE_STORE(stage_discard, &note->call, on_discarded, note->handle);
+        NODE_STORE(stage_discard, &note->call, on_staged_file_discarded, note->handle);
         return;
     }
     size_t taken = note->call.request.taken_bytes;
@@ -100,7 +100,7 @@ static void write_next_chunk_or_publish(struct node_note *note)
                rp_chunk_slice(note->rest, 0, length));
 }
 
-static void on_staged(void *owner, int error)
+static void on_staging_file_opened(void *owner, int error)
 {
     struct node_note *note = owner;
     if (error != 0 || node_is_ended(note->call.node)) {
@@ -122,7 +122,8 @@ int node_note_write(struct node_note *note, struct rp_view path, struct rp_view 
     rp_block_release(note->written.block);
     note->written = note->rest = rp_chunk_of(block);
     note->done = done;
-    NODE_STORE(stage_open, &note->call, on_staged, path, rp_view_make(NULL, 0), RP_STAGE_TRUNCATE);
+    NODE_STORE(stage_open, &note->call, on_staging_file_opened, path, rp_view_make(NULL, 0),
+               RP_STAGE_TRUNCATE);
     return 0;
 }
 

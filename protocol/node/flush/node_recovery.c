@@ -271,7 +271,7 @@ static int64_t decode_cutoff_time(struct node_recovery *recovery)
     return error == 0 ? note.left_unix_ns : INT64_MIN;
 }
 
-static void on_note_read(void *owner, int error)
+static void on_cutoff_file_read(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
     if (is_done_or_stopped(recovery)) {
@@ -354,7 +354,7 @@ static void on_listed(void *owner, int error)
     } else if (recovery->first == NULL) {
         finish_recovery(recovery);
     } else {
-        node_note_read(&recovery->note, rp_view_text(NOTE_NAME), on_note_read);
+        node_note_read(&recovery->note, rp_view_text(NOTE_NAME), on_cutoff_file_read);
     }
 }
 

@@ -185,7 +185,7 @@ static void cancel_join_session(void *session)
     join->inbound = NULL;
 }
 
-static void on_ended(void *session, int error)
+static void on_connection_ended(void *session, int error)
 {
     struct node_join *join = session;
     if (error != 0) { /* after a half-close the peer still wants its answer */
@@ -194,12 +194,13 @@ static void on_ended(void *session, int error)
     }
 }
 
-static const struct node_session_type SESSION = {.events = {.ended = on_ended},
+static const struct node_session_type SESSION = {.events = {.ended = on_connection_ended},
                                                  .cancel = cancel_join_session};
 
 /* The record is proposed before the membership changes. Then the node table has the new raft id, and the former id,
  * which belonged to a wiped disk, is removed from consensus first. */
-static void record_and_admit(struct node_inbound *inbound, const struct rp_join_request *request)
+static void record_and_admit_joiner(struct node_inbound *inbound,
+                                    const struct rp_join_request *request)
 {
     struct rp_node *node = node_inbound_node(inbound);
     char alias[RP_ALIAS_BYTES_MAX];
@@ -396,5 +397,5 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
         redirect_to_leader(inbound, request->auth_nonce, &status);
         return;
     }
-    record_and_admit(inbound, request);
+    record_and_admit_joiner(inbound, request);
 }

@@ -110,7 +110,7 @@ static enum rp_folder_verdict check_joiner_data_folder(struct rp_node *node,
                                                        const struct rp_consensus_status *status)
 {
     struct rp_folder_check *folder = &node->membership->folder;
-    const struct rp_data_folder_identity claim = rp_folder_claim_parse(request->version);
+    const struct rp_data_folder_identity claim = rp_folder_identity_parse(request->version);
     if (claim.session == 0 || status->session == 0 || !(folder->has_records || status->is_leader)) {
         return RP_FOLDER_ACCEPTED;
     }

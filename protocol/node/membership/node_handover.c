@@ -138,7 +138,7 @@ static void on_stat_done(void *owner, int error)
 }
 
 /* Handles the disk listing. If the disk is empty, there is nothing to hand over, so no leader or peer is needed. */
-static void on_listed(void *owner, int error)
+static void on_disk_listed(void *owner, int error)
 {
     struct node_handover *handover = owner;
     if (error == 0 && handover->disk_call.request.item_count == 0 &&
@@ -250,7 +250,7 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
 
 static void query_more_peers(struct node_handover *handover);
 
-static void on_answered(void *owner, int error, const struct rp_frame *reply)
+static void on_heartbeat_answered(void *owner, int error, const struct rp_frame *reply)
 {
     struct node_handover *handover = owner;
     struct rp_node *node = handover->node;
@@ -268,7 +268,7 @@ static void on_answered(void *owner, int error, const struct rp_frame *reply)
     query_more_peers(handover);
 }
 
-static void on_exchange_abandoned(void *owner)
+static void on_heartbeat_abandoned(void *owner)
 {
     struct node_handover *handover = owner;
     handover->open_count -= 1;
@@ -321,8 +321,8 @@ static void send_handover_heartbeat(struct node_handover *handover, const struct
         .address = peer->address,
         .dial_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
         .reply_timeout_ns = RP_HEARTBEAT_TIMEOUT_NS,
-        .done = on_answered,
-        .let_go = on_exchange_abandoned,
+        .done = on_heartbeat_answered,
+        .let_go = on_heartbeat_abandoned,
         .owner = handover,
     };
     handover->asked_count += 1;
@@ -413,7 +413,7 @@ static void advance_read_barrier(struct node_handover *handover)
     /* The leave notice needs the peer list from the manifest, so even a node with an empty disk waits one interval. */
     if (node_now(node) - handover->began_ns >= node->config.health_check_interval_ns &&
         !handover->disk_call.is_in_flight && !node_flush_is_storing(node)) {
-        NODE_STORE(list, &handover->disk_call, on_listed, rp_view_make(NULL, 0),
+        NODE_STORE(list, &handover->disk_call, on_disk_listed, rp_view_make(NULL, 0),
                    rp_view_make(NULL, 0), 1);
     }
 }

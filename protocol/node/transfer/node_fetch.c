@@ -86,7 +86,7 @@ static void on_drained(void *owner)
     node_fetch_step(owner, &event);
 }
 
-static void on_ended(void *owner, int error)
+static void on_connection_ended(void *owner, int error)
 {
     struct rp_fetch_event event = {.kind = RP_FETCH_EV_ENDED, .error = error};
     node_fetch_step(owner, &event);
@@ -95,10 +95,11 @@ static void on_ended(void *owner, int error)
 void node_fetch_break(struct node_fetch *fetch)
 {
     node_link_close(&fetch->link);
-    on_ended(fetch, RP_ERR_RESET);
+    on_connection_ended(fetch, RP_ERR_RESET);
 }
 
-static const struct node_link_owner VTABLE = {on_connected, on_received, on_drained, on_ended};
+static const struct node_link_owner VTABLE = {on_connected, on_received, on_drained,
+                                              on_connection_ended};
 
 static void on_timer(void *context)
 {

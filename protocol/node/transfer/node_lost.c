@@ -32,7 +32,7 @@ static void free_file_list(struct node_lost *lost)
     lost->file_count = lost->asked_count = 0;
 }
 
-static void on_answered(void *owner, enum node_ask_answer answer)
+static void on_holder_search_done(void *owner, enum node_ask_answer answer)
 {
     struct node_lost *lost = owner;
     if (answer == NODE_ASK_BY_NONE) {
@@ -164,7 +164,7 @@ static int init_part(struct rp_node *node, void *state)
     node->lost = lost;
     lost->node = node;
     lost->began_ns = node_now(node);
-    node_ask_init(&lost->ask, node, on_answered, lost);
+    node_ask_init(&lost->ask, node, on_holder_search_done, lost);
     node_timer_init(&lost->timer, on_timer, lost);
     rp_buffer_init(&lost->text, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     return 0;

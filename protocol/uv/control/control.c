@@ -153,9 +153,9 @@ void control_send_error(struct control_conn *conn, unsigned status, const char *
 
 /* ---- Requests ---------------------------------------------------------------------------------- */
 
-static void respond_with_host_output(struct control_conn *conn,
-                                     int (*write)(void *context, struct rp_buffer *out),
-                                     const char *type)
+static void respond_with_callback_output(struct control_conn *conn,
+                                         int (*write)(void *context, struct rp_buffer *out),
+                                         const char *type)
 {
     int error = write(conn->control->spec.host.context, &conn->text);
     if (error != 0) {
@@ -181,9 +181,9 @@ static void handle_get_request(struct control_conn *conn, struct rp_view target)
     } else if (rp_view_is(target, "/ready")) {
         answer_readiness(conn, !host->is_stopping(host->context));
     } else if (rp_view_is(target, "/metrics")) {
-        respond_with_host_output(conn, host->write_metrics, "text/plain; version=0.0.4");
+        respond_with_callback_output(conn, host->write_metrics, "text/plain; version=0.0.4");
     } else if (rp_view_is(target, "/status")) {
-        respond_with_host_output(conn, host->write_status, "application/json");
+        respond_with_callback_output(conn, host->write_status, "application/json");
     } else {
         control_send_error(conn, 404,
                            "there are /healthz, /readyz, /health, /ready, /metrics and /status");
@@ -271,7 +271,8 @@ static bool is_upload_limit_reached(const struct real_control *control)
          upload = upload->next) {
         count += 1;
     }
-    return count >= REAL_CONTROL_UPLOADS_MAX || count >= real_net_idle_max(control->net);
+    return count >= REAL_CONTROL_UPLOADS_MAX ||
+           count >= real_net_idle_connections_max(control->net);
 }
 
 static void dispatch_request(struct control_conn *conn, const struct real_http_head *head)
@@ -343,7 +344,7 @@ static void on_writable(void *context, rp_conn id)
 }
 
 /* A client may half-close the connection after sending its request, and still gets the response. */
-static void on_ended(void *context, rp_conn id, int error)
+static void on_connection_ended(void *context, rp_conn id, int error)
 {
     struct control_conn *conn = find_connection(context, id);
     if (conn == NULL) {
@@ -419,8 +420,8 @@ int real_control_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                                              .accepted = on_accepted,
                                              .received = on_received,
                                              .writable = on_writable,
-                                             .ended = on_ended};
-        real_net_attach(control->net, &events);
+                                             .ended = on_connection_ended};
+        real_net_set_event_handlers(control->net, &events);
         control->port = real_net_port(control->net);
         error = control->port.listen(control->port.state);
     }

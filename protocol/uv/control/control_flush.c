@@ -84,7 +84,7 @@ static struct rp_store_request *begin_store_request(struct control_upload *uploa
     return &upload->call;
 }
 
-static void on_discarded(struct rp_store_request *call, int error)
+static void on_staging_file_discarded(struct rp_store_request *call, int error)
 {
     (void)error;
     respond_and_free_upload(call->context);
@@ -99,13 +99,13 @@ static void discard_staged_and_respond(struct control_upload *upload, int error)
         respond_and_free_upload(upload);
         return;
     }
-    store->stage_discard(store->state, begin_store_request(upload, on_discarded),
+    store->stage_discard(store->state, begin_store_request(upload, on_staging_file_discarded),
                          upload->request.file.staged);
 }
 
 /* ---- The body ---------------------------------------------------------------------------------- */
 
-static void on_done(struct real_request *request, int error)
+static void on_request_done(struct real_request *request, int error)
 {
     discard_staged_and_respond(request->context, error);
 }
@@ -123,7 +123,7 @@ static void verify_hash_and_submit(struct control_upload *upload)
     host->run(host->context, &upload->request);
 }
 
-static void on_written(struct rp_store_request *call, int error);
+static void on_body_chunk_written(struct rp_store_request *call, int error);
 
 /* Continues after a store call: writes more, submits the complete body, resumes reading, or fails the upload. */
 static void continue_upload(struct control_upload *upload, int error)
@@ -137,7 +137,7 @@ static void continue_upload(struct control_upload *upload, int error)
     } else if (error != 0 || upload->conn == NULL) {
         discard_staged_and_respond(upload, error);
     } else if (upload->chunk.length_bytes > 0) {
-        store->stage_write(store->state, begin_store_request(upload, on_written),
+        store->stage_write(store->state, begin_store_request(upload, on_body_chunk_written),
                            upload->request.file.staged, upload->chunk);
     } else if (upload->written_bytes == upload->length_bytes) {
         verify_hash_and_submit(upload);
@@ -149,7 +149,7 @@ static void continue_upload(struct control_upload *upload, int error)
     }
 }
 
-static void on_written(struct rp_store_request *call, int error)
+static void on_body_chunk_written(struct rp_store_request *call, int error)
 {
     struct control_upload *upload = call->context;
     size_t taken_bytes = error == 0 ? call->taken_bytes : 0;
@@ -159,7 +159,7 @@ static void on_written(struct rp_store_request *call, int error)
     continue_upload(upload, error);
 }
 
-static void on_opened(struct rp_store_request *call, int error)
+static void on_staging_file_opened(struct rp_store_request *call, int error)
 {
     struct control_upload *upload = call->context;
     upload->request.file.staged = error == 0 ? call->handle : 0;
@@ -210,7 +210,7 @@ static struct control_upload *new_upload(struct control_conn *conn, struct rp_vi
     memcpy(upload->path, path.bytes, path.length_bytes);
     path = rp_view_make(upload->path, path.length_bytes);
     (void)rp_partition_parse_path(path, &partition);
-    upload->request = (struct real_request){.done = on_done,
+    upload->request = (struct real_request){.done = on_request_done,
                                             .context = upload,
                                             .is_delete = is_delete,
                                             .file = {.path = path,
@@ -258,7 +258,7 @@ bool control_upload_begin(struct control_conn *conn, struct rp_view path,
     }
     /* Name the staging file after the request's nonce, not the file's hash: a pull of the same version may be using the
      * staging file that is named after the hash. */
-    store->stage_open(store->state, begin_store_request(upload, on_opened), path, order->nonce,
-                      RP_STAGE_TRUNCATE);
+    store->stage_open(store->state, begin_store_request(upload, on_staging_file_opened), path,
+                      order->nonce, RP_STAGE_TRUNCATE);
     return order->length_bytes > 0;
 }

@@ -70,7 +70,7 @@ static void start_flush_or_deletion(struct real_request *request)
     }
 }
 
-static void on_barrier(struct rp_consensus_request *barrier, int error)
+static void on_read_barrier_done(struct rp_consensus_request *barrier, int error)
 {
     struct real_request *request = barrier->context;
     request->is_current = error == 0;
@@ -129,7 +129,8 @@ void real_request_run(struct real_request *request, struct rp_node *node,
     request->begun_ns = ports->clock.now_ns(ports->clock.state);
     request->timer = (struct rp_timer){.fire = advance_request, .context = request};
     request->stat = (struct rp_store_request){.done = on_stat, .context = request};
-    request->barrier = (struct rp_consensus_request){.done = on_barrier, .context = request};
+    request->barrier =
+        (struct rp_consensus_request){.done = on_read_barrier_done, .context = request};
     request->proposal = (struct rp_node_proposal){.done = on_proposed, .context = request};
     request->file.done = on_flushed;
     request->file.context = request;

@@ -102,7 +102,7 @@ static void grow_heap_if_full(struct real_clock *clock)
 
 /* ---- Waking ----------------------------------------------------------------------------------- */
 
-static void on_wake(uv_timer_t *wake);
+static void on_wakeup_timer(uv_timer_t *wake);
 static void on_idle_fire_timers(uv_idle_t *soon);
 
 /* The loop's time lags behind the clock and is truncated to milliseconds. Deadlines are rounded up, so the loop reaches
@@ -121,8 +121,8 @@ static void schedule_next_wakeup(struct real_clock *clock)
     }
     uint64_t due_ms = deadline_ns / RP_NS_PER_MS + (deadline_ns % RP_NS_PER_MS != 0);
     uint64_t loop_ms = uv_now(clock->wake.loop);
-    RP_ASSERT(uv_timer_start(&clock->wake, on_wake, due_ms > loop_ms ? due_ms - loop_ms : 1, 0) ==
-              0);
+    RP_ASSERT(uv_timer_start(&clock->wake, on_wakeup_timer, due_ms > loop_ms ? due_ms - loop_ms : 1,
+                             0) == 0);
 }
 
 /* Fires the due timers. Timers that are armed meanwhile wait for the next turn of the loop. */
@@ -143,7 +143,7 @@ static void fire_due_timers(struct real_clock *clock)
     }
 }
 
-static void on_wake(uv_timer_t *wake)
+static void on_wakeup_timer(uv_timer_t *wake)
 {
     fire_due_timers(wake->data);
 }

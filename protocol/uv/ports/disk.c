@@ -30,7 +30,7 @@ struct disk_synced_folders {
 /* ---- Path resolution -------------------------------------------------------------------------- */
 
 /* Opens a name below the root. Returns -1 and sets errno, as openat does. */
-static int open_beneath(int root_fd, const char *name, int flags)
+static int open_beneath_root(int root_fd, const char *name, int flags)
 {
     struct open_how how = {
         .flags = (uint64_t)(unsigned)(flags | O_CLOEXEC),
@@ -91,7 +91,7 @@ static int open_path_by_components(const struct disk *disk, const char *folder, 
 static int open_folder(const struct disk *disk, const char *folder, bool is_made, int *fd_out)
 {
     uint64_t key = rp_table_hash(rp_view_text(folder));
-    *fd_out = open_beneath(disk->root_fd, folder[0] == 0 ? "." : folder, FOLDER_FLAGS);
+    *fd_out = open_beneath_root(disk->root_fd, folder[0] == 0 ? "." : folder, FOLDER_FLAGS);
     if (*fd_out >= 0 && (!is_made || disk->durable->keys[key % DURABLE_COUNT] == key)) {
         return 0;
     }
@@ -164,7 +164,7 @@ int disk_open_file(const struct disk *disk, const char *name, int flags, int *fd
     const char *base;
     int folder_fd;
     flags |= O_NOFOLLOW | (flags == O_PATH ? 0 : O_NONBLOCK); /* opening a pipe would block */
-    *fd_out = open_beneath(disk->root_fd, name, flags);
+    *fd_out = open_beneath_root(disk->root_fd, name, flags);
     int error = *fd_out >= 0 ? 0 : errno;
     if (error == ENOSYS || error == EPERM || (error == ENOENT && (flags & O_CREAT) != 0)) {
         error = disk_open_parent_folder(disk, name, (flags & O_CREAT) != 0, &folder_fd, &base);

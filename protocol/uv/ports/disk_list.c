@@ -17,7 +17,7 @@ struct list_page_builder {
 };
 
 /* Returns true if `path`, or for a folder (with a final slash) any name below it, may belong on this page. */
-static bool may_belong_on_page(const struct disk_list *list, struct rp_view path)
+static bool may_match_list_page(const struct disk_list *list, struct rp_view path)
 {
     bool is_folder = path.bytes[path.length_bytes - 1] == '/';
     if (is_folder) {
@@ -71,7 +71,7 @@ static int collect_dirent_path(const struct list_page_builder *page, struct rp_v
     memcpy(bytes + folder.length_bytes, entry->d_name, name_bytes);
     bytes[length_bytes - 1] = kind == DT_DIR ? '/' : bytes[length_bytes - 1];
     struct rp_view path = rp_view_make(bytes, length_bytes);
-    return may_belong_on_page(list, path) &&
+    return may_match_list_page(list, path) &&
                    rp_buffer_append(paths, rp_view_make(&path, sizeof path)) != 0
                ? ENOMEM
                : 0;

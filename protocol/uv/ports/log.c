@@ -98,7 +98,7 @@ static bool is_fd_writable(const struct real_log *log)
 }
 
 /* Returns how many bytes were written, or discarded because the reader is gone. */
-static size_t write_some(const struct real_log *log, struct rp_view bytes)
+static size_t write_up_to_pipe_buf(const struct real_log *log, struct rp_view bytes)
 {
     size_t length = bytes.length_bytes < PIPE_BUF ? bytes.length_bytes : PIPE_BUF;
     ssize_t written = write(log->fd, bytes.bytes, length);
@@ -113,8 +113,8 @@ static void write_buffered_lines(struct real_log *log)
     struct rp_buffer *waiting = &log->waiting;
     size_t done = 0;
     while (done < waiting->length_bytes && is_fd_writable(log)) {
-        size_t written =
-            write_some(log, rp_view_make(waiting->bytes + done, waiting->length_bytes - done));
+        size_t written = write_up_to_pipe_buf(
+            log, rp_view_make(waiting->bytes + done, waiting->length_bytes - done));
         if (written == 0) {
             break;
         }
@@ -126,7 +126,7 @@ static void write_buffered_lines(struct real_log *log)
     }
 }
 
-static void on_retry(uv_timer_t *retry);
+static void on_write_retry_timer(uv_timer_t *retry);
 
 static void flush_or_retry_later(struct real_log *log)
 {
@@ -137,11 +137,11 @@ static void flush_or_retry_later(struct real_log *log)
     }
     bool is_blocked = log->waiting.length_bytes > 0;
     if (is_blocked && !uv_is_closing((uv_handle_t *)&log->retry)) {
-        RP_ASSERT(uv_timer_start(&log->retry, on_retry, RETRY_MS, 0) == 0);
+        RP_ASSERT(uv_timer_start(&log->retry, on_write_retry_timer, RETRY_MS, 0) == 0);
     }
 }
 
-static void on_retry(uv_timer_t *retry)
+static void on_write_retry_timer(uv_timer_t *retry)
 {
     flush_or_retry_later(retry->data);
 }
@@ -190,7 +190,7 @@ static struct rate_limit_bucket *find_rate_limit_bucket(struct real_log *log, ui
     return quietest;
 }
 
-static void port_write_limited(void *state, enum rp_log_level level, struct rp_view text)
+static void port_write_rate_limited(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct real_log *log = state;
     if (level < RP_LOG_WARN || level < log->least) {
@@ -211,7 +211,7 @@ static void port_write_limited(void *state, enum rp_log_level level, struct rp_v
 
 struct rp_log_port real_log_rate_limited_port(struct real_log *log)
 {
-    return (struct rp_log_port){log, port_write_limited};
+    return (struct rp_log_port){log, port_write_rate_limited};
 }
 
 void real_log_printf(const struct rp_log_port *port, enum rp_log_level level, const char *format,

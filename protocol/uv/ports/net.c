@@ -63,12 +63,12 @@ static void evict_oldest_if_phase_full(struct real_net *net, enum net_phase phas
     net_conn_reset(oldest);
 }
 
-static void on_sweep(uv_timer_t *sweep);
+static void on_timeout_check_timer(uv_timer_t *sweep);
 
 void net_start_sweep_timer(struct real_net *net)
 {
     if (!uv_is_active((uv_handle_t *)&net->sweep)) {
-        RP_ASSERT(uv_timer_start(&net->sweep, on_sweep, SWEEP_MS, SWEEP_MS) == 0);
+        RP_ASSERT(uv_timer_start(&net->sweep, on_timeout_check_timer, SWEEP_MS, SWEEP_MS) == 0);
     }
 }
 
@@ -234,7 +234,7 @@ static void check_conn_timeouts(struct net_conn *conn, uint64_t now_ms)
     }
 }
 
-static void on_sweep(uv_timer_t *sweep)
+static void on_timeout_check_timer(uv_timer_t *sweep)
 {
     struct real_net *net = sweep->data;
     uint64_t now_ms = uv_now(net->loop);
@@ -310,7 +310,7 @@ unsigned real_net_listen_port(const struct real_net *net)
                                               : ((struct sockaddr_in *)&socket)->sin_port);
 }
 
-size_t real_net_idle_max(const struct real_net *net)
+size_t real_net_idle_connections_max(const struct real_net *net)
 {
     return net->idle_max;
 }
@@ -405,7 +405,7 @@ int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop, const struct rea
     return 0;
 }
 
-void real_net_attach(struct real_net *net, const struct rp_net_events *events)
+void real_net_set_event_handlers(struct real_net *net, const struct rp_net_events *events)
 {
     net->events = *events;
 }

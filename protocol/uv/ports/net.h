@@ -7,7 +7,7 @@
  * a handshake that takes longer than REAL_NET_SHAKE_MS, or is the oldest of too many, is ended silently.
  *
  * An inbound connection is idle until its owner sends on it or pauses it, and again when the owner has closed it and the
- * kernel has all its bytes. Beyond real_net_idle_max, a new connection ends the oldest idle one with RP_ERR_RESET. A
+ * kernel has all its bytes. Beyond real_net_idle_connections_max, a new connection ends the oldest idle one with RP_ERR_RESET. A
  * listener keeps one file descriptor in reserve, so it accepts even when the process has no other left. */
 #ifndef REPLISIM_PROTOCOL_UV_PORTS_NET_H
 #define REPLISIM_PROTOCOL_UV_PORTS_NET_H
@@ -45,13 +45,13 @@ struct real_net_spec {
 RP_MUST_USE int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                              const struct real_net_spec *spec, struct real_net **net_out);
 /* Sets the handlers for connection events, which are copied. Call this before the port is used. */
-void real_net_attach(struct real_net *net, const struct rp_net_events *events);
+void real_net_set_event_handlers(struct real_net *net, const struct rp_net_events *events);
 /* The port is valid until the loop runs again after real_net_close. */
 struct rp_net_port real_net_port(struct real_net *net);
 /* Returns the TCP port of the listening socket, or 0 if there is none. */
 unsigned real_net_listen_port(const struct real_net *net);
 /* Returns REAL_NET_IDLE_MAX, or about an eighth of the limit on open files if that is less. */
-size_t real_net_idle_max(const struct real_net *net);
+size_t real_net_idle_connections_max(const struct real_net *net);
 /* Ends all connections that the node did not close itself; those that it did have two seconds to deliver. No event
  * is delivered afterwards. `net` is freed later, by the event loop. */
 void real_net_close(struct real_net *net);

@@ -34,7 +34,7 @@ bool net_socket_add_to_epoll(struct net_conn *conn)
     return epoll_ctl(conn->net->poll_fd, EPOLL_CTL_ADD, conn->fd, &event) == 0;
 }
 
-static void open_reserve_fd(struct real_net *net)
+static void open_spare_fd(struct real_net *net)
 {
     if (net->reserve_fd < 0 && net->listen_fd >= 0) {
         net->reserve_fd = fcntl(net->poll_fd, F_DUPFD_CLOEXEC, 0);
@@ -42,7 +42,7 @@ static void open_reserve_fd(struct real_net *net)
 }
 
 /* Closes the reserve descriptor. Returns false if there was none. */
-static bool close_reserve_fd(struct real_net *net)
+static bool close_spare_fd(struct real_net *net)
 {
     bool is_released = net->reserve_fd >= 0 && close(net->reserve_fd) == 0;
     net->reserve_fd = -1;
@@ -55,7 +55,7 @@ void net_socket_close(struct net_conn *conn)
     if (conn->fd >= 0) {
         (void)close(conn->fd);
         conn->fd = -1;
-        open_reserve_fd(conn->net);
+        open_spare_fd(conn->net);
     }
 }
 
@@ -95,9 +95,9 @@ static int accept_socket(struct real_net *net)
     if (fd >= 0 || (errno != EMFILE && errno != ENFILE)) {
         return fd;
     }
-    if (!close_reserve_fd(net)) {
+    if (!close_spare_fd(net)) {
         drop_oldest_idle_conn(net, 1);
-        (void)close_reserve_fd(net); /* the reserve was reopened on the descriptor just freed */
+        (void)close_spare_fd(net); /* the reserve was reopened on the descriptor just freed */
     }
     return accept4(net->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 }
@@ -129,7 +129,7 @@ static void accept_one(struct real_net *net)
 
 /* Handles epoll's events. Connections that end meanwhile stay in memory until the next loop iteration. The listener is
  * handled last, so that a request that has arrived is read before its connection can be dropped as idle. */
-static void on_events(uv_poll_t *poll, int status, int events)
+static void on_epoll_events(uv_poll_t *poll, int status, int events)
 {
     struct real_net *net = poll->data;
     struct epoll_event found[EVENT_MAX];
@@ -169,7 +169,7 @@ int net_sockets_open(struct real_net *net)
     }
     RP_ASSERT(uv_poll_init(net->loop, &net->poll, net->poll_fd) == 0);
     net->poll.data = net;
-    RP_ASSERT(uv_poll_start(&net->poll, UV_READABLE, on_events) == 0);
+    RP_ASSERT(uv_poll_start(&net->poll, UV_READABLE, on_epoll_events) == 0);
     return 0;
 }
 
@@ -213,7 +213,7 @@ int net_socket_listen(struct real_net *net, const struct sockaddr *address)
     if (error != 0) {
         net_socket_listen_stop(net);
     }
-    open_reserve_fd(net);
+    open_spare_fd(net);
     return error;
 }
 
@@ -223,7 +223,7 @@ void net_socket_listen_stop(struct real_net *net)
         (void)close(net->listen_fd);
         net->listen_fd = -1;
     }
-    (void)close_reserve_fd(net);
+    (void)close_spare_fd(net);
     net->is_held_up = false;
 }
 

@@ -49,7 +49,7 @@ static void pool_fill(void *state, enum rp_random_purpose purpose, uint8_t *byte
     memset(pool->bytes + pool->left_bytes, 0, length_bytes);
 }
 
-struct rp_random_port real_random_pooled(struct real_random_pool *pool)
+struct rp_random_port real_random_pooled_port(struct real_random_pool *pool)
 {
     struct rp_random_port port = {pool, pool_fill};
     return port;

@@ -14,6 +14,6 @@ struct real_random_pool {
     size_t left_bytes; /* the number of unused bytes at the pool's front; initially 0 */
 };
 /* Returns a faster port for frequent draws. `pool` serves one thread, in a process that does not fork. */
-struct rp_random_port real_random_pooled(struct real_random_pool *pool);
+struct rp_random_port real_random_pooled_port(struct real_random_pool *pool);
 
 #endif

@@ -134,7 +134,7 @@ static struct store_file *add_staging_file(struct real_store *store, const char 
     return stage;
 }
 
-static bool set_name(struct store_file *stage, const char *name)
+static bool set_store_file_name(struct store_file *stage, const char *name)
 {
     size_t length_bytes = strlen(name) + 1;
     rp_release(stage->alloc, stage->name);
@@ -155,7 +155,7 @@ static void begin_stage_open(struct store_job *job)
         return;
     }
     stage = stage == NULL ? add_staging_file(job->store, name) : stage;
-    if (stage == NULL || !set_name(stage, job->name)) {
+    if (stage == NULL || !set_store_file_name(stage, job->name)) {
         store_defer_job_completion(job, RP_ERR_NOMEM);
         return;
     }
@@ -286,7 +286,7 @@ static void job_begin(struct store_job *job)
     queue_for_disk_io(job);
 }
 
-static void enqueue_job_in_lane(struct store_job *job, uint64_t key)
+static void enqueue_in_serial_queue(struct store_job *job, uint64_t key)
 {
     struct store_serial_queue *lane = &job->store->lanes[key % STORE_LANE_COUNT];
     bool is_free = lane->first == NULL;
@@ -299,7 +299,7 @@ static void enqueue_job_in_lane(struct store_job *job, uint64_t key)
     }
 }
 
-static void start_next_job_in_lane(struct store_job *job)
+static void start_next_in_serial_queue(struct store_job *job)
 {
     struct store_serial_queue *lane = job->lane;
     if (lane != NULL) {
@@ -364,7 +364,8 @@ static int assign_handle_to_request(struct store_job *job)
         job->request->handle = handle_allocate(job->store, job->file);
         job->request->size_bytes = job->file->size_bytes;
         job->file->key = job->key;
-        (void)(job->file->name != NULL || set_name(job->file, job->name)); /* only for the log */
+        (void)(job->file->name != NULL ||
+               set_store_file_name(job->file, job->name)); /* only for the log */
         job->error = job->request->handle == 0 ? RP_ERR_NOMEM : 0;
     }
     if (job->error != 0 && job->file->kind == STORE_FILE_STAGE) {
@@ -373,7 +374,8 @@ static int assign_handle_to_request(struct store_job *job)
     return job->error;
 }
 
-static void fill_request(const struct store_job *job, struct rp_store_request *request)
+static void copy_job_result_to_request(const struct store_job *job,
+                                       struct rp_store_request *request)
 {
     request->port_handle = 0;
     request->stat = job->stat;
@@ -393,9 +395,9 @@ void store_job_complete(struct store_job *job)
     if (!store->is_closed) {
         int error = assign_handle_to_request(job);
         log_failure(store, job);
-        start_next_job_in_lane(job);
+        start_next_in_serial_queue(job);
         if (job->request != NULL) {
-            fill_request(job, job->request);
+            copy_job_result_to_request(job, job->request);
             job->request->done(job->request, error);
         }
     }
@@ -466,7 +468,7 @@ static void enqueue_job_by_name(struct store_job *job)
         if (job->kind == STORE_JOB_STAGE_OPEN || job->kind == STORE_JOB_FILE_OPEN) {
             job->key = key;
         }
-        enqueue_job_in_lane(job, key);
+        enqueue_in_serial_queue(job, key);
     }
 }
 
@@ -476,7 +478,7 @@ static void enqueue_job_by_handle(struct store_job *job, rp_store_handle handle)
     if (job != NULL) {
         const struct store_file *file = handle_find(job->store, handle);
         job->handle = handle;
-        enqueue_job_in_lane(job, file == NULL ? 0 : file->key);
+        enqueue_in_serial_queue(job, file == NULL ? 0 : file->key);
     }
 }
 
@@ -606,7 +608,7 @@ static void port_remove(void *state, struct rp_store_request *request, struct rp
 }
 
 /* Returns true if the folders in the prefix have valid names. */
-static bool is_listable(struct rp_view prefix)
+static bool is_valid_list_prefix(struct rp_view prefix)
 {
     while (prefix.length_bytes > 0 && prefix.bytes[prefix.length_bytes - 1] != '/') {
         prefix.length_bytes -= 1;
@@ -627,7 +629,7 @@ static void port_list(void *state, struct rp_store_request *request, struct rp_v
     job->list.cursor = rp_view_make(job->second, cursor.length_bytes);
     job->list.item_max = item_max;
     job->list.is_dot_hidden = !rp_path_is_stored_as_is(store->traits);
-    if (is_listable(prefix)) {
+    if (is_valid_list_prefix(prefix)) {
         job_begin(job);
     } else {
         store_defer_job_completion(job, 0);

@@ -268,8 +268,8 @@ static void publish_batch_files(const struct disk *disk, struct store_publish_fo
 /* ---- Plain files ---------------------------------------------------------------------------------- */
 
 /* Sets `job->file` to the object under the job's name, or leaves it NULL and sets the job's error. */
-static void open_object(const struct disk *disk, struct store_job *job, int flags,
-                        enum store_file_kind kind)
+static void open_stored_file(const struct disk *disk, struct store_job *job, int flags,
+                             enum store_file_kind kind)
 {
     struct rp_store_stat stat = {0};
     int fd = -1;
@@ -290,7 +290,7 @@ static void open_object(const struct disk *disk, struct store_job *job, int flag
 static void run_file_open(const struct disk *disk, struct store_job *job)
 {
     int flags = O_WRONLY | O_APPEND | (job->mode == RP_STAGE_TRUNCATE ? O_CREAT | O_TRUNC : 0);
-    open_object(disk, job, flags, STORE_FILE_PLAIN);
+    open_stored_file(disk, job, flags, STORE_FILE_PLAIN);
 }
 
 static int rename_file(const struct disk *disk, const char *from, const char *to)
@@ -356,7 +356,7 @@ static int read_whole_file(const struct store_job *job, struct store_file *file)
 
 static void run_read_open(const struct disk *disk, struct store_job *job)
 {
-    open_object(disk, job, O_RDONLY, STORE_FILE_READ);
+    open_stored_file(disk, job, O_RDONLY, STORE_FILE_READ);
     if (job->file != NULL && job->file->size_bytes > 0 &&
         job->file->size_bytes <= STORE_HELD_BYTES_MAX) {
         record_job_errno(job, read_whole_file(job, job->file));

@@ -161,7 +161,7 @@ static void on_loop_check_phase(uv_check_t *told)
 }
 
 /* Dispatches jobs just before the loop blocks, when all store calls of this loop iteration are known. */
-static void on_dispatch(uv_prepare_t *dispatch)
+static void on_loop_prepare_dispatch_jobs(uv_prepare_t *dispatch)
 {
     struct real_store *store = dispatch->data;
     run_inline_jobs_and_callbacks(store);
@@ -182,5 +182,5 @@ void store_schedule_dispatch(struct real_store *store)
 {
     RP_ASSERT(uv_idle_start(&store->idle, on_idle) == 0);
     RP_ASSERT(uv_check_start(&store->told, on_loop_check_phase) == 0);
-    RP_ASSERT(uv_prepare_start(&store->dispatch, on_dispatch) == 0);
+    RP_ASSERT(uv_prepare_start(&store->dispatch, on_loop_prepare_dispatch_jobs) == 0);
 }

@@ -63,7 +63,7 @@ static struct real_consensus *consensus_of(struct raft_io *io)
 
 /* ---- Sending ---------------------------------------------------------------------------------- */
 
-static void route_set(void *context, uint64_t raft_id, struct rp_view address)
+static void set_member_address(void *context, uint64_t raft_id, struct rp_view address)
 {
     struct real_consensus *consensus = context;
     if (raft_id != consensus->disk.folder.raft_id) {
@@ -72,8 +72,8 @@ static void route_set(void *context, uint64_t raft_id, struct rp_view address)
 }
 
 /* Returns the member's known address, or else the one in libraft's configuration. */
-static struct rp_view route_get(const struct real_consensus *consensus, uint64_t raft_id,
-                                const char *configured_address)
+static struct rp_view get_member_address(const struct real_consensus *consensus, uint64_t raft_id,
+                                         const char *configured_address)
 {
     struct rp_view known = rp_raft_routes_get(&consensus->routes, raft_id);
     return known.length_bytes > 0 ? known : rp_bridge_address_host(configured_address);
@@ -87,13 +87,13 @@ static void send_to_member(struct real_consensus *consensus, struct rp_raft_mess
         message->target = target;
         message->source_address = rp_view_text(consensus->address);
         real_raft_transport_send(consensus->transport,
-                                 route_get(consensus, target, configured_address), message,
+                                 get_member_address(consensus, target, configured_address), message,
                                  snapshot);
     }
 }
 
 /* Runs libraft's send callbacks. They are deferred because libraft does not expect them from within io_send. */
-static void complete_sends(struct real_consensus *consensus, int status)
+static void run_pending_send_callbacks(struct real_consensus *consensus, int status)
 {
     struct pending_send *sent = consensus->sent_first;
     consensus->sent_first = NULL;
@@ -219,7 +219,7 @@ static void on_message(void *context, struct rp_raft_message *message)
         rp_raft_message_clear(message);
         return;
     }
-    route_set(consensus, message->source, message->source_address);
+    set_member_address(consensus, message->source, message->source_address);
     if (rp_raft_kind_is_ours(message->kind)) {
         rp_bridge_aux_received(consensus->bridge, message->source, message->data);
     } else {
@@ -280,7 +280,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
 {
     struct real_consensus *consensus = consensus_of(io);
     consensus->receive = NULL;
-    complete_sends(consensus, RAFT_CANCELED);
+    run_pending_send_callbacks(consensus, RAFT_CANCELED);
     consensus->close_disk(io, done);
 }
 
@@ -306,7 +306,7 @@ static void on_loop_iteration(uv_check_t *turn)
     if (consensus->is_closing) {
         return;
     }
-    complete_sends(consensus, 0);
+    run_pending_send_callbacks(consensus, 0);
     if (consensus->disk.is_failed) {
         if (!consensus->is_failure_told) {
             report_disk_failure(consensus);
@@ -419,7 +419,7 @@ static int open_net(struct real_consensus *consensus, uv_loop_t *loop,
         return error;
     }
     const struct rp_net_events events = real_raft_transport_events(consensus->transport);
-    real_net_attach(consensus->net, &events);
+    real_net_set_event_handlers(consensus->net, &events);
     error = port.listen(port.state);
     if (error == 0) {
         consensus->address = advertised_raft_address(consensus, config);
@@ -434,7 +434,7 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
         .alloc = consensus->alloc,
         .clock = real_clock_port(consensus->clock),
         .io = &consensus->disk.io,
-        .world = {consensus, send_auxiliary_message, route_set, on_bridge_failed},
+        .world = {consensus, send_auxiliary_message, set_member_address, on_bridge_failed},
         .guard = real_raft_transport_replay_guard(consensus->transport),
         .raft_id = consensus->disk.folder.raft_id,
         .raft_address = rp_view_text(consensus->address),
@@ -524,7 +524,8 @@ const char *real_consensus_address(const struct real_consensus *consensus)
     return consensus->address;
 }
 
-void real_consensus_bind(struct real_consensus *consensus, const struct rp_consensus_events *events)
+void real_consensus_set_event_handlers(struct real_consensus *consensus,
+                                       const struct rp_consensus_events *events)
 {
     rp_bridge_bind(consensus->bridge, events);
 }

@@ -39,8 +39,8 @@ RP_MUST_USE int real_consensus_new(const struct rp_alloc *alloc, uv_loop_t *loop
  * empty, with the port that the system gave in place of 0. Borrowed. */
 const char *real_consensus_address(const struct real_consensus *consensus);
 /* Sets the node's event handlers. Call this before the node starts. */
-void real_consensus_bind(struct real_consensus *consensus,
-                         const struct rp_consensus_events *events);
+void real_consensus_set_event_handlers(struct real_consensus *consensus,
+                                       const struct rp_consensus_events *events);
 /* The port is valid until real_consensus_close. */
 struct rp_consensus_port real_consensus_port(struct real_consensus *consensus);
 /* Returns the bridge, for the status and for tests (bridge.h). */

@@ -168,7 +168,7 @@ static bool record_disk_result(struct disk_call *call, int status, const char *w
 
 /* ---- Entries ---------------------------------------------------------------------------------- */
 
-static size_t padding_of(const struct raft_entry *entry)
+static size_t padding_bytes_for(const struct raft_entry *entry)
 {
     return entry->type == RAFT_COMMAND ? PAD_BYTES - entry->buf.len % PAD_BYTES : 0;
 }
@@ -179,12 +179,12 @@ static struct raft_entry *copy_entries(const struct real_raft_disk *disk,
 {
     size_t size_bytes = count * sizeof *entries;
     for (unsigned at = 0; at < count; at += 1) {
-        size_bytes += entries[at].buf.len + padding_of(&entries[at]);
+        size_bytes += entries[at].buf.len + padding_bytes_for(&entries[at]);
     }
     struct raft_entry *copies = rp_allocate(disk->alloc, size_bytes);
     char *place = copies == NULL ? NULL : (char *)(copies + count);
     for (unsigned at = 0; copies != NULL && at < count; at += 1) {
-        const size_t padding = padding_of(&entries[at]);
+        const size_t padding = padding_bytes_for(&entries[at]);
         copies[at] = entries[at];
         copies[at].buf = (struct raft_buffer){place, entries[at].buf.len + padding};
         if (entries[at].buf.len > 0) {
@@ -440,7 +440,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote,
     return RAFT_CORRUPT;
 }
 
-static void on_library_closed(struct raft_io *io)
+static void on_libraft_disk_closed(struct raft_io *io)
 {
     struct real_raft_disk *disk = disk_of(io);
     while (disk->first != NULL) {
@@ -457,7 +457,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
     struct real_raft_disk *disk = disk_of(io);
     disk->is_closing = true;
     disk->close_done = done;
-    disk->library.close(io, on_library_closed);
+    disk->library.close(io, on_libraft_disk_closed);
 }
 
 /* Draws election timeouts. With libraft's own generator, members that start together would all draw the same. */

@@ -47,7 +47,7 @@ static bool path_of(const struct real_raft_folder *folder, const char *name,
 
 /* ---- The member ------------------------------------------------------------------------------- */
 
-bool real_raft_folder_is_used(const char *path)
+bool real_raft_folder_was_ever_used(const char *path)
 {
     const struct real_raft_folder folder = {.path = path};
     char name[PATH_MAX];

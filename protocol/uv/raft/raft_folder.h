@@ -27,7 +27,7 @@ struct real_raft_folder {
 };
 
 /* Returns true if a node has ever started on this folder. */
-bool real_raft_folder_is_used(const char *path);
+bool real_raft_folder_was_ever_used(const char *path);
 /* Makes the folder if it is missing, locks it, and begins a session. Errors: RP_ERR_IO; nothing to close then. */
 RP_MUST_USE int real_raft_folder_open(struct real_raft_folder *folder, const char *path,
                                       struct rp_random_port random);

@@ -76,7 +76,7 @@ static size_t encoded_block_finish(struct encoded_block *text)
     return text->block.length_bytes;
 }
 
-static void outgoing_free(const struct rp_alloc *alloc, struct outgoing_message *outgoing)
+static void outgoing_message_free(const struct rp_alloc *alloc, struct outgoing_message *outgoing)
 {
     rp_block_release(outgoing->head == NULL ? NULL : &outgoing->head->block);
     rp_block_release(outgoing->tail == NULL ? NULL : &outgoing->tail->block);
@@ -114,13 +114,13 @@ static bool encode_outgoing_message(const struct rp_alloc *alloc, struct outgoin
 }
 
 /* Returns NULL if memory is short or the message is too large. */
-static struct outgoing_message *outgoing_new(const struct rp_alloc *alloc,
-                                             const struct rp_raft_message *message,
-                                             struct rp_block *data)
+static struct outgoing_message *outgoing_message_new(const struct rp_alloc *alloc,
+                                                     const struct rp_raft_message *message,
+                                                     struct rp_block *data)
 {
     struct outgoing_message *outgoing = rp_allocate_zeroed(alloc, sizeof *outgoing);
     if (outgoing != NULL && !encode_outgoing_message(alloc, outgoing, message, data)) {
-        outgoing_free(alloc, outgoing);
+        outgoing_message_free(alloc, outgoing);
         return NULL;
     }
     return outgoing;
@@ -175,7 +175,7 @@ static void drop_first_message(const struct rp_alloc *alloc, struct raft_outboun
     link->last = link->first == NULL ? NULL : link->last;
     link->queued_bytes -= outgoing->size_bytes;
     link->sent_bytes = 0;
-    outgoing_free(alloc, outgoing);
+    outgoing_message_free(alloc, outgoing);
 }
 
 /* ---- Connections ------------------------------------------------------------------------------ */
@@ -236,13 +236,13 @@ static void send_queued_messages(struct real_raft_transport *transport,
     }
 }
 
-void raft_link_writable(struct real_raft_transport *transport, struct raft_outbound_link *link)
+void raft_link_on_writable(struct real_raft_transport *transport, struct raft_outbound_link *link)
 {
     send_queued_messages(transport, link);
 }
 
-void raft_link_connected(struct real_raft_transport *transport, struct raft_outbound_link *link,
-                         int error)
+void raft_link_on_connected(struct real_raft_transport *transport, struct raft_outbound_link *link,
+                            int error)
 {
     if (error != 0) {
         link->conn = 0;
@@ -256,8 +256,8 @@ void raft_link_connected(struct real_raft_transport *transport, struct raft_outb
     }
 }
 
-void raft_link_received(struct real_raft_transport *transport, struct raft_outbound_link *link,
-                        struct rp_view bytes)
+void raft_link_on_received(struct real_raft_transport *transport, struct raft_outbound_link *link,
+                           struct rp_view bytes)
 {
     if (link->state != LINK_GREETED ||
         bytes.length_bytes > REAL_RAFT_ANSWER_BYTES - link->answer_bytes) {
@@ -374,7 +374,7 @@ void real_raft_transport_send(struct real_raft_transport *transport, struct rp_v
     message->cluster_name = transport->self.cluster_name;
     message->number = rp_raft_guard_next(&transport->guard, message->target, message->kind);
     struct outgoing_message *outgoing =
-        message->number == 0 ? NULL : outgoing_new(transport->alloc, message, data);
+        message->number == 0 ? NULL : outgoing_message_new(transport->alloc, message, data);
     if (outgoing != NULL) {
         enqueue_message(link, outgoing);
         link->busy_ns = raft_transport_now(transport);

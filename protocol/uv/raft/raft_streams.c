@@ -20,25 +20,26 @@ struct raft_inbound_stream {
 };
 
 /* Allocates the receive buffer with libraft's allocator, so that libraft can take over a snapshot without a copy. */
-static void *library_allocate(void *state, size_t size_bytes)
+static void *libraft_heap_allocate(void *state, size_t size_bytes)
 {
     (void)state;
     return raft_malloc(size_bytes);
 }
 
-static void *library_resize(void *state, void *pointer, size_t size_bytes)
+static void *libraft_heap_resize(void *state, void *pointer, size_t size_bytes)
 {
     (void)state;
     return raft_realloc(pointer, size_bytes);
 }
 
-static void library_release(void *state, void *pointer)
+static void libraft_heap_release(void *state, void *pointer)
 {
     (void)state;
     raft_free(pointer);
 }
 
-static const struct rp_alloc LIBRARY = {NULL, library_allocate, library_resize, library_release};
+static const struct rp_alloc LIBRARY = {NULL, libraft_heap_allocate, libraft_heap_resize,
+                                        libraft_heap_release};
 
 static bool is_unauthenticated(const struct raft_inbound_stream *stream)
 {
@@ -78,7 +79,7 @@ static void drop_oldest_unauthenticated(struct real_raft_transport *transport)
     }
 }
 
-void raft_stream_accepted(struct real_raft_transport *transport, rp_conn conn)
+void raft_stream_on_accepted(struct real_raft_transport *transport, rp_conn conn)
 {
     if (transport->stranger_count == REAL_RAFT_STRANGER_MAX) {
         drop_oldest_unauthenticated(transport);
@@ -239,8 +240,8 @@ static bool buffer_stage_input(struct raft_inbound_stream *stream, struct rp_vie
     return error == 0;
 }
 
-void raft_stream_received(struct real_raft_transport *transport, struct raft_inbound_stream *stream,
-                          struct rp_view bytes)
+void raft_stream_on_received(struct real_raft_transport *transport,
+                             struct raft_inbound_stream *stream, struct rp_view bytes)
 {
     bool is_good = true;
     if (!is_unauthenticated(stream)) {

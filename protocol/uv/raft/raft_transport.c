@@ -12,14 +12,14 @@ rp_time_ns raft_transport_now(const struct real_raft_transport *transport)
 
 static void on_accepted(void *context, rp_conn conn)
 {
-    raft_stream_accepted(context, conn);
+    raft_stream_on_accepted(context, conn);
 }
 
 static void on_connected(void *context, rp_conn conn, int error)
 {
     struct raft_outbound_link *link = raft_link_find(context, conn);
     if (link != NULL) {
-        raft_link_connected(context, link, error);
+        raft_link_on_connected(context, link, error);
     }
 }
 
@@ -28,9 +28,9 @@ static void on_received(void *context, rp_conn conn, struct rp_chunk chunk)
     struct raft_outbound_link *link = raft_link_find(context, conn);
     struct raft_inbound_stream *stream = link != NULL ? NULL : raft_stream_find(context, conn);
     if (link != NULL) {
-        raft_link_received(context, link, rp_chunk_view(chunk));
+        raft_link_on_received(context, link, rp_chunk_view(chunk));
     } else if (stream != NULL) {
-        raft_stream_received(context, stream, rp_chunk_view(chunk));
+        raft_stream_on_received(context, stream, rp_chunk_view(chunk));
     }
 }
 
@@ -38,12 +38,12 @@ static void on_writable(void *context, rp_conn conn)
 {
     struct raft_outbound_link *link = raft_link_find(context, conn);
     if (link != NULL) {
-        raft_link_writable(context, link);
+        raft_link_on_writable(context, link);
     }
 }
 
 /* A half-closed connection is of no use to either side. */
-static void on_ended(void *context, rp_conn conn, int error)
+static void on_connection_ended(void *context, rp_conn conn, int error)
 {
     struct raft_outbound_link *link = raft_link_find(context, conn);
     struct raft_inbound_stream *stream = link != NULL ? NULL : raft_stream_find(context, conn);
@@ -62,10 +62,10 @@ struct rp_net_events real_raft_transport_events(struct real_raft_transport *tran
                                   .connected = on_connected,
                                   .received = on_received,
                                   .writable = on_writable,
-                                  .ended = on_ended};
+                                  .ended = on_connection_ended};
 }
 
-static void on_sweep(void *context)
+static void on_timeout_check_timer(void *context)
 {
     struct real_raft_transport *transport = context;
     raft_links_check_timeouts(transport);
@@ -96,7 +96,7 @@ int real_raft_transport_new(const struct rp_alloc *alloc,
                                               .raft_id = spec->raft_id,
                                               .session = spec->session,
                                               .cluster_name = spec->cluster_name};
-    transport->sweep = (struct rp_timer){on_sweep, transport, 0};
+    transport->sweep = (struct rp_timer){on_timeout_check_timer, transport, 0};
     transport->clock.arm(transport->clock.state, &transport->sweep,
                          raft_transport_now(transport) + SWEEP_NS);
     *transport_out = transport;

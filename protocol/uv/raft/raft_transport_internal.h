@@ -33,11 +33,11 @@ rp_time_ns raft_transport_now(const struct real_raft_transport *transport);
 
 struct raft_outbound_link *raft_link_find(const struct real_raft_transport *transport,
                                           rp_conn conn);
-void raft_link_connected(struct real_raft_transport *transport, struct raft_outbound_link *link,
-                         int error);
-void raft_link_received(struct real_raft_transport *transport, struct raft_outbound_link *link,
-                        struct rp_view bytes);
-void raft_link_writable(struct real_raft_transport *transport, struct raft_outbound_link *link);
+void raft_link_on_connected(struct real_raft_transport *transport, struct raft_outbound_link *link,
+                            int error);
+void raft_link_on_received(struct real_raft_transport *transport, struct raft_outbound_link *link,
+                           struct rp_view bytes);
+void raft_link_on_writable(struct real_raft_transport *transport, struct raft_outbound_link *link);
 /* Closes a link and drops its queued messages. */
 void raft_link_disconnect(struct real_raft_transport *transport, struct raft_outbound_link *link);
 void raft_links_check_timeouts(struct real_raft_transport *transport);
@@ -45,11 +45,11 @@ void raft_links_free(struct real_raft_transport *transport);
 
 /* ---- raft_streams.c: connections that others dialled -------------------------------------------- */
 
-void raft_stream_accepted(struct real_raft_transport *transport, rp_conn conn);
+void raft_stream_on_accepted(struct real_raft_transport *transport, rp_conn conn);
 struct raft_inbound_stream *raft_stream_find(const struct real_raft_transport *transport,
                                              rp_conn conn);
-void raft_stream_received(struct real_raft_transport *transport, struct raft_inbound_stream *stream,
-                          struct rp_view bytes);
+void raft_stream_on_received(struct real_raft_transport *transport,
+                             struct raft_inbound_stream *stream, struct rp_view bytes);
 void raft_stream_drop(struct real_raft_transport *transport, struct raft_inbound_stream *stream);
 void raft_streams_check_timeouts(struct real_raft_transport *transport);
 

@@ -29,7 +29,7 @@ static void *realloc_or_exit_for_lua(void *state, void *block, size_t old_bytes,
 
 static int one_line(lua_State *lua)
 {
-    char *line = sim_one_line_copy(luaL_checkstring(lua, 1));
+    char *line = sim_escape_to_one_line(luaL_checkstring(lua, 1));
     lua_pushstring(lua, line);
     free(line);
     return 1;

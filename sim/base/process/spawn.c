@@ -16,7 +16,7 @@
 
 extern char **environ;
 
-static bool is_overridden(const char *variable, const char *const *changes)
+static bool is_env_variable_overridden(const char *variable, const char *const *changes)
 {
     for (; changes != NULL && *changes != NULL; changes += 1) {
         const size_t length = strcspn(*changes, "=");
@@ -33,7 +33,7 @@ static const char **make_environment(const char *const *changes)
 {
     SIM_ARRAY(const char *) variables = {0};
     for (char **variable = environ; variable != NULL && *variable != NULL; variable += 1) {
-        if (!is_overridden(*variable, changes)) {
+        if (!is_env_variable_overridden(*variable, changes)) {
             *SIM_APPEND(variables) = *variable;
         }
     }
@@ -48,7 +48,7 @@ static const char **make_environment(const char *const *changes)
 }
 
 /* The exec functions do not change their strings, but their signatures predate const. */
-static char **without_const(const char *const *strings)
+static char **cast_away_const(const char *const *strings)
 {
     const union {
         const char *const *constant;
@@ -85,9 +85,9 @@ static _Noreturn void set_up_child_and_exec(const struct process_spec *spec, con
         sigprocmask(SIG_SETMASK, &no_signals, NULL) != 0) {
         _exit(PROCESS_EXIT_SETUP_FAILED);
     }
-    environ = without_const(variables);
+    environ = cast_away_const(variables);
     (void)execvp(spec->program != NULL ? spec->program : spec->arguments[0],
-                 without_const(spec->arguments));
+                 cast_away_const(spec->arguments));
     if (spec->prints_exec_error) {
         (void)dprintf(STDERR_FILENO, "%s\n", strerror(errno));
     }
@@ -119,7 +119,7 @@ int process_run(const struct process_spec *spec)
     return status;
 }
 
-bool process_pipe(int ends_out[2])
+bool process_create_pipe(int ends_out[2])
 {
     return pipe(ends_out) == 0 && fcntl(ends_out[0], F_SETFD, FD_CLOEXEC) == 0 &&
            fcntl(ends_out[1], F_SETFD, FD_CLOEXEC) == 0;

@@ -33,6 +33,6 @@ pid_t process_spawn(const struct process_spec *spec);
 int process_run(const struct process_spec *spec);
 
 /* Creates a pipe whose ends a child inherits only as its standard streams. Returns false with errno set. */
-bool process_pipe(int ends_out[2]);
+bool process_create_pipe(int ends_out[2]);
 
 #endif

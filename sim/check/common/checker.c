@@ -24,8 +24,8 @@ static const char *process_state_name(const struct check_process *process)
     return process->is_walking ? "walking" : "starting";
 }
 
-static void format_violation_place(const struct check_pod *pod, const char *what,
-                                   char place_out[128])
+static void format_violation_location(const struct check_pod *pod, const char *what,
+                                      char place_out[128])
 {
     struct rp_view role = sim_pod_role(pod->pod);
     (void)snprintf(place_out, 128, "%.*s/%s/%s", CHECK_TEXT(role),
@@ -49,7 +49,7 @@ void check_violate(struct check_pod *pod, enum sim_property property, const char
     } else if (property == SIM_PROP_LAST_COPY) {
         sim_room_explain_all(pod->checks->world, detail, sizeof detail);
     }
-    format_violation_place(pod, what, place);
+    format_violation_location(pod, what, place);
     sim_world_violate(pod->checks->world, sim_property_name(property), pod->pod, place, detail);
 }
 
@@ -58,7 +58,7 @@ void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_p
 {
     char place[128];
     if (!pod->checks->is_disabled[property]) {
-        format_violation_place(pod, what, place);
+        format_violation_location(pod, what, place);
         sim_world_violate_as(pod->checks->world, sim_property_name(property), pod->pod, release,
                              place, detail);
     }

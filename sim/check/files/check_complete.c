@@ -117,7 +117,7 @@ static void on_step(struct check_pod *pod)
     }
 }
 
-static void on_vanished(struct check_pod *pod, struct rp_view path)
+static void on_file_vanished_or_damaged(struct check_pod *pod, struct rp_view path)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     if (file != NULL && file->is_registered && is_ready_but_missing_file(pod, file)) {
@@ -134,7 +134,7 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-static void on_registered(struct check_pod *pod, const struct rp_observation *seen)
+static void on_file_registered(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth *truth = CHECK_TRUTH(pod);
     if (sim_truth_is_from(truth, pod->pod) && seen->value == sim_truth_last_index(truth)) {
@@ -145,8 +145,8 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 const struct checker checker_complete = {
     .cluster_bytes = sizeof(struct missing_file_watch_queue),
     .on[RP_SEE_READY] = on_ready,
-    .on[RP_SEE_FILE_REGISTERED] = on_registered,
-    .vanished = on_vanished,
+    .on[RP_SEE_FILE_REGISTERED] = on_file_registered,
+    .vanished = on_file_vanished_or_damaged,
     .step = on_step,
-    .damaged = on_vanished,
+    .damaged = on_file_vanished_or_damaged,
 };

@@ -34,7 +34,7 @@ static void set_damage_state(struct check_pod *pod, struct rp_view path, enum da
 
 /* behaviour.md 7.4: a peer reports that our copy has a wrong checksum by sending a fetch whose offset is the file
  * size. */
-static void on_accepted(struct check_pod *pod, const struct rp_observation *seen)
+static void on_request_accepted(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_file_entry *entry = seen->value2 == 0 ? NULL : check_entry(pod, seen->path);
     if (entry != NULL && seen->value2 == (uint64_t)entry->size_bytes &&
@@ -45,21 +45,21 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
     }
 }
 
-static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
+static void on_file_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value == 1 || damage_state_of_path(pod, seen->path) == DAMAGE_REPORTED) {
         set_damage_state(pod, seen->path, seen->value == 1 ? DAMAGE_FOUND : DAMAGE_UNKNOWN);
     }
 }
 
-static void on_published(struct check_pod *pod, const struct rp_observation *seen)
+static void on_file_published(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == 0) {
         set_damage_state(pod, seen->path, DAMAGE_UNKNOWN);
     }
 }
 
-static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+static void on_leader_changed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
     (void)seen;
@@ -82,7 +82,7 @@ static bool reachable_peer_has_file(struct check_pod *pod, const struct sim_trut
 
 /* Returns true if `origin_pod`, which wrote a file, is this pod, or is gone and so may have left its volume to this
  * pod. */
-static bool may_have_written(struct check_pod *pod, uint64_t origin_pod)
+static bool pod_may_have_written_file(struct check_pod *pod, uint64_t origin_pod)
 {
     struct sim_world *world = pod->checks->world;
     bool is_gone = false;
@@ -105,7 +105,7 @@ static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_tru
     sim_content_sha256(content, sha256);
     const struct sim_version *written =
         CHECK_VERSION(pod, file->path, rp_view_make(sha256, sizeof sha256));
-    return written != NULL && may_have_written(pod, written->origin_pod);
+    return written != NULL && pod_may_have_written_file(pod, written->origin_pod);
 }
 
 /* Returns true if the node found its copy corrupt and no reachable peer has the file. The node then keeps the copy for
@@ -248,9 +248,9 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 
 const struct checker checker_converge = {
     .process_bytes = sizeof(struct converge_process_state),
-    .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,
-    .on[RP_SEE_ABSENT] = on_absent,
-    .on[RP_SEE_PUBLISHED] = on_published,
-    .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_REQUEST_ACCEPTED] = on_request_accepted,
+    .on[RP_SEE_ABSENT] = on_file_absent,
+    .on[RP_SEE_PUBLISHED] = on_file_published,
+    .on[RP_SEE_LEADER] = on_leader_changed,
     .idle = on_idle,
 };

@@ -1,16 +1,16 @@
 /* Checks the property `nothing-forgotten`: reports files that were flushed to disk but that no manifest lists. */
 #include "sim/check/files/files.h"
 
-static bool is_unregistered(const struct sim_rows *rows)
+static bool are_rows_unregistered(const struct sim_rows *rows)
 {
     return !rows->is_committed || (rows->is_undone && !rows->is_deleted);
 }
 
-static void on_removed(struct check_pod *pod, struct rp_view path,
-                       const struct sim_content *content)
+static void on_file_removed(struct check_pod *pod, struct rp_view path,
+                            const struct sim_content *content)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
-    if (version != NULL && version->part_count == 1 && is_unregistered(version->parts[0])) {
+    if (version != NULL && version->part_count == 1 && are_rows_unregistered(version->parts[0])) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "vanished",
                       "the node removes %.*s, which was flushed and never registered",
                       CHECK_TEXT(path));
@@ -24,7 +24,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     *is_checked = idle->is_live;
 }
 
-static bool is_in_manifest(struct sim_checks *checks, const struct sim_rows *rows)
+static bool are_rows_in_manifest(struct sim_checks *checks, const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         const struct sim_version *holder = rows->holders[row];
@@ -74,8 +74,8 @@ static void on_all_idle(struct sim_checks *checks, bool is_live)
     struct sim_truth *truth = sim_world_truth(checks->world);
     while (is_live && (version = sim_truth_next_version(truth, &cursor)) != NULL) {
         size_t part = 0;
-        while (part < version->part_count &&
-               (version->parts[part]->is_deleted || is_in_manifest(checks, version->parts[part]))) {
+        while (part < version->part_count && (version->parts[part]->is_deleted ||
+                                              are_rows_in_manifest(checks, version->parts[part]))) {
             part += 1;
         }
         if (part < version->part_count) {
@@ -92,5 +92,5 @@ const struct checker checker_forgotten = {
     .pod_bytes = sizeof(bool),
     .idle = on_idle,
     .idle_all = on_all_idle,
-    .removed = on_removed,
+    .removed = on_file_removed,
 };

@@ -44,7 +44,7 @@ static bool is_intact_and_not_queued(struct check_pod *pod, const struct sim_ver
 /* Returns true if the node must have a copy of this merge source to read in place of the merge output. That is not
  * certain for a source merged before catch-up ended, which catch-up skips, nor after disk damage, when the node may
  * have dropped the source in favour of a merge output that is now gone. */
-static bool may_substitute_merge_output(struct check_pod *pod, const struct sim_version *source)
+static bool must_have_merge_source(struct check_pod *pod, const struct sim_version *source)
 {
     const struct query_state *query_state = pod->process_state[CHECK_QUERY];
     const struct rp_file_entry *replaced =
@@ -61,7 +61,7 @@ static bool are_rows_surely_readable(struct check_pod *pod, const struct sim_ver
     }
     for (size_t row = 0; row < version->source_count; row += 1) {
         const struct sim_version *source = version->sources[row];
-        if (!may_substitute_merge_output(pod, source) || !are_rows_surely_readable(pod, source)) {
+        if (!must_have_merge_source(pod, source) || !are_rows_surely_readable(pod, source)) {
             return false;
         }
     }
@@ -161,7 +161,7 @@ static void on_step(struct check_pod *pod)
 
 /* Schedules a query for the end of catch-up's manifest walk, when the most files are missing. The node is still
  * handling an event here, so the query waits until just before its next event. */
-static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen)
+static void on_catchup_walk_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
     struct query_state *query_state = pod->process_state[CHECK_QUERY];
@@ -186,7 +186,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 
 const struct checker checker_query = {
     .process_bytes = sizeof(struct query_state),
-    .on[RP_SEE_WALK_END] = on_walk_end,
+    .on[RP_SEE_WALK_END] = on_catchup_walk_end,
     .on[RP_SEE_READY] = on_ready,
     .idle = on_idle,
     .step = on_step,

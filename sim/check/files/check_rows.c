@@ -42,8 +42,8 @@ static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path
 
 /* Returns true if the scenario has damaged or removed another file with these rows, and the node still relies on that
  * file. */
-static bool were_lost_to_fault(const struct check_pod *pod, struct rp_view path,
-                               const struct sim_rows *rows)
+static bool were_rows_lost_to_fault(const struct check_pod *pod, struct rp_view path,
+                                    const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view other = rows->holders[row]->path;
@@ -62,7 +62,7 @@ static void check_rows_still_readable(struct check_pod *pod, struct rp_view path
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_ROWS_STAY);
         if (sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
-            !were_lost_to_fault(pod, path, rows)) {
+            !were_rows_lost_to_fault(pod, path, rows)) {
             check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "gone",
                           "queries lose the rows of %.*s, which nobody has deleted",
                           CHECK_TEXT(path));
@@ -182,7 +182,7 @@ static bool is_registered_or_merged(struct sim_checks *checks, const struct sim_
 }
 
 /* Returns the merge from which the version descends through rewrites. */
-static const struct sim_version *merge_before_rewrites(const struct sim_version *version)
+static const struct sim_version *find_ancestor_merge(const struct sim_version *version)
 {
     while (version->source_count > 0 && !sim_version_is_merge(version)) {
         version = version->sources[0];
@@ -192,7 +192,7 @@ static const struct sim_version *merge_before_rewrites(const struct sim_version 
 
 static bool merge_has_source(const struct sim_version *holder, const struct sim_version *version)
 {
-    const struct sim_version *merge = merge_before_rewrites(holder);
+    const struct sim_version *merge = find_ancestor_merge(holder);
     size_t row = 0;
     while (row < merge->source_count && merge->sources[row] != version) {
         row += 1;
@@ -209,7 +209,7 @@ static void report_merge_violation(struct check_pod *pod, const struct sim_versi
 }
 
 /* Returns true if the registration of one of this version's sources was rolled back (sim/cluster/history.h). */
-static bool has_undone_source(const struct sim_version *version)
+static bool has_rolled_back_source(const struct sim_version *version)
 {
     while (version->undoing.cause == SIM_LOSS_NONE && version->source_count > 0) {
         version = version->sources[0];
@@ -221,7 +221,7 @@ static bool has_undone_source(const struct sim_version *version)
 static void check_rewrite_not_stale(struct check_pod *pod, const struct sim_truth_file *file)
 {
     const struct sim_version *version = file->version;
-    if (sim_version_is_stale(version, file->former) && !has_undone_source(version)) {
+    if (sim_version_is_stale(version, file->former) && !has_rolled_back_source(version)) {
         struct check_pod *maker = check_pod_by_number(pod->checks, version->origin_pod);
         bool is_maker_to_blame =
             maker != NULL && sim_pod_release(maker->pod) <= sim_pod_release(pod->pod);

@@ -135,8 +135,8 @@ static bool is_reachable(struct check_pod *pod, struct check_pod *other)
            sim_world_can_talk(pod->pod, other->pod);
 }
 
-static void check_peer_listing(struct check_pod *pod, const struct check_pod *leader,
-                               struct check_pod *other)
+static void check_peer_membership_status(struct check_pod *pod, const struct check_pod *leader,
+                                         struct check_pod *other)
 {
     struct rp_view id = sim_pod_goes_by(other->pod);
     enum rp_peer_state state = rp_node_lists(sim_pod_node(pod->pod), id);
@@ -183,7 +183,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     check_registry_has_all_nodes(pod, idle->inspection.peer_count);
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other != pod) {
-            check_peer_listing(pod, leader, other);
+            check_peer_membership_status(pod, leader, other);
         }
     }
 }

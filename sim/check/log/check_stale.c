@@ -235,14 +235,14 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 }
 
 /* Treats a scrub as a possible delay, because a node counts a file as missing while it verifies the copy again. */
-static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
+static void on_file_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value2 == RP_ANNOUNCE_SCRUB) {
         record_possible_fault_delay(pod, check_now(pod->checks));
     }
 }
 
-static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
+static void on_pull_given_up(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
@@ -268,9 +268,9 @@ const struct checker checker_stale = {
     .process_bytes = sizeof(struct staleness_check_state),
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_LEADER] = on_leader,
-    .on[RP_SEE_ANNOUNCED] = on_announced,
+    .on[RP_SEE_ANNOUNCED] = on_file_announced,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
-    .on[RP_SEE_GIVEN_UP] = on_given_up,
+    .on[RP_SEE_GIVEN_UP] = on_pull_given_up,
     .process_begins = process_begins,
     .removed = on_removed,
     .step = on_step,

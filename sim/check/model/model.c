@@ -270,7 +270,7 @@ static void register_new_version(const struct apply_context *step, const struct 
 }
 
 /* behaviour.md 1.10: detects replays. `is_change` says that the operation replaces, adds or removes content. */
-static void record_request_detect_replay(struct model *model, uint64_t request_id, bool is_change)
+static void record_request_and_flag_replay(struct model *model, uint64_t request_id, bool is_change)
 {
     if (request_id == 0) {
         return;
@@ -304,8 +304,8 @@ static bool apply_registration(const struct apply_context *step, struct rp_view 
          !may_register_merge_output(step, held, version.registration))) {
         return false;
     }
-    record_request_detect_replay(model, payload.file.record.request_id,
-                                 !held->is_registered || held->version.sha256 != version.sha256);
+    record_request_and_flag_replay(model, payload.file.record.request_id,
+                                   !held->is_registered || held->version.sha256 != version.sha256);
     if (!is_repeated) {
         register_new_version(step, path, payload.replaces);
     }
@@ -372,7 +372,7 @@ static bool apply_deletion(const struct apply_context *step, struct rp_view byte
         (payload.takes_back && file->awaited_count == 0)) {
         return false;
     }
-    record_request_detect_replay(model, payload.request_id, file->is_registered);
+    record_request_and_flag_replay(model, payload.request_id, file->is_registered);
     if (file->is_registered) {
         delete_file(step, path, NULL);
     }

@@ -58,8 +58,8 @@ static bool apply_add_or_update_node(struct model *model, uint64_t index, struct
 /* ---- Commands that name a node ---------------------------------------------------------------- */
 
 /* Applies a command to the node that it names, which is NULL if unknown. Returns false if the command is refused. */
-typedef bool act_fn(struct model_nodes *nodes, struct model_node *node,
-                    const struct rp_node_id_payload *payload);
+typedef bool node_command_fn(struct model_nodes *nodes, struct model_node *node,
+                             const struct rp_node_id_payload *payload);
 
 static void clear_role_if_held(const struct model_node **role, const struct model_node *node)
 {
@@ -129,7 +129,7 @@ static bool assign_compactor(struct model_nodes *nodes, struct model_node *node,
 }
 
 static bool apply_command_to_node(struct model *model, const struct rp_json_shape *shape,
-                                  struct rp_view bytes, act_fn *act)
+                                  struct rp_view bytes, node_command_fn *act)
 {
     struct rp_node_id_payload payload = {0};
     return model_decode_payload(model, shape, bytes, &payload) &&

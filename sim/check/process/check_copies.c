@@ -89,9 +89,8 @@ static void record_peer_process_end(const struct check_pod *ended)
  * Earlier unnoticed damage weighs 1 after the verification period, when the node trusts two unverified copies. Only
  * a running process can have confirmed a copy, so a peer that left earlier, or whose volume was wiped before its
  * start, weighs 0. */
-static unsigned count_excusing_damaged_copies(const struct check_pod *other,
-                                              const struct sim_rows *rows,
-                                              const struct graceful_stop_state *stop)
+static unsigned damaged_copy_weight(const struct check_pod *other, const struct sim_rows *rows,
+                                    const struct graceful_stop_state *stop)
 {
     const struct graceful_stop_state *other_stop = other->process_state[CHECK_COPIES];
     unsigned weight = 0;
@@ -110,7 +109,7 @@ static unsigned count_excusing_damaged_copies(const struct check_pod *other,
 
 /* Returns true if the node may stop although it holds these rows. A node that hands over its files must not rely on
  * a copy on a peer that began to stop earlier. */
-static bool may_stop_despite_rows(struct check_pod *pod, const struct sim_rows *rows)
+static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     unsigned damage_weight = 0;
@@ -124,7 +123,7 @@ static bool may_stop_despite_rows(struct check_pod *pod, const struct sim_rows *
         if (disk_has_rows(other, rows)) {
             return true;
         }
-        damage_weight += count_excusing_damaged_copies(other, rows, stop);
+        damage_weight += damaged_copy_weight(other, rows, stop);
     }
     return damage_weight >= 2 || stop->has_lost_a_peer;
 }
@@ -144,7 +143,7 @@ static bool holds_last_copy(struct check_pod *pod, const struct sim_version *ver
     }
     size_t part = 0;
     while (part < version->part_count && (!sim_rows_must_be_retained(version->parts[part]) ||
-                                          may_stop_despite_rows(pod, version->parts[part]))) {
+                                          may_stop_while_holding_rows(pod, version->parts[part]))) {
         part += 1;
     }
     return part < version->part_count;
@@ -341,7 +340,7 @@ static bool may_have_copy(struct check_pod *pod, const struct sim_rows *rows)
            (!sim_pod_is_gone(pod->pod) && disk_has_rows(pod, rows));
 }
 
-static bool is_known_to_stop(const struct check_pod *pod)
+static bool do_peers_know_it_is_stopping(const struct check_pod *pod)
 {
     const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     return pod->process.is_open && pod->process.is_handing_over &&
@@ -362,7 +361,8 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         peer_count += other != pod && other->process.has_caught_up;
-        holder_count += other != pod && !is_known_to_stop(other) && may_have_copy(other, rows);
+        holder_count +=
+            other != pod && !do_peers_know_it_is_stopping(other) && may_have_copy(other, rows);
     }
     if (holder_count == 0) {
         check_violate(pod, SIM_PROP_LAST_COPY, "room/stopping",

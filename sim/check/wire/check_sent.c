@@ -58,7 +58,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
-static void on_join_said(struct check_pod *pod, const struct rp_observation *seen)
+static void on_join_message(struct check_pod *pod, const struct rp_observation *seen)
 {
     record_request_addressee(pod, seen->join->auth_nonce, seen->peer_id);
 }
@@ -199,6 +199,6 @@ const struct checker checker_sent = {
     .process_bytes = sizeof(struct last_request_addressee),
     .cluster_bytes = sizeof(struct sim_hash_set),
     .on[RP_SEE_SIGNED] = on_signed,
-    .on[RP_SEE_JOIN_SAID] = on_join_said,
+    .on[RP_SEE_JOIN_SAID] = on_join_message,
     .process_begins = process_begins,
 };

@@ -11,7 +11,7 @@
 static const char *database = "default", *measurement = "files";
 
 /* Returns true if `reason` is NULL. Otherwise prints it as the file's error and returns false. */
-static bool accept_or_print_file_error(const struct live_file *file, const char *reason)
+static bool print_file_error_if_any(const struct live_file *file, const char *reason)
 {
     return reason == NULL || cli_refuse("%s: %s", file->name, reason);
 }
@@ -73,9 +73,8 @@ static bool check_files(void)
     bool is_valid = true;
     for (size_t i = 0; i < cli_signed.words.count; i++) {
         struct live_file file = {.name = cli_signed.words.items[i]};
-        is_valid &=
-            accept_or_print_file_error(&file, live_file_open(&file, database, measurement)) &&
-            has_unique_name(owners, &file);
+        is_valid &= print_file_error_if_any(&file, live_file_open(&file, database, measurement)) &&
+                    has_unique_name(owners, &file);
         live_file_close(&file);
     }
     json_decref(owners);
@@ -90,8 +89,8 @@ static int run_flush_command(void)
     for (size_t i = 0; i < cli_signed.words.count && code == CLI_EXIT_PASS; i++) {
         struct live_file file = {.name = cli_signed.words.items[i]};
         bool is_ready =
-            accept_or_print_file_error(&file, live_file_open(&file, database, measurement)) &&
-            accept_or_print_file_error(&file, live_file_hash(&file));
+            print_file_error_if_any(&file, live_file_open(&file, database, measurement)) &&
+            print_file_error_if_any(&file, live_file_hash(&file));
         code = is_ready ? send_file(&file, i == 0) : CLI_EXIT_WRONG;
         live_file_close(&file);
     }

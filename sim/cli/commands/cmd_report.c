@@ -184,7 +184,7 @@ static int write_report_folder(const struct many_report *report)
 static int write_report(const struct many_result_set *set, const struct many_comparison *comparison)
 {
     struct many_report report;
-    struct many_limits limits = {.list = NULL};
+    struct many_limit_results limits = {.list = NULL};
     char note[REPORT_NOTE_BYTES] = "";
     int status = REPORT_OK;
     many_report_init(&report, set, &given.query);

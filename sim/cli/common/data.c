@@ -8,7 +8,7 @@
 #include "sim/cli/common/version.h"
 
 /* Returns PREFIX/folder/name, given that the program is in PREFIX/bin. */
-static const char *path_below_prefix(const char *folder, const char *name)
+static const char *path_in_install_prefix(const char *folder, const char *name)
 {
     /* AT_EXECFN works even where /proc is not mounted. */
     char *program = realpath((const char *)getauxval(AT_EXECFN), NULL);
@@ -28,12 +28,12 @@ static const char *path_below_prefix(const char *folder, const char *name)
 /* In a build, the data folder is a link to the checkout, which has the same layout. */
 const char *cli_data_path(const char *name)
 {
-    return path_below_prefix(CLI_DATA, name);
+    return path_in_install_prefix(CLI_DATA, name);
 }
 
 const char *cli_helper_path(const char *name)
 {
-    return path_below_prefix(CLI_HELPERS, name);
+    return path_in_install_prefix(CLI_HELPERS, name);
 }
 
 const char *cli_find_folder(const char *name)

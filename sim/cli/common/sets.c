@@ -211,7 +211,7 @@ static bool load_config_file(const char *path, struct cli_sets *sets)
     return error == 0 || cli_refuse("--config %s:%s", path, note);
 }
 
-static void warn_of_time_zone(const char *value)
+static void warn_about_time_zone(const char *value)
 {
     struct rp_schedule schedule;
     if (rp_schedule_parse(rp_view_text(value), &schedule, NULL) == 0 && schedule.has_time_zone) {
@@ -228,7 +228,7 @@ static bool parse_config_assignment(const char *value, struct cli_sets *sets)
     if (script_check_config(text, error) != 0) {
         return cli_refuse("%s", error);
     }
-    warn_of_time_zone(strchr(value, '=') + 1);
+    warn_about_time_zone(strchr(value, '=') + 1);
     append_setting(sets, (struct cli_set){.text = text});
     return true;
 }
@@ -245,7 +245,7 @@ bool cli_settings_apply(const struct live_settings *settings, struct rp_config *
     if (!live_settings_apply(settings, config, &error)) {
         return cli_refuse_with(&error);
     }
-    warn_of_time_zone(config->reconciliation_schedule);
+    warn_about_time_zone(config->reconciliation_schedule);
     return live_secrets_read(config, &error) || cli_refuse_with(&error);
 }
 

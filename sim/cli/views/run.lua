@@ -47,7 +47,7 @@ local function print_lost_files(out, result)
   end
 end
 
-local function print_cut_offs(out, sentences)
+local function print_cut_off_nodes(out, sentences)
   local shown, rest = head(sentences, CUT_OFFS_SHOWN)
   for _, sentence in ipairs(shown) do
     out.raw("  %s      %s", out.paint("yellow", "cut off"), terminal.escape(sentence))
@@ -150,7 +150,7 @@ function run.summary(out, result)
   print_run_header(out, result)
   lag.of_run(out, result)
   print_lost_files(out, result)
-  print_cut_offs(out, result.cut_off_sentences)
+  print_cut_off_nodes(out, result.cut_off_sentences)
   print_unrecoverable(out, result)
   print_coverage(out, result)
   out.raw("  fingerprint  %s", result.fingerprint)

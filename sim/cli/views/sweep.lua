@@ -25,7 +25,7 @@ local STOPS = {
 }
 
 --- Returns the verdict in its colour. An interrupted sweep without a failure has neither passed nor failed.
-local function verdict_word(out, sweep)
+local function coloured_verdict(out, sweep)
   local code = sweep.exit_code
   if sweep.stop == "interrupted" and sweep.ends.pass == sweep.runs then
     return out.paint("yellow", "INTERRUPTED")
@@ -42,7 +42,7 @@ local function print_sweep_header(out, sweep)
   if first == last and sweep.is_seed_alone and first ~= 0 and first ~= 1 then
     seeds = ("%s alone (for seeds 1 to %s: --seeds 1..%s)"):format(seeds, first, first)
   end
-  out.raw("%s  %s, %s%s", verdict_word(out, sweep), count(sweep.scenarios, "scenario"), seeds,
+  out.raw("%s  %s, %s%s", coloured_verdict(out, sweep), count(sweep.scenarios, "scenario"), seeds,
     sweep.shard[2] > 1 and (", shard %d/%d"):format(table.unpack(sweep.shard)) or "")
 end
 

@@ -24,7 +24,7 @@ end
 --- Returns the set of options of a run, or nil if `explain` and `shrink` cannot reproduce that run.
 ---@param arguments verdict.Arguments?
 ---@return table<string, true>?
-local function explainable_options(arguments)
+local function options_if_reproducible(arguments)
   if not (arguments and arguments.command == "run" and arguments.options) then return nil end
   local options = {}
   for _, option in ipairs(arguments.options) do options[option[1]] = true end
@@ -36,7 +36,7 @@ end
 ---@param failure { arguments: verdict.Arguments?, property: string? }
 ---@param indent? string
 function verdict.next_commands(out, failure, indent)
-  if not explainable_options(failure.arguments) then return end
+  if not options_if_reproducible(failure.arguments) then return end
   local text = failure.arguments.text
   if failure.property then text = text .. " --property " .. failure.property end
   out.line("%sexplain: replisim explain %s", indent or "  ", text)
@@ -48,7 +48,7 @@ end
 ---@param arguments verdict.Arguments
 ---@param indent string
 function verdict.loss_command(out, arguments, indent)
-  local options = explainable_options(arguments)
+  local options = options_if_reproducible(arguments)
   if options and not options["--no-loss"] then
     out.line("%swhy: replisim explain %s --no-loss", indent, arguments.text)
   end

@@ -25,7 +25,7 @@ static void set_step_action(struct node_state_tracker *tracker, struct incident_
 {
     step->action = action;
     step->delay_ms = import_max(0, tracker->last_ms + ORDER_MS - step->time_s * 1000);
-    tracker->last_ms = incident_step_ms(step);
+    tracker->last_ms = incident_step_time_ms(step);
 }
 
 static struct incident_step *add_inferred_step(struct node_state_tracker *tracker,
@@ -50,7 +50,7 @@ static struct incident_step *next_start_or_exit(const struct node_state_tracker 
 {
     for (size_t index = tracker->index + 1; index < tracker->count; index += 1) {
         struct incident_step *step = tracker->member->steps.items[index];
-        if (step->type == INCIDENT_STARTED || incident_is_exit(step->type)) {
+        if (step->type == INCIDENT_STARTED || incident_is_container_exit(step->type)) {
             return step;
         }
     }
@@ -106,7 +106,7 @@ static struct incident_step *stop_node_gracefully(struct node_state_tracker *tra
         step->remark = import_format(
             job,
             ", no SIGTERM: it would follow preStop at %.8s with %s of grace, after the next start",
-            strchr(import_time_text(job, step->time_s + hook_s), 'T') + 1,
+            strchr(import_format_timestamp(job, step->time_s + hook_s), 'T') + 1,
             import_lua_duration(job, import_max(GRACE_MIN_S, grace_s - hook_s) * 1000));
         import_note_with_subject(
             job, IMPORT_ASSUMED, tracker->member->node.name,
@@ -141,20 +141,21 @@ static void delete_pod(struct node_state_tracker *tracker, struct incident_step 
 
 /* When `step` and `next` report the same container exit, returns true if `next` should be replayed instead of `step`. A
  * BackOff event never replaces a Killing event, because it does not give the cause of the exit. */
-static bool is_next_exit_more_exact(const struct incident_step *step,
+static bool should_prefer_next_exit(const struct incident_step *step,
                                     const struct incident_step *next)
 {
-    return next != NULL && incident_is_exit(next->type) && !next->is_estimated && !next->is_late &&
+    return next != NULL && incident_is_container_exit(next->type) && !next->is_estimated &&
+           !next->is_late &&
            (step->type != INCIDENT_PROBE_KILLED || next->type != INCIDENT_BACK_OFF);
 }
 
-static void exit_container(struct node_state_tracker *tracker, struct incident_step *step)
+static void handle_container_exit(struct node_state_tracker *tracker, struct incident_step *step)
 {
     const struct incident_step *next = next_start_or_exit(tracker);
     next = next != NULL && next->object == step->object ? next : NULL;
     bool is_killing_overdue = step->type == INCIDENT_BACK_OFF && next != NULL &&
                               next->is_estimated && next->type == INCIDENT_PROBE_KILLED;
-    if (step->is_estimated && (!tracker->is_running || is_next_exit_more_exact(step, next))) {
+    if (step->is_estimated && (!tracker->is_running || should_prefer_next_exit(step, next))) {
         step->action = INCIDENT_DO_OMIT;
     } else if (tracker->is_running && is_killing_overdue) {
         (void)stop_node_gracefully(
@@ -259,8 +260,8 @@ static void handle_host_step(struct node_state_tracker *tracker, struct incident
 
 static void handle_current_pod_step(struct node_state_tracker *tracker, struct incident_step *step)
 {
-    if (incident_is_exit(step->type)) {
-        exit_container(tracker, step);
+    if (incident_is_container_exit(step->type)) {
+        handle_container_exit(tracker, step);
     } else if (step->type == INCIDENT_STOPPED || step->type == INCIDENT_EVICTED) {
         delete_pod(tracker, step);
     } else if (step->type != INCIDENT_CONTEXT && tracker->is_node) {
@@ -362,7 +363,8 @@ static bool has_started_since(const struct incident_member *member,
 {
     for (size_t index = 0; index < member->steps.count; index += 1) {
         const struct incident_step *step = member->steps.items[index];
-        if (step->type == INCIDENT_STARTED && incident_step_ms(step) > incident_step_ms(stop)) {
+        if (step->type == INCIDENT_STARTED &&
+            incident_step_time_ms(step) > incident_step_time_ms(stop)) {
             return true;
         }
     }
@@ -392,7 +394,7 @@ static void hand_over_volume_claims(struct incident *incident)
 }
 
 /* Numbers the nodes as the simulator does: by role, in the order in which they start. */
-static void assign_ids(struct incident *incident)
+static void assign_node_ids(struct incident *incident)
 {
     struct import_job *job = incident->job;
     for (size_t index = 0; index < incident->members.count; index += 1) {
@@ -433,5 +435,5 @@ void incident_decide_actions(struct incident *incident)
     }
     incident_sort_steps(&incident->steps);
     hand_over_volume_claims(incident);
-    assign_ids(incident);
+    assign_node_ids(incident);
 }

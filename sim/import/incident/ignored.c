@@ -6,7 +6,7 @@
 /* A group of events with the same unrecognized reason and the same kind of object. */
 struct unknown_reason_events {
     const struct incident_object *object; /* the object of the group's first event */
-    const struct incident_record *record;
+    const struct incident_event_record *record;
     size_t count;
 };
 
@@ -24,7 +24,7 @@ static void count_ignored_events(const struct incident *incident,
                                 : strcmp(object->kind, "Node") == 0 && !object->is_used;
     *(is_foreign ? &tally->foreign_count : &tally->routine_count) += object->routine_event_count;
     for (size_t index = 0; index < object->records.count; index += 1) {
-        const struct incident_record *record = object->records.items[index];
+        const struct incident_event_record *record = object->records.items[index];
         if (record->is_from_status) {
             continue;
         }
@@ -37,7 +37,7 @@ static void count_ignored_events(const struct incident *incident,
             *unknown =
                 unknown->count == 0 ? (struct unknown_reason_events){object, record, 0} : *unknown;
             unknown->count += 1;
-        } else if (object->member != NULL && !incident_concerns_node(object, record)) {
+        } else if (object->member != NULL && !incident_is_about_db_container(object, record)) {
             tally->sidecar_count += 1;
         } else if (record->last_s < incident->since_s || record->first_s > incident->until_s) {
             tally->outside_count += 1;
@@ -61,7 +61,7 @@ static void report_unknown_reasons(struct import_job *job, const struct rp_table
         import_note(job, IMPORT_UNKNOWN, "%s (%zu), such as of %s %s at %s, line %zu",
                     *reason == '\0' ? "without a reason" : reason, unknown->count,
                     unknown->object->kind, unknown->object->name,
-                    import_time_text(job, unknown->record->first_s), unknown->record->line);
+                    import_format_timestamp(job, unknown->record->first_s), unknown->record->line);
     }
     if (count > REASONS_SHOWN_MAX) {
         import_note(job, IMPORT_UNKNOWN, "and %zu more reasons", count - REASONS_SHOWN_MAX);

@@ -1,6 +1,7 @@
 #include "sim/import/incident/incident.h"
 
-bool incident_concerns_node(const struct incident_object *pod, const struct incident_record *record)
+bool incident_is_about_db_container(const struct incident_object *pod,
+                                    const struct incident_event_record *record)
 {
     const char *container =
         pod->facts != NULL ? pod->facts->container : pod->member->workload->container;
@@ -24,7 +25,7 @@ static int compare_steps(const void *left_item, const void *right_item)
     const struct incident_step *left = *(struct incident_step *const *)left_item;
     const struct incident_step *right = *(struct incident_step *const *)right_item;
     const struct incident_object *first = left->object, *second = right->object;
-    int order = import_compare_int64(incident_step_ms(left), incident_step_ms(right));
+    int order = import_compare_int64(incident_step_time_ms(left), incident_step_time_ms(right));
     order =
         order != 0 ? order : import_compare_int64(first->member != NULL, second->member != NULL);
     order = order != 0 ? order : strcmp(first->name, second->name);

@@ -67,7 +67,7 @@ struct incident_image {
 };
 
 /* An event, which Kubernetes may have aggregated from `count` occurrences, or a time in the status of a pod. */
-struct incident_record {
+struct incident_event_record {
     enum incident_type type;
     bool is_init_container, is_from_status;
     const char *reason;
@@ -76,7 +76,7 @@ struct incident_record {
     int64_t first_s, last_s, count;
     size_t line;
 };
-typedef SIM_ARRAY(struct incident_record *) incident_records;
+typedef SIM_ARRAY(struct incident_event_record *) incident_records;
 
 /* A Kubernetes object that events refer to: a pod (identified by uid), a Node, or any other kind. */
 struct incident_object {
@@ -186,19 +186,20 @@ void incident_report_ignored_events(struct incident *incident);
 void incident_write_scenario(struct incident *incident);
 
 /* Returns true if the record concerns the whole pod or the node's container. */
-bool incident_concerns_node(const struct incident_object *pod,
-                            const struct incident_record *record);
+bool incident_is_about_db_container(const struct incident_object *pod,
+                                    const struct incident_event_record *record);
 /* Appends a copy to the steps of the incident and of the object's member, and returns it. */
 struct incident_step *incident_add_step(struct incident *incident, struct incident_step step);
 void incident_sort_steps(incident_steps *steps);
 
 /* What the name of a pod reveals: "arc-2" and "arc-7d9f8c6b5-x2x4k" both belong to the workload "arc". */
-struct incident_owner {
+struct incident_pod_owner {
     const char *name;
     enum import_kind kind;
     int64_t ordinal; /* -1 unless the owner is a StatefulSet */
 };
-struct incident_owner incident_owner_of(struct import_job *job, const char *pod_name);
+struct incident_pod_owner incident_owner_from_pod_name(struct import_job *job,
+                                                       const char *pod_name);
 
 /* Lowers `first_s` to this time, unless the time is 0. */
 static inline void incident_update_first_seen(struct incident_object *object, int64_t time_s)
@@ -209,12 +210,12 @@ static inline void incident_update_first_seen(struct incident_object *object, in
 }
 
 /* Returns true if the container ends and the pod stays. */
-static inline bool incident_is_exit(enum incident_type type)
+static inline bool incident_is_container_exit(enum incident_type type)
 {
     return type == INCIDENT_EXITED || type == INCIDENT_PROBE_KILLED || type == INCIDENT_BACK_OFF;
 }
 
-static inline int64_t incident_step_ms(const struct incident_step *step)
+static inline int64_t incident_step_time_ms(const struct incident_step *step)
 {
     return step->time_s * 1000 + step->delay_ms;
 }

@@ -56,10 +56,10 @@ static const char *complete_truncated_name(const struct import_job *job, const c
     return name;
 }
 
-struct incident_owner incident_owner_of(struct import_job *job, const char *pod_name)
+struct incident_pod_owner incident_owner_from_pod_name(struct import_job *job, const char *pod_name)
 {
     static const char alphanumerics[] = IMPORT_DIGITS "abcdefghijklmnopqrstuvwxyz";
-    struct incident_owner owner = {.kind = IMPORT_OTHER_KIND, .ordinal = -1};
+    struct incident_pod_owner owner = {.kind = IMPORT_OTHER_KIND, .ordinal = -1};
     size_t length = strlen(pod_name), digits = name_suffix_length(pod_name, length, IMPORT_DIGITS);
     if (digits > 0 && digits <= ORDINAL_DIGITS_MAX) {
         owner.kind = IMPORT_STATEFULSET;
@@ -105,7 +105,7 @@ static void add_pod(struct import_job *job, struct incident_member *member,
 }
 
 /* Returns which of the same-named pods existed at the record's time, or `unknown` if the record predates them all. */
-static struct incident_object *pod_at_time_of_record(const struct incident_record *record,
+static struct incident_object *pod_at_time_of_record(const struct incident_event_record *record,
                                                      struct incident_object **pods, size_t count,
                                                      struct incident_object *unknown)
 {
@@ -133,7 +133,7 @@ static void assign_events_without_uid(struct import_job *job, struct incident_ob
     const incident_records records = unknown->records;
     unknown->records = (incident_records){0};
     for (size_t index = 0; index < records.count; index += 1) {
-        struct incident_record *record = records.items[index];
+        struct incident_event_record *record = records.items[index];
         struct incident_object *owner = pod_at_time_of_record(record, pods, count, unknown);
         *IMPORT_APPEND(job, owner->records) = record;
         owner->host = owner->host == NULL ? unknown->host : owner->host;
@@ -166,10 +166,11 @@ static struct incident_member *add_member(struct import_job *job,
 
 /* Groups pods that have the same name, sorted by age, into one member of their workload. A new workload is added to
  * both `table` and `workloads`. */
-static void group_pods(struct import_job *job, struct incident_object **pods, size_t count,
-                       struct rp_table *table, import_workloads *workloads)
+static void group_pods_into_member(struct import_job *job, struct incident_object **pods,
+                                   size_t count, struct rp_table *table,
+                                   import_workloads *workloads)
 {
-    const struct incident_owner owner = incident_owner_of(job, pods[0]->name);
+    const struct incident_pod_owner owner = incident_owner_from_pod_name(job, pods[0]->name);
     const uintptr_t key[] = {owner.kind, (uintptr_t)pods[0]->namespace_name, (uintptr_t)owner.name};
     struct incident_workload *workload =
         import_table_get_or_create(job, table, rp_view_make(key, sizeof key), sizeof *workload);
@@ -224,7 +225,8 @@ static import_workloads find_workloads(const struct incident *incident)
     for (size_t begin = 0, end = 1; begin < pods.count; end += 1) {
         if (end == pods.count || pods.items[end]->name != pods.items[begin]->name ||
             pods.items[end]->namespace_name != pods.items[begin]->namespace_name) {
-            group_pods(incident->job, pods.items + begin, end - begin, &table, &workloads);
+            group_pods_into_member(incident->job, pods.items + begin, end - begin, &table,
+                                   &workloads);
             begin = end;
         }
     }
@@ -266,7 +268,7 @@ static const char *likeliest_node_container(struct import_job *job,
             if (name == NULL || name == best || records->items[row]->is_init_container) {
                 continue;
             }
-            const int score = import_container_score(job, name, workload->base.name);
+            const int score = import_db_container_likelihood(job, name, workload->base.name);
             import_append_unique(job, names, name, IMPORT_NAMES_SHOWN_MAX);
             if (best == NULL || score > best_score ||
                 (score == best_score && strcmp(name, best) < 0)) {
@@ -285,7 +287,7 @@ static void choose_container(struct import_job *job, struct incident_workload *w
                *wanted = job->options->container;
     if (workload->facts != NULL && workload->facts->container != NULL) {
         workload->container = workload->facts->container;
-    } else if (best != NULL && import_container_score(job, best, workload->base.name) > 0) {
+    } else if (best != NULL && import_db_container_likelihood(job, best, workload->base.name) > 0) {
         workload->container = best;
     }
     if (wanted != NULL && workload->container == NULL && best != NULL) {
@@ -333,7 +335,7 @@ static void add_members_without_events(struct import_job *job, struct incident_w
 static int64_t replicas_from_rule(const char *rule, const struct import_workload *workload)
 {
     const bool is_stateful = workload->is_selected && workload->kind == IMPORT_STATEFULSET;
-    return is_stateful ? import_replicas_by_rule(rule, workload->name) : 0;
+    return is_stateful ? import_replicas_from_option(rule, workload->name) : 0;
 }
 
 /* Adds the members that have no events. Fails the job if --replicas is too low. */
@@ -380,7 +382,7 @@ static void add_workload(struct incident *incident, struct incident_workload *wo
     choose_container(job, workload);
 }
 
-static void check_replicas(struct import_job *job, const import_workloads *workloads)
+static void check_replicas_option(struct import_job *job, const import_workloads *workloads)
 {
     for (size_t rule = 0; rule < job->options->replicas_count; rule += 1) {
         bool is_used = false;
@@ -432,7 +434,7 @@ bool incident_find_members(struct incident *incident)
     }
     propagate_has_node_image(job, &workloads);
     (void)import_select_workloads(job, &workloads);
-    check_replicas(job, &workloads);
+    check_replicas_option(job, &workloads);
     for (size_t index = 0; index < workloads.count && !import_has_failed(job); index += 1) {
         if (workloads.items[index]->is_selected) {
             add_workload(incident, (struct incident_workload *)workloads.items[index]);

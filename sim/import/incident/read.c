@@ -138,7 +138,8 @@ static const char *first_present_text(const struct event_file_reader *reader,
 
 /* ---- Events ---------------------------------------------------------------------------------- */
 
-static void read_series(const struct event_file_reader *reader, struct incident_record *record)
+static void read_event_times_and_count(const struct event_file_reader *reader,
+                                       struct incident_event_record *record)
 {
     record->series =
         rp_table_hash(rp_view_text(import_json_string(reader->value, "metadata.name")));
@@ -160,7 +161,7 @@ static void read_series(const struct event_file_reader *reader, struct incident_
 }
 
 static void classify_event(struct import_job *job, const char *kind, const char *reason,
-                           const char *message, struct incident_record *record)
+                           const char *message, struct incident_event_record *record)
 {
     record->type = INCIDENT_UNKNOWN;
     for (const struct event_classification_rule *rule = RULES; rule < RULES + IMPORT_ROWS(RULES);
@@ -190,7 +191,7 @@ static const char *word_after(struct import_job *job, const char *text, const ch
 }
 
 static void find_container(struct import_job *job, const char *field, const char *message,
-                           struct incident_record *record)
+                           struct incident_event_record *record)
 {
     static const char *const phrases[] = {"Started container ",
                                           "Started container: ", "Stopping container ",
@@ -252,8 +253,8 @@ static void read_event(const struct event_file_reader *reader)
     const char *kind = import_json_string(reference, "kind");
     const char *message = first_present_text(reader, PATHS("message", "note"));
     struct incident_object *object = find_or_add_object(reader, kind, reference);
-    struct incident_record record = {.line = reader->place.line};
-    read_series(reader, &record);
+    struct incident_event_record record = {.line = reader->place.line};
+    read_event_times_and_count(reader, &record);
     classify_event(job, kind, import_json_string(event, "reason"), message, &record);
     find_container(job, import_json_string(reference, "fieldPath"), message, &record);
     reader->incident->event_count += 1;
@@ -281,7 +282,7 @@ static bool has_status_record(const struct incident_object *pod, enum incident_t
                               int64_t time_s)
 {
     for (size_t back = 1, seen = 0; seen < pod->status_record_count; back += 1) {
-        const struct incident_record *record = pod->records.items[pod->records.count - back];
+        const struct incident_event_record *record = pod->records.items[pod->records.count - back];
         seen += record->is_from_status;
         if (record->is_from_status && record->type == type && record->first_s == time_s) {
             return true;
@@ -295,12 +296,13 @@ static bool has_status_record(const struct incident_object *pod, enum incident_t
 static void add_status_record(const struct event_file_reader *reader, struct incident_object *pod,
                               enum incident_type type, const char *reason, int64_t time_s)
 {
-    const struct incident_record record = {type,
-                                           .is_from_status = true,
-                                           .reason = import_intern_printable(reader->job, reason),
-                                           .first_s = time_s,
-                                           .last_s = time_s,
-                                           .count = 1};
+    const struct incident_event_record record = {type,
+                                                 .is_from_status = true,
+                                                 .reason =
+                                                     import_intern_printable(reader->job, reason),
+                                                 .first_s = time_s,
+                                                 .last_s = time_s,
+                                                 .count = 1};
     if (pod->status_record_count == STATUS_RECORDS_MAX) {
         (void)import_fail(reader->job, reader->place, "the status of %s tells more than %d times",
                           pod->name, STATUS_RECORDS_MAX);
@@ -371,14 +373,14 @@ static void read_pod(const struct event_file_reader *reader)
     struct incident_object *pod =
         find_or_add_object(reader, "Pod", import_json_at_path(value, "metadata"));
     const json_t *container =
-        import_main_container(job, value, incident_owner_of(job, pod->name).name);
+        import_main_container(job, value, incident_owner_from_pod_name(job, pod->name).name);
     struct incident_pod_facts facts = {
         .container = container == NULL ? NULL : import_json_printable(job, container, "name"),
-        .role = import_role_by_pod(value, container),
+        .role = import_role_from_pod(value, container),
         .json = serialize_pod(job, value),
         .place = reader->place,
         .created_s = read_time(reader, value, "metadata.creationTimestamp"),
-        .pre_stop_s = import_pre_stop_s(job, container),
+        .pre_stop_s = import_pre_stop_sleep_s(job, container),
         .has_pre_stop = import_json_has_path(container, "lifecycle.preStop"),
         .has_selected_label = import_has_selected_label(job, value),
         .is_finished =
@@ -476,7 +478,7 @@ static bool read_file(struct incident *incident, const struct import_file *file,
 }
 
 /* Warns that times from a kubectl table are estimates. Returns false if --since or --until cannot be applied. */
-static bool warn_of_event_table_input(const struct incident *incident)
+static bool warn_if_times_from_table(const struct incident *incident)
 {
     struct import_job *job = incident->job;
     const struct import_event_file_info *table = &incident->source;
@@ -489,7 +491,7 @@ static bool warn_of_event_table_input(const struct incident *incident)
                 "events may be missing. `kubectl get events -o json` has the exact ones.",
                 table->has_coarse_times ? ", some only to the minute or the hour" : "");
     import_note(job, IMPORT_ASSUMED, "the table was printed at %s%s",
-                import_time_text(job, table->printed_s),
+                import_format_timestamp(job, table->printed_s),
                 table->is_dated ? "" : ", a made-up time (--now)");
     if (incident->pods_file != NULL) {
         import_note(job, IMPORT_IGNORED,
@@ -506,5 +508,5 @@ bool incident_read(struct incident *incident, const struct import_file *events,
     incident->pods_file = pods == NULL ? NULL : import_intern_printable(incident->job, pods->name);
     return read_file(incident, events, "Event", &incident->source) &&
            (pods == NULL || read_file(incident, pods, "Pod", &pods_source)) &&
-           (incident->source.printed_s == 0 || warn_of_event_table_input(incident));
+           (incident->source.printed_s == 0 || warn_if_times_from_table(incident));
 }

@@ -47,7 +47,7 @@ static int64_t back_off_count(struct restart_interval interval)
     return interval.start_count + interval.to.is_start;
 }
 
-static int64_t run_count(struct restart_interval interval)
+static int64_t container_run_count(struct restart_interval interval)
 {
     return interval.start_count + interval.from.is_start;
 }
@@ -67,7 +67,7 @@ static int64_t total_back_off_s(struct restart_interval interval, int64_t restar
 /* Returns the time that is left for restart back-offs if each run of the container takes a second. */
 static int64_t time_left_for_back_offs(struct restart_interval interval)
 {
-    return interval.to.time_s - interval.from.time_s - run_count(interval);
+    return interval.to.time_s - interval.from.time_s - container_run_count(interval);
 }
 
 static bool back_offs_fit_interval(struct restart_interval interval, int64_t restart_index)
@@ -75,8 +75,8 @@ static bool back_offs_fit_interval(struct restart_interval interval, int64_t res
     return total_back_off_s(interval, restart_index) <= time_left_for_back_offs(interval);
 }
 
-static int64_t max_starts_that_fit(struct restart_interval interval, int64_t restart_index,
-                                   int64_t count_max)
+static int64_t max_restarts_in_interval(struct restart_interval interval, int64_t restart_index,
+                                        int64_t count_max)
 {
     int64_t low = 0, high = count_max;
     while (low < high) {
@@ -113,11 +113,12 @@ with_observed_restart_delay(const struct restart_estimator *estimator,
  * proportion. `loop` is the crash loop's record, or NULL. */
 static void spread_restarts_over_interval(struct restart_estimator *estimator,
                                           struct restart_interval interval,
-                                          const struct incident_record *loop)
+                                          const struct incident_event_record *loop)
 {
     bool is_killed = loop != NULL && loop->type == INCIDENT_PROBE_KILLED;
     interval = is_killed ? with_observed_restart_delay(estimator, interval) : interval;
-    int64_t runs = run_count(interval), span_s = interval.to.time_s - interval.from.time_s;
+    int64_t runs = container_run_count(interval),
+            span_s = interval.to.time_s - interval.from.time_s;
     bool is_stable = !interval.has_pause && runs > 0 && span_s / runs > STABLE_RUN_S;
     if (is_stable || (estimator->restart_index == 0 && !back_offs_fit_interval(interval, 0))) {
         estimator->restart_index = -1;
@@ -184,13 +185,13 @@ static struct exits_between_starts consume_exits_until(struct restart_estimator 
 
 /* Returns the record of a repeated exit event that overlaps the time range, or NULL. A Killing event is preferred,
  * since it gives more information than a BackOff event. */
-static const struct incident_record *
+static const struct incident_event_record *
 find_crash_loop_record(const struct incident_container_history *history, int64_t from_s,
                        int64_t until_s)
 {
-    const struct incident_record *found = NULL;
+    const struct incident_event_record *found = NULL;
     for (size_t index = 0; index < history->loops.count; index += 1) {
-        const struct incident_record *loop = history->loops.items[index];
+        const struct incident_event_record *loop = history->loops.items[index];
         if (loop->first_s < until_s && loop->last_s > from_s &&
             (found == NULL || loop->type == INCIDENT_PROBE_KILLED)) {
             found = loop;
@@ -269,7 +270,7 @@ static void spread_starts_around_killings(struct restart_estimator *estimator,
     for (size_t index = 0; index <= ends->count; index += 1) {
         struct restart_interval part = split_off_interval_part(&interval, ends, index);
         part.start_count += index == longest ? rest.start_count : 0;
-        const struct incident_record *loop =
+        const struct incident_event_record *loop =
             find_crash_loop_record(estimator->history, part.from.time_s, part.to.time_s);
         spread_restarts_over_interval(
             estimator, index > 0 && loop == NULL ? add_start_after_killing(estimator, part) : part,
@@ -280,7 +281,7 @@ static void spread_starts_around_killings(struct restart_estimator *estimator,
 /* Counts the container starts during the crash loop. This includes the unobserved starts that precede the first known
  * start after the loop. */
 static int64_t count_starts_in_crash_loop(const struct incident_container_history *history,
-                                          const struct incident_record *loop)
+                                          const struct incident_event_record *loop)
 {
     int64_t count = 0;
     for (size_t index = 0; index < history->starts.count; index += 1) {
@@ -301,7 +302,7 @@ static int64_t expected_last_exit_s(const struct restart_estimator *estimator,
                                     struct restart_interval interval)
 {
     return interval.from.time_s + total_back_off_s(interval, estimator->restart_index) +
-           run_count(interval) * estimator->run_s;
+           container_run_count(interval) * estimator->run_s;
 }
 
 static int64_t back_off_after_interval_s(const struct restart_estimator *estimator,
@@ -311,8 +312,8 @@ static int64_t back_off_after_interval_s(const struct restart_estimator *estimat
 }
 
 /* Moves the interval's end from the last BackOff event back to the estimated crash, by at most one back-off. */
-static struct restart_interval end_at_crash(const struct restart_estimator *estimator,
-                                            struct restart_interval interval)
+static struct restart_interval trim_interval_to_crash(const struct restart_estimator *estimator,
+                                                      struct restart_interval interval)
 {
     struct restart_interval fewer = interval;
     fewer.start_count -= 1;
@@ -323,7 +324,7 @@ static struct restart_interval end_at_crash(const struct restart_estimator *esti
     }
     int64_t earliest_s = interval.to.time_s - back_off_after_interval_s(estimator, interval);
     int64_t crash_s = import_max(expected_last_exit_s(estimator, interval), earliest_s);
-    if (run_count(interval) > 0 && crash_s < interval.to.time_s) {
+    if (container_run_count(interval) > 0 && crash_s < interval.to.time_s) {
         interval.to.time_s = crash_s;
     }
     return interval;
@@ -332,7 +333,7 @@ static struct restart_interval end_at_crash(const struct restart_estimator *esti
 /* Narrows the interval to the time span of the crash loop, and estimates how often the container started in it. */
 static struct restart_interval narrow_to_crash_loop(struct restart_estimator *estimator,
                                                     struct restart_interval interval,
-                                                    const struct incident_record *loop,
+                                                    const struct incident_event_record *loop,
                                                     struct exits_between_starts exits)
 {
     if (loop->first_s > interval.from.time_s) {
@@ -351,13 +352,14 @@ static struct restart_interval narrow_to_crash_loop(struct restart_estimator *es
     }
     int64_t count_max = loop->count - 1 - count_starts_in_crash_loop(estimator->history, loop);
     count_max = import_max(0, import_min(count_max, estimator->spare_count));
-    interval.start_count = loop->type == INCIDENT_PROBE_KILLED
-                               ? count_max
-                               : max_starts_that_fit(interval, estimator->restart_index, count_max);
+    interval.start_count =
+        loop->type == INCIDENT_PROBE_KILLED
+            ? count_max
+            : max_restarts_in_interval(interval, estimator->restart_index, count_max);
     if (loop->type == INCIDENT_BACK_OFF && !interval.to.is_start &&
         interval.to.time_s == loop->last_s) {
-        interval = estimator->run_s < 0 ? interval : end_at_crash(estimator, interval);
-        if (run_count(interval) > 0) {
+        interval = estimator->run_s < 0 ? interval : trim_interval_to_crash(estimator, interval);
+        if (container_run_count(interval) > 0) {
             add_estimated_step(estimator, INCIDENT_EXITED, "exited", interval.to.time_s);
         }
     }
@@ -367,9 +369,10 @@ static struct restart_interval narrow_to_crash_loop(struct restart_estimator *es
 
 /* Estimates how long the container runs (`run_s`) from its first exit. If that exit is a BackOff event amid repeated
  * Killing events, adds a step for the unobserved Killing that caused it. */
-static void learn_from_exit(struct restart_estimator *estimator, struct restart_interval interval,
-                            const struct incident_start_or_exit *first,
-                            const struct incident_record *loop)
+static void infer_from_first_exit(struct restart_estimator *estimator,
+                                  struct restart_interval interval,
+                                  const struct incident_start_or_exit *first,
+                                  const struct incident_event_record *loop)
 {
     if (interval.start_count == 0) {
         estimator->run_s = first->time_s - interval.from.time_s;
@@ -417,22 +420,22 @@ static void estimate_restarts_between(struct restart_estimator *estimator,
         .start_count = to == NULL ? 0 : import_max(to->hidden_count, 0),
     };
     struct exits_between_starts exits = consume_exits_until(estimator, interval.to.time_s);
-    const struct incident_record *loop =
+    const struct incident_event_record *loop =
         find_crash_loop_record(estimator->history, interval.from.time_s, interval.to.time_s);
-    const struct incident_record *cause = to == NULL ? loop : to->record;
+    const struct incident_event_record *cause = to == NULL ? loop : to->record;
     if (interval.to.time_s < estimator->incident->since_s) {
         estimator->restart_index += interval.start_count + (from != NULL);
         return;
     }
     if (from != NULL && exits.first != NULL && !incident_is_repeated_back_off(exits.first)) {
         interval = account_for_first_restart(estimator, interval, exits);
-        learn_from_exit(estimator, interval, exits.first, loop);
+        infer_from_first_exit(estimator, interval, exits.first, loop);
     }
     if (loop != NULL && (to == NULL || to->hidden_count < 0)) {
         interval = narrow_to_crash_loop(estimator, interval, loop, exits);
         cause = loop;
     } else if (from != NULL && to != NULL && exits.has_killing) {
-        if (incident_count_repetitions(estimator->incident, cause, interval.start_count)) {
+        if (incident_check_repeat_limit(estimator->incident, cause, interval.start_count)) {
             spread_starts_around_killings(estimator, interval, &exits.ends);
         }
         return;
@@ -441,7 +444,7 @@ static void estimate_restarts_between(struct restart_estimator *estimator,
     } else {
         return;
     }
-    if (incident_count_repetitions(estimator->incident, cause, interval.start_count)) {
+    if (incident_check_repeat_limit(estimator->incident, cause, interval.start_count)) {
         spread_restarts_over_interval(estimator, interval, loop);
         estimator->restart_index += !interval.to.is_start;
     }
@@ -449,7 +452,7 @@ static void estimate_restarts_between(struct restart_estimator *estimator,
 
 /* ---- All starts ------------------------------------------------------------------------------ */
 
-static int compare_points(const void *left_item, const void *right_item)
+static int compare_starts_or_exits(const void *left_item, const void *right_item)
 {
     const struct incident_start_or_exit *left = *(struct incident_start_or_exit *const *)left_item;
     const struct incident_start_or_exit *right =
@@ -514,7 +517,7 @@ static int64_t shortest_restart_delay_s(const struct incident_container_history 
 }
 
 /* Returns true if the earliest known container start is the pod's initial start rather than a restart. */
-static bool begins_with_first_start(const struct incident_container_history *history)
+static bool includes_initial_start(const struct incident_container_history *history)
 {
     if (history->starts.count == 0 || history->pod->born_s == 0) {
         return false;
@@ -528,13 +531,12 @@ static bool begins_with_first_start(const struct incident_container_history *his
 
 void incident_add_restarts(struct incident *incident, struct incident_container_history *history)
 {
-    import_sort(history->starts.items, history->starts.count, compare_points);
-    import_sort(history->exits.items, history->exits.count, compare_points);
+    import_sort(history->starts.items, history->starts.count, compare_starts_or_exits);
+    import_sort(history->exits.items, history->exits.count, compare_starts_or_exits);
     reassign_unobserved_starts(&history->starts);
     struct restart_estimator estimator = {.incident = incident,
                                           .history = history,
-                                          .restart_index =
-                                              begins_with_first_start(history) ? -1 : 0,
+                                          .restart_index = includes_initial_start(history) ? -1 : 0,
                                           .spare_count = unaccounted_restart_count(history),
                                           .pause_s = shortest_restart_delay_s(history),
                                           .run_s = -1};

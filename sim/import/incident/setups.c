@@ -74,8 +74,8 @@ static void read_workload_setup(struct import_job *job, struct incident_workload
 }
 
 /* The events of a workload that was not restarted name no image. Assume the image of another workload. */
-static void assume_image_of_others(const struct incident *incident,
-                                   const struct incident_workload *workload)
+static void use_image_of_other_workload(const struct incident *incident,
+                                        const struct incident_workload *workload)
 {
     struct import_job *job = incident->job;
     for (size_t index = 0; index < incident->workloads.count; index += 1) {
@@ -97,7 +97,7 @@ bool incident_read_workload_configs(struct incident *incident)
     for (size_t index = 0; index < incident->workloads.count; index += 1) {
         struct incident_workload *workload = incident->workloads.items[index];
         if (workload->facts == NULL && find_images(incident->job, workload).newest == NULL) {
-            assume_image_of_others(incident, workload);
+            use_image_of_other_workload(incident, workload);
         }
         read_workload_setup(incident->job, workload);
         *IMPORT_APPEND(incident->job, incident->cluster.setups) = workload->setup;

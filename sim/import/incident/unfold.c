@@ -11,7 +11,7 @@
     2 /* the most by which an event's time and the time in its pod's status differ */
 
 static struct import_file_location record_input_location(const struct incident *incident,
-                                                         const struct incident_record *record)
+                                                         const struct incident_event_record *record)
 {
     return (struct import_file_location){
         record->is_from_status ? incident->pods_file : incident->job->input_name, record->line};
@@ -33,8 +33,8 @@ void incident_add_step_in_window(struct incident *incident, struct incident_step
     }
 }
 
-bool incident_count_repetitions(struct incident *incident, const struct incident_record *record,
-                                int64_t count)
+bool incident_check_repeat_limit(struct incident *incident,
+                                 const struct incident_event_record *record, int64_t count)
 {
     incident->unfolded_count += count;
     return incident->unfolded_count <= UNFOLDED_MAX ||
@@ -46,14 +46,15 @@ bool incident_count_repetitions(struct incident *incident, const struct incident
 /* ---- The time that the incident takes -------------------------------------------------------- */
 
 struct incident_time_span {
-    const struct incident_record *earliest; /* the earliest event, or NULL */
+    const struct incident_event_record *earliest; /* the earliest event, or NULL */
     int64_t last_s;
 };
 
-static bool is_replayed(const struct incident_object *object, const struct incident_record *record)
+static bool should_replay_record(const struct incident_object *object,
+                                 const struct incident_event_record *record)
 {
     return record->type != INCIDENT_UNKNOWN &&
-           (object->member == NULL || incident_concerns_node(object, record));
+           (object->member == NULL || incident_is_about_db_container(object, record));
 }
 
 /* Extends the span to the records of the object. */
@@ -62,8 +63,8 @@ static void extend_span_to_records(const struct incident *incident,
                                    struct incident_time_span *span)
 {
     for (size_t index = 0; index < object->records.count; index += 1) {
-        const struct incident_record *record = object->records.items[index];
-        if (!is_replayed(object, record)) {
+        const struct incident_event_record *record = object->records.items[index];
+        if (!should_replay_record(object, record)) {
             continue;
         }
         if (record->last_s < record->first_s) {
@@ -109,8 +110,8 @@ static bool set_incident_time_window(struct incident *incident)
         return import_fail(job, record_input_location(incident, span.earliest),
                            "%s at %s is more than %d hours before the last event; the last hour is "
                            "--since %s",
-                           span.earliest->reason, import_time_text(job, first_s), SPAN_MAX_H,
-                           import_time_text(job, incident->until_s - 3600));
+                           span.earliest->reason, import_format_timestamp(job, first_s), SPAN_MAX_H,
+                           import_format_timestamp(job, incident->until_s - 3600));
     }
     return !import_has_failed(job);
 }
@@ -119,8 +120,8 @@ static bool set_incident_time_window(struct incident *incident)
 
 static int compare_records(const void *left_item, const void *right_item)
 {
-    const struct incident_record *left = *(struct incident_record *const *)left_item;
-    const struct incident_record *right = *(struct incident_record *const *)right_item;
+    const struct incident_event_record *left = *(struct incident_event_record *const *)left_item;
+    const struct incident_event_record *right = *(struct incident_event_record *const *)right_item;
     int order = import_compare_int64(left->first_s, right->first_s);
     order = order != 0 ? order : import_compare_int64(left->type, right->type);
     order = order != 0 ? order : import_compare_int64(left->is_from_status, right->is_from_status);
@@ -129,15 +130,16 @@ static int compare_records(const void *left_item, const void *right_item)
     return order != 0 ? order : import_compare_int64((int64_t)left->line, (int64_t)right->line);
 }
 
-static bool is_update_of_same_event(const struct incident_record *record,
-                                    const struct incident_record *before)
+static bool is_update_of_same_event(const struct incident_event_record *record,
+                                    const struct incident_event_record *before)
 {
     return before != NULL && before->first_s == record->first_s && before->type == record->type &&
            before->is_from_status == record->is_from_status && before->series == record->series;
 }
 
 static struct incident_step step_from_record(const struct incident_object *object,
-                                             const struct incident_record *record, int64_t time_s)
+                                             const struct incident_event_record *record,
+                                             int64_t time_s)
 {
     return (struct incident_step){time_s, record->type, record->reason, object,
                                   .is_from_status = record->is_from_status};
@@ -151,7 +153,7 @@ static void add_timed_occurrence(struct incident *incident,
 {
     const enum incident_type type = point.record->type;
     incident_points *points = type == INCIDENT_STARTED ? &history->starts : &history->exits;
-    if ((type == INCIDENT_STARTED || incident_is_exit(type)) &&
+    if ((type == INCIDENT_STARTED || incident_is_container_exit(type)) &&
         (points->count < STEPS_MAX || fail_too_many_steps(incident))) {
         *IMPORT_APPEND(incident->job, *points) = IMPORT_COPY(incident->job, point);
     }
@@ -177,8 +179,10 @@ static int64_t probe_period_s(const struct incident_object *object, enum inciden
 
 /* Adds the `count` occurrences that lie after `from_s`, up to the record's last time. All but the last are spread evenly,
  * and at multiples of the probe's period if there is room for that. */
-static void add_repetitions(struct incident *incident, struct incident_container_history *history,
-                            const struct incident_record *record, int64_t from_s, int64_t count)
+static void add_repeated_event_steps(struct incident *incident,
+                                     struct incident_container_history *history,
+                                     const struct incident_event_record *record, int64_t from_s,
+                                     int64_t count)
 {
     const int64_t span_s = record->last_s - from_s;
     if (count == 0 || span_s < 0) {
@@ -186,10 +190,10 @@ static void add_repetitions(struct incident *incident, struct incident_container
     }
     /* restarts.c estimates starts and exits. A retried deletion or a repeated waiting reason adds no step. */
     const bool is_spread = record->type != INCIDENT_CONTEXT && record->type != INCIDENT_STARTED &&
-                           !incident_is_exit(record->type) &&
+                           !incident_is_container_exit(record->type) &&
                            (record->type != INCIDENT_STOPPED || history->pod->is_ambiguous);
     if (is_spread && record->last_s >= incident->since_s &&
-        incident_count_repetitions(incident, record, count)) {
+        incident_check_repeat_limit(incident, record, count)) {
         int64_t period_s = probe_period_s(history->pod, record->type);
         period_s = span_s / period_s >= count ? period_s : 1;
         for (int64_t index = 1; index < count; index += 1) {
@@ -205,16 +209,17 @@ static void add_repetitions(struct incident *incident, struct incident_container
 }
 
 /* Returns true if a record from the pod's status only repeats one of its events. */
-static bool is_reported_by_event(const struct incident_object *pod,
-                                 const struct incident_record *fact)
+static bool status_duplicates_event(const struct incident_object *pod,
+                                    const struct incident_event_record *fact)
 {
     if (!fact->is_from_status ||
         (fact->type != INCIDENT_STARTED && fact->type != INCIDENT_SCHEDULED)) {
         return false;
     }
     for (size_t index = 0; index < pod->records.count && index < STEPS_MAX; index += 1) {
-        const struct incident_record *event = pod->records.items[index];
-        if (!event->is_from_status && event->type == fact->type && is_replayed(pod, event) &&
+        const struct incident_event_record *event = pod->records.items[index];
+        if (!event->is_from_status && event->type == fact->type &&
+            should_replay_record(pod, event) &&
             (imaxabs(event->first_s - fact->first_s) <= SAME_MOMENT_S ||
              imaxabs(event->last_s - fact->first_s) <= SAME_MOMENT_S)) {
             return true;
@@ -225,10 +230,10 @@ static bool is_reported_by_event(const struct incident_object *pod,
 
 /* Records a repeated container exit. A later version of the same event replaces the earlier one. */
 static void record_crash_loop(struct incident *incident, struct incident_container_history *history,
-                              struct incident_record *record, bool is_version)
+                              struct incident_event_record *record, bool is_version)
 {
     incident_records *loops = &history->loops;
-    if (incident_is_exit(record->type) && record->count > 1) {
+    if (incident_is_container_exit(record->type) && record->count > 1) {
         loops->count -= is_version && loops->count > 0 &&
                         is_update_of_same_event(record, loops->items[loops->count - 1]);
         *IMPORT_APPEND(incident->job, *loops) = record;
@@ -238,22 +243,24 @@ static void record_crash_loop(struct incident *incident, struct incident_contain
 static void expand_records_to_steps(struct incident *incident, struct incident_object *object)
 {
     struct incident_container_history history = {.pod = object};
-    const struct incident_record *before = NULL;
+    const struct incident_event_record *before = NULL;
     import_sort(object->records.items, object->records.count, compare_records);
     for (size_t index = 0; index < object->records.count && !import_has_failed(incident->job);
          index += 1) {
-        struct incident_record *record = object->records.items[index];
+        struct incident_event_record *record = object->records.items[index];
         bool is_version = is_update_of_same_event(record, before);
-        if (!is_replayed(object, record) || (!is_version && is_reported_by_event(object, record))) {
+        if (!should_replay_record(object, record) ||
+            (!is_version && status_duplicates_event(object, record))) {
             continue;
         }
         if (is_version) {
-            add_repetitions(incident, &history, record, before->last_s,
-                            record->count - before->count);
+            add_repeated_event_steps(incident, &history, record, before->last_s,
+                                     record->count - before->count);
         } else {
             add_timed_occurrence(incident, &history,
                                  (struct incident_start_or_exit){record->first_s, -1, record});
-            add_repetitions(incident, &history, record, record->first_s, record->count - 1);
+            add_repeated_event_steps(incident, &history, record, record->first_s,
+                                     record->count - 1);
         }
         record_crash_loop(incident, &history, record, is_version);
         before = record;

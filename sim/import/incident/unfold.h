@@ -9,7 +9,7 @@
 struct incident_start_or_exit {
     int64_t time_s;
     int64_t hidden_count; /* unobserved occurrences since the previous known one; -1 if unknown */
-    const struct incident_record *record;
+    const struct incident_event_record *record;
 };
 typedef SIM_ARRAY(struct incident_start_or_exit *) incident_points;
 
@@ -29,8 +29,8 @@ struct incident_container_history {
 /* Adds the step if its time lies within the incident. Fails the job if there are too many steps. */
 void incident_add_step_in_window(struct incident *incident, struct incident_step step);
 /* Adds the record's repetitions to the import's total. Fails the job and returns false if that exceeds the limit. */
-bool incident_count_repetitions(struct incident *incident, const struct incident_record *record,
-                                int64_t count);
+bool incident_check_repeat_limit(struct incident *incident,
+                                 const struct incident_event_record *record, int64_t count);
 /* Adds steps for all starts, and for the exits that are estimated. */
 void incident_add_restarts(struct incident *incident, struct incident_container_history *history);
 

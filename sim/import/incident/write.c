@@ -72,7 +72,7 @@ static struct step_counts count_steps(const struct incident *incident)
     return tally;
 }
 
-static void note_assumptions(struct import_job *job, const struct step_counts *tally)
+static void report_assumptions(struct import_job *job, const struct step_counts *tally)
 {
     if (tally->actions[INCIDENT_DO_ISOLATE] > 0) {
         import_note(job, IMPORT_ASSUMED,
@@ -153,7 +153,8 @@ static void write_step(const struct incident *incident, const struct incident_st
 {
     struct import_job *job = incident->job;
     const struct incident_object *object = step->object;
-    const char *at = import_lua_duration(job, incident_step_ms(step) - incident->begin_s * 1000);
+    const char *at =
+        import_lua_duration(job, incident_step_time_ms(step) - incident->begin_s * 1000);
     const char *call = step->action == INCIDENT_DO_COMMENT
                            ? import_format(job, "--    %s: %s%s", at,
                                            object->member == NULL ? "machine " : "", object->name)
@@ -161,7 +162,7 @@ static void write_step(const struct incident *incident, const struct incident_st
                                            lua_call_for_step(incident, step));
     const bool shows_host = step->type == INCIDENT_SCHEDULED && object->host != NULL;
     sim_builder_format(&job->scenario, "    %-*s -- %.8s %s%s%s%s%s\n", CALL_COLUMNS, call,
-                       strchr(import_time_text(job, step->time_s), 'T') + 1, step->reason,
+                       strchr(import_format_timestamp(job, step->time_s), 'T') + 1, step->reason,
                        shows_host ? " to " : "", shows_host ? object->host : "",
                        step->remark == NULL ? "" : step->remark,
                        is_estimated(incident, step) ? ", estimated"
@@ -180,7 +181,7 @@ static void write_summary(const struct incident *incident, const struct step_cou
         "%s: %s; the incident takes %s from %s\n%s replayed, %s compared, %s estimated\n\nNodes:\n",
         job->input_name, import_format_count(job, incident->event_count, "event"),
         import_lua_duration(job, (incident->end_s - first_s) * 1000),
-        import_time_text(job, first_s), import_format_count(job, tally->call_count, "step"),
+        import_format_timestamp(job, first_s), import_format_count(job, tally->call_count, "step"),
         import_format_count(job, tally->actions[INCIDENT_DO_COMPARE], "probe"),
         import_format_count(job, tally->estimated_count, "time"));
     for (size_t index = 0; index < incident->nodes.count; index += 1) {
@@ -203,7 +204,7 @@ static void write_preamble(const struct incident *incident, const struct step_co
                        "-- Time 0 is %s. The times beside the events are UTC.\n",
                        job->input_name, has_two_files ? " and " : "",
                        has_two_files ? incident->pods_file : "",
-                       import_time_text(job, incident->begin_s));
+                       import_format_timestamp(job, incident->begin_s));
     import_write_notes(job, lua);
     sim_builder_text(lua, "\n-- Which pod is which node.\nlocal nodes = {\n");
     for (size_t index = 0; index < incident->nodes.count; index += 1) {
@@ -244,7 +245,7 @@ static void write_run_function(const struct incident *incident, const struct ste
         const struct incident_step *step = incident->steps.items[index];
         if (step->action != INCIDENT_DO_OMIT) {
             write_step(incident, step);
-            last_ms = incident_step_ms(step);
+            last_ms = incident_step_time_ms(step);
         }
     }
     sim_builder_format(
@@ -274,12 +275,12 @@ void incident_write_scenario(struct incident *incident)
         .application = application,
         .purpose = "incident",
         .about = import_format(job, "What happened to %s from %s on.", application,
-                               import_time_text(job, incident->begin_s + INCIDENT_LEAD_S)),
+                               import_format_timestamp(job, incident->begin_s + INCIDENT_LEAD_S)),
         .more_params = ", after = \"1m\"",
         .span_s = incident->end_s - incident->begin_s,
     };
     import_combine_setups(job, &incident->cluster);
-    note_assumptions(job, &tally);
+    report_assumptions(job, &tally);
     write_summary(incident, &tally);
     write_preamble(incident, &tally);
     import_begin_scenario(job, &incident->cluster, &heading);

@@ -28,7 +28,7 @@ void manifest_reject_field(const struct manifest_field *field, const char *cause
 
 /* ---- Navigation ------------------------------------------------------------------------------ */
 
-const struct manifest_field *manifest_root(struct manifest_document *document)
+const struct manifest_field *manifest_root_field(struct manifest_document *document)
 {
     const struct manifest_field root = {document, NULL, NULL, "", document->item.value};
     return IMPORT_COPY(document->job, root);
@@ -117,8 +117,8 @@ void manifest_mark_used(const struct manifest_field *field)
 
 /* ---- Values ---------------------------------------------------------------------------------- */
 
-static void use_field_and_add_lua(const struct manifest_field *field, import_texts *pairs,
-                                  const char *lua)
+static void mark_used_and_add_lua_pair(const struct manifest_field *field, import_texts *pairs,
+                                       const char *lua)
 {
     manifest_mark_used(field);
     if (pairs != NULL) {
@@ -130,8 +130,8 @@ int64_t manifest_number(const struct manifest_field *field, int64_t missing, imp
 {
     const int64_t number = json_integer_value(field->value);
     if (json_is_integer(field->value) && number >= 0 && number <= INT32_MAX) {
-        use_field_and_add_lua(field, pairs,
-                              import_format(field->document->job, "%" PRId64, number));
+        mark_used_and_add_lua_pair(field, pairs,
+                                   import_format(field->document->job, "%" PRId64, number));
         return number;
     }
     if (field->value != NULL) {
@@ -146,8 +146,8 @@ int64_t manifest_read_int_or_percent(const struct manifest_field *field, import_
     const char *text = json_string_value(field->value);
     if (text == NULL) {
         const int64_t count = import_min(manifest_number(field, -1, NULL), PODS_MAX);
-        use_field_and_add_lua(field, pairs,
-                              count < 0 ? NULL : import_format(job, "%" PRId64, count));
+        mark_used_and_add_lua_pair(field, pairs,
+                                   count < 0 ? NULL : import_format(job, "%" PRId64, count));
         return count;
     }
     size_t length = strspn(text, IMPORT_DIGITS);
@@ -158,7 +158,7 @@ int64_t manifest_read_int_or_percent(const struct manifest_field *field, import_
             field, import_format(job, "is neither a number nor a percentage from 0%% to %ld%%",
                                  percent_max));
     }
-    use_field_and_add_lua(field, pairs, import_format(job, "\"%ld%%\"", percent));
+    mark_used_and_add_lua_pair(field, pairs, import_format(job, "\"%ld%%\"", percent));
     return percent;
 }
 
@@ -168,7 +168,7 @@ bool manifest_read_choice(const struct manifest_field *field, const char *first,
     struct import_job *job = field->document->job;
     const char *word = json_string_value(field->value);
     if (word != NULL && (strcmp(word, first) == 0 || strcmp(word, second) == 0)) {
-        use_field_and_add_lua(field, pairs, import_lua_string(job, word));
+        mark_used_and_add_lua_pair(field, pairs, import_lua_string(job, word));
     } else if (field->value != NULL && (word == NULL || *word != '\0')) {
         manifest_reject_field(field, import_format(job, "is neither %s nor %s", first, second));
     }

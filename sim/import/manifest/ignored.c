@@ -70,7 +70,7 @@ static void list_unused_fields(const struct manifest_field *field, enum import_s
     }
 }
 
-void manifest_list_ignored(const struct manifests *manifests, enum import_section section)
+void manifest_report_ignored_fields(const struct manifests *manifests, enum import_section section)
 {
     static const char *const identity[] = {"apiVersion", "kind", "metadata.name",
                                            "metadata.namespace"};
@@ -79,7 +79,7 @@ void manifest_list_ignored(const struct manifests *manifests, enum import_sectio
     for (size_t index = 0; index < manifests->documents.count; index += 1) {
         struct manifest_document *document = manifests->documents.items[index];
         if (rp_table_count(&document->marks) > 0) {
-            const struct manifest_field *root = manifest_root(document);
+            const struct manifest_field *root = manifest_root_field(document);
             for (size_t row = 0; row < IMPORT_ROWS(identity); row += 1) {
                 manifest_mark_used(manifest_field_at_path(root, identity[row]));
             }

@@ -58,7 +58,7 @@ bool manifest_finish_cluster_model(struct manifests *manifests);
 
 /* ---- field.c: an invalid field fails the job, and then counts as missing --------------------- */
 
-const struct manifest_field *manifest_root(struct manifest_document *document);
+const struct manifest_field *manifest_root_field(struct manifest_document *document);
 /* The path is a list of keys joined by dots. */
 const struct manifest_field *manifest_field_at_path(const struct manifest_field *from,
                                                     const char *path);
@@ -95,7 +95,7 @@ void manifest_read_pod(struct manifest_controller *controller);
 /* Reads the disruption budgets and the Services that select the controller's pods. */
 void manifest_read_pdbs_and_services(const struct manifests *manifests,
                                      struct manifest_controller *controller);
-void manifest_list_ignored(const struct manifests *manifests, enum import_section section);
+void manifest_report_ignored_fields(const struct manifests *manifests, enum import_section section);
 /* Returns true if a selector with matchLabels and matchExpressions selects the controller's pods. */
 bool manifest_selector_matches(const json_t *selector,
                                const struct manifest_controller *controller);

@@ -58,13 +58,14 @@ static void read_probe(struct manifest_controller *controller, const char *key)
     add_controller_argument(controller, key, import_lua_table(job, &pairs, NULL));
 }
 
-static void read_termination(struct manifest_controller *controller)
+static void read_termination_settings(struct manifest_controller *controller)
 {
     const struct manifest_field *grace =
         manifest_field_at_path(controller->pod_spec, "terminationGracePeriodSeconds");
     const struct manifest_field *hook =
         manifest_field_at_path(controller->container, "lifecycle.preStop");
-    const int64_t command_s = import_pre_stop_s(controller->job, controller->container->value);
+    const int64_t command_s =
+        import_pre_stop_sleep_s(controller->job, controller->container->value);
     controller->replacement_s += manifest_number(grace, GRACE_S, &controller->pairs);
     const int64_t sleep_s =
         manifest_number(manifest_field_at_path(hook, "sleep.seconds"), command_s, NULL);
@@ -131,7 +132,7 @@ void manifest_read_pod(struct manifest_controller *controller)
         import_note(job, IMPORT_ASSUMED, "%s: the node is the container %s (--container)",
                     controller->base.name, import_json_printable(job, container->value, "name"));
     }
-    read_termination(controller);
+    read_termination_settings(controller);
     read_probe(controller, "startupProbe");
     read_probe(controller, "readinessProbe");
     read_probe(controller, "livenessProbe");

@@ -39,7 +39,7 @@ static void add_document(void *context, const struct import_parsed_object *item)
         }
         sim_table_put(&manifests->by_name, key, document);
     } else if (!import_is_in_word_list(read.kind, "ReplicaSet Job") &&
-               import_has_node_image(import_json_at_path(item->value, "spec.template"))) {
+               import_has_database_image(import_json_at_path(item->value, "spec.template"))) {
         /* A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster. */
         import_note(job, IMPORT_WARNING,
                     "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
@@ -61,7 +61,7 @@ static struct import_workload *new_controller(struct manifest_document *document
             strcmp(document->kind, "Deployment") == 0 ? IMPORT_DEPLOYMENT : IMPORT_STATEFULSET,
         .base.has_selected_label =
             import_has_selected_label(job, value) || import_has_selected_label(job, pod),
-        .base.has_node_image = import_has_node_image(pod),
+        .base.has_node_image = import_has_database_image(pod),
         .job = job,
         .document = document,
     };
@@ -129,7 +129,7 @@ static void add_controller(struct manifests *manifests, struct manifest_controll
 {
     struct import_job *job = manifests->job;
     const struct import_file_location place = controller->document->item.place;
-    controller->spec = manifest_field_at_path(manifest_root(controller->document), "spec");
+    controller->spec = manifest_field_at_path(manifest_root_field(controller->document), "spec");
     const struct manifest_field *replicas = manifest_field_at_path(controller->spec, "replicas");
     controller->pod_spec = manifest_field_at_path(controller->spec, "template.spec");
     const struct manifest_field *containers =
@@ -194,7 +194,7 @@ static void add_nodes(struct manifest_controller *controller, import_nodes *node
     struct import_workload_setup *setup = controller->setup;
     const char *name = controller->base.name;
     const enum import_role role = import_choose_role(
-        job, name, name, setup->role, import_role_by_pod(setup->pod, setup->container));
+        job, name, name, setup->role, import_role_from_pod(setup->pod, setup->container));
     controller->new_pod = (struct import_node){.workload = &controller->base, .role = role};
     *IMPORT_APPEND(job, *nodes) = &controller->new_pod;
     *IMPORT_APPEND(job, *names) = name;
@@ -252,8 +252,8 @@ bool manifest_finish_cluster_model(struct manifests *manifests)
                     "no pod is a writer, so writer-1 is added, without a controller (--role)");
     }
     (void)import_check_role_options(job, &names);
-    manifest_list_ignored(manifests, IMPORT_IGNORED);
-    manifest_list_ignored(manifests, IMPORT_DETAIL);
+    manifest_report_ignored_fields(manifests, IMPORT_IGNORED);
+    manifest_report_ignored_fields(manifests, IMPORT_DETAIL);
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         assign_node_ids(manifests->controllers.items[index], cluster->node_counts);
         *IMPORT_APPEND(job, cluster->setups) = manifests->controllers.items[index]->setup;

@@ -5,7 +5,7 @@ bool manifest_is_kind_in_namespace(const struct manifest_document *document, con
                                    const struct manifest_controller *controller)
 {
     return !document->is_replaced && strcmp(document->kind, kind) == 0 &&
-           import_share_namespace(controller->base.namespace_name, document->namespace_name);
+           import_namespaces_may_match(controller->base.namespace_name, document->namespace_name);
 }
 
 static bool has_labels(const struct manifest_controller *controller, json_t *wanted)
@@ -50,7 +50,8 @@ static void read_disruption_budget(const struct manifest_controller *controller,
                                    struct manifest_document *document, import_texts *budgets)
 {
     struct import_job *job = document->job;
-    const struct manifest_field *spec = manifest_field_at_path(manifest_root(document), "spec");
+    const struct manifest_field *spec =
+        manifest_field_at_path(manifest_root_field(document), "spec");
     const struct manifest_field *selector = manifest_field_at_path(spec, "selector");
     import_texts pairs = {0};
     (void)manifest_read_int_or_percent(manifest_field_at_path(spec, "minAvailable"), &pairs);
@@ -76,7 +77,8 @@ static void read_disruption_budget(const struct manifest_controller *controller,
 static void read_headless_service(struct manifest_controller *controller,
                                   struct manifest_document *document)
 {
-    const struct manifest_field *spec = manifest_field_at_path(manifest_root(document), "spec");
+    const struct manifest_field *spec =
+        manifest_field_at_path(manifest_root_field(document), "spec");
     const struct manifest_field *publishes =
         manifest_field_at_path(spec, "publishNotReadyAddresses");
     if (publishes->value != NULL && !json_is_boolean(publishes->value)) {

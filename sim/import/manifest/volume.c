@@ -51,7 +51,7 @@ static void read_named_claim(const struct manifests *manifests,
         struct manifest_document *document = manifests->documents.items[index];
         if (document->name == wanted &&
             manifest_is_kind_in_namespace(document, "PersistentVolumeClaim", controller)) {
-            read_claim(controller, manifest_root(document));
+            read_claim(controller, manifest_root_field(document));
             return;
         }
     }

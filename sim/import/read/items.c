@@ -68,7 +68,7 @@ static const char *diagnose_unsupported_format(const char *text, bool is_inciden
         return "this is the output of `kubectl describe`, which lacks exact times and "
                "fields; " OBJECT_COMMANDS;
     }
-    if (import_has_table_row(text)) {
+    if (import_has_event_table_row(text)) {
         return is_incident ? NULL : "this is a table of events; read it with --events";
     }
     if (has_line_starting_with(text, "NAME  ") || has_line_starting_with(text, "NAMESPACE  ") ||
@@ -107,8 +107,8 @@ bool import_read_items(struct import_job *job, const struct import_file *file,
                         (has_line_starting_with(text, "{") || strstr(text, "{\"") != NULL);
     if (advice != NULL) {
         (void)import_fail(job, whole, "%s", advice);
-    } else if (is_other && import_has_table_row(text)) {
-        import_read_table(&reader);
+    } else if (is_other && import_has_event_table_row(text)) {
+        import_read_event_table(&reader);
     } else if (is_json || is_log) {
         import_read_json(&reader);
     } else {

@@ -68,8 +68,8 @@ struct import_reader {
 
 void import_read_json(struct import_reader *items);
 void import_read_yaml(struct import_reader *items);
-void import_read_table(struct import_reader *reader);
-bool import_has_table_row(const char *text);
+void import_read_event_table(struct import_reader *reader);
+bool import_has_event_table_row(const char *text);
 
 /* Passes the value to the consumer as the current item, or holds it back if its kind is not known yet. Returns false
  * if the job has failed. */
@@ -80,7 +80,7 @@ void import_record_key_line(json_t *lines, const json_t *object, const char *key
 /* Returns a JSON number normalized as kubectl does: 3.0 becomes the integer 3. The caller owns the result. */
 json_t *import_new_json_number(double number);
 
-static inline bool import_is_too_large(struct import_item_size size)
+static inline bool import_is_item_too_large(struct import_item_size size)
 {
     return size.text_bytes > IMPORT_ITEM_BYTES_MAX || size.value_count > IMPORT_ITEM_VALUES_MAX;
 }

@@ -38,7 +38,7 @@ static bool consume_token_if(struct json_reader *reader, int token)
 static bool fail_syntax(struct json_reader *reader, const char *cause)
 {
     struct import_job *job = reader->items->job;
-    if (import_is_too_large(reader->items->size)) {
+    if (import_is_item_too_large(reader->items->size)) {
         return import_fail(job, reader->items->place, IMPORT_ITEM_TOO_LARGE);
     }
     if (reader->is_truncated) {
@@ -71,7 +71,7 @@ static size_t feed_json_parser(void *buffer, size_t room_bytes, void *context)
     reader->items->size.text_bytes += 1;
     reader->items->size.value_count += byte == ',' || byte == '{' || byte == '[';
     *(char *)buffer = (char)byte;
-    return reader->is_truncated || import_is_too_large(reader->items->size) ? 0 : 1;
+    return reader->is_truncated || import_is_item_too_large(reader->items->size) ? 0 : 1;
 }
 
 /* Jansson reads all numbers as reals, so that none is too large. This turns whole numbers back into integers. */

@@ -134,7 +134,7 @@ static bool parse_row(char *line, struct event_row *row)
     return slash != NULL && slash - row->object < KIND_BYTES;
 }
 
-bool import_has_table_row(const char *text)
+bool import_has_event_table_row(const char *text)
 {
     for (; *text != '\0'; text += strspn(text, "\r\n")) {
         char line[LINE_BYTES];
@@ -210,7 +210,7 @@ static void reject_watch_output(struct import_reader *reader, const row_array *r
 
 /* Infers when the table was printed from each event's age and the timestamp in its name. Returns 0 if the rows
  * disagree. */
-static int64_t print_time_from_event_names(const row_array *rows)
+static int64_t infer_table_capture_time(const row_array *rows)
 {
     int64_t earliest_s = 0, latest_s = INT64_MAX;
     for (size_t index = 0; index < rows->count; index += 1) {
@@ -226,7 +226,7 @@ static int64_t print_time_from_event_names(const row_array *rows)
 
 /* Numbers the rows that have the same age, to preserve their order. If the table is sorted by time, the numbering spans
  * all objects; otherwise each object's rows are numbered separately. */
-static void number_rows_of_equal_age(struct import_job *job, const row_array *rows)
+static void index_rows_of_equal_age(struct import_job *job, const row_array *rows)
 {
     bool is_sorted = true, is_grouped = true;
     struct rp_table counts = import_new_table(job);
@@ -280,19 +280,20 @@ static json_t *event_from_row(struct import_job *job, const struct event_row *ro
         strchr(row->object, '/') + 1, "fieldPath", row->rest, field_length, "source", "component",
         "kubelet", "host", host, strcspn(host, BLANKS), "reason", row->reason, "message",
         json_string_nocheck(row->rest), "count", (json_int_t)row->count, "firstTimestamp",
-        import_time_text(job, first_s), "lastTimestamp", import_time_text(job, last_s));
+        import_format_timestamp(job, first_s), "lastTimestamp",
+        import_format_timestamp(job, last_s));
 }
 
-void import_read_table(struct import_reader *reader)
+void import_read_event_table(struct import_reader *reader)
 {
     struct import_job *job = reader->job;
     struct import_event_file_info *source = reader->consumer.source;
     const row_array rows = read_rows(reader);
-    const int64_t named_s = print_time_from_event_names(&rows), given_s = job->options->now_unix_s;
+    const int64_t named_s = infer_table_capture_time(&rows), given_s = job->options->now_unix_s;
     source->printed_s = named_s != 0 ? named_s : given_s != 0 ? given_s : DEFAULT_NOW_S;
     source->is_dated = named_s != 0 || given_s != 0;
     reject_watch_output(reader, &rows);
-    number_rows_of_equal_age(job, &rows);
+    index_rows_of_equal_age(job, &rows);
     for (size_t index = 0; index < rows.count && !import_has_failed(job); index += 1) {
         const struct event_row *row = rows.items[index];
         json_t *event = event_from_row(job, row, source->printed_s, named_s != 0);

@@ -106,7 +106,7 @@ static bool add_size_within_limit(struct yaml_reader *reader, struct import_item
 {
     size->text_bytes += bytes;
     size->value_count += values;
-    return !import_is_too_large(*size) ||
+    return !import_is_item_too_large(*size) ||
            import_fail(reader->items->job, reader->items->place,
                        IMPORT_ITEM_TOO_LARGE ", with its aliases written out");
 }
@@ -250,7 +250,7 @@ static bool read_member(struct yaml_reader *reader, json_t *object, const char *
 
 /* Returns the text of the current mapping key: a scalar, which may have an anchor, or an alias of a string. Returns
  * NULL for any other kind of key. */
-static const char *key_text(struct yaml_reader *reader)
+static const char *mapping_key_text(struct yaml_reader *reader)
 {
     if (reader->event.type == YAML_ALIAS_EVENT) {
         const char *name = (const char *)reader->event.data.alias.anchor;
@@ -268,7 +268,7 @@ static const char *key_text(struct yaml_reader *reader)
 static bool read_members(struct yaml_reader *reader, json_t *object, size_t depth)
 {
     while (parse_next_event(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
-        const char *text = key_text(reader);
+        const char *text = mapping_key_text(reader);
         if (text == NULL) {
             return fail_syntax(reader, current_event_location(reader), "a key that is no text");
         }

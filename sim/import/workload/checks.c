@@ -43,7 +43,7 @@ static void refuse_shared_storage(const struct import_workload_setup *setup)
 
 /* Returns true if Arc accepts the text as a memory limit: a number with an optional Arc unit, not a quantity like
  * 4Gi. */
-static bool is_memory_limit(const char *text)
+static bool is_valid_arc_memory_limit(const char *text)
 {
     const size_t digits = strspn(text, "0123456789.");
     const char *unit = text + digits + strspn(text + digits, " ");
@@ -97,16 +97,18 @@ static void check_arc_would_start(const struct import_workload_setup *setup)
     const char *role = setup_setting_value(setup, "ARC_CLUSTER_ROLE", "standalone");
     for (size_t row = 0; row < IMPORT_ROWS(REQUIREMENTS); row += 1) {
         if (setup_flag_is_on(setup, REQUIREMENTS[row].if_on) &&
-            setup_is_known_unset(setup, REQUIREMENTS[row].needs)) {
+            setup_is_definitely_unset(setup, REQUIREMENTS[row].needs)) {
             setup_add_summary_note(setup, IMPORT_SEVERE,
                                    "%s without %s: %s is on, and %s is missing." ANYWAY,
                                    REQUIREMENTS[row].effect, REQUIREMENTS[row].what,
                                    REQUIREMENTS[row].if_on, REQUIREMENTS[row].needs);
         }
     }
-    warn_if(setup, !is_memory_limit(setup_setting_value(setup, "ARC_DATABASE_MEMORY_LIMIT", "1")),
-            IMPORT_SEVERE,
-            WOULD_EXIT ", because database.memory_limit is not a size such as 4GB." ANYWAY);
+    warn_if(
+        setup,
+        !is_valid_arc_memory_limit(setup_setting_value(setup, "ARC_DATABASE_MEMORY_LIMIT", "1")),
+        IMPORT_SEVERE,
+        WOULD_EXIT ", because database.memory_limit is not a size such as 4GB." ANYWAY);
     warn_if(setup, is_system_path(setup->job, setup_data_directory(setup)), IMPORT_SEVERE,
             WOULD_EXIT ", because storage.local_path is in a system directory." ANYWAY);
     warn_if(setup,
@@ -156,11 +158,11 @@ static void check_membership_settings(const struct import_workload_setup *setup)
         id != NULL && !id->is_in_command && strstr(id->text, IMPORT_MARK_UNKNOWN) != NULL;
     const bool names_writer =
         strcmp(setup_setting_value(setup, "ARC_CLUSTER_ROLE", ""), "writer") == 0;
-    const bool lacks_address = setup_is_known_unset(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
+    const bool lacks_address = setup_is_definitely_unset(setup, "ARC_CLUSTER_ADVERTISE_ADDR");
     /* Without an advertised Raft address, Arc advertises the address on which it listens. */
     const bool lacks_raft_host =
-        setup_is_known_unset(setup, "ARC_CLUSTER_RAFT_ADVERTISE_ADDR") &&
-        (setup_is_known_unset(setup, "ARC_CLUSTER_RAFT_BIND_ADDR") ||
+        setup_is_definitely_unset(setup, "ARC_CLUSTER_RAFT_ADVERTISE_ADDR") &&
+        (setup_is_definitely_unset(setup, "ARC_CLUSTER_RAFT_BIND_ADDR") ||
          *setup_setting_value(setup, "ARC_CLUSTER_RAFT_BIND_ADDR", "") == ':');
     warn_if(setup, setup->role == IMPORT_WRITER && !names_writer, IMPORT_WARNING,
             "ARC_CLUSTER_ROLE names no writer, reader or compactor. Arc's default role, "
@@ -174,8 +176,8 @@ static void check_membership_settings(const struct import_workload_setup *setup)
     warn_if(setup, lacks_address, IMPORT_ASSUMED,
             "peers can reach the pods, although ARC_CLUSTER_ADVERTISE_ADDR is unset");
     warn_if(setup,
-            setup_is_known_unset(setup, "ARC_LICENSE_KEY") &&
-                setup_is_known_unset(setup, "ARC_LICENSE_FILE_PATH"),
+            setup_is_definitely_unset(setup, "ARC_LICENSE_KEY") &&
+                setup_is_definitely_unset(setup, "ARC_LICENSE_FILE_PATH"),
             IMPORT_ASSUMED,
             "Arc has a license for clustering, although ARC_LICENSE_KEY is unset; without one it "
             "runs standalone");

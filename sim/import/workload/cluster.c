@@ -94,7 +94,7 @@ static void reject_mismatched_setting(const import_setups *setups, const char *v
     for (size_t index = 0; index < setups->count; index += 1) {
         const struct import_workload_setup *setup = setups->items[index];
         const char *text = setup_setting_value(
-            setup, variable, setup_is_known_unset(setup, variable) ? unset : NULL);
+            setup, variable, setup_is_definitely_unset(setup, variable) ? unset : NULL);
         if (text == NULL || !is_clustered_arc(setup)) {
             continue;
         }
@@ -131,13 +131,13 @@ static void add_cluster_release_keys(struct import_job *job, struct import_clust
 
 /* ---- Seed addresses and bootstrap ------------------------------------------------------------ */
 
-struct node_selection {
+struct node_id_list {
     import_texts ids;
     bool has_replaceable; /* a selected node is in a Deployment, so its replacement gets a new id */
 };
 
-static void add_node_to_selection(struct import_job *job, struct node_selection *choice,
-                                  const struct import_node *node)
+static void add_to_node_id_list(struct import_job *job, struct node_id_list *choice,
+                                const struct import_node *node)
 {
     *IMPORT_APPEND(job, choice->ids) = node->id;
     choice->has_replaceable |= node->workload->kind != IMPORT_STATEFULSET;
@@ -194,15 +194,15 @@ static bool is_seed(const char *seeds, const struct import_workload_setup *setup
 }
 
 /* Returns the nodes that the seed addresses name, or all writers if `seeds` is NULL. */
-static struct node_selection choose_seeds(const import_setups *setups, const char *seeds)
+static struct node_id_list choose_seeds(const import_setups *setups, const char *seeds)
 {
-    struct node_selection choice = {0};
+    struct node_id_list choice = {0};
     for (size_t index = 0; index < setups->count; index += 1) {
         const struct import_workload_setup *setup = setups->items[index];
         for (size_t row = 0; row < setup->nodes.count; row += 1) {
             const struct import_node *node = setup->nodes.items[row];
             if (seeds == NULL ? node->role == IMPORT_WRITER : is_seed(seeds, setup, node)) {
-                add_node_to_selection(setup->job, &choice, node);
+                add_to_node_id_list(setup->job, &choice, node);
             }
         }
     }
@@ -225,8 +225,7 @@ static void add_cluster_seeds_key(struct import_job *job, struct import_cluster 
             *IMPORT_APPEND(job, lists) = seeds->text;
         }
     }
-    struct node_selection choice =
-        choose_seeds(&cluster->setups, import_join(job, &lists, SIZE_MAX));
+    struct node_id_list choice = choose_seeds(&cluster->setups, import_join(job, &lists, SIZE_MAX));
     const char *ids = import_join(job, &choice.ids, IDS_SHOWN_MAX);
     if (choice.ids.count > 0 && lists.count > 1) {
         import_note(job, IMPORT_ASSUMED, "every pod has the seed addresses of all workloads: %s",
@@ -258,7 +257,7 @@ static void add_cluster_seeds_key(struct import_job *job, struct import_cluster 
 static void add_cluster_bootstrap_key(struct import_job *job, struct import_cluster *cluster)
 {
     static const char variable[] = "ARC_CLUSTER_RAFT_BOOTSTRAP";
-    struct node_selection choice = {0};
+    struct node_id_list choice = {0};
     const struct import_node *founder = NULL;
     for (size_t index = 0; index < cluster->setups.count; index += 1) {
         const struct import_workload_setup *setup = cluster->setups.items[index];
@@ -267,7 +266,7 @@ static void add_cluster_bootstrap_key(struct import_job *job, struct import_clus
         for (size_t row = 0; row < setup->nodes.count; row += 1) {
             const struct import_node *node = setup->nodes.items[row];
             if (is_known && setup_flag_is_on(setup, variable)) {
-                add_node_to_selection(job, &choice, node);
+                add_to_node_id_list(job, &choice, node);
             } else if (!is_known && founder == NULL && node->role == IMPORT_WRITER &&
                        is_clustered_arc(setup) && setup->workload->kind == IMPORT_STATEFULSET) {
                 founder = node;
@@ -278,7 +277,7 @@ static void add_cluster_bootstrap_key(struct import_job *job, struct import_clus
         import_note(job, IMPORT_SIMULATED, "raft_bootstrap at every start: %s",
                     import_join(job, &choice.ids, IDS_SHOWN_MAX));
     } else if (founder != NULL) {
-        add_node_to_selection(job, &choice, founder);
+        add_to_node_id_list(job, &choice, founder);
         import_note(job, IMPORT_ASSUMED,
                     "%s (ordinal 0) is the founder and has raft_bootstrap at every start, since %s "
                     "is unset, or set where it cannot be read, such as in a shell command",

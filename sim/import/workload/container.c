@@ -11,7 +11,8 @@
 
 /* ---- The node's container -------------------------------------------------------------------- */
 
-int import_container_score(const struct import_job *job, const char *name, const char *workload)
+int import_db_container_likelihood(const struct import_job *job, const char *name,
+                                   const char *workload)
 {
     static const char *const sidecar_words[] = {"sidecar", "proxy",    "envoy",  "exporter",
                                                 "metrics", "reloader", "fluent", "agent"};
@@ -56,7 +57,7 @@ json_t *import_main_container(const struct import_job *job, const json_t *pod, c
         json_t *container = json_array_get(containers, index);
         const char *name = import_json_string(container, "name");
         int score =
-            import_container_score(job, name, workload) +
+            import_db_container_likelihood(job, name, workload) +
             (default_name != NULL && strcmp(default_name, name) == 0 ? 4 : 0) +
             (has_arc_cluster_env_var(container) ? 8 : 0) +
             (import_program_of_image(import_json_string(container, "image")) != IMPORT_OTHER_PROGRAM
@@ -448,8 +449,8 @@ const char *setup_read_mounted_file(const struct import_workload_setup *setup, c
 }
 
 /* Scores how likely a mount is the data volume. PVCs score highest, "data" in the name adds 1, and 0 rules it out. */
-static int volume_score(const struct import_workload_setup *setup, const json_t *claims,
-                        const json_t *mount)
+static int data_volume_likelihood(const struct import_workload_setup *setup, const json_t *claims,
+                                  const json_t *mount)
 {
     const json_t *volume = pod_volume(setup, mount);
     const char *name = import_json_string(mount, "name");
@@ -477,7 +478,7 @@ static json_t *guess_data_mount(const struct import_workload_setup *setup, const
     json_t *best = NULL;
     int best_score = 0;
     for (size_t index = 0; index < json_array_size(mounts) && index < MOUNTS_MAX; index += 1) {
-        const int score = volume_score(setup, claims, json_array_get(mounts, index));
+        const int score = data_volume_likelihood(setup, claims, json_array_get(mounts, index));
         if (score > best_score) {
             best = json_array_get(mounts, index);
             best_score = score;

@@ -28,7 +28,7 @@ enum import_program import_program_of_image(const char *image)
     return is_replisim ? IMPORT_REPLISIM : IMPORT_OTHER_PROGRAM;
 }
 
-bool import_has_node_image(const json_t *pod)
+bool import_has_database_image(const json_t *pod)
 {
     const json_t *containers = import_json_at_path(pod, "spec.containers");
     for (size_t index = 0; index < json_array_size(containers); index += 1) {

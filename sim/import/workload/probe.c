@@ -60,7 +60,7 @@ static const char *simulated_arc_probe_path(const struct import_workload_setup *
     const json_int_t port = json_integer_value(
         json_is_string(given) ? import_json_at_path(named, "containerPort") : given);
     const long own_port =
-        setup_is_known_unset(setup, "ARC_SERVER_PORT")
+        setup_is_definitely_unset(setup, "ARC_SERVER_PORT")
             ? 8000
             : strtol(setup_setting_value(setup, "ARC_SERVER_PORT", "0"), NULL, 10);
     if (port != 0 && own_port != 0 && port != own_port && !setup->has_unread_source) {
@@ -122,7 +122,7 @@ static int64_t parse_sleep_seconds(const char *text)
                                                                            : strtol(text, NULL, 10);
 }
 
-int64_t import_pre_stop_s(struct import_job *job, const json_t *container)
+int64_t import_pre_stop_sleep_s(struct import_job *job, const json_t *container)
 {
     const json_t *seconds = import_json_at_path(container, "lifecycle.preStop.sleep.seconds");
     const json_t *command = import_json_at_path(container, "lifecycle.preStop.exec.command");

@@ -106,8 +106,9 @@ void import_begin_scenario(struct import_job *job, const struct import_cluster *
                        1 + (heading->span_s + LIMIT_SPARE_S) / 3600);
     for (enum import_section section = IMPORT_SEVERE; section <= IMPORT_WARNING; section += 1) {
         for (size_t index = 0; index < job->notes[section].count; index += 1) {
-            sim_builder_format(lua, "    c:warn(%s)\n",
-                               import_lua_string(job, import_note_text(job, section, index)));
+            sim_builder_format(
+                lua, "    c:warn(%s)\n",
+                import_lua_string(job, import_get_summary_note(job, section, index)));
         }
     }
     sim_builder_text(

@@ -67,7 +67,7 @@ const char *setup_setting_value(const struct import_workload_setup *setup, const
     return setting == NULL || strpbrk(setting->text, UNKNOWN_MARKS) != NULL ? unset : setting->text;
 }
 
-bool setup_is_known_unset(const struct import_workload_setup *setup, const char *variable)
+bool setup_is_definitely_unset(const struct import_workload_setup *setup, const char *variable)
 {
     return setup_nonempty_setting(setup, variable) == NULL && !setup->has_unread_source;
 }
@@ -99,7 +99,7 @@ const char *setup_data_directory(const struct import_workload_setup *setup)
 bool setup_knows_data_directory(const struct import_workload_setup *setup)
 {
     static const char variable[] = "ARC_STORAGE_LOCAL_PATH";
-    return setup->program == IMPORT_ARC && (setup_is_known_unset(setup, variable) ||
+    return setup->program == IMPORT_ARC && (setup_is_definitely_unset(setup, variable) ||
                                             setup_setting_value(setup, variable, NULL) != NULL);
 }
 
@@ -162,8 +162,8 @@ static void parse_value_like_arc(struct import_job *job, struct import_setting *
 
 /* Handles a setting whose value is not in the input. `enabled` and any boolean from a Secret are assumed to be true;
  * other settings stay unchanged. */
-static void apply_unknown_setting(struct import_workload_setup *setup,
-                                  struct import_setting setting, bool is_secret)
+static void apply_unresolved_setting(struct import_workload_setup *setup,
+                                     struct import_setting setting, bool is_secret)
 {
     const bool is_on =
         strcmp(setting.key, "enabled") == 0 ||
@@ -195,7 +195,7 @@ static bool apply_setting(struct import_workload_setup *setup, struct import_set
     const bool is_unknown = strpbrk(setting.text, UNKNOWN_MARKS) != NULL;
     setting.key = is_simulated ? key : NULL;
     if (is_unknown && is_simulated) {
-        apply_unknown_setting(setup, setting, is_secret);
+        apply_unresolved_setting(setup, setting, is_secret);
         return true;
     }
     if (is_unknown && assumed != NULL && setup->program == IMPORT_ARC) {
@@ -437,7 +437,7 @@ static enum import_role configured_role(const struct import_workload_setup *setu
             return role;
         }
     }
-    const bool is_known = *text != '\0' || setup_is_known_unset(setup, "ARC_CLUSTER_ROLE");
+    const bool is_known = *text != '\0' || setup_is_definitely_unset(setup, "ARC_CLUSTER_ROLE");
     return setup->program == IMPORT_ARC && is_known ? IMPORT_WRITER : IMPORT_NO_ROLE;
 }
 

@@ -48,7 +48,8 @@ typedef SIM_ARRAY(struct import_workload_setup *) import_setups;
 /* ---- container.c: resolves a container's environment and files as the kubelet does ----------- */
 
 /* Rates how likely a container of this name is to be the node. A sidecar has a negative score. */
-int import_container_score(const struct import_job *job, const char *name, const char *workload);
+int import_db_container_likelihood(const struct import_job *job, const char *name,
+                                   const char *workload);
 /* Returns the database container, or NULL if the pod has no containers or none that matches --container. */
 json_t *import_main_container(const struct import_job *job, const json_t *pod,
                               const char *workload);
@@ -77,7 +78,7 @@ json_t *setup_find_data_volume(const struct import_workload_setup *setup, const 
 
 enum import_program import_program_of_image(const char *image);
 /* Returns true if a container of the pod or pod template has the image of Arc or of replisim. */
-bool import_has_node_image(const json_t *pod);
+bool import_has_database_image(const json_t *pod);
 /* Sets `program` and `release` from the image and --release. Fails the job for an Arc without peer replication. */
 void setup_read_image(struct import_workload_setup *setup, bool has_arc_settings);
 
@@ -101,7 +102,7 @@ const struct import_setting *setup_nonempty_setting(const struct import_workload
 const char *setup_setting_value(const struct import_workload_setup *setup, const char *variable,
                                 const char *unset);
 /* Returns true if the key is unset, and no ConfigMap, Secret or file missing from the input could set it. */
-bool setup_is_known_unset(const struct import_workload_setup *setup, const char *variable);
+bool setup_is_definitely_unset(const struct import_workload_setup *setup, const char *variable);
 /* A boolean setting that is unset or unknown is neither on nor off. */
 bool setup_flag_is_on(const struct import_workload_setup *setup, const char *variable);
 bool setup_flag_is_off(const struct import_workload_setup *setup, const char *variable);
@@ -119,6 +120,6 @@ void setup_check_configuration(const struct import_workload_setup *setup);
 /* Returns the simulated HTTP path, unquoted, for the container's probe `probe_name`, such as "readinessProbe". */
 const char *setup_probe_path(const struct import_workload_setup *setup, const char *probe_name);
 /* Returns how many seconds the container's preStop hook sleeps, or -1 if it has none or does something else. */
-int64_t import_pre_stop_s(struct import_job *job, const json_t *container);
+int64_t import_pre_stop_sleep_s(struct import_job *job, const json_t *container);
 
 #endif

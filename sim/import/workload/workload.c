@@ -60,7 +60,7 @@ static bool rule_matches(const char *rule, const char *name)
 }
 
 /* The last --role that matches the name wins. */
-static enum import_role role_by_option(const struct import_options *options, const char *name)
+static enum import_role role_from_cli_option(const struct import_options *options, const char *name)
 {
     for (size_t index = options->role_count; index > 0; index -= 1) {
         if (rule_matches(options->roles[index - 1], name)) {
@@ -75,7 +75,7 @@ static enum import_role first_set_role(const enum import_role *roles, size_t cou
     return count == 1 || *roles != IMPORT_NO_ROLE ? *roles : first_set_role(roles + 1, count - 1);
 }
 
-enum import_role import_role_by_pod(const json_t *pod, const json_t *container)
+enum import_role import_role_from_pod(const json_t *pod, const json_t *container)
 {
     const json_t *labels = import_json_at_path(pod, "metadata.labels");
     const json_t *variable =
@@ -92,9 +92,9 @@ enum import_role import_choose_role(const struct import_job *job, const char *po
                                     const char *workload_name, enum import_role first,
                                     enum import_role second)
 {
-    const enum import_role roles[] = {role_by_option(job->options, pod_name),
-                                      role_by_option(job->options, workload_name), first, second,
-                                      parse_role(find_role_word(workload_name), "-")};
+    const enum import_role roles[] = {role_from_cli_option(job->options, pod_name),
+                                      role_from_cli_option(job->options, workload_name), first,
+                                      second, parse_role(find_role_word(workload_name), "-")};
     return first_set_role(roles, IMPORT_ROWS(roles));
 }
 
@@ -172,7 +172,7 @@ void import_assign_node_id(struct import_job *job, struct import_node *node,
 /* ---- Replicas -------------------------------------------------------------------------------- */
 
 /* Returns the N of "N" or "PATTERN=N", or 0 if the rule is invalid. */
-static int64_t replicas_of_rule(const char *rule)
+static int64_t parse_replicas_option_count(const char *rule)
 {
     const char *equals = strrchr(rule, '='), *digits = equals == NULL ? rule : equals + 1;
     if (equals == rule || digits - rule > PATTERN_BYTES ||
@@ -185,12 +185,13 @@ static int64_t replicas_of_rule(const char *rule)
 
 bool import_is_replicas_rule(const char *text)
 {
-    return replicas_of_rule(text) > 0;
+    return parse_replicas_option_count(text) > 0;
 }
 
-int64_t import_replicas_by_rule(const char *rule, const char *name)
+int64_t import_replicas_from_option(const char *rule, const char *name)
 {
-    return strchr(rule, '=') == NULL || rule_matches(rule, name) ? replicas_of_rule(rule) : 0;
+    return strchr(rule, '=') == NULL || rule_matches(rule, name) ? parse_replicas_option_count(rule)
+                                                                 : 0;
 }
 
 /* ---- Selection ------------------------------------------------------------------------------- */
@@ -210,7 +211,7 @@ bool import_has_selected_label(const struct import_job *job, const json_t *objec
     return false;
 }
 
-bool import_share_namespace(const char *left, const char *right)
+bool import_namespaces_may_match(const char *left, const char *right)
 {
     return left == right || *left == '\0' || *right == '\0';
 }
@@ -269,7 +270,7 @@ static const struct import_workload *select_candidates(const struct import_optio
 static bool is_same_cluster(struct import_job *job, const struct import_workload *left,
                             const struct import_workload *right)
 {
-    return import_share_namespace(left->namespace_name, right->namespace_name) &&
+    return import_namespaces_may_match(left->namespace_name, right->namespace_name) &&
            (job->options->selection_count > 0 || (left->has_node_image && right->has_node_image) ||
             import_application_name(job, left->name) == import_application_name(job, right->name));
 }

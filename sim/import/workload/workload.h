@@ -42,13 +42,13 @@ bool import_has_selected_label(const struct import_job *job, const json_t *objec
  * choice is empty or ambiguous. */
 bool import_select_workloads(struct import_job *job, const import_workloads *workloads);
 /* Returns true if the namespaces of two objects may be the same one. */
-bool import_share_namespace(const char *left, const char *right);
+bool import_namespaces_may_match(const char *left, const char *right);
 /* Returns the name without its role: "arc" for "arc-reader", and "cluster" for "reader". */
 const char *import_application_name(struct import_job *job, const char *name);
 
 const char *import_role_name(enum import_role role);
 /* Returns the role that the container's environment or the pod's labels name. */
-enum import_role import_role_by_pod(const json_t *pod, const json_t *container);
+enum import_role import_role_from_pod(const json_t *pod, const json_t *container);
 /* Returns the first role that is set, in this order: --role for the pod, --role for the workload, the arguments `first`
  * and `second`, and a role word in the workload's name. */
 enum import_role import_choose_role(const struct import_job *job, const char *pod_name,
@@ -63,6 +63,6 @@ void import_assign_node_id(struct import_job *job, struct import_node *node,
                            size_t counts[IMPORT_ROLE_COUNT]);
 
 /* Returns the number in a rule of --replicas if the rule applies to the name, or else 0. */
-int64_t import_replicas_by_rule(const char *rule, const char *name);
+int64_t import_replicas_from_option(const char *rule, const char *name);
 
 #endif

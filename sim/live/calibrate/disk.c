@@ -56,7 +56,7 @@ static double await_request_duration_s(struct calibrate_disk *disk)
     return disk->error != 0 ? -1 : (double)(disk->done_ns - disk->called_ns) / 1e9;
 }
 
-static double time_stage_open(struct calibrate_disk *disk, struct rp_view path)
+static double time_staging_file_open(struct calibrate_disk *disk, struct rp_view path)
 {
     disk->port.stage_open(disk->port.state, begin_store_request(disk), path, rp_view_text("00"),
                           RP_STAGE_TRUNCATE);
@@ -71,7 +71,7 @@ static double time_chunk_write(struct calibrate_disk *disk, rp_store_handle writ
     return await_request_duration_s(disk);
 }
 
-static double time_publish(struct calibrate_disk *disk, rp_store_handle writer)
+static double time_file_publish(struct calibrate_disk *disk, rp_store_handle writer)
 {
     disk->port.stage_publish(disk->port.state, begin_store_request(disk), writer);
     return await_request_duration_s(disk);
@@ -106,14 +106,14 @@ static bool measure_small_file(struct calibrate_disk *disk, struct calibrate_sam
     (void)snprintf(name, sizeof name, "db/cpu/small/%u.parquet", disk->file_count++);
     struct rp_view path = rp_view_text(name);
     double taken_s[5];
-    if ((taken_s[0] = time_stage_open(disk, path)) < 0) {
+    if ((taken_s[0] = time_staging_file_open(disk, path)) < 0) {
         return false;
     }
     rp_store_handle writer = disk->request.handle;
     if ((taken_s[1] = time_chunk_write(disk, writer, SMALL_BYTES)) < 0) {
         return false;
     }
-    double publish_s = time_publish(disk, writer);
+    double publish_s = time_file_publish(disk, writer);
     if (publish_s < 0 || (taken_s[2] = time_stat(disk, path)) < 0 ||
         (taken_s[3] = time_read_open(disk, path)) < 0) {
         return false;
@@ -136,7 +136,7 @@ static bool measure_small_file(struct calibrate_disk *disk, struct calibrate_sam
 
 static bool write_large_file(struct calibrate_disk *disk, struct rp_view path)
 {
-    if (time_stage_open(disk, path) < 0) {
+    if (time_staging_file_open(disk, path) < 0) {
         return false;
     }
     rp_store_handle writer = disk->request.handle;
@@ -145,7 +145,7 @@ static bool write_large_file(struct calibrate_disk *disk, struct rp_view path)
             return false;
         }
     }
-    return time_publish(disk, writer) >= 0;
+    return time_file_publish(disk, writer) >= 0;
 }
 
 static bool read_large_file(struct calibrate_disk *disk, struct rp_view path)

@@ -60,7 +60,7 @@ static bool open_endpoint(struct loopback_endpoint *end, const char *address,
         return false;
     }
     memset(bytes, 0, PIECE_BYTES);
-    real_net_attach(end->net, events);
+    real_net_set_event_handlers(end->net, events);
     end->port = real_net_port(end->net);
     return end->port.listen(end->port.state) == 0;
 }

@@ -28,7 +28,7 @@ struct node_process {
 static bool start_node_process(struct node_process *process, const char *folder)
 {
     int ends[2];
-    if (!process_pipe(ends)) {
+    if (!process_create_pipe(ends)) {
         return false;
     }
     char *data = sim_format("%s/node", folder);

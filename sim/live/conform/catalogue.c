@@ -111,7 +111,7 @@ static enum finding check_empty_frame(struct conform_session *session)
 }
 
 /* The peer must refuse an oversized frame from its length prefix alone. */
-static enum finding check_long_frame(struct conform_session *session)
+static enum finding check_oversized_frame_refused(struct conform_session *session)
 {
     session_build_raw_request(session, rp_view_make("\0\x10\0\x01", 4));
     return expect_close_without_answer(session);
@@ -144,7 +144,7 @@ static enum finding check_unknown_key(struct conform_session *session)
     return expect_ack(session);
 }
 
-static enum finding check_key_case(struct conform_session *session)
+static enum finding check_json_key_case(struct conform_session *session)
 {
     static const char KEY[] = "{\"node_id\"";
     session_build_heartbeat(session, 0, false);
@@ -563,12 +563,12 @@ static const struct catalogue_entry {
     {{"frame-pieces", "1.2", .claim = "a frame may come in pieces"}, check_fragmented_frame},
     {{"frame-empty", "1.2", .claim = "a frame of length 0 ends the connection"}, check_empty_frame},
     {{"frame-too-long", "1.1", .claim = "a length above 1,048,576 ends the connection at once"},
-     check_long_frame},
+     check_oversized_frame_refused},
     {{"frame-type", "1.2", .claim = "an unknown type ends the connection"}, check_unknown_type},
     {{"frame-rest", "1.3", .claim = "bytes after the first frame are ignored"},
      check_trailing_bytes_ignored},
     {{"json-unknown-key", "4.1", .claim = "an unknown key is ignored"}, check_unknown_key},
-    {{"json-key-case", "4.1", .claim = "keys match without regard to case"}, check_key_case},
+    {{"json-key-case", "4.1", .claim = "keys match without regard to case"}, check_json_key_case},
     {{"json-last-key", "4.1", .claim = "the last of duplicate keys counts"},
      check_last_duplicate_key_wins},
     {{"json-null", "4.1", .claim = "null stands for the zero value"}, check_json_null_accepted},

@@ -11,7 +11,7 @@ enum { ITEM_JOIN, ITEM_COMMAND, ITEM_FIRST_FILE };
 /* wire.md 5.2: the default heartbeat interval of nodes. */
 #define HEARTBEAT_PAUSE_NS (5 * RP_NS_PER_S)
 
-static bool item_has_test_file(size_t index)
+static bool check_uses_test_file(size_t index)
 {
     return index >= ITEM_FIRST_FILE && listen_item_at(index)->judge == NULL;
 }
@@ -75,7 +75,7 @@ static void record_item_verdict(struct conform_listener *listener, size_t index,
     }
 }
 
-static void evaluate_request_items(struct conform_listener *listener)
+static void run_request_auth_checks(struct conform_listener *listener)
 {
     for (size_t i = 0; i < conform_listen_item_count(); i++) {
         const struct listen_item *item = listen_item_at(i);
@@ -96,7 +96,7 @@ static void evaluate_request_items(struct conform_listener *listener)
 }
 
 /* Skips all conformance checks that have no verdict yet. */
-static void skip_remaining_items(struct conform_listener *listener, const char *why)
+static void skip_remaining_checks(struct conform_listener *listener, const char *why)
 {
     for (size_t i = 0; i < conform_listen_item_count(); i++) {
         if (!listener->probes[i].is_judged) {
@@ -123,12 +123,12 @@ void listen_record_verdict(struct conform_listener *listener, size_t index,
     if (has_file_awaiting_verdict(listener)) {
         return;
     }
-    evaluate_request_items(listener);
+    run_request_auth_checks(listener);
     if (!listener->is_patient && !listener->spec.is_quick) {
         register_test_files(listener, true);
         return;
     }
-    skip_remaining_items(listener, "left out by --quick");
+    skip_remaining_checks(listener, "left out by --quick");
     delete_test_files_and_end(listener);
 }
 
@@ -138,7 +138,7 @@ void conform_listener_cancel(struct conform_listener *listener)
 {
     listener->error = RP_ERR_CANCELLED;
     if (listener->pending_count == 0) {
-        skip_remaining_items(listener, "interrupted");
+        skip_remaining_checks(listener, "interrupted");
         delete_test_files_and_end(listener);
     }
 }
@@ -156,8 +156,8 @@ static bool complete_pending_request(struct conform_listener *listener)
 /* ---- The beginning ------------------------------------------------------------------------------- */
 
 /* Fails a conformance check that all others depend on, and skips the rest. */
-static void fail_item_and_skip_remaining(struct conform_listener *listener, size_t index,
-                                         const char *what, struct rp_view text)
+static void fail_check_and_skip_remaining(struct conform_listener *listener, size_t index,
+                                          const char *what, struct rp_view text)
 {
     char note[CONFORM_NOTE_BYTES];
     size_t length = (size_t)snprintf(note, sizeof note, "%s", what);
@@ -165,7 +165,7 @@ static void fail_item_and_skip_remaining(struct conform_listener *listener, size
     if (!listener->probes[index].is_judged) {
         record_item_verdict(listener, index, CONFORM_FAILED, note);
     }
-    skip_remaining_items(listener, "the node has nothing to fetch");
+    skip_remaining_checks(listener, "the node has nothing to fetch");
     delete_test_files_and_end(listener);
 }
 
@@ -176,7 +176,7 @@ static void on_registered(struct conform_listener *listener, const struct rp_mes
     }
     bool is_ack = answer != NULL && answer->type == RP_MSG_FORWARD_APPLY_ACK;
     if (!is_ack || !rp_view_is(answer->as.forward_apply_ack.status, "ok")) {
-        fail_item_and_skip_remaining(
+        fail_check_and_skip_remaining(
             listener, ITEM_COMMAND,
             is_ack ? "the node refuses a registration: " : "a registration is not answered",
             is_ack ? answer->as.forward_apply_ack.error : rp_view_make(NULL, 0));
@@ -190,7 +190,7 @@ static void register_test_files(struct conform_listener *listener, bool is_patie
 {
     listener->is_patient = is_patient;
     for (size_t i = ITEM_FIRST_FILE; i < conform_listen_item_count(); i++) {
-        if (item_has_test_file(i) && listen_item_at(i)->item.needs_time == is_patient) {
+        if (check_uses_test_file(i) && listen_item_at(i)->item.needs_time == is_patient) {
             listen_probe_mark_registered(&listener->probes[i]);
         }
     }
@@ -220,7 +220,7 @@ static void on_joined(struct conform_listener *listener, const struct rp_message
     }
     bool is_answer = answer != NULL && answer->type == RP_MSG_JOIN_RESPONSE;
     if (!is_answer || !answer->as.join_response.is_success) {
-        fail_item_and_skip_remaining(
+        fail_check_and_skip_remaining(
             listener, ITEM_JOIN,
             is_answer ? "the node refuses the join: " : "the join is not answered, or not rightly",
             is_answer ? answer->as.join_response.error : rp_view_make(NULL, 0));

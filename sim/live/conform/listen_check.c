@@ -45,7 +45,7 @@ static void step_fetch_client(struct listen_link *link, struct rp_fetch_event ev
 }
 
 /* Closes the connection and reports the result of the fetch to the probe. */
-static void close_and_report_check(struct listen_link *link)
+static void close_and_report_fetch_result(struct listen_link *link)
 {
     struct verification_fetch *check = link->state;
     struct listen_probe *probe = check->probe;
@@ -64,7 +64,7 @@ static void on_received(struct listen_link *link, struct rp_chunk chunk)
     const struct verification_fetch *check = link->state;
     step_fetch_client(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_RECEIVED, .chunk = chunk});
     if (check->is_over) {
-        close_and_report_check(link);
+        close_and_report_fetch_result(link);
     }
 }
 
@@ -72,7 +72,7 @@ static void on_received(struct listen_link *link, struct rp_chunk chunk)
 static void on_closed_or_timed_out(struct listen_link *link)
 {
     step_fetch_client(link, (struct rp_fetch_event){.kind = RP_FETCH_EV_CANCEL});
-    close_and_report_check(link);
+    close_and_report_fetch_result(link);
 }
 
 static void clear_verification_fetch(void *state)

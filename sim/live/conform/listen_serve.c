@@ -250,8 +250,8 @@ static void record_request_auth_findings(struct conform_listener *listener,
     requests->count += 1;
 }
 
-static struct listen_probe *find_probe(struct conform_listener *listener,
-                                       const struct rp_fetch_file *request)
+static struct listen_probe *find_probe_by_file_path(struct conform_listener *listener,
+                                                    const struct rp_fetch_file *request)
 {
     for (size_t i = 0; i < conform_listen_item_count(); i++) {
         struct listen_probe *probe = &listener->probes[i];
@@ -285,7 +285,7 @@ static void serve_fetch_request(struct listen_link *link, const struct rp_fetch_
     link->state = serving;
     if (is_tested) {
         record_request_auth_findings(listener, request);
-        serving->probe = find_probe(listener, request);
+        serving->probe = find_probe_by_file_path(listener, request);
     }
     if (serving->probe != NULL && is_checksum_mismatch_report(serving->probe, request)) {
         serving->probe = NULL;

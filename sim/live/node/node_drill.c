@@ -322,7 +322,7 @@ static void log_drill_target_nodes(const struct node_drill *drill)
     sim_builder_clear(&text);
 }
 
-static void log_start(const struct node_drill *drill)
+static void log_drill_start(const struct node_drill *drill)
 {
     const struct script_drill *script = drill->spec.drill;
     char text[200];
@@ -351,7 +351,7 @@ struct node_drill *node_drill_begin(const struct node_drill_spec *spec, struct r
     sim_rng_init(&drill->disk_random, spec->seed, "disk", node_id, 0);
     sim_rng_init(&drill->hostile_random, spec->seed, "hostile", node_id, 0);
     install_fault_decorators(drill, ports);
-    log_start(drill);
+    log_drill_start(drill);
     on_drill_timer(drill);
     return drill;
 }

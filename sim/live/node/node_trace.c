@@ -114,7 +114,7 @@ static bool buffer_record(struct node_trace *trace, struct sim_trace_record *rec
     return true;
 }
 
-static void buffer_lost_lines_mark(struct node_trace *trace)
+static void buffer_lost_line_count(struct node_trace *trace)
 {
     char text[24];
     (void)snprintf(text, sizeof text, "%" PRIu64, trace->lost_count);
@@ -128,7 +128,7 @@ static void buffer_lost_lines_mark(struct node_trace *trace)
 static void append_trace_record(struct node_trace *trace, struct sim_trace_record *record)
 {
     if (trace->lost_count > 0) {
-        buffer_lost_lines_mark(trace);
+        buffer_lost_line_count(trace);
     }
     if (trace->lost_count > 0 || !buffer_record(trace, record)) {
         trace->lost_count += 1;

@@ -106,7 +106,7 @@ static int compare_times(const void *left, const void *right)
 
 /* Picks the offset bounds that seven eighths of the fetches satisfy. If the lower bound then exceeds the upper, a clock
  * has changed during the trace, and the bounds are widened to cover all fetches. */
-static void combine_bounds(struct clock_pair_bounds *pair)
+static void combine_offset_bounds(struct clock_pair_bounds *pair)
 {
     int64_t *lows = pair->lows.items, *highs = pair->highs.items;
     size_t count = pair->lows.count, last = count - 1, outliers = count / 8;
@@ -144,7 +144,7 @@ static pair_list collect_clock_pairs(const struct trace_clocks *clocks, const ui
         }
     }
     for (size_t row = 0; row < pairs.count; row += 1) {
-        combine_bounds(&pairs.items[row]);
+        combine_offset_bounds(&pairs.items[row]);
     }
     return pairs;
 }

@@ -276,7 +276,7 @@ static enum sim_disk first_presence_check_result(const struct sim_replay *replay
                                            file->path, file->versions.items[file->current - 1]);
 }
 
-static void end_process(struct sim_replay *replay, struct replay_node *node)
+static void on_node_process_ended(struct sim_replay *replay, struct replay_node *node)
 {
     size_t cursor = 0;
     /* The last lines of a killed node may be lost. A file found after its restart must have arrived before the kill. */
@@ -298,11 +298,11 @@ static void end_process(struct sim_replay *replay, struct replay_node *node)
 
 /* Handles the start of a node's process. For a real node, its missing files are derived from the disk checks of the new
  * process. A simulated node has already traced which files it lost. */
-static void begin_process(struct sim_replay *replay, struct replay_node *node)
+static void on_node_process_started(struct sim_replay *replay, struct replay_node *node)
 {
     size_t cursor = 0;
     if (node->is_up) {
-        end_process(replay, node);
+        on_node_process_ended(replay, node);
     }
     node->first_start_ns = node->incarnation == 0 ? replay->now_ns : node->first_start_ns;
     node->incarnation += 1;
@@ -426,8 +426,8 @@ static void on_published(struct sim_replay *replay, const struct replay_node *no
 
 /* Handles a node's report that a file version is not on its disk. A node that replays its Raft log also checks old
  * versions, and their absence says nothing about the version that it has. */
-static void on_absent(struct sim_replay *replay, const struct replay_node *node,
-                      const struct rp_observation *seen)
+static void on_file_absent(struct sim_replay *replay, const struct replay_node *node,
+                           const struct rp_observation *seen)
 {
     struct replay_file *file = find_or_add_file(replay, node, seen->path);
     uint32_t version = version_on_disk(file, node);
@@ -450,7 +450,7 @@ static void replay_file_observation(struct sim_replay *replay, const struct repl
                (is_real && seen->kind == RP_SEE_PRESENT)) {
         on_published(replay, node, seen);
     } else if (is_real && seen->kind == RP_SEE_ABSENT) {
-        on_absent(replay, node, seen);
+        on_file_absent(replay, node, seen);
     } else if (is_real && seen->kind == RP_SEE_REMOVED) {
         record_copy_lost(replay, find_or_add_file(replay, node, seen->path), node);
     }
@@ -474,7 +474,7 @@ static void replay_observation(struct sim_replay *replay, struct replay_node *no
         seen.code = sim_arena_intern(&replay->arena, &replay->codes, seen.code);
     }
     if (replay->is_real && !node->is_up) {
-        begin_process(replay, node); /* The node was running before its trace began. */
+        on_node_process_started(replay, node); /* The node was running before its trace began. */
     }
     replay_file_observation(replay, node, &seen);
     if (seen.kind == RP_SEE_READY) {
@@ -492,9 +492,9 @@ static void replay_process_start_or_end(struct sim_replay *replay,
     bool is_end = rp_view_is(entry->note, "life-killed") || rp_view_is(entry->note, "life-stopped");
     struct replay_node *node = is_begin || is_end ? find_or_add_node(replay, entry->text) : NULL;
     if (node != NULL && is_begin) {
-        begin_process(replay, node);
+        on_node_process_started(replay, node);
     } else if (node != NULL && node->is_up) {
-        end_process(replay, node);
+        on_node_process_ended(replay, node);
     }
 }
 
@@ -522,7 +522,7 @@ static void replay_node_mark(struct sim_replay *replay, struct replay_node *node
                              const struct sim_trace_entry *entry)
 {
     if (rp_view_is(entry->mark, "process")) {
-        begin_process(replay, node);
+        on_node_process_started(replay, node);
     } else if (entry->mark.length_bytes > 5 && memcmp(entry->mark.bytes, "gone-", 5) == 0) {
         queue_copy_loss(replay, node, entry->text);
     } else if (rp_view_is(entry->mark, "volume-taken") && entry->text.length_bytes != 0) {
@@ -607,7 +607,7 @@ void sim_replay_end_node_process(struct sim_replay *replay, struct rp_view label
     struct replay_node *node = find_or_add_node(replay, label);
     if (node->is_up && !replay->is_closed) {
         replay->now_ns = now_ns > replay->now_ns ? now_ns : replay->now_ns;
-        end_process(replay, node);
+        on_node_process_ended(replay, node);
     }
 }
 

@@ -84,9 +84,9 @@ static int report_invalid_trace_line(const struct trace_set_reader *reader,
     return RP_ERR_TYPE;
 }
 
-static int identify_source_by_first_line(struct trace_set_reader *reader,
-                                         struct trace_source *source,
-                                         const struct sim_trace_entry *entry)
+static int identify_trace_by_first_line(struct trace_set_reader *reader,
+                                        struct trace_source *source,
+                                        const struct sim_trace_entry *entry)
 {
     source->first_ns = source->last_ns = entry->time_ns;
     source->is_simulated = entry->time_ns < WALL_NS_MIN && !is_process_start(entry);
@@ -151,7 +151,7 @@ static int peek_first_line(struct trace_set_reader *reader, struct trace_source 
 {
     struct sim_trace_entry entry;
     int status = trace_file_next(&source->file, &entry, reader->note);
-    int error = status == 1 ? identify_source_by_first_line(reader, source, &entry) : status;
+    int error = status == 1 ? identify_trace_by_first_line(reader, source, &entry) : status;
     if (status == 0 && reader->about->empty == NULL) {
         reader->about->empty = sim_copy_text(source->file.path);
     }
@@ -159,7 +159,7 @@ static int peek_first_line(struct trace_set_reader *reader, struct trace_source 
 }
 
 /* Sorts by node and then by time. Empty files come last. */
-static int compare_sources(const void *left_pointer, const void *right_pointer)
+static int compare_trace_files(const void *left_pointer, const void *right_pointer)
 {
     const struct trace_source *left = left_pointer, *right = right_pointer;
     if (left->node == NULL || right->node == NULL) {
@@ -174,7 +174,7 @@ static int scan_all_files_first_pass(struct trace_set_reader *reader)
 {
     uint64_t incarnation = 0;
     int error = 0;
-    qsort(reader->sources, reader->source_count, sizeof reader->sources[0], compare_sources);
+    qsort(reader->sources, reader->source_count, sizeof reader->sources[0], compare_trace_files);
     for (size_t row = 0; row < reader->source_count && error == 0; row += 1) {
         struct trace_source *source = &reader->sources[row], *last = row > 0 ? source - 1 : NULL;
         if (source->node == NULL) {

@@ -28,7 +28,7 @@ static bool is_list_key(const char *key)
 }
 
 /* Returns true for keys whose value stays a string even if it looks like a number or a boolean. */
-static bool is_text_key(const char *key)
+static bool is_string_valued_key(const char *key)
 {
     return strcmp(key, "cluster.name") == 0 || strcmp(key, "cluster.release") == 0 ||
            strip_section_prefix(key, "cluster.releases") != NULL ||
@@ -40,12 +40,12 @@ static bool is_boolean_key(const char *key)
     return strcmp(key, "cluster.tls") == 0 || strcmp(key, "cluster.license.clustering") == 0;
 }
 
-static void push_value(lua_State *lua, const char *key, const char *value)
+static void push_setting_value(lua_State *lua, const char *key, const char *value)
 {
     bool is_true = false;
     if (is_boolean_key(key) && rp_quantity_flag(rp_view_text(value), &is_true) == 0) {
         lua_pushboolean(lua, is_true);
-    } else if (is_text_key(key) || lua_stringtonumber(lua, value) == 0) {
+    } else if (is_string_valued_key(key) || lua_stringtonumber(lua, value) == 0) {
         lua_pushstring(lua, value);
     }
 }
@@ -64,7 +64,7 @@ bool script_keep_section_key(lua_State *lua, const char *key, const char *value)
         lua_copy(lua, -1, -2);
         lua_rawsetp(lua, LUA_REGISTRYINDEX, sections);
     }
-    push_value(lua, key, value);
+    push_setting_value(lua, key, value);
     lua_setfield(lua, -2, key);
     lua_pop(lua, 1);
     return true;

@@ -23,11 +23,12 @@ struct nodes_to_adopt {
 };
 
 /* Returns the one of the first `count` nodes that is `node`, replaced it or was replaced by it, or else NULL. */
-static const struct sim_pod *find_same_pod(const struct nodes_to_adopt *adoption, size_t count,
-                                           const struct sim_pod *node)
+static const struct sim_pod *find_node_or_its_replacement(const struct nodes_to_adopt *adoption,
+                                                          size_t count, const struct sim_pod *node)
 {
     for (size_t row = 0; row < count; row += 1) {
-        if (sim_kube_final_successor(adoption->nodes[row]) == sim_kube_final_successor(node)) {
+        if (sim_kube_last_replacement_node(adoption->nodes[row]) ==
+            sim_kube_last_replacement_node(node)) {
             return adoption->nodes[row];
         }
     }
@@ -45,7 +46,7 @@ static void select_unowned_nodes(lua_State *lua, struct nodes_to_adopt *adoption
             bool is_free = !sim_pod_is_gone(node) && !sim_kube_node_has_controller(node);
             if (is_free && rp_view_equal(sim_pod_role(node), rp_view_text(*role)) &&
                 (adoption->role == NULL || adoption->role == *role) &&
-                find_same_pod(adoption, adoption->count, node) == NULL) {
+                find_node_or_its_replacement(adoption, adoption->count, node) == NULL) {
                 adoption->nodes[adoption->count++] = node;
             }
         }
@@ -60,7 +61,7 @@ static void check_listed_nodes(lua_State *lua, const char *what,
         const char *problem =
             sim_kube_node_has_controller(node) ? "has a controller already" : NULL;
         problem = sim_pod_is_gone(node) ? "was replaced by a pod with another name" : problem;
-        const struct sim_pod *same = find_same_pod(adoption, row, node);
+        const struct sim_pod *same = find_node_or_its_replacement(adoption, row, node);
         if (same != NULL && !sim_pod_is_gone(node)) {
             problem = same == node ? "is named twice"
                                    : "and another of them are one pod, which is being replaced";
@@ -72,7 +73,8 @@ static void check_listed_nodes(lua_State *lua, const char *what,
 }
 
 /* Requires one role for all pods of a Deployment, since they are interchangeable. */
-static void check_one_role(lua_State *lua, const char *what, const struct nodes_to_adopt *adoption)
+static void require_same_role_for_all_pods(lua_State *lua, const char *what,
+                                           const struct nodes_to_adopt *adoption)
 {
     for (size_t row = 0; row < adoption->count; row += 1) {
         struct rp_view role = adoption->role != NULL ? rp_view_text(adoption->role)
@@ -102,7 +104,7 @@ static struct nodes_to_adopt select_nodes_to_adopt(lua_State *lua, const char *c
         select_unowned_nodes(lua, &adoption);
     }
     if (kind == SIM_DEPLOYMENT) {
-        check_one_role(lua, what, &adoption);
+        require_same_role_for_all_pods(lua, what, &adoption);
     }
     return adoption;
 }

@@ -150,7 +150,7 @@ end
 
 --- Returns whether to show the event in preference to more recent ones: it is a failed operation on a file, the origin
 --- of the file being explained, or a change to the copies of a lost file.
-local function is_decisive_event(seen, relevance, event)
+local function is_priority_event(seen, relevance, event)
   return event.is_failure or seen.failure.is_loss and event.changes_copy
     or event.is_origin and relevance ~= "file" and is_about_subject_file(seen, event)
 end
@@ -166,7 +166,7 @@ function evidence.choose(seen, relevance, count_max)
     for index = #events, 1, -1 do
       if #chosen >= count_max then break end
       local event = events[index]
-      if is_decisive_event(seen, relevance, event) == wants_decisive
+      if is_priority_event(seen, relevance, event) == wants_decisive
         and is_worth_showing(seen, relevance, event) then
         chosen[#chosen + 1] = event
       end

@@ -171,7 +171,8 @@ struct witness_event witness_event_from_record(const struct witness *witness,
 }
 
 /* Drops the writer's "has the file" event, which the flush event at the same instant makes redundant. */
-static void drop_writers_own_arrival(struct witness_ring *ring, const struct witness_event *flush)
+static void drop_redundant_has_file_event(struct witness_ring *ring,
+                                          const struct witness_event *flush)
 {
     const struct witness_event *last =
         ring->count > 0 ? &ring->events[ring_index_at_age(ring, 1)] : NULL;
@@ -199,7 +200,7 @@ void witness_add_observation(struct witness *witness, const struct sim_trace_rec
     }
     if (is_flush) {
         witness->last_flush = event;
-        drop_writers_own_arrival(&witness->rings[relevance], &event);
+        drop_redundant_has_file_event(&witness->rings[relevance], &event);
     }
     witness_add_event(witness, relevance, &event);
 }
@@ -218,7 +219,7 @@ static void on_observation(struct witness *witness, const struct sim_trace_recor
     }
 }
 
-static void on_record(void *context, const struct sim_trace_record *record)
+static void on_trace_record(void *context, const struct sim_trace_record *record)
 {
     struct witness *witness = context;
     const double now_s = sim_world_seconds(witness->world, record->time_ns);
@@ -270,7 +271,7 @@ void witness_free(struct witness *witness)
 void witness_begin_recording(void *context, struct sim_world *world)
 {
     struct witness *witness = context;
-    const struct sim_trace_listener listener = {witness, on_record};
+    const struct sim_trace_listener listener = {witness, on_trace_record};
     witness->world = world;
     witness->tap = (struct sim_net_tap){.context = witness,
                                         .left = SIM_SITE_NONE,

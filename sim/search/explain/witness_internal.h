@@ -73,7 +73,7 @@ struct pending {
     double arrived_s;
 };
 
-struct sent_frame {
+struct sent_request_frame {
     uint64_t request;
     double time_s;
     sim_site from;
@@ -96,7 +96,8 @@ struct witness {
 
     struct pending pending[WITNESS_PENDING_MAX]; /* in the order in which they were sent */
     size_t pending_count;
-    struct sent_frame frames[WITNESS_FRAMES_MAX]; /* a ring of the latest requests on the wire */
+    struct sent_request_frame
+        frames[WITNESS_FRAMES_MAX]; /* a ring of the latest requests on the wire */
     uint64_t frame_count;
     struct witness_event last_flush;
 

@@ -79,8 +79,8 @@ void witness_request_sent(struct witness *witness, const struct sim_trace_record
 }
 
 /* Records who put a request on the wire. A request is a JSON frame with a unique nonce. */
-static void record_frame(struct witness *witness, const struct sim_net_passage *passage,
-                         struct rp_chunk chunk)
+static void record_sent_request_frame(struct witness *witness,
+                                      const struct sim_net_passage *passage, struct rp_chunk chunk)
 {
     static const char key[] = "\"nonce\":\"";
     size_t key_bytes = sizeof key - 1;
@@ -90,7 +90,7 @@ static void record_frame(struct witness *witness, const struct sim_net_passage *
             struct rp_view nonce = rp_view_make(sent.bytes + at + key_bytes, RP_NONCE_HEX);
             double now_s = sim_world_seconds(witness->world, sim_world_true_now(witness->world));
             witness->frames[witness->frame_count % WITNESS_FRAMES_MAX] =
-                (struct sent_frame){witness_hash_text(nonce), now_s, passage->from};
+                (struct sent_request_frame){witness_hash_text(nonce), now_s, passage->from};
             witness->frame_count += 1;
             return;
         }
@@ -98,11 +98,11 @@ static void record_frame(struct witness *witness, const struct sim_net_passage *
 }
 
 /* Returns the latest transmission of a request by any sender, or NULL. */
-static const struct sent_frame *find_latest_sent_frame(const struct witness *witness,
-                                                       uint64_t request)
+static const struct sent_request_frame *find_latest_sent_frame(const struct witness *witness,
+                                                               uint64_t request)
 {
     for (uint64_t age = 1; age <= WITNESS_FRAMES_MAX && age <= witness->frame_count; age += 1) {
-        const struct sent_frame *sent =
+        const struct sent_request_frame *sent =
             &witness->frames[(witness->frame_count - age) % WITNESS_FRAMES_MAX];
         if (sent->request == request) {
             return sent;
@@ -150,7 +150,8 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
                        seen->error == RP_ERR_TIME ? ", its time is off" : "");
     }
     if (pending->has_arrived) {
-        const struct sent_frame *sent = find_latest_sent_frame(witness, pending->event.request);
+        const struct sent_request_frame *sent =
+            find_latest_sent_frame(witness, pending->event.request);
         received.event.is_message = sent != NULL;
         received.event.time_s = sent != NULL ? sent->time_s : now_s;
         if (sent != NULL) {
@@ -275,7 +276,7 @@ void witness_on_network_send(void *context, const struct sim_net_passage *passag
 {
     struct witness *witness = context;
     if (passage->connection != 0) {
-        record_frame(witness, passage, *chunk);
+        record_sent_request_frame(witness, passage, *chunk);
         return;
     }
     const struct sim_raft_message *message = sim_pod_raft_message(*chunk);

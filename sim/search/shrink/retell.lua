@@ -145,7 +145,7 @@ function Writer:sequential_calls(calls, end_ns)
   if has_returned or self.options.has_violation then self:sleep(end_ns + 1 - now_ns) end
 end
 
-local function new_writer(record, options)
+local function new_scenario_writer(record, options)
   local files_by_literal, task_at = {}, {} -- task_at[time_ns] is false if several coroutines acted then.
   for _, file in ipairs(record.files) do
     files_by_literal[file.literal] = files_by_literal[file.literal] or {}
@@ -166,7 +166,7 @@ end
 ---@param options shrink.RetellOptions
 ---@return string
 function retell.scenario(record, options)
-  local writer, calls, variables = new_writer(record, options), {}, {}
+  local writer, calls, variables = new_scenario_writer(record, options), {}, {}
   for _, call in ipairs(record.calls) do
     if writer:includes(call) then
       calls[#calls + 1], variables[#variables + 1] = call, call.variable

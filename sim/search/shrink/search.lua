@@ -174,7 +174,7 @@ local function initial_candidates(request, record)
 end
 
 --- Returns equivalent source texts of the shrunk scenario, the most readable first.
-local function final_forms(tree)
+local function equivalent_final_texts(tree)
   local live = fold.drop_dead_calls(tree)
   return { fold.loops(tidy(guards.unwrap(units.analyze(live)))), fold.loops(live), tree.text }
 end
@@ -195,7 +195,7 @@ function search.run(request, trials)
   state:minimize(request)
   local result = { fault_count = record.fault_count, is_cut_short = trials.is_over() }
   trials.begin_phase("running the result")
-  local forms = request.is_faults_only and { state.tree.text } or final_forms(state.tree)
+  local forms = request.is_faults_only and { state.tree.text } or equivalent_final_texts(state.tree)
   for _, text in ipairs(forms) do
     local last_record = trials.confirm(text)
     if last_record then

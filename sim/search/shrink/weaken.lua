@@ -41,7 +41,7 @@ local function counts_up_to(count_max, template)
   return values
 end
 
-local function rounder_times(time_ns)
+local function rounded_time_candidates(time_ns)
   local values = {}
   for _, step_ns in ipairs(ROUNDINGS_NS) do
     local excess_ns = time_ns % step_ns
@@ -67,7 +67,7 @@ local function smaller_literal_values(tree, literal)
   local source = lua_tree.source(tree, literal)
   if literal.kind == "string" then return smaller_string_literals(source:sub(2, -2)) end
   local time_ns = units.scheduled_ns(tree, literal)
-  if time_ns then return rounder_times(time_ns) end
+  if time_ns then return rounded_time_candidates(time_ns) end
   local count = math.tointeger(tonumber(source) or 0)
   if not count or count <= 1 or count >= 1e15 then return {} end
   local values = counts_up_to(count - 1, "%d")

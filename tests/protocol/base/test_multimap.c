@@ -41,7 +41,7 @@ static int add_item(struct item *item, uint8_t key)
     return rp_multimap_add(&map, &item->link, rp_view_make(&item->key, 1), item);
 }
 
-static const struct item *latest_item_before_step(uint8_t key, unsigned number)
+static const struct item *newest_item_added_before(uint8_t key, unsigned number)
 {
     const struct item *found = NULL;
     for (const struct item *item = items; item < items + ITEM_COUNT; item++) {
@@ -56,9 +56,9 @@ static const struct item *latest_item_before_step(uint8_t key, unsigned number)
 static bool map_matches_array(uint8_t key)
 {
     const struct item *item = rp_multimap_latest(&map, rp_view_make(&key, 1));
-    const struct item *expected = latest_item_before_step(key, UINT32_MAX);
+    const struct item *expected = newest_item_added_before(key, UINT32_MAX);
     while (item != NULL && item == expected) {
-        expected = latest_item_before_step(key, item->number);
+        expected = newest_item_added_before(key, item->number);
         item = rp_multimap_older(&item->link);
     }
     return item == expected;

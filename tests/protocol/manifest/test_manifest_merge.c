@@ -30,8 +30,8 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
     log_callback(replaced == entry ? "=" : "+", entry);
 }
 
-static void on_waits(void *context, const struct rp_file_entry *entry,
-                     const struct rp_file_entry *replaced)
+static void on_merge_output_pending(void *context, const struct rp_file_entry *entry,
+                                    const struct rp_file_entry *replaced)
 {
     (void)replaced;
     (void)context;
@@ -47,8 +47,9 @@ static void on_deleted(void *context, const struct rp_file_entry *removed, struc
 
 static struct rp_manifest *manifest_new(enum rp_release release)
 {
-    static const struct rp_manifest_events events = {
-        .file_registered = on_registered, .file_waits = on_waits, .file_deleted = on_deleted};
+    static const struct rp_manifest_events events = {.file_registered = on_registered,
+                                                     .file_waits = on_merge_output_pending,
+                                                     .file_deleted = on_deleted};
     struct rp_manifest *fresh = NULL;
     ck_assert_int_eq(
         rp_manifest_new(rp_release_traits(release), &memory.alloc, pool, &events, &fresh), 0);
@@ -75,7 +76,7 @@ static void teardown(void)
 
 /* Returns a fake file hash that encodes the bit set `rows`, so that a manifest entry shows which
  * rows its file holds. */
-static struct rp_view hash_encoding_rows(uint64_t rows)
+static struct rp_view fake_hash_from_rows(uint64_t rows)
 {
     static char texts[8][RP_SHA256_HEX + 1];
     static int next;
@@ -94,7 +95,7 @@ static uint64_t rows_in_entry(const struct rp_file_entry *entry)
 static struct rp_file_record make_file_record(const char *path, uint64_t rows, int64_t created_s)
 {
     struct rp_file_record file = {.path = rp_view_text(path),
-                                  .sha256 = hash_encoding_rows(rows),
+                                  .sha256 = fake_hash_from_rows(rows),
                                   .size_bytes = 10,
                                   .origin_node_id = rp_view_text("writer-1"),
                                   .created_at = {1775923201 + created_s, 0, 0}};
@@ -114,7 +115,7 @@ static struct rp_batch_operation make_replace_operation(const char *path, uint64
 {
     struct rp_batch_operation operation = {.type = RP_CMD_DELETE_FILE,
                                            .delete_path = rp_view_text(path),
-                                           .delete_sha256 = hash_encoding_rows(rows),
+                                           .delete_sha256 = fake_hash_from_rows(rows),
                                            .replaced_by = rp_view_text(output)};
     return operation;
 }
@@ -165,7 +166,7 @@ static bool is_pending_merge_output(const char *path)
     return rp_manifest_is_waiting(manifest, rp_view_text(path));
 }
 
-static bool is_successor(const char *path, const char *output)
+static bool was_merged_into(const char *path, const char *output)
 {
     return rp_view_equal(rp_manifest_successor(manifest, rp_view_text(path)), rp_view_text(output));
 }
@@ -193,7 +194,7 @@ TEST(output_takes_the_place_of_its_sources)
     assert_callback_log("=d/o -d/a -d/b ");
     ck_assert(!is_pending_merge_output("d/o") && manifest_has_file("d/o") &&
               !manifest_has_file("d/a") && !manifest_has_file("d/b"));
-    ck_assert(is_successor("d/a", "d/o") && is_successor("d/o", ""));
+    ck_assert(was_merged_into("d/a", "d/o") && was_merged_into("d/o", ""));
     const struct rp_file_entry *replaced = rp_manifest_replaced(manifest, rp_view_text("d/a"));
     ck_assert(rows_in_entry(replaced) == 1 && replaced->size_bytes == 10);
 }
@@ -210,7 +211,7 @@ TEST(cut_merge_comes_into_force_with_its_last_command)
                      0); /* a retry after a lost answer */
     assert_callback_log("");
     ck_assert(manifest_has_file("d/a") && is_pending_merge_output("d/o") &&
-              is_successor("d/a", "d/o"));
+              was_merged_into("d/a", "d/o"));
     ck_assert_int_eq(replace_source_by_output("d/b", 2, "d/o"), 0);
     assert_callback_log("=d/o -d/a -d/b ");
 }
@@ -225,14 +226,14 @@ TEST(merge_of_what_has_changed_is_refused)
     struct rp_batch_operation both[] = {make_replace_operation("d/a", 1, "d/o"),
                                         make_replace_operation("d/b", 2, "d/o")};
     ck_assert_int_eq(apply_batch(both, 2), RP_ERR_NOT_FOUND);
-    ck_assert(is_successor("d/a", "") && manifest_has_file("d/a") && manifest_has_file("d/b"));
+    ck_assert(was_merged_into("d/a", "") && manifest_has_file("d/a") && manifest_has_file("d/b"));
     ck_assert_int_eq(replace_source_by_output("d/c", 8, "d/o"), RP_ERR_NOT_FOUND);
     ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/nothing"), RP_ERR_NOT_FOUND);
     ck_assert_int_eq(replace_source_by_output("d/a", 1, "d/b"),
                      RP_ERR_NOT_FOUND); /* already in effect */
     ck_assert_int_eq(replace_source_by_output("d/o", 3, "d/o"), RP_ERR_NOT_FOUND);
     struct rp_batch_operation other = make_replace_operation("d/a", 1, "d/o");
-    other.replaced_by_sha256 = hash_encoding_rows(5);
+    other.replaced_by_sha256 = fake_hash_from_rows(5);
     ck_assert_int_eq(apply_batch(&other, 1), RP_ERR_NOT_FOUND);
 }
 
@@ -250,7 +251,7 @@ TEST(source_that_changes_leaves_the_merge, .end = 2)
     told[0] = '\0';
     ck_assert_int_eq(delete_file("d/o", true), 0);
     assert_callback_log("-d/o ");
-    ck_assert(is_successor("d/b", ""));
+    ck_assert(was_merged_into("d/b", ""));
 }
 
 /* A merge output can be withdrawn only while it is pending. Otherwise a delayed withdrawal,
@@ -332,7 +333,7 @@ TEST(snapshot_carries_merges)
     copy_manifest_by_snapshot(own, other);
     assert_callback_log("+d/a +d/b ?d/o ");
     manifest = other;
-    ck_assert(is_pending_merge_output("d/o") && is_successor("d/a", "d/o"));
+    ck_assert(is_pending_merge_output("d/o") && was_merged_into("d/a", "d/o"));
     manifest = own;
     ck_assert_int_eq(replace_source_by_output("d/b", 2, "d/o"), 0);
     told[0] = '\0';
@@ -515,7 +516,7 @@ static void advance_merge_job(struct model *model, const struct merge_job *job)
         if (random_below(model, 4) > 0) {
             operations[count] =
                 make_replace_operation(job->sources[row], job->rows[row], job->output);
-            operations[count++].replaced_by_sha256 = hash_encoding_rows(rows);
+            operations[count++].replaced_by_sha256 = fake_hash_from_rows(rows);
         }
     }
     (void)apply_and_keep_for_replay(model, operations, count);

@@ -26,7 +26,7 @@ TEST(claim_names_the_id_and_the_latest_members)
         add_member_record(&check, index, "replisim 00000000000000ab", false);
     }
     const struct rp_data_folder_identity claim =
-        rp_folder_claim_parse(rp_folder_check_version(&check, UINT64_MAX, text));
+        rp_folder_identity_parse(rp_folder_check_version(&check, UINT64_MAX, text));
     for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
         sum += claim.raft_ids[row];
     }
@@ -40,7 +40,7 @@ static const char *const OTHER_VERSIONS[] = {
 
 TEST(other_versions_claim_nothing, .end = ROWS(OTHER_VERSIONS))
 {
-    ck_assert_uint_eq(rp_folder_claim_parse(rp_view_text(OTHER_VERSIONS[_i])).cluster_id, 0);
+    ck_assert_uint_eq(rp_folder_identity_parse(rp_view_text(OTHER_VERSIONS[_i])).cluster_id, 0);
 }
 
 /* The cluster id comes from the latest applied member record. A leader may have stored an id that

@@ -102,7 +102,7 @@ static void create_listening_node(struct golden_node *golden, const struct golde
     golden->node->is_accepting = true;
     golden->node->is_joined = true;
     node_serve_check_stream(golden->node);
-    real_net_attach(golden->net, rp_node_net_events(golden->node));
+    real_net_set_event_handlers(golden->net, rp_node_net_events(golden->node));
     ck_assert_int_eq(golden->ports.net.listen(golden->ports.net.state), 0);
 }
 

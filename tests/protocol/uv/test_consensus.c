@@ -19,7 +19,7 @@
 
 static struct group group;
 
-static void open_members(unsigned count, const char *address)
+static void start_group_members(unsigned count, const char *address)
 {
     group_open(&group, count, address);
     for (unsigned number = 0; number < count; number += 1) {
@@ -91,7 +91,7 @@ TEST(members_agree_over_tls)
 /* Three members elect a leader, and each applies a thousand commands; over IPv4 and over IPv6. */
 TEST(members_agree, .end = 2)
 {
-    open_members(3, _i == 0 ? "127.0.0.1:0" : "[::1]:0");
+    start_group_members(3, _i == 0 ? "127.0.0.1:0" : "[::1]:0");
     group_commit_commands(&group, 1000);
     group_run_until(&group, group_has_converged, LIMIT_MS);
     ck_assert_uint_ge(group.peers[2].state.count, 1003);
@@ -101,7 +101,7 @@ TEST(members_agree, .end = 2)
 /* Committed commands survive killing each member in turn, including the leader, and then all at once. */
 TEST(commands_outlive_processes)
 {
-    open_members(3, "127.0.0.1:0");
+    start_group_members(3, "127.0.0.1:0");
     for (unsigned number = 0; number < 3; number += 1) {
         struct peer *peer = &group.peers[number];
         const uint64_t raft_id = peer_raft_id(peer);
@@ -129,7 +129,7 @@ TEST(commands_outlive_processes)
  * term. */
 TEST(empty_folder_is_a_new_member)
 {
-    open_members(3, "127.0.0.1:0");
+    start_group_members(3, "127.0.0.1:0");
     group_commit_commands(&group, 10);
     const uint64_t raft_id = peer_raft_id(&group.peers[1]);
     peer_stop(&group.peers[1]);
@@ -169,7 +169,7 @@ TEST(wrong_secret_gets_nowhere)
     group_close(&group);
 }
 
-static bool has_third_restored_snapshot(struct group *all)
+static bool third_member_restored_snapshot(struct group *all)
 {
     return all->peers[2].restore_count > 0;
 }
@@ -190,7 +190,7 @@ TEST(late_member_gets_a_snapshot)
     group_commit_commands(&group, 10);
     group_run(&group, 500);
     ck_assert(peer_start(&group.peers[2]));
-    group_run_until(&group, has_third_restored_snapshot, LIMIT_MS);
+    group_run_until(&group, third_member_restored_snapshot, LIMIT_MS);
     group_run_until(&group, group_has_converged, LIMIT_MS);
     ck_assert_uint_eq(group.peers[2].restore_count, 1);
     group_close(&group);
@@ -212,7 +212,7 @@ static int connect_to_member(const struct peer *peer)
 }
 
 /* Returns whether the peer closed the connection. Discards any received bytes. */
-static bool is_closed(int connection)
+static bool was_closed_by_peer(int connection)
 {
     char bytes[512];
     ssize_t length;
@@ -239,7 +239,7 @@ static const struct {
 TEST(stranger_is_dropped, .end = ROWS(strangers))
 {
     uint8_t bytes[GREETING_BYTES + PROOF_BYTES] = {0};
-    open_members(1, "127.0.0.1:0");
+    start_group_members(1, "127.0.0.1:0");
     const uint64_t raft_id = peer_raft_id(&group.peers[0]) + (strangers[_i].is_for_member ? 0 : 1);
     memcpy(bytes, strangers[_i].magic, 4);
     for (unsigned at = 0; at < 8; at += 1) {
@@ -249,7 +249,8 @@ TEST(stranger_is_dropped, .end = ROWS(strangers))
     ck_assert_int_eq(send(connection, bytes, strangers[_i].length_bytes, 0),
                      (ssize_t)strangers[_i].length_bytes);
     group_run(&group, 300);
-    ck_assert_msg(is_closed(connection) == strangers[_i].is_closed, "%s", strangers[_i].name);
+    ck_assert_msg(was_closed_by_peer(connection) == strangers[_i].is_closed, "%s",
+                  strangers[_i].name);
     ck_assert_int_eq(close(connection), 0);
     group_close(&group);
 }
@@ -260,14 +261,14 @@ TEST(crowd_of_strangers_is_bounded)
 {
     int connections[REAL_RAFT_STRANGER_MAX + 10];
     const size_t count = sizeof connections / sizeof connections[0];
-    open_members(2, "127.0.0.1:0");
+    start_group_members(2, "127.0.0.1:0");
     for (size_t at = 0; at < count; at += 1) {
         connections[at] = connect_to_member(&group.peers[0]);
         group_run(&group, 5);
     }
     group_run(&group, 100);
-    ck_assert(is_closed(connections[0]));
-    ck_assert(!is_closed(connections[count - 1]));
+    ck_assert(was_closed_by_peer(connections[0]));
+    ck_assert(!was_closed_by_peer(connections[count - 1]));
     group_commit_commands(&group, 10);
     for (size_t at = 0; at < count; at += 1) {
         ck_assert_int_eq(close(connections[at]), 0);
@@ -285,7 +286,7 @@ static bool has_second_member_failed(struct group *all)
 /* The folder of a member is gone when it has to persist a new term. It must not vote, and its process must end. */
 TEST(failed_write_ends_the_member)
 {
-    open_members(3, "127.0.0.1:0");
+    start_group_members(3, "127.0.0.1:0");
     peer_remove_folder(&group.peers[1]);
     peer_kill(&group.peers[0]);
     group_run_until(&group, has_second_member_failed, LIMIT_MS);
@@ -389,7 +390,7 @@ TEST(killed_log_is_read)
 TEST(log_without_identity_is_refused, .end = 2)
 {
     char path[160];
-    open_members(1, "127.0.0.1:0");
+    start_group_members(1, "127.0.0.1:0");
     struct peer *peer = &group.peers[0];
     peer_stop(peer);
     (void)snprintf(path, sizeof path, "%s/member", peer->folder);

@@ -111,24 +111,24 @@ static void handle_host_request(void *context, struct real_request *request)
 
 /* ---- A clock that can jump ------------------------------------------------------------------- */
 
-static rp_time_ns jumping_clock_now(void *state)
+static rp_time_ns offset_clock_now(void *state)
 {
     return real_clock_port(state).now_ns(state) + leap_ns;
 }
 
 /* Polls every 20 ms, since the clock may jump at any time. */
-static void jumping_clock_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns)
+static void offset_clock_arm(void *state, struct rp_timer *timer, rp_time_ns deadline_ns)
 {
     struct rp_clock_port clock = real_clock_port(state);
     (void)deadline_ns;
     clock.arm(state, timer, clock.now_ns(state) + 20 * RP_NS_PER_MS);
 }
 
-static struct rp_clock_port jumping_clock_port(void)
+static struct rp_clock_port offset_clock_port(void)
 {
     struct rp_clock_port clock = real_clock_port(timers);
-    clock.now_ns = jumping_clock_now;
-    clock.arm = jumping_clock_arm;
+    clock.now_ns = offset_clock_now;
+    clock.arm = offset_clock_arm;
     return clock;
 }
 
@@ -207,7 +207,7 @@ static void setup(void)
         .cluster_name = rp_view_text("arc"),
         .host = {NULL, is_ready, is_stopping, write_metrics, write_status, handle_host_request,
                  NULL},
-        .clock = jumping_clock_port(),
+        .clock = offset_clock_port(),
         .hash = rp_hasher_port(hasher),
         .log = {NULL, discard_log_line},
     };
@@ -219,7 +219,7 @@ static void setup(void)
                                          .writable = on_writable,
                                          .ended = on_ended};
     ck_assert_int_eq(real_net_new(&memory.alloc, &loop, &dialler, &client), 0);
-    real_net_attach(client, &events);
+    real_net_set_event_handlers(client, &events);
 }
 
 static void teardown(void)

@@ -108,7 +108,7 @@ static void start_endpoint(struct fixture *fixture, struct net_endpoint *end, co
     struct rp_net_events events = {end,         on_accepted, on_connected,
                                    on_received, on_writable, on_ended};
     ck_assert_int_eq(real_net_new(&fixture->test.alloc, &fixture->loop, &spec, &end->net), 0);
-    real_net_attach(end->net, &events);
+    real_net_set_event_handlers(end->net, &events);
     end->port = real_net_port(end->net);
     ck_assert_int_eq(end->port.listen(end->port.state), 0);
 }
@@ -501,7 +501,7 @@ TEST(missing_memory_costs_a_connection, .end = 2)
 }
 
 /* Dials with a raw socket, to do things that the port never does. */
-static int raw_dial(const struct fixture *fixture)
+static int connect_raw_socket(const struct fixture *fixture)
 {
     struct sockaddr_in address = {.sin_family = AF_INET,
                                   .sin_port =
@@ -519,7 +519,7 @@ TEST(half_closed_peer_is_answered)
     struct fixture fixture;
     uint8_t answer[2000];
     set_up_fixture(&fixture, 0);
-    int fd = raw_dial(&fixture);
+    int fd = connect_raw_socket(&fixture);
     ck_assert_int_eq(shutdown(fd, SHUT_WR), 0);
     run_until_count(&fixture, &fixture.server.ended_count, 1);
     ck_assert_int_eq(fixture.server.ended_error, 0);
@@ -558,7 +558,7 @@ TEST(callers_wait_for_a_free_file)
     struct fixture fixture;
     struct rlimit files, few;
     set_up_fixture(&fixture, 0);
-    int fd = raw_dial(&fixture);
+    int fd = connect_raw_socket(&fixture);
     ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
     few = files;
     few.rlim_cur = 3;
@@ -585,7 +585,7 @@ TEST(reserve_lets_callers_in_without_a_free_file)
     struct fixture fixture;
     struct rlimit files, few;
     set_up_fixture(&fixture, 0);
-    int first = raw_dial(&fixture), second = raw_dial(&fixture);
+    int first = connect_raw_socket(&fixture), second = connect_raw_socket(&fixture);
     int lowest_free = dup(first);
     ck_assert_int_eq(close(lowest_free), 0);
     ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &files), 0);
@@ -692,7 +692,7 @@ static double cpu_time_ms(void)
 }
 
 /* Times `count` sequential dials, each with a one-byte round trip. */
-static double time_dials(struct fixture *fixture, int count)
+static double measure_dial_time(struct fixture *fixture, int count)
 {
     double begin_ms = cpu_time_ms();
     for (int i = 0; i < count; i++) {
@@ -715,7 +715,7 @@ static double time_dials(struct fixture *fixture, int count)
     return cpu_time_ms() - begin_ms;
 }
 
-static bool is_reset(int fd)
+static bool was_connection_reset(int fd)
 {
     char byte;
     return recv(fd, &byte, 1, MSG_DONTWAIT) < 0 && errno == ECONNRESET;
@@ -734,27 +734,27 @@ TEST(strangers_do_not_delay_others)
     files.rlim_cur = files.rlim_max; /* both ends are in this process */
     ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &files), 0);
     set_up_fixture(&fixture, 1);
-    (void)time_dials(&fixture, 20);
-    double alone_ms = time_dials(&fixture, 100);
+    (void)measure_dial_time(&fixture, 20);
+    double alone_ms = measure_dial_time(&fixture, 100);
     size_t before_bytes = 0;
     ck_assert_int_eq(uv_resident_set_memory(&before_bytes), 0);
     for (int i = 0; i < COUNT; i++) {
         const char *saying = SAYINGS[i % 3];
-        fds[i] = raw_dial(&fixture);
+        fds[i] = connect_raw_socket(&fixture);
         ck_assert_int_eq(send(fds[i], saying, strlen(saying), 0), (ssize_t)strlen(saying));
         if (i % 100 == 99) {
             run_loop_for_ms(&fixture, 5);
         }
     }
-    double among_ms = time_dials(&fixture, 100);
+    double among_ms = measure_dial_time(&fixture, 100);
     size_t grown_bytes = 0;
     ck_assert_int_eq(uv_resident_set_memory(&grown_bytes), 0);
     grown_bytes -= before_bytes;
     printf("100 dials: %.1f ms alone, %.1f ms among strangers, who take %zu KiB\n", alone_ms,
            among_ms, grown_bytes / 1024);
     ck_assert_double_lt(among_ms, alone_ms * 2);
-    ck_assert(is_reset(fds[0])); /* the oldest connection was evicted */
-    ck_assert(!is_reset(fds[COUNT - 1]));
+    ck_assert(was_connection_reset(fds[0])); /* the oldest connection was evicted */
+    ck_assert(!was_connection_reset(fds[COUNT - 1]));
 #ifndef IS_SANITIZED /* the sanitizers quarantine freed memory */
     ck_assert_uint_lt(grown_bytes, 32u << 20);
 #endif
@@ -772,7 +772,7 @@ TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
     uint64_t sent = 0;
     set_up_fixture(&shaking, 1);
     set_up_fixture(&reading, 0);
-    int stranger = raw_dial(&shaking), peer = raw_dial(&reading);
+    int stranger = connect_raw_socket(&shaking), peer = connect_raw_socket(&reading);
     run_until_count(&reading, &reading.server.accepted_count, 1);
     (void)send_pattern(&reading, &reading.server, &sent, UINT64_C(1) << 30);
     reading.server.port.close(reading.server.port.state, reading.server.conn);
@@ -780,12 +780,12 @@ TEST(silent_peers_are_given_up, .timeout_s = 60, .is_left_out = !is_slow)
         run_loop_for_ms(&shaking, 50);
         run_loop_for_ms(&reading, 50);
     }
-    ck_assert(!is_reset(stranger));
+    ck_assert(!was_connection_reset(stranger));
     for (int turn = 0; turn < 25; turn++) {
         run_loop_for_ms(&shaking, 50);
         run_loop_for_ms(&reading, 50);
     }
-    ck_assert(is_reset(stranger));
+    ck_assert(was_connection_reset(stranger));
     char bytes[65536];
     ssize_t got;
     do {

@@ -11,7 +11,7 @@
 TEST(draws_differ_and_fill_every_byte, .end = 2)
 {
     static struct real_random_pool pool;
-    struct rp_random_port port = _i == 1 ? real_random_pooled(&pool) : real_random_port();
+    struct rp_random_port port = _i == 1 ? real_random_pooled_port(&pool) : real_random_port();
     uint8_t seen[40] = {0};
     uint8_t draw[40], other[40];
     for (int turn = 0; turn < 100; turn++) {

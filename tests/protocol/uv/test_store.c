@@ -76,7 +76,7 @@ static struct rp_store_stat put_object(struct store_world *world, const char *pa
     return call.request.stat;
 }
 
-static struct rp_store_stat stat_of(struct store_world *world, const char *path)
+static struct rp_store_stat stat_object(struct store_world *world, const char *path)
 {
     struct store_call call;
     world->port.stat(world->port.state, store_call_begin(&call), rp_view_text(path));
@@ -139,10 +139,10 @@ TEST(object_is_replaced_in_one_step, .end = 2)
     ck_assert_int_eq(open_staging_file(&world, "db/cpu/a.parquet", RP_STAGE_TRUNCATE, &call),
                      RP_ERR_BUSY);
     write_all(&world, writer, "second", 6);
-    ck_assert_uint_eq(stat_of(&world, "db/cpu/a.parquet").identity, first.identity);
+    ck_assert_uint_eq(stat_object(&world, "db/cpu/a.parquet").identity, first.identity);
     expect_object_content(&world, "db/cpu/a.parquet", "first");
     ck_assert_int_eq(publish_staged_file(&world, writer, &call), 0);
-    struct rp_store_stat second = stat_of(&world, "db/cpu/a.parquet");
+    struct rp_store_stat second = stat_object(&world, "db/cpu/a.parquet");
     ck_assert(second.is_present);
     ck_assert_uint_eq(second.size_bytes, 6);
     ck_assert_uint_eq(second.identity, call.request.stat.identity);
@@ -151,7 +151,7 @@ TEST(object_is_replaced_in_one_step, .end = 2)
     expect_reader_content(&world, reader.request.handle, "first");
     expect_object_content(&world, "db/cpu/a.parquet", "second");
     ck_assert_int_eq(remove_path(&world, "db/cpu/a.parquet"), 0);
-    ck_assert(!stat_of(&world, "db/cpu/a.parquet").is_present);
+    ck_assert(!stat_object(&world, "db/cpu/a.parquet").is_present);
     ck_assert_int_eq(remove_path(&world, "db/cpu/a.parquet"), RP_ERR_NOT_FOUND);
     ck_assert_int_eq(open_reader(&world, "db/cpu/a.parquet", &call), RP_ERR_NOT_FOUND);
     expect_reader_content(&world, reader.request.handle, "first");
@@ -264,7 +264,7 @@ TEST(cancelled_call_ends_once, .end = 2)
     world.port.cancel(world.port.state, &call.request);
     ck_assert_int_eq(await_store_call(&world, &call), RP_ERR_CANCELLED);
     world.port.cancel(world.port.state, &call.request);
-    ck_assert(!stat_of(&world, "db/a").is_present);
+    ck_assert(!stat_object(&world, "db/a").is_present);
     ck_assert_int_eq(open_staging_file(&world, "db/a", RP_STAGE_APPEND, &opened), 0);
     ck_assert_uint_eq(opened.request.size_bytes, 0);
     store_world_clear(&world);
@@ -276,7 +276,7 @@ TEST(empty_path_is_refused, .end = 2)
     struct store_world world;
     struct store_call call;
     store_world_make(&world, _i, current_release_traits());
-    ck_assert(!stat_of(&world, "").is_present);
+    ck_assert(!stat_object(&world, "").is_present);
     ck_assert_int_eq(open_staging_file(&world, "", RP_STAGE_TRUNCATE, &call), RP_ERR_INVALID);
     ck_assert_int_eq(open_reader(&world, "", &call), RP_ERR_NOT_FOUND);
     ck_assert_int_eq(remove_path(&world, ""), RP_ERR_NOT_FOUND);
@@ -308,7 +308,7 @@ TEST(plain_file_grows_and_is_renamed, .end = 2)
     ck_assert_int_eq(await_store_call(&world, &call), 0);
     ck_assert_uint_eq(call.request.stat.size_bytes, 10);
     expect_object_content(&world, "db/a", "firstlater");
-    ck_assert(!stat_of(&world, "db/a.part").is_present);
+    ck_assert(!stat_object(&world, "db/a.part").is_present);
     store_world_clear(&world);
 }
 
@@ -320,8 +320,8 @@ TEST(reference_s_names_are_kept, .end = 2)
     store_world_make(&world, _i, rp_release_traits(RP_RELEASE_ARC));
     (void)put_object(&world, "db/a..b", "x");
     (void)put_object(&world, "db/.hidden", "x");
-    ck_assert(stat_of(&world, "db/a_b").is_present);
-    ck_assert(stat_of(&world, "db/.hidden").is_present);
+    ck_assert(stat_object(&world, "db/a_b").is_present);
+    ck_assert(stat_object(&world, "db/.hidden").is_present);
     list_page(&world, "", "", 100, &call);
     ck_assert_str_eq(call.text, "db/a_b ");
     store_world_clear(&world);
@@ -360,9 +360,9 @@ TEST(files_lie_under_their_names)
     (void)fclose(file);
     write_file(&world, "db/cpu/mine.parquet", "mine");
     expect_object_content(&world, "db/cpu/mine.parquet", "mine");
-    struct rp_store_stat before = stat_of(&world, "db/cpu/mine.parquet");
+    struct rp_store_stat before = stat_object(&world, "db/cpu/mine.parquet");
     write_file(&world, "db/cpu/mine.parquet", "other");
-    ck_assert_uint_ne(stat_of(&world, "db/cpu/mine.parquet").identity, before.identity);
+    ck_assert_uint_ne(stat_object(&world, "db/cpu/mine.parquet").identity, before.identity);
     list_page(&world, "", "", 100, &call);
     ck_assert_str_eq(call.text, "db/cpu/2026/04/a.parquet db/cpu/mine.parquet ");
     /* Folders are removed with their last file. */
@@ -399,7 +399,7 @@ TEST(odd_names_are_refused, .end = ROWS(REFUSED))
     ck_assert_int_eq(symlink(world.scratch.folder, path), 0);
     build_store_path(&world, "db/link", path);
     ck_assert_int_eq(symlink("a", path), 0);
-    ck_assert(!stat_of(&world, REFUSED[_i]).is_present);
+    ck_assert(!stat_object(&world, REFUSED[_i]).is_present);
     ck_assert_int_eq(open_reader(&world, REFUSED[_i], &call), RP_ERR_NOT_FOUND);
     ck_assert_int_eq(remove_path(&world, REFUSED[_i]), RP_ERR_NOT_FOUND);
     if (strcmp(REFUSED[_i], "db/link") != 0) { /* a link is replaced like a file */
@@ -475,7 +475,7 @@ TEST(full_disk_is_told)
     ck_assert_uint_eq(call.request.taken_bytes, 0);
     ck_assert_int_eq(try_staging_write(&world, opened.request.handle, "x", 10, &call), 0);
     ck_assert_int_eq(publish_staged_file(&world, opened.request.handle, &call), RP_ERR_NO_SPACE);
-    ck_assert(!stat_of(&world, "db/a").is_present);
+    ck_assert(!stat_object(&world, "db/a").is_present);
     world.port.space(world.port.state, store_call_begin(&call));
     ck_assert_int_eq(await_store_call(&world, &call), 0);
     ck_assert_uint_gt(call.request.free_bytes, 0);

@@ -25,7 +25,7 @@ static void walk_skips_rewritten_file(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_WALK_END, 1, 1);
 }
 
-static void new_file_announced_by_nobody(struct sim_world *world)
+static void new_file_never_announced(struct sim_world *world)
 {
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
     (void)story_flushed(world, "db/cpu/a");
@@ -43,7 +43,7 @@ static void only_old_version_announced(struct sim_world *world)
 
 /* ---- Start and progress of the walk ---------------------------------------------------------- */
 
-static void walk_before_the_barrier(struct sim_world *world)
+static void walk_begins_before_raft_barrier(struct sim_world *world)
 {
     fake_see_value(world, READER, RP_SEE_STARTED, 0, 0);
     fake_see_value(world, READER, RP_SEE_LEADER, 1, 0);
@@ -97,7 +97,7 @@ static void newer_pulls_starve_oldest(struct sim_world *world)
     story_pull_begin(world, READER, first);
 }
 
-static void next_peer_after_a_success(struct sim_world *world)
+static void another_peer_tried_after_success(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_fetch(world, READER, file);
@@ -107,7 +107,7 @@ static void next_peer_after_a_success(struct sim_world *world)
     story_try_peer(world, READER, file, "reader-2", 1, RP_FETCH_OK);
 }
 
-static void former_version_pulled(struct sim_world *world)
+static void outdated_version_pulled(struct sim_world *world)
 {
     const struct fake_file *old = story_flushed(world, "db/cpu/a");
     (void)story_flushed(world, "db/cpu/a");
@@ -123,7 +123,7 @@ static void peer_asked_for_a_deleted_file(struct sim_world *world)
     story_try_peer(world, READER, file, "writer-1", 1, RP_FETCH_FAILED);
 }
 
-static void deduplicated_with_deleted_pull(struct sim_world *world)
+static void recreated_file_seen_as_duplicate(struct sim_world *world)
 {
     story_first_attempt(world, READER, story_flushed(world, "db/cpu/a"));
     fake_delete(world, "db/cpu/a");
@@ -133,17 +133,17 @@ static void deduplicated_with_deleted_pull(struct sim_world *world)
 
 const struct bad_story bad_of_catchup[] = {
     {"rewritten file passed over", SIM_PROP_WALK_COMPLETE, walk_skips_rewritten_file},
-    {"new file announced by nobody", SIM_PROP_WALK_COMPLETE, new_file_announced_by_nobody},
+    {"new file announced by nobody", SIM_PROP_WALK_COMPLETE, new_file_never_announced},
     {"old version announced alone", SIM_PROP_WALK_COMPLETE, only_old_version_announced},
-    {"walk before the barrier", SIM_PROP_WALK_COMPLETE, walk_before_the_barrier},
+    {"walk before the barrier", SIM_PROP_WALK_COMPLETE, walk_begins_before_raft_barrier},
     {"walk without waiting for a leader", SIM_PROP_WALK_COMPLETE,
      walk_without_waiting_for_a_leader},
     {"walk beyond the mark", SIM_PROP_BOUNDED_STATE, walk_exceeds_queue_high_water},
     {"manifest copied for each page", SIM_PROP_STEP_BUDGET, manifest_copied_for_each_page},
     {"newest first", SIM_PROP_NO_STARVATION, newer_pulls_starve_oldest},
-    {"next peer after a success", SIM_PROP_TRANSFER_BUDGET, next_peer_after_a_success},
-    {"former version pulled", SIM_PROP_CANCEL_STOPS_WORK, former_version_pulled},
+    {"next peer after a success", SIM_PROP_TRANSFER_BUDGET, another_peer_tried_after_success},
+    {"former version pulled", SIM_PROP_CANCEL_STOPS_WORK, outdated_version_pulled},
     {"peer asked for a deleted file", SIM_PROP_CANCEL_STOPS_WORK, peer_asked_for_a_deleted_file},
-    {"left to a deleted pull", SIM_PROP_OUTCOME_ACCOUNTING, deduplicated_with_deleted_pull},
+    {"left to a deleted pull", SIM_PROP_OUTCOME_ACCOUNTING, recreated_file_seen_as_duplicate},
 };
 const size_t bad_of_catchup_count = sizeof bad_of_catchup / sizeof bad_of_catchup[0];

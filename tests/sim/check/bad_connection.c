@@ -48,7 +48,7 @@ static void end_fetch_after_ack(struct sim_world *world, const struct fake_file 
     story_fetch_end(world, READER, file, outcome, is_ok ? FAKE_LENGTH_BYTES : 0);
 }
 
-static void inexact_error_read_as_not_found(struct sim_world *world)
+static void similar_error_read_as_not_found(struct sim_world *world)
 {
     end_fetch_after_ack(world, flush_file_and_dial(world),
                         "{\"status\":\"error\",\"error\":\"file not in manifest.\"}",
@@ -81,7 +81,7 @@ static void body_kept_in_memory(struct sim_world *world)
     }
 }
 
-static void dial_awaited_too_long(struct sim_world *world)
+static void dial_timeout_exceeded(struct sim_world *world)
 {
     struct rp_observation seen = {.kind = RP_SEE_FETCH_END,
                                   .path = flush_file_and_dial(world)->version.path,
@@ -91,7 +91,7 @@ static void dial_awaited_too_long(struct sim_world *world)
     fake_see(world, READER, &seen);
 }
 
-static void ack_awaited_too_long(struct sim_world *world)
+static void ack_timeout_exceeded(struct sim_world *world)
 {
     const struct fake_file *file = flush_file_and_dial(world);
     struct rp_observation seen = {.kind = RP_SEE_SIGNED,
@@ -124,7 +124,7 @@ static void resumed_from_another_version(struct sim_world *world)
     resume_fetch_at_offset(world, file, 1);
 }
 
-static void refused_offset_asked_again(struct sim_world *world)
+static void refused_offset_requested_again(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     story_stage(world, READER, file, 1000);
@@ -237,7 +237,7 @@ static void go_idle_with_counters(struct sim_world *world, struct rp_node_tally 
     story_rest(world);
 }
 
-static void connection_that_is_not_counted(struct sim_world *world)
+static void open_connection_not_counted(struct sim_world *world)
 {
     SIM_CHECK_PORT.conn_opened(world->pods[READER].checked, CONN, false);
     go_idle_with_counters(world, (struct rp_node_tally){0});
@@ -301,14 +301,14 @@ static void leaked_memory(struct sim_world *world)
 }
 
 const struct bad_story bad_of_connections[] = {
-    {"near miss taken for absence", SIM_PROP_ACK_CODE_FIXED, inexact_error_read_as_not_found},
+    {"near miss taken for absence", SIM_PROP_ACK_CODE_FIXED, similar_error_read_as_not_found},
     {"absence taken for a failure", SIM_PROP_ACK_CODE_FIXED, not_found_read_as_failure},
     {"body after another offset", SIM_PROP_EXACT_STREAM, ack_with_wrong_offset_accepted},
     {"body kept in memory", SIM_PROP_BOUNDED_STATE, body_kept_in_memory},
-    {"dial awaited too long", SIM_PROP_EVERY_WAIT_BOUNDED, dial_awaited_too_long},
-    {"ack awaited too long", SIM_PROP_EVERY_WAIT_BOUNDED, ack_awaited_too_long},
+    {"dial awaited too long", SIM_PROP_EVERY_WAIT_BOUNDED, dial_timeout_exceeded},
+    {"ack awaited too long", SIM_PROP_EVERY_WAIT_BOUNDED, ack_timeout_exceeded},
     {"resumed from another version", SIM_PROP_STAGING_DISCIPLINE, resumed_from_another_version},
-    {"refused offset asked again", SIM_PROP_RETRY_BUDGET, refused_offset_asked_again},
+    {"refused offset asked again", SIM_PROP_RETRY_BUDGET, refused_offset_requested_again},
     {"resumed at another peer", SIM_PROP_STAGING_DISCIPLINE, resumed_at_another_peer},
     {"intact bytes count as wrong", SIM_PROP_OUTCOME_ACCOUNTING, intact_body_fails_checksum},
     {"sent from another place", SIM_PROP_EXACT_STREAM, body_sent_from_wrong_offset},
@@ -317,7 +317,7 @@ const struct bad_story bad_of_connections[] = {
     {"granted from the end on", SIM_PROP_EXACT_STREAM, fetch_granted_at_end_of_file},
     {"refused with another code", SIM_PROP_ACK_CODE_FIXED, refused_with_wrong_ack_code},
     {"request without an answer", SIM_PROP_EVERY_WAIT_BOUNDED, request_without_an_answer},
-    {"connection that is not counted", SIM_PROP_NO_LEAKS, connection_that_is_not_counted},
+    {"connection that is not counted", SIM_PROP_NO_LEAKS, open_connection_not_counted},
     {"slot without a connection", SIM_PROP_NO_LEAKS, leaked_inbound_slot},
     {"serve without a connection", SIM_PROP_NO_LEAKS, leaked_serve_count},
     {"greeting without a request", SIM_PROP_NO_LEAKS, leaked_greeting_count},

@@ -73,7 +73,7 @@ static void valid_command_refused(struct sim_world *world)
     log_one_apply_another(world, READER, DELETE_A, UNKNOWN);
 }
 
-static void refused_by_a_later_node(struct sim_world *world)
+static void second_node_refuses_command(struct sim_world *world)
 {
     log_and_apply_command(world, WRITER, DELETE_A);
     log_one_apply_another(world, READER, DELETE_A, UNKNOWN);
@@ -109,7 +109,7 @@ static void manifest_misses_merge(struct sim_world *world)
         (struct command){RP_CMD_DELETE_FILE, "{\"path\":\"db/c\"}"});
 }
 
-static void state_of_a_node_lost(struct sim_world *world)
+static void manifest_loses_node_state(struct sim_world *world)
 {
     log_one_apply_another(
         world, READER,
@@ -154,7 +154,7 @@ static void snapshot_callback_duplicated(struct sim_world *world)
 
 /* The writer's manifest is rebuilt without notifying the checkers. It has the same files but a
  * different history. */
-static void snapshot_without_a_deletion(struct sim_world *world)
+static void snapshot_omits_deletion_history(struct sim_world *world)
 {
     struct rp_buffer command;
     log_and_apply_command(world, WRITER, REGISTER_A);
@@ -171,15 +171,15 @@ static void snapshot_without_a_deletion(struct sim_world *world)
 const struct bad_story bad_of_model[] = {
     {"invalid command taken", SIM_PROP_MANIFEST_AGREEMENT, invalid_command_accepted},
     {"valid command refused", SIM_PROP_MANIFEST_AGREEMENT, valid_command_refused},
-    {"refused by a later node", SIM_PROP_MANIFEST_AGREEMENT, refused_by_a_later_node},
+    {"refused by a later node", SIM_PROP_MANIFEST_AGREEMENT, second_node_refuses_command},
     {"field lost", SIM_PROP_MANIFEST_AGREEMENT, manifest_drops_tier_field},
     {"zone lost", SIM_PROP_MANIFEST_AGREEMENT, manifest_drops_time_zone},
     {"merge not noted", SIM_PROP_MANIFEST_AGREEMENT, manifest_misses_merge},
-    {"state of a node lost", SIM_PROP_MANIFEST_AGREEMENT, state_of_a_node_lost},
+    {"state of a node lost", SIM_PROP_MANIFEST_AGREEMENT, manifest_loses_node_state},
     {"role not given", SIM_PROP_MANIFEST_AGREEMENT, compactor_role_not_assigned},
     {"rewrite not told", SIM_PROP_CALLBACK_ORDER, rewrite_callback_missing},
     {"exchange by snapshot not told", SIM_PROP_CALLBACK_ORDER, snapshot_callback_missing},
     {"snapshot told twice", SIM_PROP_CALLBACK_ORDER, snapshot_callback_duplicated},
-    {"snapshot without a deletion", SIM_PROP_APPLY_DETERMINISTIC, snapshot_without_a_deletion},
+    {"snapshot without a deletion", SIM_PROP_APPLY_DETERMINISTIC, snapshot_omits_deletion_history},
 };
 const size_t bad_of_model_count = sizeof bad_of_model / sizeof bad_of_model[0];

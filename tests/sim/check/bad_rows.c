@@ -114,7 +114,7 @@ static void handover_ended_without_a_peer(struct sim_world *world)
     end_handover(world, WRITER);
 }
 
-static void relied_on_a_stopping_peer(struct sim_world *world)
+static void handed_over_to_stopping_peer(struct sim_world *world)
 {
     story_pull(world, READER, story_flushed(world, "db/cpu/a"));
     begin_handover(world, READER);
@@ -150,7 +150,7 @@ static void unregistered_file_when_idle(struct sim_world *world)
 
 /* ---- Time -------------------------------------------------------------------------------------- */
 
-static void ready_without_a_file_for_long(struct sim_world *world)
+static void ready_too_long_with_missing_file(struct sim_world *world)
 {
     story_become_ready(world, READER);
     (void)story_flushed(world, "db/cpu/a");
@@ -175,7 +175,7 @@ static void present_file_counted_missing(struct sim_world *world)
     story_says_missing(world, READER, 1, false);
 }
 
-static void complete_with_a_missing_file(struct sim_world *world)
+static void query_complete_despite_missing(struct sim_world *world)
 {
     (void)story_flushed(world, "db/cpu/a");
     story_says_missing(world, READER, 1, true);
@@ -184,7 +184,7 @@ static void complete_with_a_missing_file(struct sim_world *world)
 const struct bad_story bad_of_rows[] = {
     {"missing file not counted", SIM_PROP_QUERY_COMPLETE, missing_file_not_counted},
     {"present file counted", SIM_PROP_QUERY_COMPLETE, present_file_counted_missing},
-    {"complete with a missing file", SIM_PROP_QUERY_COMPLETE, complete_with_a_missing_file},
+    {"complete with a missing file", SIM_PROP_QUERY_COMPLETE, query_complete_despite_missing},
     {"source gone before the merged file came", SIM_PROP_ROWS_STAY, source_removed_before_output},
     {"merged file beside its source", SIM_PROP_ROWS_STAY, output_and_source_both_visible},
     {"merged an older version", SIM_PROP_MERGE_IS_CURRENT, merged_an_older_version},
@@ -196,10 +196,10 @@ const struct bad_story bad_of_rows[] = {
     {"last copy removed", SIM_PROP_LAST_COPY, last_copy_removed},
     {"stopped with the last copy", SIM_PROP_LAST_COPY, stopped_with_the_last_copy},
     {"left early without a peer", SIM_PROP_LAST_COPY, handover_ended_without_a_peer},
-    {"relied on a stopping peer", SIM_PROP_LAST_COPY, relied_on_a_stopping_peer},
+    {"relied on a stopping peer", SIM_PROP_LAST_COPY, handed_over_to_stopping_peer},
     {"stopped before the recovery", SIM_PROP_NOTHING_FORGOTTEN, stopped_before_the_recovery},
     {"unregistered file removed", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_removed},
     {"unregistered file at rest", SIM_PROP_NOTHING_FORGOTTEN, unregistered_file_when_idle},
-    {"ready without a file for long", SIM_PROP_STAYS_COMPLETE, ready_without_a_file_for_long},
+    {"ready without a file for long", SIM_PROP_STAYS_COMPLETE, ready_too_long_with_missing_file},
 };
 const size_t bad_of_rows_count = sizeof bad_of_rows / sizeof bad_of_rows[0];

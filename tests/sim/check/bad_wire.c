@@ -73,12 +73,12 @@ static void two_fetches_on_a_connection(struct sim_world *world)
     story_send(world, READER, 1, RP_MSG_FETCH_FILE, TRUE_FETCH);
 }
 
-static void mac_of_another_path(struct sim_world *world)
+static void mac_signed_for_wrong_path(struct sim_world *world)
 {
     send_fetch(world, FETCH("db/cpu/b", "7"));
 }
 
-static void second_mac_of_another_offset(struct sim_world *world)
+static void second_mac_for_wrong_offset(struct sim_world *world)
 {
     send_fetch(world, FETCH("db/cpu/a", "8"));
 }
@@ -109,7 +109,7 @@ static void unknown_frame_type_ignored(struct sim_world *world)
     deliver_bytes_to_writer(world, BYTES("\0\0\0\x03\x77{}"), 512, false);
 }
 
-static void oversized_frame_awaited(struct sim_world *world)
+static void oversized_frame_not_refused(struct sim_world *world)
 {
     deliver_bytes_to_writer(world, BYTES("\0\x10\0\x01"), 512, false);
 }
@@ -164,11 +164,11 @@ const struct bad_story bad_of_wire[] = {
     {"key of another name", SIM_PROP_EXACT_STREAM, wrong_json_key_sent},
     {"answer to another request", SIM_PROP_EXACT_STREAM, wrong_answer_type_sent},
     {"two fetches on a connection", SIM_PROP_EXACT_STREAM, two_fetches_on_a_connection},
-    {"MAC of another path", SIM_PROP_MAC_BINDS_ALL, mac_of_another_path},
-    {"second MAC of another offset", SIM_PROP_MAC_BINDS_ALL, second_mac_of_another_offset},
+    {"MAC of another path", SIM_PROP_MAC_BINDS_ALL, mac_signed_for_wrong_path},
+    {"second MAC of another offset", SIM_PROP_MAC_BINDS_ALL, second_mac_for_wrong_offset},
     {"piece taken for the end", SIM_PROP_EXACT_STREAM, closed_on_partial_frame},
     {"unknown type passed over", SIM_PROP_NO_LEAKS, unknown_frame_type_ignored},
-    {"too long a frame awaited", SIM_PROP_NO_LEAKS, oversized_frame_awaited},
+    {"too long a frame awaited", SIM_PROP_NO_LEAKS, oversized_frame_not_refused},
     {"room for what is announced", SIM_PROP_BOUNDED_ALLOCATION, declared_length_preallocated},
     {"true fetch refused", SIM_PROP_STAYS_AVAILABLE, valid_fetch_refused},
     {"nonce forgotten a second early", SIM_PROP_NO_REPLAY, nonce_forgotten_a_second_early},

@@ -188,7 +188,7 @@ static void record_copy_arrival(struct lag_fixture *record, const char *path, ui
 }
 
 /* Ends the scenario at 100 s. The cluster is idle at 200 s. */
-static struct sim_lag_report close_and_build_report(struct lag_fixture *record)
+static struct sim_lag_report end_run_and_build_report(struct lag_fixture *record)
 {
     struct sim_lag_report report = {0};
     sim_lag_closes(record->copies, seconds_to_ns(200));
@@ -248,7 +248,7 @@ TEST(each_copy_ends_in_one_way)
     commit_file(&record, "e", 16);
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
     record_copy_arrival(&record, "e", READER, 101);
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     static const uint64_t ends[SIM_LAG_END_COUNT] = {
         [SIM_LAG_ARRIVED] = 2, [SIM_LAG_AFTER_STORY] = 1, [SIM_LAG_SUPERSEDED] = 1,
         [SIM_LAG_DELETED] = 1, [SIM_LAG_MISSING] = 1,
@@ -282,7 +282,7 @@ TEST(filling_counts_from_birth)
     sim_lag_lacks(record.copies, record.version, LATER, seconds_to_ns(50));
     record_copy_arrival(&record, "a", LATER, 52);
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     ck_assert_double_eq(find_report_part(&report, 0, "reader-2", SIM_LAG_FILL)->sums.max_s, 2);
     ck_assert_double_eq(report.all.max_s, 2);
     free_fixture_and_report(&record, &report);
@@ -305,7 +305,7 @@ TEST(lost_disk_is_refilled_and_counted_apart)
     ck_assert(!sim_lag_life_begins(record.copies, READER, rp_view_text("reader-1"),
                                    rp_view_text("reader-1"), seconds_to_ns(41)));
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     const struct sim_lag_node_window_stats *refill =
         find_report_part(&report, 0, "reader-1", SIM_LAG_REFILL);
     ck_assert_uint_eq(refill->sums.ends[SIM_LAG_ARRIVED], 1);
@@ -327,7 +327,7 @@ TEST(node_stopped_for_good_owes_nothing_more)
     commit_file(&record, "b", 13);
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
     sim_lag_retires(record.copies, READER);
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     ck_assert_uint_eq(report.all.ends[SIM_LAG_RETIRED], 1);
     ck_assert_uint_eq(sim_lag_count(&report.all), 1);
     ck_assert(isnan(report.all.p50_s));
@@ -346,7 +346,7 @@ TEST(windows_divide_the_story)
     record_copy_arrival(&record, "b", READER, 23);
     sim_lag_window_begins(record.copies, "after", seconds_to_ns(30));
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     ck_assert_uint_eq(report.window_count, 3);
     ck_assert_str_eq(report.windows[1].name, "update");
     ck_assert(report.windows[0].from_s == 0 && report.windows[0].to_s == 90);
@@ -381,7 +381,7 @@ TEST(stages_add_up_to_the_lag)
     observe_pull_event(&record, READER, RP_SEE_FETCH_END, "a", RP_FETCH_OK, 32);
     record_copy_arrival(&record, "a", READER, 32.5);
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     static const double stages_s[SIM_LAG_STAGE_COUNT] = {
         [SIM_LAG_DOWN] = 10,  [SIM_LAG_UNHEARD] = 1,  [SIM_LAG_QUEUED] = 2,
         [SIM_LAG_FAILED] = 4, [SIM_LAG_TRANSFER] = 4, [SIM_LAG_VERIFY] = 0.5,
@@ -413,7 +413,7 @@ TEST(slowest_copies_come_first)
         }
     }
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     ck_assert_uint_eq(report.slow_copy_count, 20);
     ck_assert_str_eq(report.slow_copies[0].path, "30");
     ck_assert_double_infinite(report.slow_copies[0].lag_s);
@@ -432,7 +432,7 @@ TEST(csv_is_sorted_and_quoted)
     commit_file(&record, "db/a,b\"c\n", 11.25);
     record_copy_arrival(&record, "db/z", READER, 11.25);
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     assert_csv(&record, "reader-0,\"db/a,b\"\"c\n\",1.250000000,,1.250000000,lag,missing,,,,,,\n"
                         "reader-0,db/z,1.250000000,,1.250000000,lag,missing,,,,,,\n"
                         "reader-1,\"db/a,b\"\"c\n\",1.250000000,,1.250000000,lag,missing,,,,,,\n"
@@ -488,7 +488,7 @@ TEST(buckets_are_narrow_and_complete)
         record_copy_arrival(&record, paths[i], READER, 11 + lag_s);
     }
     sim_lag_story_ends(record.copies, seconds_to_ns(100));
-    struct sim_lag_report report = close_and_build_report(&record);
+    struct sim_lag_report report = end_run_and_build_report(&record);
     const struct sim_lag_node_window_stats *part =
         find_report_part(&report, 0, "reader-1", SIM_LAG_ORDINARY);
     ck_assert_uint_eq(part->bucket_count, 200); /* lags are 5 % apart: one bucket each */

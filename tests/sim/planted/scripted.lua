@@ -1,6 +1,6 @@
 -- A planted failure in a scenario with loops, coroutines and random draws. Of some forty calls that inject faults, only
 -- the one that refuses connections to the origin matters, to a release that gives up after three attempts.
-local function around(c, nodes)
+local function inject_unrelated_faults(c, nodes)
   c:go(function()
     for _ = 1, 10 do
       local node = c.rng:pick(nodes)
@@ -23,7 +23,7 @@ return {
   end,
   run = function(c)
     local nodes = c:readers()
-    around(c, nodes)
+    inject_unrelated_faults(c, nodes)
     for round = 1, 4 do
       c:flush{ files = c.params.files // 4, bytes = "1KiB..32KiB" }
       nodes[1 + round % 3]:clock{ skew = "1s..3s" }

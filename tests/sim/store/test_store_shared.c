@@ -57,7 +57,7 @@ static struct rp_view file_name_at(size_t row)
     return rp_view_text(names[row]);
 }
 
-static void put_file(int disk, size_t row, sim_body_key key)
+static void store_file_on_disk(int disk, size_t row, sim_body_key key)
 {
     RP_ASSERT(sim_store_put(stores[disk], file_name_at(row), key, FILE_BYTES, 0) == 0);
 }
@@ -165,7 +165,7 @@ TEST(each_disk_shows_what_was_done_to_it, .end = 4)
         uint64_t what = sim_rng_below(&rng, 200);
         if (what < 10 * ((uint64_t)_i + 1)) {
             held[disk][row] = 1 + sim_rng_below(&rng, 2);
-            put_file(disk, row, held[disk][row]);
+            store_file_on_disk(disk, row, held[disk][row]);
         } else if (what < 170) {
             int error = sim_store_remove(stores[disk], file_name_at(row));
             RP_ASSERT(error == (held[disk][row] == 0 ? RP_ERR_NOT_FOUND : 0));
@@ -184,11 +184,11 @@ TEST(each_disk_shows_what_was_done_to_it, .end = 4)
 TEST(disks_that_are_filled_alike_share_their_memory)
 {
     for (size_t row = 0; row < NAME_COUNT; row += 1) {
-        put_file(0, row, 1 + row);
+        store_file_on_disk(0, row, 1 + row);
     }
     size_t live_count = memory.live_count;
     for (size_t row = 0; row < NAME_COUNT; row += 1) {
-        put_file(1, row, 1 + row);
+        store_file_on_disk(1, row, 1 + row);
     }
     ck_assert_uint_eq(memory.live_count, live_count + 1);
 }
@@ -198,9 +198,9 @@ TEST(objects_that_differ_are_not_shared, .end = 4)
 {
     const sim_body_key key = _i == 0 ? 2 : 1;
     const uint64_t length_bytes = _i == 1 ? 2 * FILE_BYTES : FILE_BYTES;
-    put_file(0, 0, 1);
+    store_file_on_disk(0, 0, 1);
     if (_i == 3) {
-        put_file(1, 1, 1);
+        store_file_on_disk(1, 1, 1);
     }
     ck_assert_int_eq(sim_store_put(stores[1], file_name_at(0), key, length_bytes, _i == 2), 0);
     const struct rp_store_stat stat = sim_store_stat(stores[1], file_name_at(0));
@@ -214,8 +214,8 @@ TEST(objects_that_differ_are_not_shared, .end = 4)
 TEST(a_change_stays_on_its_disk, .end = 3)
 {
     struct rp_store_request request = {.done = on_done};
-    put_file(0, 0, 1);
-    put_file(1, 0, 1);
+    store_file_on_disk(0, 0, 1);
+    store_file_on_disk(1, 0, 1);
     if (_i == 0) {
         ck_assert_int_eq(sim_store_damage(stores[0], file_name_at(0), SIM_STORE_FLIP), 0);
     } else if (_i == 1) {
@@ -224,7 +224,7 @@ TEST(a_change_stays_on_its_disk, .end = 3)
         ports[0]->file_rename(ports[0]->state, &request, file_name_at(0), file_name_at(1));
     }
     drain_event_queue();
-    put_file(2, 0, 1);
+    store_file_on_disk(2, 0, 1);
     ck_assert(!sim_store_verify(stores[0], file_name_at(0), 1, FILE_BYTES));
     for (int disk = 1; disk < DISK_COUNT; disk += 1) {
         ck_assert(sim_store_verify(stores[disk], file_name_at(0), 1, FILE_BYTES));
@@ -237,7 +237,7 @@ TEST(an_open_reader_sees_the_damage_of_its_disk_alone)
 {
     struct rp_store_request requests[2] = {{.done = on_done}, {.done = on_done}};
     for (int disk = 0; disk < 2; disk += 1) {
-        put_file(disk, 0, 1);
+        store_file_on_disk(disk, 0, 1);
         ports[disk]->read_open(ports[disk]->state, &requests[disk], file_name_at(0));
     }
     drain_event_queue();
@@ -260,7 +260,7 @@ TEST(a_put_without_memory_leaves_nothing, .first = 1, .end = 9)
     ck_assert_uint_eq(sim_store_count(stores[0]), error == 0);
     ck_assert_uint_eq(sim_store_used_bytes(stores[0]), error == 0 ? FILE_BYTES : 0);
     memory.fail_at = 0;
-    put_file(0, 0, 1);
+    store_file_on_disk(0, 0, 1);
     ck_assert(sim_store_verify(stores[0], file_name_at(0), 1, FILE_BYTES));
 }
 

@@ -3,7 +3,7 @@ local function readers(c) return c:statefulset{ name = "set", role = "reader", s
 
 local function state(c) return c:node("reader-1"):pod().state end
 
-local function add(row)
+local function add_kubernetes_rows(row)
   row("c:statefulset", "set-0", nil, function(c, with)
     if with then readers(c) end
     return (c:node("reader-1"):pod() or {}).name
@@ -81,4 +81,4 @@ local function add(row)
   end)
 end
 
-return add
+return add_kubernetes_rows

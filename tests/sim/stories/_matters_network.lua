@@ -1,28 +1,28 @@
 -- Test cases (rows) for matters.lua, which check that each `c.net` call has an effect.
 local one = { cluster = { readers = 1 } }
 
-local function only(with, options) return with and options or {} end
+local function options_if(with, options) return with and options or {} end
 
 -- Flushes a file, and returns whether the reader has it after `within`.
-local function arrives(c, within, bytes)
+local function flushed_file_arrives(c, within, bytes)
   local paths = c:flush{ bytes = bytes or "10KiB" }
   c:sleep(within or "3s")
   return c:node("reader-1"):has(paths[1])
 end
 
 -- Flushes a file, and returns the seconds that replication takes.
-local function seconds(c, bytes)
+local function measure_replication_seconds(c, bytes)
   local from = c:now()
   c:flush{ bytes = bytes or "10KiB" }
   c:settle("5m")
   return c:now() - from
 end
 
-local function cuts(row)
+local function add_partition_rows(row)
   local function cut(name, fn, more)
     row("c.net:" .. name, false, true, function(c, with)
       if with then fn(c, c:node("writer-1"), c:node("reader-1")) end
-      return arrives(c, "3s")
+      return flushed_file_arrives(c, "3s")
     end, more or one)
   end
   cut("partition", function(c, writer, reader) c.net:partition(writer, reader) end)
@@ -30,12 +30,12 @@ local function cuts(row)
   cut("refuse", function(c, writer) c.net:refuse(writer) end)
   cut("blackhole", function(c, writer) c.net:blackhole(writer) end)
   row("c.net:partition for_", true, false, function(c, with)
-    c.net:partition("writer-1", "reader-1", only(with, { for_ = "1s" }))
-    return arrives(c, "20s")
+    c.net:partition("writer-1", "reader-1", options_if(with, { for_ = "1s" }))
+    return flushed_file_arrives(c, "20s")
   end, one)
   row("c.net:isolate for_", true, false, function(c, with)
-    c.net:isolate("reader-1", only(with, { for_ = "1s" }))
-    return arrives(c, "20s")
+    c.net:isolate("reader-1", options_if(with, { for_ = "1s" }))
+    return flushed_file_arrives(c, "20s")
   end, one)
   -- Adds a row in which the leader dies, and the other nodes need their long-idle connections through a firewall.
   local function firewall(name, yes, no, options_of)
@@ -57,7 +57,7 @@ local function cuts(row)
   -- The writer's datagrams still reach the reader.
   row("c.net:partition oneway", true, false, function(c, with)
     local reader = c:node("reader-1")
-    c.net:partition(reader, "all", only(with, { oneway = true }))
+    c.net:partition(reader, "all", options_if(with, { oneway = true }))
     local before = c:events(reader)
     c:sleep("10s")
     return c:events(reader) - before > 150
@@ -65,20 +65,20 @@ local function cuts(row)
   row("c.net:heal", true, false, function(c, with)
     c.net:isolate("reader-1")
     if with then c.net:heal() end
-    return arrives(c, "20s")
+    return flushed_file_arrives(c, "20s")
   end, one)
 end
 
-local function links(row)
+local function add_link_rows(row)
   local function slower(name, options, more_than, bytes)
     row("c.net:link " .. name, true, false, function(c, with)
       if with then c.net:link("writer-1", "reader-1", options) end
-      return seconds(c, bytes) > more_than
+      return measure_replication_seconds(c, bytes) > more_than
     end, one)
   end
   row("c.net:link", true, false, function(c, with)
     if with then c.net:link("all", "all", { latency = "500ms" }) end
-    return seconds(c) > 1
+    return measure_replication_seconds(c) > 1
   end, one)
   slower("latency", { latency = "500ms" }, 1)
   slower("jitter", { jitter = "900ms" }, 0.5)
@@ -87,15 +87,15 @@ local function links(row)
   slower("stall", { stall = "5s" }, 4)
   row("c.net:link reset", false, true, function(c, with)
     if with then c.net:link("writer-1", "reader-1", { reset = 1 }) end
-    return arrives(c)
+    return flushed_file_arrives(c)
   end, one)
   row("c.net:link corrupt", false, true, function(c, with)
     if with then c.net:link("writer-1", "reader-1", { corrupt = 1 }) end
-    return arrives(c)
+    return flushed_file_arrives(c)
   end, one)
   row("c.net:link oneway", true, false, function(c, with)
     c.net:link("writer-1", "reader-1", { latency = "200ms", oneway = with })
-    return seconds(c) < 1
+    return measure_replication_seconds(c) < 1
   end, one)
   -- The `duplicate` and `reorder` link options affect only datagrams, which carry the consensus messages.
   row("c.net:link duplicate", true, false, function(c, with)
@@ -106,15 +106,15 @@ local function links(row)
   end, one)
   row("c.net:link reorder", true, false, function(c, with)
     c.net:link("all", "all", { latency = "50ms", reorder = with and 1 or 0 })
-    return seconds(c) > 0.5
+    return measure_replication_seconds(c) > 0.5
   end, one)
   row("c.net:late", true, false, function(c, with)
     if with then c.net:late("writer-1", "reader-1", "500ms") end
-    return seconds(c) > 0.9
+    return measure_replication_seconds(c) > 0.9
   end, one)
 end
 
-local function streams(row)
+local function add_stream_rows(row)
   local function events(c, bytes, files)
     local reader = c:node("reader-1")
     local before = c:events(reader)
@@ -137,8 +137,8 @@ local function streams(row)
   -- Reusing connection handles must have no visible effect here. tests/sim/net/test_net.c checks the handle values.
   row("c.net:reuse_handles", true, false, function(c, with)
     c.net:reuse_handles(with)
-    seconds(c)
-    seconds(c)
+    measure_replication_seconds(c)
+    measure_replication_seconds(c)
   end, { cluster = one.cluster, elsewhere = true })
   -- Every pod has a new address, so a node that joins now has to look them up through the service.
   row("c.net:stale_dns", false, true, function(c, with)
@@ -154,7 +154,7 @@ local function streams(row)
   row("c.net:stale_dns reuse", true, false, function(c, with)
     local first, second = c:node("reader-1"), c:node("reader-2")
     local old = first.addr
-    c.net:stale_dns("1m", only(with, { reuse = true }))
+    c.net:stale_dns("1m", options_if(with, { reuse = true }))
     for _, node in ipairs{ first, second } do
       node:replace{ identity = "stable", volume = "keep", grace = "5s" }
       c:sleep("1s")
@@ -165,5 +165,5 @@ local function streams(row)
 end
 
 return function(row)
-  cuts(row) links(row) streams(row)
+  add_partition_rows(row) add_link_rows(row) add_stream_rows(row)
 end

@@ -1,7 +1,7 @@
 -- Test cases (rows) for matters.lua, which check that each call on a node, its disk or its clock has an effect.
 local function only(with, options) return with and options or {} end
 
-local function flushed(c, options)
+local function flush_and_settle(c, options)
   local paths = c:flush(options or { bytes = "10KiB" })
   c:settle("1m")
   return paths
@@ -17,15 +17,15 @@ local function says_goodbye(c, stop)
   return seen
 end
 
-local function pulls_again(c, reader, action)
-  flushed(c)
+local function count_pulls_after(c, reader, action)
+  flush_and_settle(c)
   local before = reader:stats().pulled
   action(reader)
   c:sleep("20s")
   return reader:stats().pulled - before
 end
 
-local function life(row)
+local function add_lifecycle_rows(row)
   local one = { cluster = { readers = 1 } }
   row("n:up", false, true, function(c, with)
     local reader = c:node("reader-1")
@@ -52,7 +52,7 @@ local function life(row)
   row("n:kill host", true, false, function(c, with)
     local reader = c:node("reader-1")
     reader:disk{ lie_about_sync = true }
-    local paths = flushed(c)
+    local paths = flush_and_settle(c)
     reader:kill{ host = not with }
     return reader:has(paths[1])
   end)
@@ -83,7 +83,7 @@ local function life(row)
     row(name, false, true, function(c, with)
       local reader = c:node("reader-1")
       local snapshot = reader:snapshot_volume()
-      local paths = flushed(c)
+      local paths = flush_and_settle(c)
       reader:kill()
       if with then reader:restore_volume(snapshot) end
       return reader:has(paths[1])
@@ -149,11 +149,11 @@ local function life(row)
   end)
 end
 
-local function replacing(row)
+local function add_replace_rows(row)
   local function replaced(name, yes, no, options, see)
     row("n:replace " .. name, yes, no, function(c, with)
       local reader = c:node("reader-1")
-      local paths, all = flushed(c), { identity = "stable" }
+      local paths, all = flush_and_settle(c), { identity = "stable" }
       for key, value in pairs(with and options or {}) do all[key] = value end
       local node = reader:replace(all)
       c:sleep("15s")
@@ -185,11 +185,11 @@ local function seeing(row)
     return reader:ready()
   end)
   row("n:status", 3, 0, function(c, with)
-    if with then flushed(c, { files = 3, bytes = 100 }) end
+    if with then flush_and_settle(c, { files = 3, bytes = 100 }) end
     return c:node("reader-1"):status().pulled
   end)
   row("n:stats", 3, 0, function(c, with)
-    if with then flushed(c, { files = 3, bytes = 100 }) end
+    if with then flush_and_settle(c, { files = 3, bytes = 100 }) end
     return c:node("reader-1"):stats().pulled
   end)
   row("n:members", "leaving", "healthy", function(c, with)
@@ -197,26 +197,26 @@ local function seeing(row)
     return c:node("writer-1"):members()["reader-1"]
   end)
   row("n:has", false, true, function(c, with)
-    local paths = flushed(c)
+    local paths = flush_and_settle(c)
     if with then c:node("reader-1"):corrupt(paths[1]) end
     return c:node("reader-1"):has(paths[1])
   end)
   row("n:sha256", false, true, function(c, with)
-    local paths = flushed(c)
+    local paths = flush_and_settle(c)
     if with then c:node("reader-1"):corrupt(paths[1]) end
     return c:node("reader-1"):sha256(paths[1]) == c:manifest()[1].sha256
   end)
   row("n:holds_all", false, true, function(c, with)
-    local paths = flushed(c)
+    local paths = flush_and_settle(c)
     if with then c:node("reader-1"):remove(paths[1]) end
     return c:node("reader-1"):holds_all()
   end)
   row("n:files", 2, 0, function(c, with)
-    if with then flushed(c, { files = 2, bytes = 100 }) end
+    if with then flush_and_settle(c, { files = 2, bytes = 100 }) end
     return #c:node("reader-1"):files()
   end)
   row("n:query", 1, 0, function(c, with)
-    local reader, paths = c:node("reader-1"), flushed(c)
+    local reader, paths = c:node("reader-1"), flush_and_settle(c)
     if with then
       -- A query misses a lost file; the checkers are informed that the disk lost it.
       reader:remove(paths[1])
@@ -224,7 +224,7 @@ local function seeing(row)
     return reader:query().missing
   end)
   row("n:query prefix", 0, 1, function(c, with)
-    local reader, paths = c:node("reader-1"), flushed(c)
+    local reader, paths = c:node("reader-1"), flush_and_settle(c)
     reader:remove(paths[1])
     return reader:query(only(with, { prefix = "other/" })).missing
   end)
@@ -236,20 +236,20 @@ local function changing(row)
     return #c:manifest()
   end)
   row("n:rewrite", false, true, function(c, with)
-    local writer, paths = c:node("writer-1"), flushed(c)
+    local writer, paths = c:node("writer-1"), flush_and_settle(c)
     local before = writer:sha256(paths[1])
     if with then writer:rewrite(paths[1]) end
     c:settle("1m")
     return c:manifest()[1].sha256 == before
   end)
   row("n:rewrite bytes", 5, 10240, function(c, with)
-    local writer, paths = c:node("writer-1"), flushed(c)
+    local writer, paths = c:node("writer-1"), flush_and_settle(c)
     writer:rewrite(paths[1], only(with, { bytes = 5 }))
     c:settle("1m")
     return c:manifest()[1].size_bytes
   end)
   row("n:propose", 0, 1, function(c, with)
-    local writer, path = c:node("writer-1"), flushed(c)[1]
+    local writer, path = c:node("writer-1"), flush_and_settle(c)[1]
     if with then writer:propose{ type = "DeleteFile", path = path } end
     return #c:manifest()
   end)
@@ -259,7 +259,7 @@ local function changing(row)
     return #reader:files()
   end)
   row("n:remove", 0, 1, function(c, with)
-    local reader, paths = c:node("reader-1"), flushed(c)
+    local reader, paths = c:node("reader-1"), flush_and_settle(c)
     if with then reader:remove(paths[1]) end
     return #reader:files()
   end)
@@ -273,21 +273,21 @@ local function changing(row)
     return has
   end, { cluster = { readers = 2, capacities = { ["reader-1"] = "1MiB" } } })
   row("n:scrub", true, false, function(c, with)
-    local reader, paths = c:node("reader-1"), flushed(c)
+    local reader, paths = c:node("reader-1"), flush_and_settle(c)
     reader:corrupt(paths[1])
     if with then reader:scrub() end
     c:sleep("5s")
     return reader:has(paths[1])
   end)
   row("n:corrupt", 1, 0, function(c, with)
-    return pulls_again(c, c:node("reader-1"), function(reader)
+    return count_pulls_after(c, c:node("reader-1"), function(reader)
       if with then reader:corrupt(c:manifest()[1].path) end
       reader:restart()
     end)
   end)
   for _, kind in ipairs{ "flip", "truncate", "zero", "swap" } do
     row("n:corrupt " .. kind, false, true, function(c, with)
-      local reader, path = c:node("reader-1"), flushed(c)[1]
+      local reader, path = c:node("reader-1"), flush_and_settle(c)[1]
       if with then reader:corrupt(path, { kind = kind }) end
       return reader:has(path)
     end)
@@ -346,42 +346,42 @@ local function disks(row)
   blocks("sync_error", 1, "reader-1")
   row("n:disk short_write", true, false, function(c, with)
     local reader = c:node("reader-1")
-    flushed(c, { bytes = "200KiB" })
+    flush_and_settle(c, { bytes = "200KiB" })
     local from = c:events(reader)
     if with then reader:disk{ short_write = 1 } end
-    flushed(c, { bytes = "200KiB" })
+    flush_and_settle(c, { bytes = "200KiB" })
     return c:events(reader) - from > 18
   end)
   row("n:disk stat_error", true, false, function(c, with)
-    return pulls_again(c, c:node("reader-1"), function(reader)
+    return count_pulls_after(c, c:node("reader-1"), function(reader)
       if with then reader:disk{ stat_error = 1 } end
       reader:restart{ down = "1s" }
     end) > 0
   end)
   row("n:disk list_error", true, false, function(c, with)
     local reader = c:node("reader-1")
-    flushed(c)
+    flush_and_settle(c)
     if with then reader:disk{ list_error = 1 } end
     return c:reconcile(reader).errors > 0
   end, { cluster = { config = { ["reconciliation.enabled"] = true } } })
   row("n:disk lie_about_sync", false, true, function(c, with)
     local reader = c:node("reader-1")
     if with then reader:disk{ lie_about_sync = true } end
-    local paths = flushed(c)
+    local paths = flush_and_settle(c)
     reader:kill{ host = true }
     return reader:has(paths[1])
   end)
   row("n:disk lose_unsynced", false, true, function(c, with)
     local reader = c:node("reader-1")
     reader:disk{ lie_about_sync = true, lose_unsynced = with }
-    local paths = flushed(c)
+    local paths = flush_and_settle(c)
     reader:kill{ host = false }
     return reader:has(paths[1])
   end)
   -- After a power loss, a file that `arc` published but never synced is gone, or torn under its final name.
   row("n:disk torn", true, false, function(c, with)
     local reader = c:node("reader-1")
-    local path = flushed(c)[1]
+    local path = flush_and_settle(c)[1]
     if with then reader:disk{ torn = 1 } end
     reader:kill{ host = true }
     return reader:sha256(path) ~= nil and not reader:has(path)
@@ -397,5 +397,5 @@ local function disks(row)
 end
 
 return function(row)
-  life(row) replacing(row) seeing(row) changing(row) clock(row) disks(row)
+  add_lifecycle_rows(row) add_replace_rows(row) seeing(row) changing(row) clock(row) disks(row)
 end

@@ -1,11 +1,11 @@
 -- Tests the attacker calls of the scenario API: what each one sees and changes, and that it ends.
 local stories = {}
 
-local function nodes(c)
+local function writer_and_reader(c)
   return c:node("writer-1"), c:node("reader-1")
 end
 
-local function served(c, reader, number)
+local function flushed_file_arrives(c, reader, number)
   local path = "db/file-" .. number .. ".parquet"
   c:flush{ path = path, bytes = "10KiB" }
   c:sleep("300ms")
@@ -14,11 +14,11 @@ end
 
 -- A request with a changed path fails its MAC check. It is served if the tamper rule does not match it.
 function stories.tamper(c)
-  local writer, reader = nodes(c)
+  local writer, reader = writer_and_reader(c)
   local a = c:attacker{ on_path = { writer, reader } }
   local function meets(number, rule)
     a:tamper(rule)
-    local is_served = served(c, reader, number)
+    local is_served = flushed_file_arrives(c, reader, number)
     a:stop()
     return not is_served
   end
@@ -33,46 +33,46 @@ function stories.tamper(c)
     "match did not hold")
   c:check(meets(8, { type = "FetchFile", fields = path,
     match = function(f) return f.path == "db/file-8.parquet" and f.node_id == "reader-1" end }), "match held")
-  c:check(served(c, reader, 9), "a:stop did not end it")
+  c:check(flushed_file_arrives(c, reader, 9), "a:stop did not end it")
   a:tamper{ type = "FetchFile", fields = path, for_ = "1s" }
   c:sleep("1s")
-  c:check(served(c, reader, 10), "for_ did not end it")
+  c:check(flushed_file_arrives(c, reader, 10), "for_ did not end it")
   a:tamper{ type = "FetchFile", fields = path }
   a:tamper{ type = "FetchFileAck", fields = { status = "error" } }
-  c:check(not served(c, reader, 11), "two rules")
+  c:check(not flushed_file_arrives(c, reader, 11), "two rules")
 end
 
 function stories.drop(c)
-  local writer, reader = nodes(c)
+  local writer, reader = writer_and_reader(c)
   local a = c:attacker{ on_path = { reader, writer } }
   a:drop{ type = "FetchFile" }
-  c:check(not served(c, reader, 1), "a dropped request was answered")
+  c:check(not flushed_file_arrives(c, reader, 1), "a dropped request was answered")
   a:stop()
   a:drop{ type = "FetchFileAck", from = writer }
-  c:check(not served(c, reader, 2), "a dropped ack came")
+  c:check(not flushed_file_arrives(c, reader, 2), "a dropped ack came")
   a:stop()
   a:drop{ type = "FetchFile", from = writer }
   a:drop{ type = "LeaveNotify" }
-  c:check(served(c, reader, 3), "frames of other kinds were dropped")
+  c:check(flushed_file_arrives(c, reader, 3), "frames of other kinds were dropped")
   a:stop()
   a:drop{}
-  c:check(not served(c, reader, 4), "without a type every frame is dropped")
+  c:check(not flushed_file_arrives(c, reader, 4), "without a type every frame is dropped")
 end
 
 -- Rules, floods and captures are left active: the end of the scenario must stop them.
 function stories.left_on(c)
-  local writer, reader = nodes(c)
+  local writer, reader = writer_and_reader(c)
   local a = c:attacker{ on_path = { writer, reader } }
   a:tamper{ type = "FetchFile", fields = { path = "db/none" } }
   a:drop{ type = "Heartbeat" }
   a:flood(writer, { connections = 50, rate = 100, kind = "slow-frame" })
   c:go(function() a:capture{ type = "JoinRequest" } end)
-  c:check(not served(c, reader, 1), "nothing was changed")
+  c:check(not flushed_file_arrives(c, reader, 1), "nothing was changed")
 end
 
 -- A request is captured even if it arrives one byte at a time.
 function stories.pieces(c)
-  local writer, reader = nodes(c)
+  local writer, reader = writer_and_reader(c)
   local a = c:attacker{ on_path = { writer, reader } }
   c.net:segment(reader, writer, { sizes = { 1 } })
   local cap
@@ -85,7 +85,7 @@ end
 
 -- An attacker can capture every message type on its link, and sees the same fields as in the wire format.
 function stories.kinds(c)
-  local writer, reader = nodes(c)
+  local writer, reader = writer_and_reader(c)
   local a = c:attacker{ on_path = { writer, reader } }
   local seen = {}
   for _, type in ipairs{ "FetchFile", "FetchFileAck", "Heartbeat", "HeartbeatAck", "LeaveNotify", "JoinRequest",
@@ -107,19 +107,19 @@ end
 
 -- On encrypted links nothing is captured and no rule matches.
 function stories.tls(c)
-  local writer, reader = nodes(c)
+  local writer, reader = writer_and_reader(c)
   local a = c:attacker{ on_path = { writer, reader } }
   local cap
   c:go(function() cap = a:capture{ type = "FetchFile" } end)
   a:tamper{ type = "FetchFile", fields = { path = "db/none" } }
   a:drop{ type = "FetchFileAck" }
-  c:check(served(c, reader, 1), "an encrypted request was changed")
+  c:check(flushed_file_arrives(c, reader, 1), "an encrypted request was changed")
   c:check(cap == nil, "an encrypted request was read")
 end
 
 -- Messages of every type are sent with a missing or wrong MAC. All are refused, and no state changes.
 function stories.send(c)
-  local writer = nodes(c)
+  local writer = writer_and_reader(c)
   local a = c:attacker{}
   local bad = string.rep("0", 64)
   c:flush{ files = 2, bytes = "10KiB" }
@@ -170,7 +170,7 @@ end
 
 -- A flood of more connections than a node accepts slows the cluster down, but does not stop it.
 function stories.flood(c)
-  local writer = nodes(c)
+  local writer = writer_and_reader(c)
   local a = c:attacker{}
   a:flood(writer, { connections = c.params.connections, rate = 1000, kind = c.params.kind })
   c:sleep("20s")

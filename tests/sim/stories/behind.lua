@@ -1,7 +1,7 @@
 -- Scenarios with nodes that lag for a known time, and with transfers that are wasted.
 local stories = {}
 
-local function flush_settled(c, options)
+local function flush_and_settle(c, options)
   local paths = c:flush(options or { files = 5 })
   c:settle("1m")
   return paths
@@ -22,7 +22,7 @@ end
 
 -- The writer rewrites a file while it is isolated, so no other node knows of the new version.
 function stories.rewrites_alone(c)
-  local path = flush_settled(c, { files = 1 })[1]
+  local path = flush_and_settle(c, { files = 1 })[1]
   c.net:isolate("writer-1", { for_ = "20s" })
   c:sleep("1s")
   c:go(function() c:node("writer-1"):rewrite(path) end)
@@ -32,7 +32,7 @@ end
 
 -- A reader joins ten minutes after the files were committed.
 function stories.joins_late(c)
-  flush_settled(c)
+  flush_and_settle(c)
   c:sleep("10m")
   c:add{ role = "reader" }
   c:settle("1m")
@@ -50,14 +50,14 @@ function stories.restarted(c)
 end
 
 function stories.stopped_for_good(c)
-  flush_settled(c)
+  flush_and_settle(c)
   c:node("reader-2"):stop{}
   c:flush{}
   c:sleep("1m")
 end
 
 function stories.loses_its_disk(c)
-  flush_settled(c)
+  flush_and_settle(c)
   c:node("reader-2"):replace{ identity = "stable", volume = "lost", grace = 0, start_delay = "10s" }
   c:sleep("20s")
   c:settle("1m")

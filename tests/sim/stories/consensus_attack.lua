@@ -1,16 +1,16 @@
 -- Tests attackers on the path of consensus messages: what they see, and that nothing they send is accepted.
 local stories = {}
 
-local function pair(c)
+local function two_writers(c)
   return c:node("writer-1"), c:node("writer-2")
 end
 
-local function load(c)
+local function start_background_flushes(c)
   c:go(function() c:flush{ files = 40, bytes = "10KiB", every = "100ms" } end)
 end
 
 -- Runs `cause` while capturing, and returns the first message of this type: its fields, and the capture.
-local function seen(c, a, type, cause)
+local function capture_first_message(c, a, type, cause)
   local cap
   c:go(function() cap = a:capture{ type = type } end)
   c:sleep("1ms")
@@ -22,16 +22,16 @@ local function seen(c, a, type, cause)
   return cap.fields, cap
 end
 
-local function every_type(c)
-  local x, y = pair(c)
+local function capture_each_message_type(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
   local caps = {}
   local function keep(type, cause)
-    local fields, cap = seen(c, a, type, cause)
+    local fields, cap = capture_first_message(c, a, type, cause)
     caps[#caps + 1] = cap
     return fields
   end
-  local append = keep("AppendEntries", function() load(c) end)
+  local append = keep("AppendEntries", function() start_background_flushes(c) end)
   c:check(append.term >= 1 and append.prev_log_index >= 1 and append.leader_commit >= 1, "AppendEntries")
   local result = keep("AppendEntriesResult", function() end)
   c:check(result.last_log_index >= 1 and result.rejected ~= nil, "AppendEntriesResult")
@@ -55,13 +55,13 @@ local function every_type(c)
 end
 
 function stories.seen(c)
-  every_type(c)
+  capture_each_message_type(c)
   c:settle("1m")
 end
 
 -- Each message of a session is replayed to its recipient and to others: none is accepted.
 function stories.replayed(c)
-  local a, caps = every_type(c)
+  local a, caps = capture_each_message_type(c)
   local leader = c:leader()
   for _, cap in ipairs(caps) do
     c:check(a:replay(cap) == nil, "a datagram was answered")
@@ -74,9 +74,9 @@ end
 
 -- A message is replayed to the same node, within the same session.
 function stories.again(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
-  load(c)
+  start_background_flushes(c)
   local cap = a:capture{ type = "AppendEntries", from = x, to = y }
   c:sleep("1s")
   a:replay(cap)
@@ -85,9 +85,9 @@ end
 
 -- A message is replayed to the same node at the same address, after its restart.
 function stories.next_life(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
-  load(c)
+  start_background_flushes(c)
   local cap = a:capture{ type = "AppendEntries", to = y }
   y:restart{ down = "2s" }
   c:wait(function() return y:ready() end, "1m", "writer-2 is ready")
@@ -96,19 +96,19 @@ function stories.next_life(c)
 end
 
 function stories.other_node(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
-  load(c)
+  start_background_flushes(c)
   a:replay(a:capture{ type = "AppendEntries", to = y }, { to = "reader-1" })
   c:settle("1m")
 end
 
 -- A message is replayed to a node of the same name in another cluster with the same secret, where the MAC verifies.
 function stories.other_cluster(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local o = c:cluster{ name = "staging", writers = 2, readers = 0, share_secret = true }
   local a = c:attacker{ on_path = { x, y } }
-  load(c)
+  start_background_flushes(c)
   a:replay(a:capture{ type = "AppendEntriesResult", to = x }, { to = o:node("writer-1") })
   c:settle("1m")
   o:settle("1m")
@@ -116,16 +116,16 @@ end
 
 -- A message is replayed with one field changed and the original MAC.
 function stories.changed(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
-  load(c)
+  start_background_flushes(c)
   local cap = a:capture{ type = "AppendEntriesResult", from = y }
   a:replay(cap, { fields = { number = cap.fields.number + 1000, term = cap.fields.term } })
   c:settle("1m")
 end
 
 function stories.forged(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{}
   a:send(y, { type = "RequestVote", term = 50, as = x, last_log_index = 1000, last_log_term = 40, disrupt_leader = true })
   c:sleep("3s")
@@ -134,7 +134,7 @@ end
 
 -- An outsider sends entries in the name of a node that does not lead, with a far higher term.
 function stories.outsider(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{}
   for _, n in ipairs(c:nodes{}) do a:send(n, { type = "AppendEntries", term = 1000, as = y }) end
   c:sleep("3s")
@@ -143,20 +143,20 @@ function stories.outsider(c)
 end
 
 function stories.tampered(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
   a:tamper{ type = "AppendEntriesResult", fields = { term = 60 }, p = 0.5, for_ = "1s" }
-  load(c)
+  start_background_flushes(c)
   c:sleep("2s")
   c:settle("1m")
 end
 
 -- An unchanged message that is held back and delivered later is merely delayed, so it is accepted, once.
 function stories.held_back(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
   a:drop{ type = "AppendEntries", to = y, for_ = "200ms" }
-  load(c)
+  start_background_flushes(c)
   local cap = a:capture{ type = "AppendEntries", to = y }
   a:replay(cap, { after = "300ms" })
   a:replay(cap, { after = "300ms" })
@@ -165,7 +165,7 @@ end
 
 -- A tampered message counts as lost, like a dropped one. Tamper and drop rules affect only messages that fit `match`.
 function stories.rules(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
   local number = 0
   local function follows(rule, is_tamper)
@@ -193,19 +193,19 @@ end
 
 -- With TLS the attacker sees nothing: captures never return, and rules match no message.
 function stories.blind(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
   local cap
   c:go(function() cap = a:capture{ type = "AppendEntries" } end)
   a:drop{ type = "AppendEntries" }
-  load(c)
+  start_background_flushes(c)
   c:settle("1m")
   c:check(cap == nil, "something was seen")
 end
 
 -- A call with wrong arguments raises an error at once.
 function stories.arguments(c)
-  local x, y = pair(c)
+  local x, y = two_writers(c)
   local a = c:attacker{ on_path = { x, y } }
   local function fails(text, fn)
     local ok, message = pcall(fn)

@@ -1,5 +1,5 @@
 -- A cluster either starts with its files, or flushes them in the scenario. A minute later both must look the same.
-local function tell(c)
+local function print_cluster_state(c)
   for _, file in ipairs(c:manifest()) do
     print(file.path, file.sha256, file.size_bytes, file.origin_node_id, file.lsn)
   end
@@ -25,13 +25,13 @@ return {
       c:settle()
     end
     c:sleep(60 - c:now())
-    tell(c)
+    print_cluster_state(c)
     -- Both variants must also continue in the same way.
     c:flush{ files = 2 }
     c:settle()
     c:node("reader-1"):replace{ identity = "stable", volume = "lost" }
     c:settle()
     c:sleep(120 - c:now())
-    tell(c)
+    print_cluster_state(c)
   end,
 }

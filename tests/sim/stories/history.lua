@@ -3,7 +3,7 @@ local FILE = { bytes = "4KiB" }
 local LOST = { identity = "stable", volume = "lost", grace = 0 }
 local stories = {}
 
-local function settled(c, options)
+local function flush_and_settle(c, options)
   local paths = c:flush(options or FILE)
   c:settle("1m")
   return paths
@@ -28,12 +28,12 @@ local function force(c, keeps)
   c:sleep("30s")
 end
 
-local function restore(c, nodes, name)
+local function kill_and_restore_volumes(c, nodes, name)
   for _, n in ipairs(nodes) do n:kill() end
   for _, n in ipairs(nodes) do n:restore_volume(name) end
 end
 
-local function snapshot_all(c)
+local function snapshot_all_volumes(c)
   for _, n in ipairs(c:nodes()) do n:snapshot_volume("monday") end
 end
 
@@ -53,7 +53,7 @@ end
 
 -- A forced new cluster undoes a rewrite. The reader starts checking the rewritten version, which its snapshot lists.
 function stories.unknown_rewrite(c)
-  local path = settled(c)[1]
+  local path = flush_and_settle(c)[1]
   behind_its_back(c, function() c:node("writer-1"):rewrite(path) end)
   c:snapshot("reader-1")
   force(c, { ["reader-1"] = true })
@@ -61,13 +61,13 @@ function stories.unknown_rewrite(c)
 end
 
 function stories.unknown_merge(c, keeps)
-  settled(c, { files = 3, bytes = "4KiB" })
+  flush_and_settle(c, { files = 3, bytes = "4KiB" })
   behind_its_back(c, function() c:compact{ inputs = 3 } end)
   force(c, { [keeps] = true })
 end
 
 function stories.uncommitted_deletion(c)
-  local path = settled(c)[1]
+  local path = flush_and_settle(c)[1]
   for _, n in ipairs(c:nodes()) do
     if n.id ~= "writer-1" then n:kill() end
   end
@@ -91,9 +91,9 @@ function stories.two_clusters(c)
 end
 
 -- Forces a new cluster, and starts `nodes` on full disks, which store the new term but not the snapshot.
-local function hears_of_it(c, nodes)
+local function force_cluster_with_full_disks(c, nodes)
   local forced = c:node("writer-2")
-  settled(c)
+  flush_and_settle(c)
   for _, n in ipairs(nodes) do n:kill() end
   forced:restart{ force_new_cluster = true, grace = 0 }
   c:sleep("3s")
@@ -107,7 +107,7 @@ end
 
 function stories.superseded_majority(c)
   local former = { c:node("writer-1"), c:node("reader-1"), c:node("compactor-1") }
-  local forced = hears_of_it(c, former)
+  local forced = force_cluster_with_full_disks(c, former)
   c.net:isolate(forced)
   for _, n in ipairs(former) do
     n:kill()
@@ -120,7 +120,7 @@ end
 
 function stories.superseded_only_voter(c)
   local former, reader = c:node("writer-1"), c:node("reader-1")
-  local forced = hears_of_it(c, { former })
+  local forced = force_cluster_with_full_disks(c, { former })
   forced:kill()
   former:kill()
   former:disk{}
@@ -135,7 +135,7 @@ end
 -- Two nodes each force a new cluster. After a restart both lead in one term, until one installs the other's snapshot.
 function stories.rivals(c)
   local rivals = c:writers()
-  settled(c)
+  flush_and_settle(c)
   for _, n in ipairs(c:nodes()) do n:kill() end
   c.net:isolate(rivals[1])
   for _, n in ipairs(rivals) do n:start{ force_new_cluster = 2 } end
@@ -149,12 +149,12 @@ function stories.rivals(c)
   end
   for _, n in ipairs(c:nodes()) do n:start() end
   c:sleep("1m")
-  settled(c)
+  flush_and_settle(c)
 end
 
 -- A node started with force_new_cluster sends its first heartbeats in a term in which another node is the leader.
 function stories.beside_a_leader(c)
-  settled(c)
+  flush_and_settle(c)
   c:node("writer-1"):restart{ force_new_cluster = true }
   c:sleep("10s")
 end
@@ -163,7 +163,7 @@ end
 function stories.last_generation(c)
   local writer = c:node("writer-1")
   writer:restart{ force_new_cluster = 10 }
-  settled(c, { files = 20, bytes = "1KiB" })
+  flush_and_settle(c, { files = 20, bytes = "1KiB" })
   writer:restart()
   c:settle("1m")
   c:check(c:manifest()[1].lsn >= 900000000000, "the cluster is of an earlier generation")
@@ -181,13 +181,13 @@ end
 -- With one voter there is nobody to hand over to.
 function stories.one_restored(c, log)
   local reader = c:node("reader-1")
-  local deleted = settled(c)[1]
+  local deleted = flush_and_settle(c)[1]
   c:sleep("31s") -- Arc's releases never fsync: wait until the operating system has written the files
-  snapshot_all(c)
+  snapshot_all_volumes(c)
   c:delete(deleted)
-  settled(c)
+  flush_and_settle(c)
   if log == "truncated" then c:truncate_log() end
-  restore(c, { reader }, "monday")
+  kill_and_restore_volumes(c, { reader }, "monday")
   reader:start()
   c:sleep("30s")
   c:check(reader:holds_all(), "the reader gets no entries")
@@ -195,21 +195,21 @@ end
 
 function stories.last_copy_restored(c)
   local writer = c:node("writer-1")
-  snapshot_all(c)
+  snapshot_all_volumes(c)
   for _, n in ipairs(c:nodes()) do
     if n ~= writer then n:kill() end
   end
   writer:flush(FILE)
   c:wait(function() return #c:manifest() == 1 end, "1m", "it is committed")
-  restore(c, { writer }, "monday")
+  kill_and_restore_volumes(c, { writer }, "monday")
 end
 
 function stories.majority_restored(c, remedy)
   local restored = { c:node("writer-1"), c:node("writer-2"), c:node("compactor-1") }
   local other = c:node("reader-1")
-  snapshot_all(c)
-  settled(c, { files = 3, bytes = "4KiB" })
-  restore(c, restored, "monday")
+  snapshot_all_volumes(c)
+  flush_and_settle(c, { files = 3, bytes = "4KiB" })
+  kill_and_restore_volumes(c, restored, "monday")
   if remedy == "force" then other:restart{ force_new_cluster = true, grace = 0 } else c.net:isolate(other) end
   c:sleep("1s")
   for _, n in ipairs(restored) do n:start() end
@@ -220,9 +220,9 @@ function stories.majority_restored(c, remedy)
 end
 
 function stories.all_restored(c)
-  snapshot_all(c)
-  settled(c)
-  restore(c, c:nodes(), "monday")
+  snapshot_all_volumes(c)
+  flush_and_settle(c)
+  kill_and_restore_volumes(c, c:nodes(), "monday")
   for _, n in ipairs(c:nodes()) do n:start() end
   c:sleep("10s")
 end
@@ -230,7 +230,7 @@ end
 -- Arc's releases never call fsync. The operating system writes files out after 30 s, or when the volume is unmounted.
 function stories.unsynced(c)
   local reader = c:node("reader-1")
-  local path = settled(c)[1]
+  local path = flush_and_settle(c)[1]
   local while_up = reader:snapshot_volume()
   reader:kill{ host = false }
   local while_down = reader:snapshot_volume()

@@ -2,13 +2,13 @@
 local stories = {}
 
 -- Returns the sum of one counter over all readers.
-local function stats(c, key)
+local function sum_reader_counter(c, key)
   local sum = 0
   for _, reader in ipairs(c:readers()) do sum = sum + reader:stats()[key] end
   return sum
 end
 
-local function all_hold(c)
+local function readers_have_all_files(c)
   for _, reader in ipairs(c:readers()) do
     if not reader:holds_all() then return false end
   end
@@ -21,9 +21,9 @@ function stories.kind(c)
   writer:hostile{ kind = c.params.kind, after_bytes = c.params.after >= 0 and c.params.after or nil }
   writer:flush{ files = 3, bytes = "200KiB" }
   c:sleep("20s")
-  c:check(not all_hold(c), c.params.kind .. " changed nothing")
-  c:check(stats(c, "pulled") == 0, "a file was pulled from a hostile peer")
-  local mismatches = stats(c, "checksum_mismatch")
+  c:check(not readers_have_all_files(c), c.params.kind .. " changed nothing")
+  c:check(sum_reader_counter(c, "pulled") == 0, "a file was pulled from a hostile peer")
+  local mismatches = sum_reader_counter(c, "checksum_mismatch")
   c:check((mismatches > 0) == c.params.mismatch, mismatches .. " mismatches")
   writer:hostile(nil)
   c:settle("10m")
@@ -50,7 +50,7 @@ function stories.chance(c)
   writer:hostile{ kind = "not-found-lie", p = 0.5 }
   writer:flush{ files = 20, bytes = "10KiB" }
   c:sleep("100ms")
-  c:check(not all_hold(c), "no fetch of twenty met the misdeed")
+  c:check(not readers_have_all_files(c), "no fetch of twenty met the misdeed")
   local held = 0
   for _, entry in ipairs(c:manifest()) do
     if c:node("reader-1"):has(entry.path) then held = held + 1 end
@@ -108,7 +108,7 @@ function stories.left_on(c)
   c:node("writer-1"):hostile{ kind = "stall" }
   c:node("writer-1"):flush{ files = 3, bytes = "200KiB" }
   c:sleep("5s")
-  c:check(not all_hold(c), "stall changed nothing")
+  c:check(not readers_have_all_files(c), "stall changed nothing")
 end
 
 return {

@@ -1,12 +1,12 @@
 -- Scenarios that lose the last copy of a committed file, and others that must not count as a loss.
 local stories = {}
 
-local function gone(n)
+local function replace_with_empty_volume(n)
   n:replace{ identity = "stable", volume = "lost", grace = 0 }
 end
 
 -- Flushes a file that is committed but that the readers cannot fetch.
-local function flush_unfetched(c)
+local function flush_to_writer_only(c)
   local writer = c:node("writer-1")
   for _, n in ipairs(c:readers()) do
     n:stop{}
@@ -17,35 +17,35 @@ local function flush_unfetched(c)
   return writer, path
 end
 
-local function flush_settled(c)
+local function flush_and_settle(c)
   local path = c:flush{}[1]
   c:settle("1m")
   return path
 end
 
 function stories.volume(c)
-  gone((flush_unfetched(c)))
+  replace_with_empty_volume((flush_to_writer_only(c)))
 end
 
 function stories.volume_late(c)
-  local writer = flush_unfetched(c)
+  local writer = flush_to_writer_only(c)
   c:sleep("999.7ms")
-  gone(writer)
+  replace_with_empty_volume(writer)
 end
 
 function stories.removed(c)
-  local path = flush_settled(c)
+  local path = flush_and_settle(c)
   for _, n in ipairs(c:nodes{}) do n:remove(path) end
 end
 
 function stories.damaged(c)
-  local path = flush_settled(c)
+  local path = flush_and_settle(c)
   for _, n in ipairs(c:nodes{}) do n:corrupt(path) end
 end
 
 -- Power fails on the host with the only copy of a file. Release phase2 never calls fsync, so it loses the file.
 function stories.power(c)
-  local writer = flush_unfetched(c)
+  local writer = flush_to_writer_only(c)
   writer:kill{ host = true }
 end
 
@@ -91,7 +91,7 @@ function stories.merged_alone(c)
   for _, n in ipairs(c:readers()) do
     for _, path in ipairs(paths) do n:remove(path) end
   end
-  gone(c:node("writer-1"))
+  replace_with_empty_volume(c:node("writer-1"))
 end
 
 -- ---- What c:settle waits for ----
@@ -113,12 +113,12 @@ end
 -- ---- No loss ----
 
 function stories.only_down(c)
-  local writer = flush_unfetched(c)
+  local writer = flush_to_writer_only(c)
   writer:stop{}
 end
 
 function stories.comes_back(c)
-  local writer, path = flush_unfetched(c)
+  local writer, path = flush_to_writer_only(c)
   writer:remove(path)
   c:sleep("1s")
   writer:flush{ path = path, bytes = "1KiB" }
@@ -126,13 +126,13 @@ function stories.comes_back(c)
 end
 
 function stories.volume_moves(c)
-  local writer = flush_unfetched(c)
+  local writer = flush_to_writer_only(c)
   writer:replace{ identity = "new", volume = "keep", grace = 0 }
   c:sleep("10s")
 end
 
 function stories.deleted_before(c)
-  c:delete(flush_settled(c))
+  c:delete(flush_and_settle(c))
   c:sleep("10s")
 end
 
@@ -149,8 +149,8 @@ function stories.merged_from_these(c)
   c:settle("1m")
   c.net:isolate("reader-2")
   c:check(c:compact{ inputs = 3 } ~= nil, "nothing was compacted")
-  gone(c:node("writer-1"))
-  gone(c:node("reader-1"))
+  replace_with_empty_volume(c:node("writer-1"))
+  replace_with_empty_volume(c:node("reader-1"))
 end
 
 function stories.never_made(c)

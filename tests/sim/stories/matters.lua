@@ -15,7 +15,7 @@ for _, part in ipairs{ "_matters_cluster", "_matters_node", "_matters_network", 
   require(part)(row)
 end
 
-local function section(key, default)
+local function row_section_getter(key, default)
   return function(params)
     local of = rows[params.row]
     return of and of.more[key] or default
@@ -26,9 +26,9 @@ return {
   name = "matters",
   about = "Each call and each fault changes what is seen.",
   params = { row = "", with = true },
-  cluster = section("cluster", { writers = 1, readers = 2 }),
-  network = section("network"),
-  storage = section("storage"),
+  cluster = row_section_getter("cluster", { writers = 1, readers = 2 }),
+  network = row_section_getter("network"),
+  storage = row_section_getter("storage"),
   closing = "short",
   expect = function(params)
     local of = rows[params.row]

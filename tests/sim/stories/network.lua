@@ -2,14 +2,14 @@
 local stories = {}
 
 local number = 0
-local function flush(c, bytes)
+local function flush_numbered_file(c, bytes)
   number = number + 1
   return c:flush{ path = "db/file-" .. number .. ".parquet", bytes = bytes or "100KiB" }[1]
 end
 
-local function seconds(c, bytes)
+local function measure_replication_seconds(c, bytes)
   local from = c:now()
-  flush(c, bytes)
+  flush_numbered_file(c, bytes)
   c:settle("5m")
   return c:now() - from
 end
@@ -17,14 +17,14 @@ end
 -- Returns a scenario in which replication takes at least `least` seconds longer, but only while the fault is on.
 local function slows(least, set, bytes)
   return function(c)
-    seconds(c, bytes)
-    local before = seconds(c, bytes)
+    measure_replication_seconds(c, bytes)
+    local before = measure_replication_seconds(c, bytes)
     set(c, c:node("writer-1"), c:node("reader-1"))
-    local during = seconds(c, bytes)
+    local during = measure_replication_seconds(c, bytes)
     c.net:heal()
     c:sleep("30s")
     c:settle("5m")
-    local after = seconds(c, bytes)
+    local after = measure_replication_seconds(c, bytes)
     c:check(during >= before + least, before .. " s before, " .. during .. " s with it")
     c:check(after < before + least, "healing did not end it: " .. after .. " s")
   end
@@ -42,12 +42,12 @@ stories.oneway = slows(5, function(c, w, r) c.net:partition(w, r, { oneway = tru
 stories.isolate = slows(5, function(c, w, r) c.net:isolate(r, { for_ = "6s" }) end)
 
 -- Returns a scenario in which no file is fetched while the fault that `set` injects is active.
-local function blocks(set)
+local function blocking_fault_scenario(set)
   return function(c)
     local writer, reader = c:node("writer-1"), c:node("reader-1")
-    seconds(c)
+    measure_replication_seconds(c)
     set(c, writer, reader)
-    local path = flush(c)
+    local path = flush_numbered_file(c)
     c:sleep("6s")
     c:check(not reader:has(path), "the fault changed nothing")
     c.net:heal()
@@ -55,10 +55,10 @@ local function blocks(set)
   end
 end
 
-stories.refuse = blocks(function(c, w) c.net:refuse(w) end)
-stories.blackhole = blocks(function(c, w) c.net:blackhole(w) end)
-stories.reset = blocks(function(c, w, r) c.net:link(w, r, { reset = 1 }) end)
-stories.corrupt = blocks(function(c, w, r) c.net:link(w, r, { corrupt = 1 }) end)
+stories.refuse = blocking_fault_scenario(function(c, w) c.net:refuse(w) end)
+stories.blackhole = blocking_fault_scenario(function(c, w) c.net:blackhole(w) end)
+stories.reset = blocking_fault_scenario(function(c, w, r) c.net:link(w, r, { reset = 1 }) end)
+stories.corrupt = blocking_fault_scenario(function(c, w, r) c.net:link(w, r, { corrupt = 1 }) end)
 
 -- Splitting the byte stream causes more events, and yields the same files.
 function stories.segment(c)
@@ -66,7 +66,7 @@ function stories.segment(c)
   local function events(set)
     set()
     local from = c:events(reader)
-    seconds(c, 5000)
+    measure_replication_seconds(c, 5000)
     return c:events(reader) - from
   end
   local whole = events(function() end)
@@ -90,7 +90,7 @@ function stories.duplicate(c)
   c.net:link("all", "all", { duplicate = 1 })
   local twice = events()
   c:check(twice > once + once / 3, twice .. " events with duplicates, " .. once .. " without")
-  seconds(c)
+  measure_replication_seconds(c)
 end
 
 -- While DNS is stale, the service directs joining nodes to addresses that no pod has any more.
@@ -128,13 +128,13 @@ function stories.reuse(c)
   c:check(one.addr ~= old, "a pod got its own address again")
   replace(two)
   c:check(two.addr == old, "the old address is nobody's")
-  seconds(c)
+  measure_replication_seconds(c)
   c.net:stale_dns("1m")
   old = one.addr
   replace(one)
   replace(two)
   c:check(two.addr ~= old, "addresses are still used again")
-  seconds(c)
+  measure_replication_seconds(c)
 end
 
 return {

@@ -1,9 +1,9 @@
 -- Tests what must still recover after a scenario ends with faults or unfinished work.
-local function first(c)
+local function first_manifest_path(c)
   return c:manifest()[1].path
 end
 
-local function lose_copies(c, path, keep)
+local function remove_copies_except_on(c, path, keep)
   for _, n in ipairs(c:nodes{}) do
     if n.id ~= keep then n:remove(path) end
   end
@@ -37,16 +37,16 @@ function stories.nothing(c)
 end
 
 function stories.last_copy_lost(c)
-  lose_copies(c, first(c), nil)
+  remove_copies_except_on(c, first_manifest_path(c), nil)
 end
 
 function stories.last_copy_down(c)
   c:node("reader-1"):stop{}
-  lose_copies(c, first(c), "reader-1")
+  remove_copies_except_on(c, first_manifest_path(c), "reader-1")
 end
 
 function stories.one_copy_left(c)
-  lose_copies(c, first(c), "reader-1")
+  remove_copies_except_on(c, first_manifest_path(c), "reader-1")
 end
 
 -- The writer sends four bodies to a reader that goes silent in the middle, without a reset or a close. The transfers

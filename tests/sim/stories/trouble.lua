@@ -1,6 +1,6 @@
 -- Injects one kind of fault during ingest. Then the fault ends, and the cluster converges.
 local kinds = {}
-local function busy(c)
+local function start_background_flushes(c)
   c:go(function()
     c:flush{ files = c.params.files, bytes = "1B..300KiB", every = "50ms" }
   end)
@@ -10,18 +10,18 @@ function kinds.cut_out(c, n) c.net:partition(n, "all", { oneway = true, for_ = c
 function kinds.cut_in(c, n) c.net:partition("all", n, { oneway = true, for_ = c.params.for_ }) c:sleep(c.params.for_) end
 function kinds.blackhole(c, n) c.net:blackhole(n) c:sleep(c.params.for_) c.net:heal() end
 function kinds.refuse(c, n) c.net:refuse(n) c:sleep(c.params.for_) c.net:heal() end
-local function link(options)
+local function make_link_fault(options)
   return function(c, n) c.net:link("all", "all", options) c:sleep(c.params.for_) end
 end
-kinds.loss1 = link{ loss = 0.01 }
-kinds.loss5 = link{ loss = 0.05 }
-kinds.loss20 = link{ loss = 0.2 }
-kinds.reset = link{ reset = 0.05 }
-kinds.corrupt = link{ corrupt = 0.02 }
-kinds.slow = link{ latency = "50ms" }
-kinds.narrow = link{ bandwidth = "1Mbit/s" }
-kinds.stall = link{ stall = "3s" }
-kinds.datagrams = link{ duplicate = 0.2, reorder = 0.3 }
+kinds.loss1 = make_link_fault{ loss = 0.01 }
+kinds.loss5 = make_link_fault{ loss = 0.05 }
+kinds.loss20 = make_link_fault{ loss = 0.2 }
+kinds.reset = make_link_fault{ reset = 0.05 }
+kinds.corrupt = make_link_fault{ corrupt = 0.02 }
+kinds.slow = make_link_fault{ latency = "50ms" }
+kinds.narrow = make_link_fault{ bandwidth = "1Mbit/s" }
+kinds.stall = make_link_fault{ stall = "3s" }
+kinds.datagrams = make_link_fault{ duplicate = 0.2, reorder = 0.3 }
 function kinds.bytes(c) c.net:segment("all", "all", { sizes = { 1 } }) c:sleep(c.params.for_) end
 function kinds.coalesce(c) c.net:segment("all", "all", { coalesce = true }) c:sleep(c.params.for_) end
 function kinds.late(c) c.net:late("all", "all", "2s") c:sleep(c.params.for_) end
@@ -64,7 +64,7 @@ return {
     return { writers = 1, readers = 3, compactors = 1, release = params.release }
   end,
   run = function(c)
-    busy(c)
+    start_background_flushes(c)
     c:sleep("200ms")
     kinds[c.params.kind](c, c:node(c.params.node))
     c:sleep("5s")

@@ -176,7 +176,7 @@ static void send_leave_notices(const struct listener_run *run)
 
 /* ---- Events --------------------------------------------------------------------------------------- */
 
-static void on_item_result(void *context, size_t index, const struct conform_result *result)
+static void on_check_result(void *context, size_t index, const struct conform_result *result)
 {
     const struct listener_run *run = context;
     run->options->on_result(run->options->context, index, result);
@@ -226,7 +226,7 @@ static void install_signal_handlers(struct listener_run *run)
 }
 
 /* Blocks signals while leaving the cluster, since they would interrupt the waits for the leave notices. */
-static void leave_and_close_signals(struct listener_run *run)
+static void leave_cluster_and_close_signals(struct listener_run *run)
 {
     sigset_t blocked, former;
     (void)sigemptyset(&blocked);
@@ -245,7 +245,7 @@ static int run_listener_until_done(struct listener_run *run, const struct confor
 {
     run->listener = conform_listener_new(spec);
     install_signal_handlers(run);
-    real_net_attach(run->net, conform_listener_net_events(run->listener));
+    real_net_set_event_handlers(run->net, conform_listener_net_events(run->listener));
     conform_listener_start(run->listener);
     while (!run->is_over) {
         (void)uv_run(&run->loop, UV_RUN_ONCE);
@@ -257,7 +257,7 @@ static int run_listener_until_done(struct listener_run *run, const struct confor
         error = RP_ERR_IO;
     }
     conform_listener_free(run->listener);
-    leave_and_close_signals(run);
+    leave_cluster_and_close_signals(run);
     return error;
 }
 
@@ -275,7 +275,7 @@ static int listen_and_check(struct listener_run *run, const struct conform_spec 
         .peer_address = rp_view_text(options->peer_address),
         .is_quick = spec->is_quick,
         .context = run,
-        .judged = on_item_result,
+        .judged = on_check_result,
         .done = on_done,
     };
     int error = listen_spec.net.listen(listen_spec.net.state);
