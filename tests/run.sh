@@ -4,9 +4,9 @@
 # usage: sh tests/run.sh [--slow] [--lint] [CTEST OPTION...]
 #        sh tests/run.sh --sanitize | --clang | --bench | --long [CTEST OPTION...]
 #        sh tests/run.sh --nemesis [RUNS [FIRST_SEED [SCENARIO.lua...]]]
-#   --slow      instead, the slow tests and those of real processes
+#   --slow      instead, the slow and heavy tests, such as those of real processes
 #   --lint      instead, the linters and type checkers
-#   --sanitize  the quick tests and those of real processes, under AddressSanitizer and UndefinedBehaviorSanitizer
+#   --sanitize  the quick and heavy tests, under AddressSanitizer and UndefinedBehaviorSanitizer
 #   --clang     the same tests, built by clang without sanitizers
 #   --bench     instead, the benches, which need a quiet machine
 #   --long      instead, every scenario with twenty seeds, and crashes at more events
@@ -25,7 +25,7 @@ while :; do
     case ${1:-} in
     --sanitize) preset=asan ;;
     --clang) preset=clang ;;
-    --slow) only="${only:+$only|}slow|real" ;;
+    --slow) only="${only:+$only|}slow|heavy" ;;
     --lint) only="${only:+$only|}lint" ;;
     --bench | --long | --nemesis) only=${1#--} ;;
     -h | --help)
@@ -71,7 +71,7 @@ elif [ "$preset" != check ]; then
 else
     case " $* " in
     *' -R'*) left_out='bench|long' ;;
-    *) left_out='real|lint|slow|bench|long' ;;
+    *) left_out='heavy|lint|slow|bench|long' ;;
     esac
 fi
 # Tests of real nodes mostly wait, so one test more than there are processors keeps these busy.

@@ -14,7 +14,8 @@ set_tests_properties(cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.r
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.fuzz cli.node cli.node_drill
     cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable cli.stuck cli.traces
-    PROPERTIES LABELS real)
+    PROPERTIES LABELS heavy)
+set_tests_properties(cli.bundled PROPERTIES LABELS heavy)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 set_tests_properties(cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
 

@@ -79,5 +79,6 @@ replisim_add_test(sim.world SOURCES cluster/test_world.c LINK replisim_script LA
 add_test(NAME sim.world_whole COMMAND test_sim_world whole)
 set_tests_properties(sim.world_whole PROPERTIES LABELS long TIMEOUT 3600 COST 100 ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=10")
 
+set_property(TEST sim.nemesis sim.sandbox sim.sweep_db sim.world APPEND PROPERTY LABELS heavy)
 # The sanitizer pass skips these tests, because it runs all scenarios, which cover the same code.
 set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PROPERTIES LABELS slow)
