@@ -7,4 +7,6 @@ replisim_library(replisim_raft FOLDERS raft DEPENDS replisim_protocol PkgConfig:
 # differently.
 pkg_search_module(UV REQUIRED IMPORTED_TARGET libuv-static>=1.44 libuv>=1.44)
 pkg_check_modules(LIBSSL REQUIRED IMPORTED_TARGET libssl>=3.0.3)
-replisim_library(replisim_uv FOLDERS uv uv/* DEPENDS replisim_raft PkgConfig::UV PkgConfig::LZ4 PkgConfig::LIBSSL)
+replisim_library(replisim_uv FOLDERS uv uv/* DEPENDS replisim_raft PkgConfig::UV PkgConfig::LIBSSL)
+# libraft's archive uses these libraries, so they must follow it on the link line.
+set_property(TARGET PkgConfig::RAFT APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${UV_LINK_LIBRARIES} ${LZ4_LINK_LIBRARIES})

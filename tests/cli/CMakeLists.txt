@@ -22,7 +22,8 @@ set_tests_properties(cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)
 target_link_libraries(replisim_planted PRIVATE $<TARGET_PROPERTY:replisim,LINK_LIBRARIES>)
-target_link_options(replisim_planted PRIVATE
+# Users build with GNU ld, which needs the libraries in the right order, unlike mold. This link checks that order.
+target_link_options(replisim_planted PRIVATE -fuse-ld=bfd
     -Wl,--wrap=sim_event_queue_add -Wl,--wrap=sim_trace_note_words
     -Wl,--wrap=sim_pod_pause -Wl,--wrap=sim_body_sha256 -Wl,--wrap=sim_hasher_port)
 
