@@ -532,6 +532,13 @@ static void port_space(void *state, struct rp_store_request *request)
     submit(state, request, &(struct disk_call){.kind = OP_SPACE});
 }
 
+/* Hashing does not touch the disk, so no fault applies. */
+static void port_hash_ahead(void *state, struct rp_store_request *request, struct rp_chunk chunk)
+{
+    const struct rp_store_port *store = &((struct fault_disk *)state)->params.store;
+    store->hash_ahead(store->state, request, chunk);
+}
+
 static void port_cancel(void *state, struct rp_store_request *request)
 {
     struct fault_disk *disk = state;
@@ -582,6 +589,7 @@ int fault_disk_new(const struct fault_disk_params *params, struct fault_disk **d
         .remove = port_remove,
         .list = port_list,
         .space = port_space,
+        .hash_ahead = params->store.hash_ahead != NULL ? port_hash_ahead : NULL,
         .cancel = port_cancel,
     };
     *disk_out = disk;

@@ -125,6 +125,9 @@ struct rp_store_request {
     void (*done)(struct rp_store_request *request, int error);
     void *context;
     uint64_t port_handle; /* the port's; 0 = not in flight */
+    /* A hint for read, stage_write and hash_ahead, or NULL: the bytes that the call transfers will be the next update
+     * of this hash. A store may hash them on another thread, which makes that update cheap. No digest depends on it. */
+    struct rp_hash *hash;
 
     struct rp_store_stat stat; /* stat; stage_publish, file_rename: of what is published */
     rp_store_handle handle;    /* stage_open, file_open, read_open */
@@ -185,6 +188,8 @@ struct rp_store_port {
     void (*list)(void *state, struct rp_store_request *request, struct rp_view prefix,
                  struct rp_view cursor, size_t item_max);
     void (*space)(void *state, struct rp_store_request *request);
+    /* Only acts on the request's `hash`, for bytes that are not stored. NULL in a store that ignores the hint. */
+    void (*hash_ahead)(void *state, struct rp_store_request *request, struct rp_chunk chunk);
     /* Asks for an early end; `done` comes with RP_ERR_CANCELLED or with the result. A cancelled
      * call has no further effect once `done` ran. */
     void (*cancel)(void *state, struct rp_store_request *request);

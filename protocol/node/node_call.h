@@ -23,12 +23,23 @@ struct node_call {
 void node_call_init(struct node_call *call, struct rp_node *node, void *owner);
 /* Marks it in flight with `done` as the completion and gives the request for the port's call. */
 struct rp_store_request *node_call_begin(struct node_call *call, node_done_fn *done);
+/* Like node_call_begin, for a call whose bytes will be the next update of `hash` (ports.h). */
+static inline struct rp_store_request *
+node_call_begin_hashed(struct node_call *call, node_done_fn *done, struct rp_hash *hash)
+{
+    struct rp_store_request *request = node_call_begin(call, done);
+    request->hash = hash;
+    return request;
+}
 void node_call_cancel(struct node_call *call); /* not in flight: nothing */
 
 /* Begins an `operation` of the store port. The last arguments are those that follow its request in ports.h. */
 #define NODE_STORE(operation, call, done, ...)                                                     \
     (call)->node->ports.store.operation((call)->node->ports.store.state,                           \
                                         node_call_begin(call, done), __VA_ARGS__)
+#define NODE_STORE_HASHED(operation, call, done, hash, ...)                                        \
+    (call)->node->ports.store.operation((call)->node->ports.store.state,                           \
+                                        node_call_begin_hashed(call, done, hash), __VA_ARGS__)
 
 struct node_consensus_call {
     struct rp_consensus_request request;

@@ -3,6 +3,7 @@
 #include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/resource.h>
 
 #include "protocol/base/error.h"
@@ -26,8 +27,9 @@
 #define ADDRESS_BYTES (REAL_HOST_BYTES + 16)
 #define ORDER_NS      RP_NS_PER_S /* stop signals this close together count as one */
 /* A new node whose seed turns out to be Arc has this long to join a cluster through another seed address. */
-#define OTHER_SEEDS_NS RP_NS_PER_S
-#define SIGNAL_COUNT   3
+#define OTHER_SEEDS_NS     RP_NS_PER_S
+#define SIGNAL_COUNT       3
+#define EXTRA_THREAD_COUNT 2u
 
 struct host {
     const struct real_host_spec *spec;
@@ -345,6 +347,15 @@ static void disable_malloc_trimming(void)
 #endif
 }
 
+/* Sizes libuv's thread pool, which reads this variable at its first use. The extra threads keep the consensus log and
+ * name lookups from waiting behind the store's hashing. A value that the user has set is kept. */
+static void set_thread_pool_size(void)
+{
+    char count[16];
+    (void)snprintf(count, sizeof count, "%u", real_store_thread_count() + EXTRA_THREAD_COUNT);
+    (void)setenv("UV_THREADPOOL_SIZE", count, 0);
+}
+
 /* Raises the limit on open files, since every peer and every file in transfer needs one. */
 static void raise_open_file_limit(void)
 {
@@ -660,6 +671,7 @@ int real_host_run(const struct real_host_spec *spec, char note_out[REAL_HOST_NOT
     (void)signal(SIGPIPE, SIG_IGN);
     raise_open_file_limit();
     disable_malloc_trimming();
+    set_thread_pool_size();
     if (uv_loop_init(&host.loop) != 0) {
         rp_config_clear(&host.config);
         return RP_ERR_IO;

@@ -66,6 +66,11 @@ void rp_sha256_begin(struct rp_sha256 *hash)
     sha256_state_begin(&hash->state);
 }
 
+void rp_sha256_copy(struct rp_sha256 *target, const struct rp_sha256 *source)
+{
+    target->state = source->state;
+}
+
 void rp_sha256_update(struct rp_sha256 *hash, struct rp_view bytes)
 {
     sha256_state_update(&hash->state, bytes);

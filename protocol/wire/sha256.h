@@ -11,6 +11,7 @@ struct rp_sha256;
 RP_MUST_USE int rp_sha256_new(const struct rp_alloc *alloc, struct rp_sha256 **hash_out);
 void rp_sha256_free(struct rp_sha256 *hash); /* also wipes the hash state */
 void rp_sha256_begin(struct rp_sha256 *hash);
+void rp_sha256_copy(struct rp_sha256 *target, const struct rp_sha256 *source);
 void rp_sha256_update(struct rp_sha256 *hash, struct rp_view bytes);
 /* Finishes the hash and writes it as lowercase hex without a NUL. */
 void rp_sha256_hex(struct rp_sha256 *hash, char hex_out[RP_SHA256_HEX]);

@@ -226,7 +226,7 @@ static struct rp_store_request *begin_call(struct node_check *check, node_done_f
     if (!rp_timer_is_armed(&check->timer)) {
         node_arm_at(check->node, &check->timer, call_deadline(check));
     }
-    return node_call_begin(&check->call, done);
+    return node_call_begin_hashed(&check->call, done, check->hash);
 }
 
 /* ---- Verdicts ------------------------------------------------------------------------------------- */
@@ -549,8 +549,8 @@ static void read_prefix(struct node_prefix *prefix)
     uint64_t left_bytes = prefix->size_bytes - prefix->hashed_bytes;
     size_t length_bytes =
         left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES;
-    NODE_STORE(read, &prefix->call, on_prefix_read, prefix->reader, prefix->hashed_bytes,
-               length_bytes);
+    NODE_STORE_HASHED(read, &prefix->call, on_prefix_read, prefix->hash, prefix->reader,
+                      prefix->hashed_bytes, length_bytes);
 }
 
 static void on_prefix_opened(void *owner, int error)

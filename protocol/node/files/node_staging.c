@@ -42,7 +42,8 @@ static void on_written(void *owner, int error)
 /* Writes the given chunk into the open writer; its completion answers. */
 static void write_pending(struct node_sink *sink)
 {
-    NODE_STORE(stage_write, &sink->call, on_written, sink->writer, sink->pending);
+    NODE_STORE_HASHED(stage_write, &sink->call, on_written, sink->hash, sink->writer,
+                      sink->pending);
 }
 
 /* behaviour.md 8: the older releases stage in plain files. */

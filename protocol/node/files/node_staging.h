@@ -32,6 +32,7 @@ struct node_sink {
     node_done_fn *done; /* of the outstanding operation */
     void *owner;
     const struct rp_file_entry *entry; /* borrowed from the try */
+    struct rp_hash *hash; /* borrowed: the owner updates it with what each write took */
     rp_store_handle writer;
     struct rp_buffer name;   /* TEMP, PART_FILE: of the staging file */
     struct rp_chunk pending; /* PRIVATE: to be written once the writer is open; a reference */

@@ -2,9 +2,15 @@
 
 #include "protocol/node/node_context.h"
 
-void node_ask_end(struct node_ask *ask)
+static void end_fetch(struct node_ask *ask)
 {
     node_fetch_end(&ask->fetch);
+    ask->hashing_bytes = 0;
+}
+
+void node_ask_end(struct node_ask *ask)
+{
+    end_fetch(ask);
     rp_file_entry_release(ask->entry);
     ask->entry = NULL;
 }
@@ -42,7 +48,7 @@ static bool send_request(struct node_ask *ask, const struct rp_peer *peer, int64
         .byte_offset = byte_offset,
         .is_prefix_hashed = byte_offset > 0,
     };
-    node_fetch_end(&ask->fetch);
+    end_fetch(ask);
     if (peer->address.length_bytes == 0 ||
         node_fetch_prepare(&ask->fetch, &request, rp_view_make(NULL, 0)) != 0) {
         return false;
@@ -93,6 +99,33 @@ static bool resume_or_report_bad_checksum(struct node_ask *ask, const struct rp_
     return end->sunk_bytes > 0 && send_request(ask, peer, byte_offset);
 }
 
+static void on_hashed_ahead(void *owner, int error)
+{
+    (void)error; /* after an error, the fetch client's update hashes the chunk */
+    struct node_ask *ask = owner;
+    struct rp_fetch_event event = {.kind = RP_FETCH_EV_SUNK, .taken_bytes = ask->hashing_bytes};
+    ask->hashing_bytes = 0;
+    if (event.taken_bytes > 0 && !ask->fetch.node->is_dead) {
+        node_fetch_step(&ask->fetch, &event);
+    }
+}
+
+/* The body is only hashed, which the store does on another thread if it can. A call of an earlier fetch may still be
+ * in flight. */
+static void take_chunk(struct node_ask *ask, struct rp_chunk chunk)
+{
+    struct rp_node *node = ask->fetch.node;
+    if (node->ports.store.hash_ahead != NULL && !ask->hash_call.is_in_flight) {
+        ask->hashing_bytes = chunk.length_bytes;
+        node_link_pause(&ask->fetch.link, true);
+        NODE_STORE_HASHED(hash_ahead, &ask->hash_call, on_hashed_ahead, ask->hash, chunk);
+        return;
+    }
+    struct rp_fetch_event event = {
+        .kind = RP_FETCH_EV_SUNK, .now_ns = node_now(node), .taken_bytes = chunk.length_bytes};
+    rp_fetch_client_step(ask->fetch.client, &event);
+}
+
 static bool on_fetch_action(void *owner, const struct rp_fetch_action *action)
 {
     struct node_ask *ask = owner;
@@ -100,10 +133,7 @@ static bool on_fetch_action(void *owner, const struct rp_fetch_action *action)
     bool has_ack = action->kind == RP_FETCH_DO_REPORT_ACK;
     bool is_offered = has_ack && ack->is_version_asked;
     if (action->kind == RP_FETCH_DO_APPEND) {
-        struct rp_fetch_event event = {.kind = RP_FETCH_EV_SUNK,
-                                       .now_ns = node_now(ask->fetch.node),
-                                       .taken_bytes = action->chunk.length_bytes};
-        rp_fetch_client_step(ask->fetch.client, &event);
+        take_chunk(ask, action->chunk);
         return true;
     }
     if (is_offered && ask->is_verifying) {
@@ -159,6 +189,7 @@ void node_ask_init(struct node_ask *ask, struct rp_node *node,
     static const struct node_fetch_owner ANSWERS = {on_fetch_action, on_fetch_actions_done};
     *ask = (struct node_ask){.answered = answered, .owner = owner};
     node_fetch_init(&ask->fetch, node, &ANSWERS, ask);
+    node_call_init(&ask->hash_call, node, ask);
 }
 
 void node_ask_clear(struct node_ask *ask)

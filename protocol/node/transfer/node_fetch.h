@@ -5,6 +5,7 @@
 
 #include "protocol/manifest/command.h"
 #include "protocol/membership/peers.h"
+#include "protocol/node/node_call.h"
 #include "protocol/node/node_connection.h"
 #include "protocol/replication/fetch_client.h"
 
@@ -71,6 +72,9 @@ struct node_ask {
     bool is_verifying;                 /* set by the owner: download and hash the file */
     bool is_reporting;                 /* not a search: tells one peer that its copy is corrupt */
     struct rp_hash *hash;
+    struct node_call hash_call;
+    size_t
+        hashing_bytes; /* the length of the chunk that the fetch waits for in `hash_call`, or 0 */
     /* Unhealthy peers that have been silent since this time are ignored. With 0, no peer is ignored. */
     rp_time_ns heard_since_ns;
     void (*answered)(void *owner, enum node_ask_answer answer);

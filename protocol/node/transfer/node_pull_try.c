@@ -595,7 +595,7 @@ const struct node_transfer_ops NODE_TRANSFER_NETWORK = {
 struct rp_hash *node_worker_swap_hash(struct node_worker *worker, struct rp_hash *hash)
 {
     struct rp_hash *former = worker->hash;
-    worker->hash = worker->prefix.hash = hash;
+    worker->hash = worker->prefix.hash = worker->sink.hash = hash;
     return former;
 }
 
@@ -610,6 +610,7 @@ int node_worker_init(struct node_worker *worker, struct rp_node *node, uint32_t 
     rp_buffer_init(&worker->address, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     int error = node_hash_open(node, &worker->hash);
     node_prefix_init(&worker->prefix, node, worker->hash, on_prefix, worker);
+    worker->sink.hash = worker->hash;
     return error;
 }
 

@@ -80,7 +80,7 @@ static struct rp_store_request *begin_store_request(struct control_upload *uploa
                                                                  int error))
 {
     upload->is_writing = true;
-    upload->call = (struct rp_store_request){.done = done, .context = upload};
+    upload->call = (struct rp_store_request){.done = done, .context = upload, .hash = upload->hash};
     return &upload->call;
 }
 
@@ -153,6 +153,7 @@ static void on_body_chunk_written(struct rp_store_request *call, int error)
 {
     struct control_upload *upload = call->context;
     size_t taken_bytes = error == 0 ? call->taken_bytes : 0;
+    rp_hash_update(upload->hash, rp_chunk_slice(upload->chunk, 0, taken_bytes));
     upload->written_bytes += taken_bytes;
     upload->chunk =
         rp_chunk_slice(upload->chunk, taken_bytes, upload->chunk.length_bytes - taken_bytes);
@@ -176,7 +177,6 @@ void control_upload_receive_chunk(struct control_upload *upload, struct rp_chunk
     upload->chunk =
         rp_chunk_slice(chunk, 0, chunk.length_bytes < left ? chunk.length_bytes : (size_t)left);
     (void)rp_block_retain(chunk.block);
-    rp_hash_update(upload->hash, upload->chunk);
     conn->control->port.pause(conn->control->port.state, conn->id, true);
     if (!upload->is_writing) {
         continue_upload(upload, 0);

@@ -192,7 +192,7 @@ static void begin_write(struct store_job *job)
 {
     if (job->file == NULL || job->file->kind == STORE_FILE_READ) {
         store_defer_job_completion(job, RP_ERR_IO);
-    } else if (buffer_chunk_in_memory(job->file, job->chunk)) {
+    } else if (job->ahead == NULL && buffer_chunk_in_memory(job->file, job->chunk)) {
         job->taken_bytes = job->chunk.length_bytes;
         store_defer_job_completion(job, 0);
     } else {
@@ -236,6 +236,16 @@ static void collect_orphan_staging_files(struct store_job *job, const char *name
     }
 }
 
+/* Continues a job that has its chunk and needs no disk. */
+static void complete_after_hashing(struct store_job *job)
+{
+    if (job->ahead != NULL) {
+        queue_for_disk_io(job);
+    } else {
+        store_defer_job_completion(job, 0);
+    }
+}
+
 static void begin_read(struct store_job *job)
 {
     const struct store_file *file = job->file;
@@ -252,7 +262,7 @@ static void begin_read(struct store_job *job)
         }
         job->chunk = rp_chunk_slice(rp_chunk_of(rp_block_retain(file->whole)),
                                     (size_t)job->offset_bytes, job->length_bytes);
-        store_defer_job_completion(job, 0);
+        complete_after_hashing(job);
     }
 }
 
@@ -279,6 +289,7 @@ static void job_begin(struct store_job *job)
     case STORE_JOB_PUBLISH:
     case STORE_JOB_DISCARD: begin_publish_or_discard(job); return;
     case STORE_JOB_READ: begin_read(job); return;
+    case STORE_JOB_HASH: complete_after_hashing(job); return;
     case STORE_JOB_REMOVE: collect_orphan_staging_files(job, job->name); break;
     case STORE_JOB_SWEEP: collect_orphan_staging_files(job, NULL); break;
     default: break;
@@ -321,6 +332,7 @@ static void job_free(struct store_job *job)
         store_file_release(stage);
     }
     store_file_release(job->file);
+    rp_hash_ahead_free(job->ahead);
     rp_block_release(job->chunk.block);
     rp_arena_clear(&job->list.arena);
     rp_release(alloc, job);
@@ -396,6 +408,10 @@ void store_job_complete(struct store_job *job)
         int error = assign_handle_to_request(job);
         log_failure(store, job);
         start_next_in_serial_queue(job);
+        if (job->ahead != NULL) {
+            rp_hash_ahead_submit(job->ahead);
+            job->ahead = NULL;
+        }
         if (job->request != NULL) {
             copy_job_result_to_request(job, job->request);
             job->request->done(job->request, error);
@@ -461,6 +477,21 @@ static struct store_job *job_new_for_path(struct real_store *store, enum store_j
     return job;
 }
 
+/* Acts on the request's hint. If memory is short, the caller's own update hashes the bytes. */
+static void prepare_hashing(struct store_job *job, size_t length_bytes)
+{
+    if (job->request->hash != NULL && length_bytes > STORE_HASH_INLINE_BYTES_MAX) {
+        job->ahead = rp_hash_ahead_new(job->request->hash);
+    }
+}
+
+static void set_job_chunk(struct store_job *job, struct rp_chunk chunk)
+{
+    job->chunk = chunk;
+    (void)(chunk.block == NULL ? NULL : rp_block_retain(chunk.block));
+    prepare_hashing(job, chunk.length_bytes);
+}
+
 static void enqueue_job_by_name(struct store_job *job)
 {
     if (job != NULL) {
@@ -508,8 +539,7 @@ static void port_stage_write(void *state, struct rp_store_request *request, rp_s
 {
     struct store_job *job = job_new(state, STORE_JOB_WRITE, request, empty_view(), empty_view());
     if (job != NULL) {
-        job->chunk = chunk;
-        (void)(chunk.block == NULL ? NULL : rp_block_retain(chunk.block));
+        set_job_chunk(job, chunk);
         enqueue_job_by_handle(job, writer);
     }
 }
@@ -597,6 +627,7 @@ static void port_read(void *state, struct rp_store_request *request, rp_store_ha
         job->handle = reader;
         job->offset_bytes = offset_bytes;
         job->length_bytes = length_bytes;
+        prepare_hashing(job, length_bytes);
         job_begin(job);
     }
 }
@@ -644,6 +675,15 @@ static void port_space(void *state, struct rp_store_request *request)
     }
 }
 
+static void port_hash_ahead(void *state, struct rp_store_request *request, struct rp_chunk chunk)
+{
+    struct store_job *job = job_new(state, STORE_JOB_HASH, request, empty_view(), empty_view());
+    if (job != NULL) {
+        set_job_chunk(job, chunk);
+        job_begin(job);
+    }
+}
+
 /* A job that still waits ends without effect. A job that is already running keeps its result. */
 static void port_cancel(void *state, struct rp_store_request *request)
 {
@@ -672,6 +712,7 @@ struct rp_store_port real_store_port(struct real_store *store)
         .remove = port_remove,
         .list = port_list,
         .space = port_space,
+        .hash_ahead = port_hash_ahead,
         .cancel = port_cancel,
     };
     return port;
@@ -716,6 +757,7 @@ int real_store_new(const struct rp_alloc *alloc, uv_loop_t *loop,
     store->told.data = store;
     store->dispatch.data = store;
     store->part_count = 3;
+    store->trip_count_max = real_store_thread_count();
     store->landing.fd = -1;
     *store_out = store;
     return 0;

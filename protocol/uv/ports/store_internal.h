@@ -6,14 +6,16 @@
 #include "protocol/limits.h"
 #include "protocol/uv/ports/disk.h"
 #include "protocol/uv/ports/store.h"
+#include "protocol/wire/hasher.h"
 
-#define STORE_LANE_COUNT     1024u
-#define STORE_HELD_BYTES_MAX 65536u /* files up to this size are buffered in memory */
-#define STORE_LONG_BYTES     (4u << 20)
-/* The limit on concurrent job batches in the thread pool. Half of libuv's threads may be busy resolving names. */
-#define STORE_TRIP_MAX      4u
-#define STORE_TRIP_JOBS_MIN 4u
-#define STORE_TRIP_JOBS_MAX 64u
+#define STORE_LANE_COUNT            1024u
+#define STORE_HELD_BYTES_MAX        65536u /* files up to this size are buffered in memory */
+#define STORE_LONG_BYTES            (4u << 20)
+#define STORE_HASH_INLINE_BYTES_MAX 16384u /* larger chunks are hashed on a worker thread */
+#define STORE_THREADS_MIN           4u
+#define STORE_THREADS_MAX           32u
+#define STORE_TRIP_JOBS_MIN         4u
+#define STORE_TRIP_JOBS_MAX         64u
 
 #define STAGE_OWNER_BYTES 32u /* the prefix that all staging file names of one path share */
 #define STAGE_NAME_BYTES  (2 * STAGE_OWNER_BYTES + 2)
@@ -53,7 +55,8 @@ enum store_job_kind {
     STORE_JOB_CLOSE, /* has no completion callback */
     STORE_JOB_REMOVE,
     STORE_JOB_LIST,
-    STORE_JOB_SPACE
+    STORE_JOB_SPACE,
+    STORE_JOB_HASH /* only hashes `chunk` */
 };
 
 struct store_serial_queue {
@@ -65,9 +68,10 @@ struct store_job {
     enum store_job_kind kind;
     struct rp_store_request *request; /* may be NULL; unused once the store is closed */
     bool is_cancelled;
-    rp_store_handle handle;  /* the call's handle, or 0 */
-    struct store_file *file; /* owned reference */
-    struct rp_chunk chunk;   /* owned reference: bytes to write, or that were read */
+    rp_store_handle handle;      /* the call's handle, or 0 */
+    struct store_file *file;     /* owned reference */
+    struct rp_chunk chunk;       /* owned reference: bytes to write, or that were read */
+    struct rp_hash_ahead *ahead; /* owned; NULL unless a worker thread is to hash `chunk` */
     enum rp_stage_mode mode;
     uint64_t offset_bytes;
     size_t length_bytes;
@@ -136,9 +140,9 @@ struct real_store {
     struct store_queue ended; /* jobs whose callbacks are due */
     struct store_queue ready; /* jobs that wait for a worker thread */
     size_t ready_count;
-    unsigned trip_count;
-    struct store_file *stages;       /* owned */
-    struct store_handle_slot *slots; /* owned */
+    unsigned trip_count, trip_count_max; /* job batches in the thread pool */
+    struct store_file *stages;           /* owned */
+    struct store_handle_slot *slots;     /* owned */
     uint32_t slot_count, first_free;
     struct store_serial_queue lanes[STORE_LANE_COUNT];
 };

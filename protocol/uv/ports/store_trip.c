@@ -1,4 +1,4 @@
-/* The disk operations of the store's jobs. */
+/* The disk operations and the hashing of the store's jobs. */
 #define _GNU_SOURCE /* sync_file_range, renameat2 */
 #include <errno.h>
 #include <fcntl.h>
@@ -354,6 +354,15 @@ static int read_whole_file(const struct store_job *job, struct store_file *file)
     return error;
 }
 
+/* A small file's chunk is in memory already. */
+static void run_read(struct store_job *job)
+{
+    if (job->file->whole == NULL) {
+        record_job_errno(
+            job, read_block(job, job->file->fd, job->offset_bytes, job->length_bytes, &job->chunk));
+    }
+}
+
 static void run_read_open(const struct disk *disk, struct store_job *job)
 {
     open_stored_file(disk, job, O_RDONLY, STORE_FILE_READ);
@@ -404,13 +413,20 @@ static void run_disk_job(const struct disk *disk, struct store_job *job)
     case STORE_JOB_FILE_OPEN: run_file_open(disk, job); break;
     case STORE_JOB_RENAME: run_rename(disk, job); break;
     case STORE_JOB_READ_OPEN: run_read_open(disk, job); break;
-    case STORE_JOB_READ:
-        record_job_errno(
-            job, read_block(job, job->file->fd, job->offset_bytes, job->length_bytes, &job->chunk));
-        break;
+    case STORE_JOB_READ: run_read(job); break;
     case STORE_JOB_CLOSE: close_file(job->file); break;
     case STORE_JOB_LIST: record_job_errno(job, disk_list(disk, &job->list)); break;
     case STORE_JOB_SPACE: run_free_space_query(disk, job); break;
+    case STORE_JOB_HASH: break;
+    }
+}
+
+static void hash_transferred_bytes(const struct store_job *job)
+{
+    if (job->ahead != NULL && job->error == 0) {
+        size_t length_bytes =
+            job->kind == STORE_JOB_WRITE ? job->taken_bytes : job->chunk.length_bytes;
+        rp_hash_ahead_run(job->ahead, rp_chunk_slice(job->chunk, 0, length_bytes));
     }
 }
 
@@ -418,6 +434,7 @@ void store_job_batch_run(struct store_job_batch *trip, struct store_publish_fold
 {
     for (struct store_job *job = trip->jobs.first; job != NULL; job = job->next) {
         run_disk_job(&trip->store->disk, job);
+        hash_transferred_bytes(job);
     }
     publish_batch_files(&trip->store->disk, landing, trip->jobs.first);
 }

@@ -7,6 +7,14 @@
 #define LANDING_MS 10
 #define ROUNDS_MAX 16 /* rounds of chained store calls before yielding to the loop */
 
+unsigned real_store_thread_count(void)
+{
+    unsigned core_count = uv_available_parallelism();
+    return core_count < STORE_THREADS_MIN   ? STORE_THREADS_MIN
+           : core_count < STORE_THREADS_MAX ? core_count
+                                            : STORE_THREADS_MAX;
+}
+
 void store_release_reference(struct real_store *store)
 {
     store->part_count -= 1;
@@ -86,11 +94,13 @@ static void submit_batch_to_pool(struct real_store *store, size_t job_max)
     trip->store = store;
     trip->work.data = trip;
     bool has_long = false;
-    for (size_t count = 0; count < job_max && store->ready.first != NULL && !has_long; count += 1) {
+    for (size_t count = 0; count < job_max && store->ready.first != NULL && !has_long;) {
         has_long = is_long_running_job(store->ready.first);
         if (has_long && count > 0) {
             break;
         }
+        /* A job that hashes is worth a batch of its own, so that such jobs spread over the threads. */
+        count += store->ready.first->ahead != NULL ? STORE_TRIP_JOBS_MIN : 1;
         move_job_to_batch(store, store->ready.first, trip);
     }
     store->trip_count += 1;
@@ -99,10 +109,10 @@ static void submit_batch_to_pool(struct real_store *store, size_t job_max)
 }
 
 /* Returns true if the job is small enough to run on the loop's thread, which on a memory file system is faster than a
- * worker. Large writes go to a worker, so that the loop can hash other bytes meanwhile. */
+ * worker. */
 static bool can_run_on_loop_thread(const struct store_job *job)
 {
-    return !is_long_running_job(job) &&
+    return !is_long_running_job(job) && job->ahead == NULL &&
            (job->kind != STORE_JOB_WRITE || job->chunk.length_bytes < STORE_HELD_BYTES_MAX);
 }
 
@@ -146,8 +156,8 @@ static void run_inline_jobs_and_callbacks(struct real_store *store)
 
 static void submit_ready_batches(struct real_store *store)
 {
-    while (store->ready.first != NULL && store->trip_count < STORE_TRIP_MAX) {
-        size_t free_count = STORE_TRIP_MAX - store->trip_count;
+    while (store->ready.first != NULL && store->trip_count < store->trip_count_max) {
+        size_t free_count = store->trip_count_max - store->trip_count;
         size_t share = (store->ready_count + free_count - 1) / free_count;
         submit_batch_to_pool(store, share < STORE_TRIP_JOBS_MIN   ? STORE_TRIP_JOBS_MIN
                                     : share < STORE_TRIP_JOBS_MAX ? share
