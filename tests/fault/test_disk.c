@@ -182,10 +182,10 @@ static void fake_cancel(void *state, struct rp_store_request *request)
 }
 
 static const struct rp_store_port fake_port = {
-    NULL,           fake_stat,   fake_stage_open, fake_stage_write, fake_publish,
-    fake_discard,   fake_sweep,  fake_file_open,  fake_file_close,  fake_rename,
-    fake_read_open, fake_read,   fake_read_close, fake_remove,      fake_list,
-    fake_space,     fake_cancel,
+    NULL,           fake_stat,  fake_stage_open, fake_stage_write, fake_publish,
+    fake_discard,   fake_sweep, fake_file_open,  fake_file_close,  fake_rename,
+    fake_read_open, fake_read,  fake_read_close, fake_remove,      fake_list,
+    fake_space,     NULL,       fake_cancel,
 };
 
 /* Ends the oldest call. False: there is none. */
