@@ -4,7 +4,7 @@
  * A disk request that follows hashing reaches the disk when the hashing is done. Not modelled: bytes that the node
  * sends in the same step leave at once, and the scenario's commands (a flush, a stop) arrive at once. */
 #include "sim/cluster/world_internal.h"
-#include "sim/net/line.h"
+#include "sim/engine/line.h"
 
 bool sim_pod_is_still(const struct sim_pod *pod)
 {

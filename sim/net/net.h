@@ -8,7 +8,7 @@
  *
  * Time: a piece sent passes the sender's line, the receiver's line and the link's own, if it has a
  * bandwidth, all at once, and then takes a latency drawn from the stream of its directed link. On each line
- * the connections that have something to send get the same part of the rate (sim/net/line.h); the datagrams
+ * the connections that have something to send get the same part of the rate (sim/engine/line.h); the datagrams
  * of one link count as one connection. A network on which a whole window passes within a millisecond is
  * taken in the order of sending. Bytes of one direction stay in order, and so do datagrams of one link. On
  * a slow line a piece is no more than it carries in a sixteenth of a second. A lost piece comes after the

@@ -6,7 +6,7 @@
 #include "protocol/base/table.h"
 #include "sim/base/alloc.h"
 #include "sim/engine/fault_record.h"
-#include "sim/net/line.h"
+#include "sim/engine/line.h"
 #include "sim/net/net.h"
 
 /* The lines on the way of what is sent: out of its site, into the other, and the link's own. */

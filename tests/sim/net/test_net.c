@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
-#include "sim/net/line.h"
+#include "sim/engine/line.h"
 #include "sim/net/net.h"
 #include "sim/store/body.h"
 #include "tests/lib/test.h"

@@ -6,8 +6,8 @@
  * received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's `end_ns`.
  * When the number of flows changes, only the growth rate of `served_ns` changes, so no flow needs an update. Each load
  * costs one event. */
-#ifndef REPLISIM_SIM_NET_LINE_H
-#define REPLISIM_SIM_NET_LINE_H
+#ifndef REPLISIM_SIM_ENGINE_LINE_H
+#define REPLISIM_SIM_ENGINE_LINE_H
 
 #include "sim/engine/event_queue.h"
 

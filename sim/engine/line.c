@@ -1,4 +1,4 @@
-#include "sim/net/line.h"
+#include "sim/engine/line.h"
 
 #include "protocol/base/list.h"
 #include "protocol/base/panic.h"
