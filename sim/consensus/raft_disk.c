@@ -51,13 +51,18 @@ static void op_free(struct raft_disk *disk, struct raft_disk_op *op)
 
 /* ---- Starting writes and reads --------------------------------------------------------------- */
 
-/* Shortens pending appends, so that they do not mark entries as durable that have been overwritten since. */
+/* Shortens pending appends, so that they do not mark entries as durable that have been overwritten since. Their
+ * last indexes never decrease along the queue, so the search stops at the newest append that is not affected. */
 static void trim_overwritten_appends(struct raft_disk *disk, uint64_t first_index)
 {
-    for (struct raft_disk_op *op = disk->taken.first; op != NULL; op = op->next) {
-        if (op->kind == RAFT_DISK_APPEND && op->last_index >= first_index) {
-            op->last_index = first_index - 1;
+    for (struct raft_disk_op *op = disk->taken.last; op != NULL; op = op->previous) {
+        if (op->kind != RAFT_DISK_APPEND) {
+            continue;
         }
+        if (op->last_index < first_index) {
+            return;
+        }
+        op->last_index = first_index - 1;
     }
 }
 
