@@ -1,3 +1,4 @@
+#include "protocol/base/list.h"
 #include "protocol/node/propose/node_propose_internal.h"
 #include "protocol/registration/forward_server.h"
 
@@ -173,7 +174,7 @@ struct node_pending_proposal {
     const char *code;
     const char *text;
     bool is_done;
-    struct node_pending_proposal *next;
+    struct node_pending_proposal *next, *previous;
 };
 
 /* ---- Answers, always from an event of their own ------------------------------------------------- */
@@ -185,6 +186,10 @@ static void conclude(struct node_pending_proposal *pending, int error, const cha
         return;
     }
     struct rp_node *node = pending->node;
+    const struct node_pending_proposal *newest = node->proposals->newest_done;
+    if (newest == NULL || newest->request < pending->request) {
+        node->proposals->newest_done = pending;
+    }
     pending->is_done = true;
     pending->error = error;
     pending->code = code;
@@ -193,15 +198,23 @@ static void conclude(struct node_pending_proposal *pending, int error, const cha
     node_arm_after(node, &node->proposals->answer_timer, 0);
 }
 
+static void remove_pending(struct node_proposals *proposals, struct node_pending_proposal *pending)
+{
+    if (proposals->newest_done == pending) {
+        proposals->newest_done = pending->next;
+    }
+    RP_LIST_REMOVE(proposals->pending, pending);
+}
+
 /* The first one that may be answered or freed; NULL: none. It stays in the list until it may be freed. */
 static struct node_pending_proposal *take_done(struct rp_node *node)
 {
-    struct node_pending_proposal **place = &node->proposals->pending;
-    for (; *place != NULL; place = &(*place)->next) {
-        struct node_pending_proposal *pending = *place;
+    struct node_proposals *proposals = node->proposals;
+    for (struct node_pending_proposal *pending = proposals->newest_done; pending != NULL;
+         pending = pending->next) {
         if (pending->is_done && (pending->proposal != NULL || !is_open(&pending->commit))) {
             if (!is_open(&pending->commit)) {
-                *place = pending->next;
+                remove_pending(proposals, pending);
             }
             return pending;
         }
@@ -448,8 +461,7 @@ void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
     pending->request = ++proposals->next_request;
     node_timer_init(&pending->timer, on_pending_timeout, pending);
     node_commit_init(&pending->commit, node, on_local_done, pending);
-    pending->next = proposals->pending;
-    proposals->pending = pending;
+    RP_LIST_ADD(proposals->pending, pending);
     proposal->is_local = node_consensus_status(node).is_leader;
     if (!proposal->is_local) {
         forward(node, pending, command);
@@ -509,7 +521,7 @@ static void clear_part(struct rp_node *node)
     while (proposals->pending != NULL) {
         struct node_pending_proposal *pending = proposals->pending;
         struct rp_node_proposal *proposal = pending->proposal;
-        proposals->pending = pending->next;
+        remove_pending(proposals, pending);
         rp_release(node->ports.alloc, pending);
         if (proposal != NULL) {
             answer(proposal, RP_ERR_STOPPED, "", "stopped");

@@ -8,7 +8,9 @@
 
 struct node_proposals {
     /* node_propose.c */
-    struct node_pending_proposal *pending;
+    struct node_pending_proposal *pending; /* owned, newest first */
+    /* The search for concluded proposals starts here, because no newer one is concluded. NULL if none is. */
+    struct node_pending_proposal *newest_done;
     uint64_t next_request;
     struct rp_timer answer_timer; /* delivers answers outside the caller's stack */
     struct rp_forward_client *forward;
