@@ -748,12 +748,15 @@ bool sim_truth_lacks_any(const struct sim_truth *truth, const struct sim_pod *po
     return pod->missing_count > truth->gone_count;
 }
 
-bool sim_truth_lacks_before(struct sim_truth *truth, const struct sim_pod *pod, rp_time_ns by_ns)
+bool sim_truth_lacks_before(const struct sim_truth *truth, const struct sim_pod *pod,
+                            rp_time_ns by_ns, size_t *cursor)
 {
-    size_t cursor = 0;
-    for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
+    for (size_t step = 0; step < truth->file_count; step += 1) {
+        const size_t number = (*cursor + step) % truth->file_count;
+        const struct file_record *record = sim_dense_get(&truth->files, number);
         if (record->file.is_registered && !is_gone(record) && record->file.commit_ns <= by_ns &&
             !sim_truth_holds(truth, pod, &record->file)) {
+            *cursor = number;
             return true;
         }
     }

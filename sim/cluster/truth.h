@@ -93,8 +93,11 @@ bool sim_truth_holds(const struct sim_truth *truth, const struct sim_pod *pod,
 uint64_t sim_truth_missing_count(const struct sim_truth *truth, const struct sim_pod *pod);
 /* Does it lack one that a disk has? Whatever no disk has is missing everywhere. O(1). */
 bool sim_truth_lacks_any(const struct sim_truth *truth, const struct sim_pod *pod);
-/* Likewise, one that was committed by then. Looks through all files. */
-bool sim_truth_lacks_before(struct sim_truth *truth, const struct sim_pod *pod, rp_time_ns by_ns);
+/* Returns true if the pod lacks such a file that was committed by `by_ns`. The search starts at `*cursor`, wraps
+ * around, and leaves the cursor at the file that it finds, so a repeated call is usually quick. Any cursor gives the
+ * same answer. */
+bool sim_truth_lacks_before(const struct sim_truth *truth, const struct sim_pod *pod,
+                            rp_time_ns by_ns, size_t *cursor);
 /* The first few of them, in path order. */
 size_t sim_truth_missing(struct sim_truth *truth, const struct sim_pod *pod,
                          const struct sim_truth_file **files_out, size_t max);

@@ -15,6 +15,8 @@ struct sim_settling {
     struct sim_world *world;
     size_t version_count; /* flushed when the wait began */
     rp_time_ns looked_ns;
+    /* The pod and the file that prolonged the wait at the last look. The next look starts with them. */
+    size_t pod_cursor, file_cursor;
     rp_time_ns mark_ns;    /* all that was flushed before the wait is committed; 0: not yet known */
     size_t pod_count;      /* when it began: younger ones have registered nothing before */
     bool has_registered[]; /* by place: this pod's registrar was idle since */
@@ -80,7 +82,8 @@ static bool has_all_before(struct sim_settling *settling, const struct sim_pod *
     return !is_counted(pod) ||
            (pod->state == SIM_POD_UP &&
             (!lacks_any(pod) ||
-             !sim_truth_lacks_before(settling->world->truth, pod, settling->mark_ns)));
+             !sim_truth_lacks_before(settling->world->truth, pod, settling->mark_ns,
+                                     &settling->file_cursor)));
 }
 
 /* While files keep coming, the newest is always on its way to somebody: everybody has to have what there was
@@ -99,8 +102,10 @@ static bool has_caught_up(struct sim_settling *settling)
         return false;
     }
     settling->looked_ns = now_ns;
-    for (size_t index = 0; index < world->pod_count; index += 1) {
+    for (size_t step = 0; step < world->pod_count; step += 1) {
+        const size_t index = (settling->pod_cursor + step) % world->pod_count;
         if (!has_all_before(settling, world->pods[index])) {
+            settling->pod_cursor = index;
             return false;
         }
     }

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "sim/cluster/truth.h"
+#include "sim/cluster/world.h"
 #include "sim/script/script.h"
 #include "tests/lib/test.h"
 
@@ -84,6 +86,61 @@ TEST(wrong_files_are_told, .end = ROWS(wrong))
     ck_assert_int_eq(script_run_file(&options, &outcome), 0);
     ck_assert_int_eq(outcome.end, SCRIPT_END_ERROR);
     ck_assert_msg(strstr(outcome.error, wrong[_i].error) != NULL, "%s", outcome.error);
+    script_outcome_clear(&outcome);
+}
+
+#define MISSING_MAX 64
+
+struct cursor_probe {
+    struct sim_world *world;
+    size_t cursor;
+    size_t answer_counts[2]; /* of false and of true, for pods that lack some file */
+};
+
+static void compare_with_missing_files(void *context, uint64_t round)
+{
+    struct cursor_probe *probe = context;
+    struct sim_truth *truth = sim_world_truth(probe->world);
+    const struct sim_pod *pod =
+        sim_world_pod_at(probe->world, round % sim_world_pod_count(probe->world));
+    const struct sim_truth_file *files[MISSING_MAX];
+    const size_t count = sim_truth_missing(truth, pod, files, MISSING_MAX);
+    const rp_time_ns by_ns =
+        count == 0 ? RP_TIME_NEVER : files[round % count]->commit_ns - round % 2;
+    bool is_lacking = false;
+    for (size_t row = 0; row < count; row += 1) {
+        is_lacking = is_lacking || (files[row]->copies.count > 0 && files[row]->commit_ns <= by_ns);
+    }
+    ck_assert_int_eq(sim_truth_lacks_before(truth, pod, by_ns, &probe->cursor), is_lacking);
+    probe->answer_counts[is_lacking] += count > 0;
+}
+
+static void schedule_comparisons(void *context, struct sim_world *world)
+{
+    ((struct cursor_probe *)context)->world = world;
+    for (uint64_t round = 1; round <= 500; round += 1) {
+        (void)sim_world_at(world, round * RP_NS_PER_MS / 5, compare_with_missing_files, context,
+                           round);
+    }
+}
+
+/* While files are copied, one cursor is carried from pod to pod. The answers agree with the list of missing files. */
+TEST(search_for_an_old_missing_file_does_not_depend_on_its_cursor)
+{
+    struct cursor_probe probe = {0};
+    struct script_outcome outcome;
+    const char *sets[] = {"files=40", "flushed=true"};
+    const struct script_options options = {.path =
+                                               REPLISIM_SOURCE_DIR "/tests/bench/many_files.lua",
+                                           .sets = sets,
+                                           .set_count = 2,
+                                           .seed = 1,
+                                           .watch_context = &probe,
+                                           .world_begins = schedule_comparisons};
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    ck_assert_int_eq(outcome.end, SCRIPT_END_PASS);
+    ck_assert_uint_gt(probe.answer_counts[false], 0);
+    ck_assert_uint_gt(probe.answer_counts[true], 0);
     script_outcome_clear(&outcome);
 }
 
