@@ -314,8 +314,13 @@ static void on_file_changed(struct check_pod *pod, const struct rp_observation *
 static bool has_room(struct sim_checks *checks, size_t length_bytes)
 {
     struct log *log = checks->state[CHECK_LOG];
-    if (log->used_bytes + length_bytes > LOG_BYTES_MAX) {
+    if (!log->is_cut && log->used_bytes + length_bytes > LOG_BYTES_MAX) {
         log->is_cut = true;
+        rp_release(checks->alloc, log->bytes);
+        rp_release(checks->alloc, log->commands);
+        log->bytes = NULL;
+        log->commands = NULL;
+        log->count = log->commands_max = log->used_bytes = log->bytes_max = 0;
     }
     return !log->is_cut;
 }
@@ -328,8 +333,10 @@ static void on_command(struct check_pod *pod, uint64_t index, uint64_t term, str
     if (index <= log->last_index || !has_room(checks, command.length_bytes)) {
         return;
     }
-    log->bytes = sim_dense_reserve(checks->alloc, log->bytes, &log->bytes_max,
-                                   log->used_bytes + command.length_bytes, 1);
+    if (log->used_bytes + command.length_bytes > log->bytes_max) {
+        log->bytes = sim_array_grow(checks->alloc, log->bytes, &log->bytes_max,
+                                    log->used_bytes + command.length_bytes, 1);
+    }
     if (command.length_bytes > 0) {
         memcpy(log->bytes + log->used_bytes, command.bytes, command.length_bytes);
     }
