@@ -36,6 +36,10 @@ struct rp_entry_pool {
     size_t manifest_count; /* that use it */
     struct memo *oldest, *youngest;
     size_t memo_count;
+    /* The result of the command with the highest index. A member that is further behind than the memos reach decodes
+     * commands itself, but takes equal file entries from this state, so that they exist only once. */
+    struct rp_state *latest; /* owned, or NULL */
+    uint64_t latest_index;
     struct rp_state *restored[RESTORED_MAX]; /* owned */
     size_t restored_next;
     struct memo *buckets[BUCKET_COUNT];
@@ -96,6 +100,7 @@ void rp_entry_pool_free(struct rp_entry_pool *pool)
     for (size_t i = 0; i < RESTORED_MAX; i++) {
         rp_state_release(pool->restored[i]);
     }
+    rp_state_release(pool->latest);
     rp_state_release(pool->empty);
     rp_release(pool->alloc, pool);
 }
@@ -119,6 +124,11 @@ void rp_entry_pool_leave(struct rp_entry_pool *pool)
 struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool)
 {
     return pool->empty;
+}
+
+const struct rp_state *rp_entry_pool_latest_state(const struct rp_entry_pool *pool)
+{
+    return pool->latest;
 }
 
 struct rp_path_hints *rp_entry_pool_hints(struct rp_entry_pool *pool, struct rp_view path)
@@ -208,9 +218,25 @@ static void remember(struct rp_entry_pool *pool, const struct question *question
         pool->youngest->next_younger = memo;
     }
     pool->youngest = memo;
+    if (question->index > pool->latest_index) {
+        rp_state_release(pool->latest);
+        pool->latest = rp_state_retain(applied->next);
+        pool->latest_index = question->index;
+    }
     pool->memo_count += 1;
     if (pool->memo_count > MEMO_MAX) {
         forget_oldest(pool);
+    }
+}
+
+/* Changes the command in place, so nobody else may have it yet. */
+static void share_entries(const struct rp_entry_pool *pool, const struct rp_command *command)
+{
+    for (size_t i = 0; i < command->operation_count; i++) {
+        struct rp_command_operation *operation = &command->operations[i];
+        if (operation->entry != NULL) {
+            operation->entry = rp_state_share_entry(pool->latest, operation->entry);
+        }
     }
 }
 
@@ -221,6 +247,9 @@ static int compute(struct rp_entry_pool *pool, const struct question *question,
     int error = 0;
     if (command == NULL) {
         error = rp_command_decode(pool->alloc, question->index, question->bytes, &command);
+        if (error == 0 && question->index <= pool->latest_index) {
+            share_entries(pool, command);
+        }
     }
     if (error == 0) {
         error = rp_state_apply(question->state, command, question->traits, applied_out);

@@ -599,8 +599,11 @@ int rp_manifest_restore(struct rp_manifest *manifest, struct rp_view snapshot,
     struct rp_state *after;
     uint64_t applied_index;
     uint64_t refused_count;
-    int error = rp_snapshot_read(rp_entry_pool_alloc(manifest->pool), manifest->traits, snapshot,
-                                 fallback_index, &after, &applied_index, &refused_count);
+    /* Callers compare entries by address, so sharing must stay invisible: only an empty manifest shares them. */
+    const struct rp_state *known =
+        manifest->state->files == NULL ? rp_entry_pool_latest_state(manifest->pool) : NULL;
+    int error = rp_snapshot_read(rp_entry_pool_alloc(manifest->pool), manifest->traits, known,
+                                 snapshot, fallback_index, &after, &applied_index, &refused_count);
     if (error != 0) {
         return error;
     }

@@ -302,7 +302,8 @@ static uint64_t take_count(struct reader *reader)
 struct restored {
     const struct rp_alloc *alloc;
     const struct rp_traits *traits;
-    struct rp_state *state; /* owned until given away */
+    const struct rp_state *known; /* borrowed, or NULL */
+    struct rp_state *state;       /* owned until given away */
     uint64_t refused_count;
     uint64_t index;                                  /* of the snapshot, for what carries none */
     uint64_t forgotten_index;                        /* as the snapshot has it; NOT_SAID */
@@ -318,6 +319,7 @@ static int add_file(struct restored *restored, const struct rp_file_record *file
     if (error != 0) {
         return error;
     }
+    entry = rp_state_share_entry(restored->known, entry);
     if (rp_state_admits_restored(restored->traits, entry)) {
         error = rp_state_put_file(restored->state, entry, &before);
         rp_file_entry_release(before);
@@ -649,11 +651,15 @@ static int read_arc(struct rp_view bytes, struct restored *restored)
 }
 
 int rp_snapshot_read(const struct rp_alloc *alloc, const struct rp_traits *traits,
-                     struct rp_view bytes, uint64_t fallback_index, struct rp_state **state_out,
-                     uint64_t *applied_index_out, uint64_t *refused_out)
+                     const struct rp_state *known, struct rp_view bytes, uint64_t fallback_index,
+                     struct rp_state **state_out, uint64_t *applied_index_out,
+                     uint64_t *refused_out)
 {
-    struct restored restored = {
-        .alloc = alloc, .traits = traits, .index = fallback_index, .forgotten_index = NOT_SAID};
+    struct restored restored = {.alloc = alloc,
+                                .traits = traits,
+                                .known = known,
+                                .index = fallback_index,
+                                .forgotten_index = NOT_SAID};
     int error = rp_state_new(alloc, &restored.state);
     if (error != 0) {
         return error;

@@ -76,6 +76,22 @@ int rp_state_copy(const struct rp_state *source, struct rp_state **copy_out)
     return error;
 }
 
+const struct rp_file_entry *rp_state_share_entry(const struct rp_state *known,
+                                                 const struct rp_file_entry *entry)
+{
+    const struct rp_tree tree = {.order = RP_TREE_BY_PATH};
+    const struct rp_file_entry *twin =
+        known == NULL
+            ? NULL
+            : rp_tree_find(&tree, known->files, (struct rp_tree_key){.path = entry->path});
+    if (twin == NULL || !rp_file_entry_equal(twin, entry)) {
+        return entry;
+    }
+    rp_file_entry_retain(twin);
+    rp_file_entry_release(entry);
+    return twin;
+}
+
 struct rp_digest rp_state_digest(const struct rp_state *state)
 {
     struct rp_digest digest = rp_tree_digest(state->files);

@@ -73,6 +73,10 @@ RP_MUST_USE int rp_state_new(const struct rp_alloc *alloc, struct rp_state **sta
 RP_MUST_USE int rp_state_copy(const struct rp_state *source, struct rp_state **copy_out);
 struct rp_state *rp_state_retain(struct rp_state *state);
 void rp_state_release(struct rp_state *state);
+/* Exchanges the caller's reference to `entry` for one to an equal entry of `known`, if that state has one. `known` may
+ * be NULL. */
+const struct rp_file_entry *rp_state_share_entry(const struct rp_state *known,
+                                                 const struct rp_file_entry *entry);
 /* Of files, nodes and the primary writer. Memories and the active compactor are left out: whether
  * they are known depends on the release, and releases agree on the rest. */
 struct rp_digest rp_state_digest(const struct rp_state *state);
@@ -131,14 +135,15 @@ struct rp_effects *rp_effects_retain(struct rp_effects *effects);
 void rp_effects_release(struct rp_effects *effects);
 
 /* manifest_snapshot.c. `refused_out`: entries that were left out. The state is fresh, one reference.
+ * It shares the file entries that it has in common with `known`, which may be NULL.
  * Errors of reading: RP_ERR_SYNTAX, RP_ERR_TYPE, RP_ERR_NOMEM. */
 RP_MUST_USE int rp_snapshot_write(const struct rp_state *state, const struct rp_traits *traits,
                                   uint64_t applied_index, const struct rp_alloc *alloc,
                                   struct rp_block **block_out);
 RP_MUST_USE int rp_snapshot_read(const struct rp_alloc *alloc, const struct rp_traits *traits,
-                                 struct rp_view bytes, uint64_t fallback_index,
-                                 struct rp_state **state_out, uint64_t *applied_index_out,
-                                 uint64_t *refused_out);
+                                 const struct rp_state *known, struct rp_view bytes,
+                                 uint64_t fallback_index, struct rp_state **state_out,
+                                 uint64_t *applied_index_out, uint64_t *refused_out);
 
 /* entry_pool.c: a manifest uses it from now on, or no more. */
 void rp_entry_pool_join(struct rp_entry_pool *pool);
@@ -158,6 +163,8 @@ struct rp_path_hints {
     rp_tree_hint files, deleted;
 };
 struct rp_path_hints *rp_entry_pool_hints(struct rp_entry_pool *pool, struct rp_view path);
+/* Returns the state with the highest log index that the pool has computed, or NULL. The state is borrowed. */
+const struct rp_state *rp_entry_pool_latest_state(const struct rp_entry_pool *pool);
 struct rp_state *rp_entry_pool_empty_state(struct rp_entry_pool *pool); /* borrowed */
 const struct rp_alloc *rp_entry_pool_alloc(const struct rp_entry_pool *pool);
 

@@ -81,7 +81,8 @@ static int add_invalid_entries(const struct rp_alloc *alloc, struct rp_view byte
 {
     struct rp_state *state = NULL;
     uint64_t index = 0, refused_count = 0;
-    int error = rp_snapshot_read(alloc, damage->traits, bytes, 0, &state, &index, &refused_count);
+    int error =
+        rp_snapshot_read(alloc, damage->traits, NULL, bytes, 0, &state, &index, &refused_count);
     if (error != 0) {
         return error;
     }

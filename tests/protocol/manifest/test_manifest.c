@@ -374,6 +374,37 @@ TEST(members_share_entries_and_hear_the_same)
     manifest_member_free(second);
 }
 
+/* A member that starts later replays more commands than the pool remembers, or restores a snapshot. It shares the
+ * entries that are still current, and keeps its own for a path that has another version by now. */
+TEST(late_member_shares_current_entries, .end = 2)
+{
+    enum { FILE_COUNT = 4200 };
+    struct manifest_member *first = manifest_member_new(RP_RELEASE_CURRENT);
+    struct manifest_member *late = manifest_member_new(RP_RELEASE_CURRENT);
+    struct rp_block *snapshot = NULL;
+    for (uint64_t index = 1; index < FILE_COUNT; index += 1) {
+        char path[32];
+        (void)snprintf(path, sizeof path, "db/%u", (unsigned)index);
+        first->told[0] = 0;
+        ck_assert_int_eq(manifest_put(first, index, path, "db"), 0);
+        snapshot = index == 2 ? manifest_snapshot_of(first) : snapshot;
+    }
+    ck_assert_int_eq(manifest_put(first, FILE_COUNT, "db/2", "other"), 0);
+    if (_i == 0) {
+        ck_assert_int_eq(manifest_put(late, 1, "db/1", "db"), 0);
+        ck_assert_int_eq(manifest_put(late, 2, "db/2", "db"), 0);
+    } else {
+        const struct rp_view bytes = rp_view_make(snapshot->bytes, snapshot->length_bytes);
+        ck_assert_int_eq(rp_manifest_restore(late->manifest, bytes, 0), 0);
+    }
+    ck_assert_ptr_eq(file_of(late, "db/1"), file_of(first, "db/1"));
+    ck_assert_uint_eq(file_of(late, "db/2")->lsn, 2);
+    ck_assert_uint_eq(file_of(first, "db/2")->lsn, FILE_COUNT);
+    rp_block_release(snapshot);
+    manifest_member_free(first);
+    manifest_member_free(late);
+}
+
 /* A release that admits more must not be given the answer of one that admits less. */
 TEST(releases_with_other_admission_do_not_share_answers)
 {

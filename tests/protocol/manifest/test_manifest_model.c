@@ -37,7 +37,7 @@ static void check_trees(const struct manifest_member *member)
     uint64_t index;
     uint64_t refused;
     ck_assert_int_eq(rp_snapshot_read(&manifest_bench.memory.alloc,
-                                      rp_release_traits(RP_RELEASE_CURRENT),
+                                      rp_release_traits(RP_RELEASE_CURRENT), NULL,
                                       rp_view_make(block->bytes, block->length_bytes), 0, &state,
                                       &index, &refused),
                      0);
