@@ -37,6 +37,9 @@ struct rp_bridge_world {
     /* The member cannot go on: its folder cannot be read, or a snapshot not restored. It applies nothing more, and the
      * process must end. Once, maybe from within the library. */
     void (*failed)(void *context, const char *reason);
+    /* Returns the command for an entry of libraft's log. A transport may give the library references in place of the
+     * commands that it receives. NULL if the entries always hold the commands themselves. */
+    struct rp_view (*resolve)(void *context, struct rp_view stored);
 };
 
 /* A new cluster from this member's log, at its start (behaviour.md 15.5). The port's `start` then gives

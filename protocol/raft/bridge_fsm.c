@@ -39,11 +39,15 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, voi
     if (is_over(bridge)) {
         return 0;
     }
+    const struct rp_bridge_world *world = &bridge->params.world;
+    struct rp_view command = rp_view_make(buffer->base, buffer->len);
+    if (world->resolve != NULL) {
+        command = world->resolve(world->context, command);
+    }
     uint64_t index = raft_last_applied(&bridge->raft) + 1;
     bridge->is_in_event = true;
-    bridge->apply_error =
-        bridge->events.apply(bridge->events.context, index, rp_guards_term_of(&bridge->raft, index),
-                             rp_view_make(buffer->base, buffer->len));
+    bridge->apply_error = bridge->events.apply(bridge->events.context, index,
+                                               rp_guards_term_of(&bridge->raft, index), command);
     bridge->is_in_event = false;
     bridge->command_index = index;
     rp_bridge_plan_snapshot(bridge);

@@ -39,6 +39,7 @@ struct sim_consensus_raft {
     rp_time_ns tick_interval_ns, tick_due_ns;
     struct rp_timer tick_timer;
     struct raft_disk disk;
+    struct raft_loans loans;
     struct held_messages unsent, unheard;    /* of a member that is held up */
     rp_time_ns held_up_since_ns, held_up_ns; /* the last time; all earlier times */
     struct sent *sent_first, *sent_last;
@@ -185,7 +186,8 @@ static int io_send(struct raft_io *io, struct raft_io_send *request,
     struct sim_raft_message *copy =
         message_to(member, message->server_id, rp_raft_kind_of(message));
     struct sent *sent = rp_allocate_zeroed(member->alloc, sizeof *sent);
-    if (copy == NULL || sent == NULL || raft_message_fill(copy, message, member->folder) != 0) {
+    if (copy == NULL || sent == NULL ||
+        raft_message_fill(copy, message, member->folder, &member->loans) != 0) {
         sim_raft_message_release(copy);
         rp_release(member->alloc, sent);
         return RAFT_NOMEM;
@@ -244,6 +246,12 @@ static void on_disk(void *context)
     }
 }
 
+static struct rp_view resolve_command(void *context, struct rp_view stored)
+{
+    const struct sim_consensus_raft *member = context;
+    return raft_loans_resolve(&member->loans, stored);
+}
+
 /* The bytes of an entry to append: those of the message it came in, or a copy of its own. */
 static int append_block(struct sim_consensus_raft *member, const struct raft_entry *entry,
                         uint64_t index, struct rp_block **block_out)
@@ -258,7 +266,8 @@ static int append_block(struct sim_consensus_raft *member, const struct raft_ent
             return 0;
         }
     }
-    return rp_block_copy(member->alloc, rp_view_make(entry->buf.base, entry->buf.len), block_out);
+    const struct rp_view stored = rp_view_make(entry->buf.base, entry->buf.len);
+    return rp_block_copy(member->alloc, resolve_command(member, stored), block_out);
 }
 
 /* NULL: no memory. */
@@ -338,6 +347,7 @@ static int io_snapshot_put(struct raft_io *io, unsigned trailing,
     if (op == NULL) {
         return member->is_io_closed ? RAFT_CANCELED : RAFT_NOMEM;
     }
+    raft_loans_end_compacted(&member->loans, io->data);
     op->put = request;
     op->put_done = done;
     op->trailing = trailing;
@@ -584,6 +594,11 @@ static void hear(struct sim_consensus_raft *member, struct sim_raft_message *mes
         if (message->wire.kind == RP_RAFT_SNAPSHOT) {
             raft_folder_damage_incoming(member->folder, &copy.install_snapshot.data);
         }
+        /* libraft rejects entries that would leave a gap in its log. */
+        if (message->wire.kind == RP_RAFT_APPEND &&
+            copy.append_entries.prev_log_index < member->disk.next_index) {
+            raft_loans_lend(&member->loans, message->entries, &copy.append_entries);
+        }
         member->receiving = message;
         member->receive(&member->io, &copy);
         member->receiving = NULL;
@@ -624,6 +639,7 @@ static void seed_streams(struct sim_consensus_raft *member, uint64_t seed, uint6
 
 static void discard(struct sim_consensus_raft *member)
 {
+    raft_loans_clear(&member->loans);
     rp_raft_routes_clear(&member->routes);
     rp_raft_guard_clear(&member->guard);
     rp_release(member->alloc, member->address);
@@ -646,7 +662,7 @@ static int create_bridge(struct sim_consensus_raft *member,
         .alloc = params->alloc,
         .clock = params->clock,
         .io = &member->io,
-        .world = {member, send_aux, route_set, on_failed},
+        .world = {member, send_aux, route_set, on_failed, resolve_command},
         .guard = &member->guard,
         .raft_id = params->folder->raft_id,
         .raft_address = params->raft_address,
@@ -672,6 +688,7 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
         return RP_ERR_NOMEM;
     }
     member->alloc = params->alloc;
+    member->loans.alloc = params->alloc;
     member->routes.alloc = params->alloc;
     member->guard.alloc = params->alloc;
     member->guard.raft_id = params->folder->raft_id;

@@ -173,6 +173,26 @@ void raft_disk_finish_due(struct raft_disk *disk);
 /* What waits is given up, as by a process that dies. */
 void raft_disk_close(struct raft_disk *disk);
 
+/* ---- raft_loans.c ---------------------------------------------------------------------------- */
+
+/* The commands for which one member's libraft holds references instead of bytes. */
+struct raft_loans {
+    const struct rp_alloc *alloc;
+    struct raft_loan *items; /* owned, by ascending log index */
+    size_t count, capacity;
+};
+
+/* Replaces commands in `request`, which is a copy of `shared`, with references. A command stays as it is if its index
+ * was lent before, or if memory is short. */
+void raft_loans_lend(struct raft_loans *loans, const struct raft_shared_entry *shared,
+                     struct raft_append_entries *request);
+/* Returns the bytes of an entry that libraft holds as `stored`. `loans` may be NULL. */
+struct rp_view raft_loans_resolve(const struct raft_loans *loans, struct rp_view stored);
+/* Releases the commands that a snapshot has removed from the library's log. */
+void raft_loans_end_compacted(struct raft_loans *loans, struct raft *raft);
+/* Releases all commands. The library must be closed. */
+void raft_loans_clear(struct raft_loans *loans);
+
 /* ---- raft_message.c -------------------------------------------------------------------------- */
 
 /* The texts are copied. NULL: no memory. */
@@ -180,10 +200,12 @@ struct sim_raft_message *raft_message_new(const struct rp_alloc *alloc, enum rp_
                                           uint64_t source, uint64_t target,
                                           struct rp_view source_address,
                                           struct rp_view cluster_name);
-/* Fills in what the library sends; entries come from the folder where it has them. NULL: there is no folder. */
+/* Fills in what the library sends; entries come from the folder where it has them. `folder` and `loans` are
+ * NULL if the sender is not a member. */
 RP_MUST_USE int raft_message_fill(struct sim_raft_message *message,
                                   const struct raft_message *source,
-                                  const struct sim_raft_folder *folder);
+                                  const struct sim_raft_folder *folder,
+                                  const struct raft_loans *loans);
 RP_MUST_USE int raft_message_fill_aux(struct sim_raft_message *message, struct rp_view bytes);
 void raft_message_drop_entries(struct sim_raft_message *message);
 /* What libraft is given: fresh memory of its own. Errors: RAFT_NOMEM. */

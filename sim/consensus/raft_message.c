@@ -73,7 +73,7 @@ void sim_raft_message_release(struct sim_raft_message *message)
 /* The leader's folder has what it sends, except what a snapshot has just swept away. */
 static int share_entry(const struct sim_raft_message *message, const struct raft_entry *entry,
                        uint64_t index, const struct sim_raft_folder *folder,
-                       struct raft_shared_entry *shared)
+                       const struct raft_loans *loans, struct raft_shared_entry *shared)
 {
     const struct raft_shared_entry *stored = folder == NULL ? NULL : raft_folder_get(folder, index);
     shared->term = entry->term;
@@ -82,12 +82,12 @@ static int share_entry(const struct sim_raft_message *message, const struct raft
         shared->block = rp_block_retain(stored->block);
         return 0;
     }
-    return rp_block_copy(message->alloc, rp_view_make(entry->buf.base, entry->buf.len),
-                         &shared->block);
+    const struct rp_view bytes = rp_view_make(entry->buf.base, entry->buf.len);
+    return rp_block_copy(message->alloc, raft_loans_resolve(loans, bytes), &shared->block);
 }
 
 static int fill_append(struct sim_raft_message *message, const struct raft_message *source,
-                       const struct sim_raft_folder *folder)
+                       const struct sim_raft_folder *folder, const struct raft_loans *loans)
 {
     const struct raft_append_entries *append = &source->append_entries;
     message->wire.body.append_entries.n_entries = 0; /* so far, for release */
@@ -101,7 +101,7 @@ static int fill_append(struct sim_raft_message *message, const struct raft_messa
     }
     for (unsigned i = 0; i < append->n_entries; i++) {
         int error = share_entry(message, &append->entries[i], append->prev_log_index + 1 + i,
-                                folder, &message->entries[i]);
+                                folder, loans, &message->entries[i]);
         if (error != 0) {
             return error;
         }
@@ -130,14 +130,14 @@ static int fill_snapshot(struct sim_raft_message *message, const struct raft_mes
 }
 
 int raft_message_fill(struct sim_raft_message *message, const struct raft_message *source,
-                      const struct sim_raft_folder *folder)
+                      const struct sim_raft_folder *folder, const struct raft_loans *loans)
 {
     struct raft_message *body = &message->wire.body;
     *body = *source;
     body->server_address = NULL;
     if (source->type == RAFT_APPEND_ENTRIES) {
         body->append_entries.entries = NULL;
-        return fill_append(message, source, folder);
+        return fill_append(message, source, folder, loans);
     }
     if (source->type == RAFT_INSTALL_SNAPSHOT) {
         raft_configuration_init(&body->install_snapshot.conf);

@@ -189,7 +189,7 @@ static int message_of(const struct rp_alloc *alloc, const struct rp_raft_message
             (struct raft_buffer){(void *)(uintptr_t)wire->data.bytes, wire->data.length_bytes};
     }
     int error = rp_raft_kind_is_ours(wire->kind) ? raft_message_fill_aux(message, wire->data)
-                                                 : raft_message_fill(message, &body, NULL);
+                                                 : raft_message_fill(message, &body, NULL, NULL);
     if (error != 0) {
         sim_raft_message_release(message);
         return error;

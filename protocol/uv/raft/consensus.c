@@ -434,7 +434,7 @@ static int open_bridge(struct real_consensus *consensus, const struct real_conse
         .alloc = consensus->alloc,
         .clock = real_clock_port(consensus->clock),
         .io = &consensus->disk.io,
-        .world = {consensus, send_auxiliary_message, set_member_address, on_bridge_failed},
+        .world = {consensus, send_auxiliary_message, set_member_address, on_bridge_failed, NULL},
         .guard = real_raft_transport_replay_guard(consensus->transport),
         .raft_id = consensus->disk.folder.raft_id,
         .raft_address = rp_view_text(consensus->address),

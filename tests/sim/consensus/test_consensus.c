@@ -243,6 +243,32 @@ TEST(lagging_standby_gets_a_snapshot)
     cluster_close(&cluster);
 }
 
+/* A follower's libraft holds references to long commands (raft_loans.c), and releases them with its snapshots. As the
+ * next leader, it still gives the true commands to a member that has missed them. */
+TEST(lent_commands_outlive_snapshots_and_their_sender)
+{
+    static const char text[] = "a command that is longer than a reference";
+    struct cluster cluster;
+    cluster_open(&cluster, 42, 3);
+    cluster.config.raft_snapshot_threshold = 20;
+    cluster.config.raft_snapshot_interval_ns = 0;
+    cluster_boot(&cluster, 3);
+    struct node *leader = cluster_leader(&cluster);
+    struct node *absent = &cluster.nodes[leader == &cluster.nodes[2] ? 1 : 2];
+    commit_many(&cluster, 100, text);
+    ck_assert(cluster_run_until(&cluster, cluster_is_level, RP_NS_PER_S));
+    ck_assert_uint_gt(sim_raft_folder_first_index(absent->folder), 40);
+    node_kill(absent, false);
+    commit_many(&cluster, 10, text);
+    node_kill(leader, false);
+    node_start(absent);
+    cluster_run(&cluster, 10 * RP_NS_PER_S);
+    commit_many(&cluster, 1, text);
+    ck_assert(cluster_run_until(&cluster, cluster_is_level, RP_NS_PER_S));
+    ck_assert_uint_ge(absent->row_count, 111);
+    cluster_close(&cluster);
+}
+
 /* A snapshot asked for cuts the log as told, and the state survives a start from it. */
 TEST(start_from_a_snapshot_and_a_cut_log)
 {

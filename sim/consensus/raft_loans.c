@@ -1,0 +1,88 @@
+/* Lends the bytes of received commands to libraft instead of copying them.
+ *
+ * libraft keeps a private copy of each entry until a snapshot compacts its log. With many files, the copies on all
+ * followers would be the largest part of a run's memory. The library never reads a command, so it gets a short
+ * reference to the block that the members' folders already share. */
+#include "protocol/raft/libraft_guards.h"
+#include "sim/consensus/consensus_raft_internal.h"
+
+#define LOAN_CAPACITY_MIN ((size_t)64)
+
+/* libraft stores this struct in place of a command. No real command begins with the lender's address, which is never
+ * visible outside the member. */
+struct reference {
+    const struct raft_loans *lender;
+    struct rp_block *block;
+};
+
+struct raft_loan {
+    uint64_t index;
+    struct rp_block *block; /* owned reference */
+};
+
+static bool reserve_loan(struct raft_loans *loans)
+{
+    if (loans->count < loans->capacity) {
+        return true;
+    }
+    const size_t capacity = loans->capacity == 0 ? LOAN_CAPACITY_MIN : 2 * loans->capacity;
+    struct raft_loan *items = rp_resize(loans->alloc, loans->items, capacity * sizeof *items);
+    if (items != NULL) {
+        loans->items = items;
+        loans->capacity = capacity;
+    }
+    return items != NULL;
+}
+
+/* Each index is lent at most once, so repeated messages cannot make the loans grow. */
+void raft_loans_lend(struct raft_loans *loans, const struct raft_shared_entry *shared,
+                     struct raft_append_entries *request)
+{
+    for (unsigned row = 0; row < request->n_entries; row += 1) {
+        struct raft_entry *entry = &request->entries[row];
+        const uint64_t index = request->prev_log_index + 1 + row;
+        const struct reference reference = {loans, shared[row].block};
+        const bool is_new = loans->count == 0 || index > loans->items[loans->count - 1].index;
+        if (is_new && entry->type == RAFT_COMMAND && entry->buf.len > sizeof reference &&
+            reserve_loan(loans)) {
+            loans->items[loans->count++] =
+                (struct raft_loan){index, rp_block_retain(reference.block)};
+            memcpy(entry->buf.base, &reference, sizeof reference);
+            entry->buf.len = sizeof reference;
+        }
+    }
+}
+
+struct rp_view raft_loans_resolve(const struct raft_loans *loans, struct rp_view stored)
+{
+    struct reference reference;
+    if (loans == NULL || stored.length_bytes != sizeof reference) {
+        return stored;
+    }
+    memcpy(&reference, stored.bytes, sizeof reference);
+    return reference.lender == loans
+               ? rp_view_make(reference.block->bytes, reference.block->length_bytes)
+               : stored;
+}
+
+void raft_loans_end_compacted(struct raft_loans *loans, struct raft *raft)
+{
+    size_t count = 0;
+    while (count < loans->count && loans->items[count].index <= raft_last_applied(raft) &&
+           rp_guards_term_of(raft, loans->items[count].index) == 0) {
+        rp_block_release(loans->items[count++].block);
+    }
+    if (count > 0) {
+        loans->count -= count;
+        memmove(loans->items, loans->items + count, loans->count * sizeof *loans->items);
+    }
+}
+
+void raft_loans_clear(struct raft_loans *loans)
+{
+    for (size_t row = 0; row < loans->count; row += 1) {
+        rp_block_release(loans->items[row].block);
+    }
+    rp_release(loans->alloc, loans->items);
+    *loans = (struct raft_loans){.alloc = loans->alloc};
+}
