@@ -53,6 +53,28 @@ uint64_t rp_table_hash(struct rp_view key)
     return hash ^ (hash >> 29);
 }
 
+static uint64_t add_mixed_word(uint64_t hash, uint64_t word)
+{
+    return (hash << 23 | hash >> 41) + hash_mix(HASH_START, word);
+}
+
+/* Each word is mixed by itself, so the processor multiplies several at a time. */
+uint64_t rp_table_slot_hash(struct rp_view key)
+{
+    uint64_t hash = key.length_bytes;
+    if (key.length_bytes < sizeof(uint64_t)) {
+        hash = add_mixed_word(hash, last_word(key, key.length_bytes));
+    } else {
+        const uint8_t *last = key.bytes + key.length_bytes - sizeof(uint64_t);
+        for (const uint8_t *at = key.bytes; at < last; at += sizeof(uint64_t)) {
+            hash = add_mixed_word(hash, word_at(at));
+        }
+        hash = add_mixed_word(hash, word_at(last));
+    }
+    hash *= HASH_FINISH_FACTOR;
+    return hash ^ (hash >> 32);
+}
+
 void rp_table_init(struct rp_table *table, const struct rp_alloc *alloc)
 {
     memset(table, 0, sizeof *table);
@@ -85,9 +107,7 @@ static inline struct rp_table_pair *find_pair(const struct rp_table *table, stru
             continue;
         }
         struct rp_table_pair *pair = &table->pairs[(slot & mask) - 1];
-        if (pair->value != NULL && pair->key_bytes == key.length_bytes &&
-            (pair->key == key.bytes ||
-             rp_view_equal(rp_view_make(pair->key, pair->key_bytes), key))) {
+        if (pair->value != NULL && rp_view_equal(rp_view_make(pair->key, pair->key_bytes), key)) {
             return pair;
         }
     }
@@ -96,7 +116,7 @@ static inline struct rp_table_pair *find_pair(const struct rp_table *table, stru
 
 static struct rp_table_pair *look_up(const struct rp_table *table, struct rp_view key)
 {
-    return table->live_count == 0 ? NULL : find_pair(table, key, (uint32_t)rp_table_hash(key));
+    return table->live_count == 0 ? NULL : find_pair(table, key, (uint32_t)rp_table_slot_hash(key));
 }
 
 void *rp_table_get(const struct rp_table *table, struct rp_view key)
@@ -178,7 +198,7 @@ int rp_table_put(struct rp_table *table, struct rp_view key, void *value, void *
     if (key.length_bytes > UINT32_MAX) {
         return RP_ERR_FULL;
     }
-    uint32_t hash = (uint32_t)rp_table_hash(key);
+    uint32_t hash = (uint32_t)rp_table_slot_hash(key);
     struct rp_table_pair *pair = table->live_count == 0 ? NULL : find_pair(table, key, hash);
     void *replaced = pair == NULL ? NULL : pair->value;
     if (pair == NULL) {

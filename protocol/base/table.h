@@ -36,8 +36,11 @@ static inline size_t rp_table_count(const struct rp_table *table)
     return table->live_count;
 }
 
-/* The fixed hash of the keys, the same on every machine. Fingerprints depend on it. */
+/* Returns a fixed hash, the same on every machine. Fingerprints depend on it. */
 uint64_t rp_table_hash(struct rp_view key);
+
+/* Returns a faster and weaker hash, for choosing a slot in a table. No result may depend on its value. */
+uint64_t rp_table_slot_hash(struct rp_view key);
 
 /* NULL: absent. */
 void *rp_table_get(const struct rp_table *table, struct rp_view key);

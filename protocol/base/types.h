@@ -46,10 +46,12 @@ static inline struct rp_view rp_view_text(const char *text)
     return rp_view_make(text, text == NULL ? 0 : strlen(text));
 }
 
+/* Equal views often share their bytes, which then need not be read from memory. */
 static inline bool rp_view_equal(struct rp_view left, struct rp_view right)
 {
     return left.length_bytes == right.length_bytes &&
-           (left.length_bytes == 0 || memcmp(left.bytes, right.bytes, left.length_bytes) == 0);
+           (left.bytes == right.bytes || left.length_bytes == 0 ||
+            memcmp(left.bytes, right.bytes, left.length_bytes) == 0);
 }
 
 static inline bool rp_view_is(struct rp_view view, const char *text)
@@ -67,7 +69,8 @@ static inline bool rp_view_starts_with(struct rp_view view, struct rp_view prefi
 static inline int rp_view_compare(struct rp_view left, struct rp_view right)
 {
     size_t common = left.length_bytes < right.length_bytes ? left.length_bytes : right.length_bytes;
-    int order = common == 0 ? 0 : memcmp(left.bytes, right.bytes, common);
+    int order =
+        common == 0 || left.bytes == right.bytes ? 0 : memcmp(left.bytes, right.bytes, common);
     if (order != 0) {
         return order;
     }

@@ -133,7 +133,7 @@ const struct rp_state *rp_entry_pool_latest_state(const struct rp_entry_pool *po
 
 struct rp_path_hints *rp_entry_pool_hints(struct rp_entry_pool *pool, struct rp_view path)
 {
-    uint64_t hash = rp_table_hash(path);
+    uint64_t hash = rp_table_slot_hash(path);
     struct rp_path_hints *hints = &pool->hints[hash % HINT_COUNT];
     if (hints->owner != (uint32_t)(hash >> 32)) {
         *hints = (struct rp_path_hints){.owner = (uint32_t)(hash >> 32)};

@@ -160,3 +160,25 @@ TEST(failed_growth_changes_nothing)
 }
 
 TEST_DEFAULTS(.setup = setup, .teardown = teardown)
+
+/* Paths differ in a few digits, at any place and in keys of any length. They must fill the slots as random numbers do,
+ * which leave 37 % of them empty. */
+TEST(similar_keys_spread_over_the_slots, .first = 4, .end = 40)
+{
+    enum { COUNT = 4096 };
+    for (int place = 0; place + 4 <= _i; place += 1) {
+        bool is_used[COUNT] = {false};
+        int used_count = 0;
+        char key[40];
+        memset(key, 'x', sizeof key);
+        for (int number = 0; number < COUNT; number += 1) {
+            for (int digit = 0, rest = number; digit < 4; digit += 1, rest /= 10) {
+                key[place + digit] = (char)('0' + rest % 10);
+            }
+            size_t slot = rp_table_slot_hash(rp_view_make(key, (size_t)_i)) % COUNT;
+            used_count += !is_used[slot];
+            is_used[slot] = true;
+        }
+        ck_assert_int_gt(used_count, COUNT * 55 / 100);
+    }
+}
