@@ -25,6 +25,7 @@ struct rp_presence {
     const struct rp_traits *traits;
     struct record *records; /* owned; room for record_max(slot_count) */
     size_t record_count;
+    uint64_t loss_count;
     size_t next_judged; /* the row after the one that was judged last; any value will do */
     struct slot *slots; /* owned */
     size_t slot_count;  /* a power of two, or 0 */
@@ -64,11 +65,16 @@ size_t rp_presence_count(const struct rp_presence *presence)
     return presence->record_count;
 }
 
+uint64_t rp_presence_loss_count(const struct rp_presence *presence)
+{
+    return presence->loss_count;
+}
+
 /* ---- Slots ------------------------------------------------------------------------------------ */
 
 static uint32_t hash_of(struct rp_view path)
 {
-    return (uint32_t)rp_table_hash(path);
+    return (uint32_t)rp_table_slot_hash(path);
 }
 
 static struct record *record_at(const struct rp_presence *presence, const struct slot *slot)
@@ -176,6 +182,7 @@ static void remember(struct rp_presence *presence, const struct rp_file_entry *e
         return; /* costs a hash the next time */
     }
     const struct rp_file_entry *former = record->entry;
+    presence->loss_count += former != NULL && former != entry;
     *record = (struct record){rp_file_entry_retain(entry), stat->identity, stat->mtime_unix_ns, 0};
     rp_file_entry_release(former);
 }
@@ -206,6 +213,7 @@ void rp_presence_forget(struct rp_presence *presence, struct rp_view path)
     find(presence, last->entry->path, hash_of(last->entry->path))->row = slot->row;
     *record = *last;
     presence->record_count -= 1;
+    presence->loss_count += 1;
     close_gap(presence, (size_t)(slot - presence->slots));
     rp_file_entry_release(former);
 }
@@ -324,8 +332,8 @@ void rp_presence_stamp(struct rp_presence *presence, struct rp_view path, rp_tim
 bool rp_presence_is_fresh(const struct rp_presence *presence, const struct rp_file_entry *entry,
                           rp_time_ns since_ns)
 {
-    return rp_presence_holds(presence, entry) &&
-           lookup(presence, entry->path)->hashed_ns > since_ns;
+    const struct record *record = lookup(presence, entry->path);
+    return record != NULL && is_same_version(record->entry, entry) && record->hashed_ns > since_ns;
 }
 
 bool rp_presence_holds_other(const struct rp_presence *presence, const struct rp_file_entry *entry)

@@ -65,6 +65,10 @@ void rp_presence_forget(struct rp_presence *presence, struct rp_view path);
  * rescans: what is not held is announced again; DO_CHECK then looks closer. No store call. */
 bool rp_presence_holds(const struct rp_presence *presence, const struct rp_file_entry *entry);
 
+/* Returns how many verdicts were forgotten or replaced. While this number stays the same, every version that was held
+ * is still held. */
+uint64_t rp_presence_loss_count(const struct rp_presence *presence);
+
 /* Records that the bytes under this path were hashed at `now_ns`, after a verdict of PRESENT. */
 void rp_presence_stamp(struct rp_presence *presence, struct rp_view path, rp_time_ns now_ns);
 /* Like rp_presence_holds, for a copy that was stamped after `since_ns`. */

@@ -192,11 +192,12 @@ static uint64_t hash_peer(struct rp_view node_id)
 
 /* The holder with the highest rank verifies a file, so the holders share the reading. The ranks change
  * from time to time, because one holder may have a slow disk. */
-static uint64_t rank_peer_as_verifier(const struct node_handover *handover,
-                                      const struct local_file *file, uint64_t peer)
+static bool outranks_verifier(const struct node_handover *handover, const struct local_file *file,
+                              uint64_t peer)
 {
     uint64_t period = (node_now(handover->node) - handover->began_ns) / RP_HANDOVER_VERIFY_NS;
-    return ((rp_table_hash(file->entry->path) + period * GOLDEN_RATIO) ^ peer) * GOLDEN_RATIO;
+    uint64_t key = rp_table_hash(file->entry->path) + period * GOLDEN_RATIO;
+    return (key ^ peer) * GOLDEN_RATIO > (key ^ file->verifier) * GOLDEN_RATIO;
 }
 
 /* Records a peer that has the file. A peer on an older build cannot verify files, so its copy counts as two unverified
@@ -205,9 +206,8 @@ static void record_peer_has_file(struct node_handover *handover, struct local_fi
                                  uint64_t peer, bool can_verify)
 {
     struct rp_node *node = handover->node;
-    if (can_verify &&
-        (file->verifier == 0 || rank_peer_as_verifier(handover, file, peer) >
-                                    rank_peer_as_verifier(handover, file, file->verifier))) {
+    if (can_verify && file->verifier != peer &&
+        (file->verifier == 0 || outranks_verifier(handover, file, peer))) {
         file->verifier = peer;
     }
     if (!can_verify || (file->holder != 0 && file->holder != peer)) {

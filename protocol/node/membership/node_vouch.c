@@ -16,6 +16,9 @@ struct node_vouch {
     rp_time_ns queue_expiry_ns;
     const struct rp_file_entry *verifying; /* owned reference, or NULL */
     struct node_check check;
+    /* The manifest's digest and rp_presence_loss_count when a scan last found no file missing. */
+    struct rp_digest complete_digest;
+    uint64_t complete_loss_count;
 };
 
 /* ---- The MAC of an answer (wire.md 8.8) ----------------------------------------------------------- */
@@ -192,7 +195,7 @@ static void add_missing_file_to_ack(struct rp_node *node, struct rp_heartbeat_ac
     }
 }
 
-static void list_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack)
+static void scan_for_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack)
 {
     const struct rp_file_entry *page[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0); /* borrowed from the manifest */
@@ -209,6 +212,23 @@ static void list_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ac
             }
             rp_file_entry_release(page[row]);
         }
+    }
+}
+
+/* A stopping peer asks many times a second. The manifest is scanned again only if a file may have gone missing. */
+static void list_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack)
+{
+    struct node_vouch *vouch = node->vouch;
+    const struct rp_digest digest = rp_manifest_digest(node->manifest);
+    const uint64_t loss_count = rp_presence_loss_count(node->presence);
+    if (digest.low == vouch->complete_digest.low && digest.high == vouch->complete_digest.high &&
+        loss_count == vouch->complete_loss_count) {
+        return;
+    }
+    scan_for_missing_files(node, ack);
+    if (!ack->has_lacking && !ack->is_lacking_more) {
+        vouch->complete_digest = digest;
+        vouch->complete_loss_count = loss_count;
     }
 }
 

@@ -140,6 +140,20 @@ TEST(known_bytes_of_another_version_are_no_damage)
     teardown();
 }
 
+/* A verdict on another version of a path ends the one on the former version. */
+TEST(replaced_version_counts_as_a_loss)
+{
+    setup(RP_RELEASE_CURRENT);
+    struct rp_file_entry former = make_entry("db/a", "h", 10);
+    struct rp_file_entry latter = make_entry("db/a", "i", 10);
+    struct rp_store_stat stat = make_stat(10, 1, 1);
+    rp_presence_verified(presence, &former, &stat);
+    rp_presence_verified(presence, &latter, &stat);
+    ck_assert(!rp_presence_holds(presence, &former));
+    ck_assert_uint_eq(rp_presence_loss_count(presence), 1);
+    teardown();
+}
+
 #define MANY 3000
 
 /* Thousands of paths, every third forgotten again: the others stay findable (no broken probe runs),
@@ -184,12 +198,16 @@ TEST(records_stay_with_their_paths)
         struct rp_store_stat stat = make_stat(10, identities[i], 1);
         ck_assert_int_eq(rp_presence_judge(presence, &entries[i], &stat),
                          identities[i] != 0 ? RP_PRESENCE_PRESENT : RP_PRESENCE_HASH_NEEDED);
+        const bool was_held = identities[i] != 0;
+        const uint64_t loss_count = rp_presence_loss_count(presence);
         identities[i] = stat.identity = random >> 30 == 0 ? 0 : step;
         if (identities[i] == 0) {
             rp_presence_forget(presence, entries[i].path);
         } else {
             rp_presence_verified(presence, &entries[i], &stat);
         }
+        ck_assert_uint_eq(rp_presence_loss_count(presence) - loss_count,
+                          was_held && identities[i] == 0);
     }
     teardown();
     for (int i = 0; i < COUNT; i++) {
