@@ -353,27 +353,37 @@ static void run_make_room(struct sim_event_queue *queue)
 }
 
 /* `is_first`: before the others of its time, else after them. */
+static bool precedes(struct entry other, struct entry entry, bool is_first)
+{
+    return is_first ? other.at_ns < entry.at_ns : other.at_ns <= entry.at_ns;
+}
+
+/* A new entry mostly belongs near the head, where the entries before it move into the room of one that is done. */
 static void run_insert(struct sim_event_queue *queue, struct entry entry, bool is_first)
 {
     struct entries *run = &queue->run;
-    if (run->count == run->max) {
-        run_make_room(queue);
+    uint32_t place = queue->run_first;
+    const bool is_last =
+        place == run->count || precedes(run->items[run->count - 1], entry, is_first);
+    if (place > 0 && !is_last) {
+        queue->run_first -= 1;
+        for (; precedes(run->items[place], entry, is_first); place += 1) {
+            run->items[place - 1] = run->items[place];
+        }
+        run->items[place - 1] = entry;
+    } else {
+        if (run->count == run->max) {
+            run_make_room(queue);
+        }
+        place = run->count;
+        for (; place > queue->run_first && !precedes(run->items[place - 1], entry, is_first);
+             place -= 1) {
+            run->items[place] = run->items[place - 1];
+        }
+        run->items[place] = entry;
+        run->count += 1;
     }
-    uint32_t low = queue->run_first;
-    uint32_t high = run->count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        bool is_after = is_first ? run->items[middle].at_ns < entry.at_ns
-                                 : run->items[middle].at_ns <= entry.at_ns;
-        low = is_after ? middle + 1 : low;
-        high = is_after ? high : middle;
-    }
-    if (low < run->count) {
-        memmove(&run->items[low + 1], &run->items[low], (run->count - low) * sizeof entry);
-    }
-    run->items[low] = entry;
-    run->count += 1;
-    if (run->count - queue->run_first > RUN_SPLIT && low + 1 < run->count) {
+    if (run->count - queue->run_first > RUN_SPLIT && !is_last) {
         run_split(queue);
     }
 }

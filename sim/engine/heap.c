@@ -123,7 +123,8 @@ static void *allocate(void *state, size_t size_bytes)
         return allocate_from_region(heap, size_class);
     }
     heap->released[size_class] = block->next;
-    __builtin_prefetch(block->next, 1); /* the next free block may have left the CPU cache */
+    /* The next free block may have left the CPU cache. A prefetch of NULL would walk the page tables each time. */
+    __builtin_prefetch(block->next != NULL ? block->next : block, 1);
     return block;
 }
 

@@ -15,10 +15,11 @@
 #include "sim/engine/fault_record.h"
 #include "sim/engine/trace_internal.h"
 
-#define GATHER_BYTES  8192u
-#define HEAD_BYTES    24u
-#define NUMBER_COUNT  5u
-#define NOTE_WORD_MAX 8u
+#define GATHER_BYTES        8192u
+#define HEAD_BYTES          24u
+#define NUMBER_COUNT        5u
+#define NOTE_WORD_MAX       8u
+#define NOTE_NAME_BYTES_MAX 256u
 
 enum record_sort { RECORD_EVENT = 1, RECORD_OBSERVATION = 2, RECORD_NOTE = 3 };
 
@@ -34,6 +35,8 @@ struct sim_trace {
     rp_time_ns zero_ns;
     rp_time_ns heard_ns;     /* of the latest record, while anybody listens */
     struct trace_sink *sink; /* owned */
+    /* The listeners' records are reused, since clearing one would cost more than most listeners do. */
+    struct sim_trace_record event_record, observation_record, note_record;
 };
 
 struct sim_trace *sim_trace_new(const struct rp_alloc *alloc)
@@ -42,6 +45,10 @@ struct sim_trace *sim_trace_new(const struct rp_alloc *alloc)
     trace->alloc = alloc;
     trace->hash = sim_must(XXH3_createState());
     XXH3_128bits_reset(trace->hash);
+    trace->event_record.sort = SIM_TRACE_EVENT;
+    trace->observation_record.sort = SIM_TRACE_OBSERVATION;
+    trace->observation_record.is_observation = true;
+    trace->note_record.sort = SIM_TRACE_NOTE;
     return trace;
 }
 
@@ -139,10 +146,11 @@ static inline void gather_text(struct sim_trace *trace, struct rp_view text)
     gather(trace, text);
 }
 
-static void tell(struct sim_trace *trace, struct sim_trace_record *record)
+static void tell(struct sim_trace *trace, struct sim_trace_record *record, rp_time_ns now_ns)
 {
+    record->number = trace->count;
+    record->time_ns = trace->heard_ns = now_ns;
     record->zero_ns = trace->zero_ns;
-    trace->heard_ns = record->time_ns;
     for (size_t index = 0; index < trace->listener_count; index += 1) {
         trace->listeners[index].record(trace->listeners[index].context, record);
     }
@@ -154,12 +162,9 @@ void sim_trace_event(struct sim_trace *trace, rp_time_ns now_ns, enum sim_event_
     put_head(reserve(trace, HEAD_BYTES), HEAD_BYTES, RECORD_EVENT, (unsigned)kind, now_ns,
              argument);
     if (trace->listener_count > 0) {
-        struct sim_trace_record record = {0};
-        record.number = trace->count;
-        record.time_ns = now_ns;
-        record.event_kind = kind;
-        record.argument = argument;
-        tell(trace, &record);
+        trace->event_record.event_kind = kind;
+        trace->event_record.argument = argument;
+        tell(trace, &trace->event_record, now_ns);
     }
     trace->count += 1;
 }
@@ -181,52 +186,55 @@ void sim_trace_observation(struct sim_trace *trace, rp_time_ns now_ns, struct rp
     gather_text(trace, observation->peer_address);
     gather_text(trace, observation->code);
     if (trace->listener_count > 0) {
-        struct sim_trace_record record = {0};
-        record.number = trace->count;
-        record.time_ns = now_ns;
-        record.sort = SIM_TRACE_OBSERVATION;
-        record.is_observation = true;
-        record.node_id = node_id;
-        record.observation = *observation;
-        tell(trace, &record);
+        trace->observation_record.node_id = node_id;
+        trace->observation_record.observation = *observation;
+        tell(trace, &trace->observation_record, now_ns);
     }
     trace->count += 1;
 }
 
-static void note(struct sim_trace *trace, const char *what, struct rp_view bytes, bool is_words)
+static void tell_note(struct sim_trace *trace, const char *what, struct rp_view bytes,
+                      bool is_words)
 {
-    const struct rp_view name = rp_view_text(what);
-    put_head(reserve(trace, HEAD_BYTES), name.length_bytes, RECORD_NOTE, 0, 0, bytes.length_bytes);
-    gather(trace, name);
-    gather(trace, bytes);
     if (trace->listener_count > 0) {
-        struct sim_trace_record record = {0};
-        record.sort = SIM_TRACE_NOTE;
-        record.number = trace->count;
-        record.time_ns = trace->heard_ns;
-        record.name = what;
-        record.data = bytes;
-        record.is_words = is_words;
-        tell(trace, &record);
+        trace->note_record.name = what;
+        trace->note_record.data = bytes;
+        trace->note_record.is_words = is_words;
+        tell(trace, &trace->note_record, trace->heard_ns);
     }
+}
+
+/* Writes the head and the name of a note, and returns the room for `reserved_bytes` of its `data_bytes`. */
+static inline uint8_t *begin_note(struct sim_trace *trace, const char *what, size_t data_bytes,
+                                  size_t reserved_bytes)
+{
+    const size_t name_bytes = strlen(what);
+    RP_ASSERT(name_bytes <= NOTE_NAME_BYTES_MAX);
+    uint8_t *at = reserve(trace, HEAD_BYTES + name_bytes + reserved_bytes);
+    at = put_head(at, name_bytes, RECORD_NOTE, 0, 0, data_bytes);
+    while (*what != '\0') {
+        *at++ = (uint8_t)*what++;
+    }
+    return at;
 }
 
 void sim_trace_note(struct sim_trace *trace, const char *what, const void *bytes,
                     size_t length_bytes)
 {
-    note(trace, what, rp_view_make(bytes, length_bytes), false);
+    (void)begin_note(trace, what, length_bytes, 0);
+    gather(trace, rp_view_make(bytes, length_bytes));
+    tell_note(trace, what, rp_view_make(bytes, length_bytes), false);
 }
 
 void sim_trace_note_words(struct sim_trace *trace, const char *what, const uint64_t *words,
                           size_t word_count)
 {
-    uint8_t bytes[8 * NOTE_WORD_MAX];
-    uint8_t *at = bytes;
     RP_ASSERT(word_count <= NOTE_WORD_MAX);
+    uint8_t *bytes = begin_note(trace, what, 8 * word_count, 8 * word_count);
     for (size_t index = 0; index < word_count; index += 1) {
-        at = put_long(at, words[index]);
+        put_long(bytes + 8 * index, words[index]);
     }
-    note(trace, what, rp_view_make(bytes, 8 * word_count), true);
+    tell_note(trace, what, rp_view_make(bytes, 8 * word_count), true);
 }
 
 static void publish_mark(struct sim_trace *trace, struct sim_trace_record record)
@@ -237,7 +245,7 @@ static void publish_mark(struct sim_trace *trace, struct sim_trace_record record
         trace->mark_listener.record(trace->mark_listener.context, &record);
     }
     if (trace->listener_count > 0) {
-        tell(trace, &record);
+        tell(trace, &record, record.time_ns);
     }
 }
 

@@ -37,6 +37,7 @@ struct pull {
 /* What is known of a node from what was seen of it. */
 struct node {
     char name[NODE_NAME_MAX];
+    size_t name_bytes;
     uint64_t class_hash;
     unsigned life, role, join, walk;
     bool is_ready, is_stopping, is_paused, is_barrier;
@@ -58,6 +59,7 @@ struct active {
 struct sim_novelty {
     const struct rp_alloc *alloc;
     struct rp_table nodes; /* name -> owned node */
+    struct node *latest;   /* the node of the previous observation, or NULL */
     struct active actives[ACTIVE_MAX];
     size_t active_count;
     rp_time_ns next_end_ns;
@@ -321,6 +323,7 @@ static struct node *node_of(struct sim_novelty *novelty, struct rp_view name)
     }
     node = sim_allocate(novelty->alloc, sizeof *node);
     memcpy(node->name, name.bytes, name.length_bytes);
+    node->name_bytes = name.length_bytes;
     node->class_hash = class_of(name);
     sim_table_put(&novelty->nodes, rp_view_make(node->name, name.length_bytes), node);
     return node;
@@ -333,7 +336,8 @@ static void life_changes(struct sim_novelty *novelty, struct rp_view name, bool 
     if (node == NULL) {
         return;
     }
-    struct node fresh = {.class_hash = node->class_hash, .word = node->word};
+    struct node fresh = {
+        .name_bytes = node->name_bytes, .class_hash = node->class_hash, .word = node->word};
     memcpy(fresh.name, node->name, sizeof fresh.name);
     *node = fresh;
     node->life = is_begun ? 1 : 0;
@@ -493,7 +497,11 @@ static void on_record(void *context, const struct sim_trace_record *record)
     } else if (record->sort == SIM_TRACE_MARK) {
         see_mark(novelty, record);
     } else {
-        struct node *node = node_of(novelty, record->node_id);
+        struct node *node = novelty->latest;
+        if (node == NULL ||
+            !rp_view_equal(rp_view_make(node->name, node->name_bytes), record->node_id)) {
+            node = novelty->latest = node_of(novelty, record->node_id);
+        }
         if (node != NULL && see_node(node, &record->observation)) {
             take_state(novelty, node);
         }
