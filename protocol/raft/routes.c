@@ -23,6 +23,11 @@ static bool is_route_at_index(const struct rp_raft_routes *routes, size_t place,
     return place < routes->count && routes->rows[place].raft_id == raft_id;
 }
 
+static struct rp_view address_at(const struct rp_raft_routes *routes, size_t place)
+{
+    return rp_view_make(routes->rows[place].address, routes->rows[place].address_bytes);
+}
+
 static bool insert_route(struct rp_raft_routes *routes, size_t place, uint64_t raft_id)
 {
     if (routes->count == routes->capacity) {
@@ -38,7 +43,7 @@ static bool insert_route(struct rp_raft_routes *routes, size_t place, uint64_t r
     memmove(routes->rows + place + 1, routes->rows + place,
             (routes->count - place) * sizeof *routes->rows);
     routes->count += 1;
-    routes->rows[place] = (struct rp_raft_route){raft_id, NULL};
+    routes->rows[place] = (struct rp_raft_route){raft_id, NULL, 0};
     return true;
 }
 
@@ -46,7 +51,7 @@ void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct 
 {
     const size_t place = routes->latest = find_route_index(routes, raft_id);
     bool is_same = is_route_at_index(routes, place, raft_id) &&
-                   rp_view_equal(rp_view_text(routes->rows[place].address), address);
+                   rp_view_equal(address_at(routes, place), address);
     if (is_same || address.length_bytes == 0) {
         return;
     }
@@ -58,12 +63,13 @@ void rp_raft_routes_set(struct rp_raft_routes *routes, uint64_t raft_id, struct 
     }
     rp_release(routes->alloc, routes->rows[place].address);
     routes->rows[place].address = text;
+    routes->rows[place].address_bytes = strlen(text);
 }
 
 struct rp_view rp_raft_routes_get(const struct rp_raft_routes *routes, uint64_t raft_id)
 {
     size_t place = find_route_index(routes, raft_id);
-    return is_route_at_index(routes, place, raft_id) ? rp_view_text(routes->rows[place].address)
+    return is_route_at_index(routes, place, raft_id) ? address_at(routes, place)
                                                      : rp_view_make(NULL, 0);
 }
 

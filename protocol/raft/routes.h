@@ -7,6 +7,7 @@
 struct rp_raft_route {
     uint64_t raft_id;
     char *address; /* owned */
+    size_t address_bytes;
 };
 
 /* The routes are sorted by raft id. */

@@ -30,6 +30,7 @@ struct sim_consensus_raft {
     struct sim_raft_folder *folder;
     struct sim_consensus_raft_params params; /* its `config` and views are stale */
     char *address, *cluster_name;            /* owned */
+    size_t address_bytes;
     struct sim_rng election_random, tick_random;
 
     struct raft_io io;
@@ -160,9 +161,9 @@ static void post(struct sim_consensus_raft *member, struct sim_raft_message *mes
 static struct sim_raft_message *message_to(struct sim_consensus_raft *member, uint64_t target,
                                            enum rp_raft_kind kind)
 {
-    struct sim_raft_message *message =
-        raft_message_new(member->alloc, kind, member->folder->raft_id, target,
-                         rp_view_text(member->address), member->guard.cluster_name);
+    struct sim_raft_message *message = raft_message_new(
+        member->alloc, kind, member->folder->raft_id, target,
+        rp_view_make(member->address, member->address_bytes), member->guard.cluster_name);
     if (message == NULL) {
         return NULL;
     }
@@ -710,6 +711,7 @@ int sim_consensus_raft_new(const struct sim_consensus_raft_params *params,
                                       .timer = {on_disk, member, 0}};
     raft_disk_init(&member->disk);
     member->address = rp_raft_text(params->alloc, params->raft_address);
+    member->address_bytes = params->raft_address.length_bytes;
     member->cluster_name = rp_raft_text(params->alloc, params->cluster_name);
     member->guard.cluster_name = rp_view_text(member->cluster_name);
     seed_streams(member, params->seed, params->incarnation);

@@ -11,7 +11,7 @@
 static struct rp_view put_text(char *place, struct rp_view text)
 {
     rp_view_copy(place, text);
-    return rp_view_text(place);
+    return rp_view_make(place, text.length_bytes);
 }
 
 struct sim_raft_message *raft_message_new(const struct rp_alloc *alloc, enum rp_raft_kind kind,

@@ -180,6 +180,9 @@ static int message_of(const struct rp_alloc *alloc, const struct rp_raft_message
     if (message == NULL) {
         return RP_ERR_NOMEM;
     }
+    /* A forged text may contain a NUL, which ends it. */
+    message->wire.source_address = rp_view_text((const char *)message->wire.source_address.bytes);
+    message->wire.cluster_name = rp_view_text((const char *)message->wire.cluster_name.bytes);
     message->wire.number = wire->number;
     message->wire.source_session = wire->source_session;
     message->wire.session = wire->session;

@@ -131,32 +131,32 @@ static struct rp_view pick_member(struct sim_dns *dns, rp_time_ns now_ns, struct
 }
 
 int sim_dns_resolve(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view caller,
-                    struct rp_view address, char text_out[SIM_ADDRESS_BYTES_MAX],
-                    size_t *length_out)
+                    struct rp_view *address, char text[SIM_ADDRESS_BYTES_MAX])
 {
-    size_t colon = address.length_bytes;
-    while (colon > 0 && address.bytes[colon - 1] != ':') {
+    size_t colon = address->length_bytes;
+    while (colon > 0 && address->bytes[colon - 1] != ':') {
         colon -= 1;
     }
     if (colon < 2) {
         return RP_ERR_INVALID;
     }
-    struct rp_view name = rp_view_make(address.bytes, colon - 1);
-    struct rp_view port = rp_view_make(address.bytes + colon - 1, address.length_bytes - colon + 1);
-    struct rp_view host = name;
-    if (!is_digits(name)) {
-        const struct entry *entry = find(dns, name);
-        host =
-            entry == NULL ? pick_member(dns, now_ns, caller, name) : seen_host(dns, now_ns, entry);
+    struct rp_view name = rp_view_make(address->bytes, colon - 1);
+    if (is_digits(name)) {
+        return address->length_bytes > SIM_ADDRESS_BYTES_MAX ? RP_ERR_INVALID : 0;
     }
+    struct rp_view port =
+        rp_view_make(address->bytes + colon - 1, address->length_bytes - colon + 1);
+    const struct entry *entry = find(dns, name);
+    struct rp_view host =
+        entry == NULL ? pick_member(dns, now_ns, caller, name) : seen_host(dns, now_ns, entry);
     if (host.length_bytes == 0) {
         return RP_ERR_NOT_FOUND;
     }
     if (host.length_bytes + port.length_bytes > SIM_ADDRESS_BYTES_MAX) {
         return RP_ERR_INVALID;
     }
-    rp_view_copy(text_out, host);
-    rp_view_copy(text_out + host.length_bytes, port);
-    *length_out = host.length_bytes + port.length_bytes;
+    rp_view_copy(text, host);
+    rp_view_copy(text + host.length_bytes, port);
+    *address = rp_view_make(text, host.length_bytes + port.length_bytes);
     return 0;
 }

@@ -27,10 +27,10 @@ void sim_dns_set_stale(struct sim_dns *dns, rp_time_ns stale_ns);
 /* How often an address was given out that was true no longer. */
 uint64_t sim_dns_stale_count(const struct sim_dns *dns);
 
-/* "name:port" to "host:port" in text_out, not terminated. `caller` is a pod name that the service
- * never resolves to. Errors: RP_ERR_NOT_FOUND, RP_ERR_INVALID (no port, too long). */
+/* Replaces "name:port" in `*address` by "host:port", which is written to `text`. A numeric address stays as it is.
+ * `caller` is a pod name that the service never resolves to.
+ * Errors: RP_ERR_NOT_FOUND, RP_ERR_INVALID (no port, too long); `*address` is unchanged then. */
 RP_MUST_USE int sim_dns_resolve(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view caller,
-                                struct rp_view address, char text_out[SIM_ADDRESS_BYTES_MAX],
-                                size_t *length_out);
+                                struct rp_view *address, char text[SIM_ADDRESS_BYTES_MAX]);
 
 #endif

@@ -417,13 +417,10 @@ static void datagram_send(struct sim_endpoint *from, struct rp_view address, str
 {
     struct sim_net *net = from->net;
     char text[SIM_ADDRESS_BYTES_MAX];
-    size_t text_bytes = 0;
-    if (net->spec.dns != NULL) {
-        if (sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, from->site), address,
-                            text, &text_bytes) != 0) {
-            return;
-        }
-        address = rp_view_make(text, text_bytes);
+    if (net->spec.dns != NULL &&
+        sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, from->site), &address,
+                        text) != 0) {
+        return;
     }
     struct net_host *host = who_answers(host_lookup(net, address));
     if (host == NULL || !host->is_present) {

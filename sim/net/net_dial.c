@@ -95,12 +95,10 @@ int net_dial(void *state, struct rp_view address, rp_conn *conn_out)
     struct sim_endpoint *endpoint = state;
     struct sim_net *net = endpoint->net;
     char text[SIM_ADDRESS_BYTES_MAX];
-    size_t text_bytes = 0;
     int error = 0;
     if (net->spec.dns != NULL) {
         error = sim_dns_resolve(net->spec.dns, net_now(net), sim_net_site_id(net, endpoint->site),
-                                address, text, &text_bytes);
-        address = error == 0 ? rp_view_make(text, text_bytes) : address;
+                                &address, text);
     }
     if (error == RP_ERR_INVALID || address.length_bytes == 0 ||
         address.length_bytes > SIM_ADDRESS_BYTES_MAX) {
