@@ -29,5 +29,7 @@ void sim_process_prepare(void)
 #ifdef __GLIBC__ /* Keep released memory, since the next run would only ask for it again. */
     (void)mallopt(M_MMAP_THRESHOLD, 32 << 20);
     (void)mallopt(M_TRIM_THRESHOLD, 512 << 20);
+    /* Merge free blocks at once. A forked worker would otherwise merge its parent's, and copy each page that has one. */
+    (void)mallopt(M_MXFAST, 0);
 #endif
 }

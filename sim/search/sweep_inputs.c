@@ -7,17 +7,21 @@
 #include "sim/base/failure.h"
 #include "sim/cluster/world.h"
 
-static bool is_file_already_added(const struct sweep_inputs *inputs, const char *path)
+/* Records the file. Returns false if it was recorded before. */
+static bool is_new_file(struct sweep_inputs *inputs, const char *path)
 {
-    struct stat about, other;
-    const bool exists = stat(path, &about) == 0;
-    for (size_t i = 0; exists && i < inputs->sources.count; i++) {
-        if (stat(inputs->sources.items[i].path, &other) == 0 && about.st_dev == other.st_dev &&
-            about.st_ino == other.st_ino) {
-            return true;
+    struct stat about;
+    if (stat(path, &about) != 0) {
+        return true;
+    }
+    for (size_t i = 0; i < inputs->files.count; i++) {
+        const struct sweep_file_id *other = &inputs->files.items[i];
+        if (other->device == about.st_dev && other->inode == about.st_ino) {
+            return false;
         }
     }
-    return false;
+    *SIM_APPEND(inputs->files) = (struct sweep_file_id){about.st_dev, about.st_ino};
+    return true;
 }
 
 bool sweep_inputs_add(struct sweep_inputs *inputs, struct script_options options,
@@ -25,7 +29,7 @@ bool sweep_inputs_add(struct sweep_inputs *inputs, struct script_options options
 {
     struct script_about about;
     struct sim_world_spec spec;
-    if (is_file_already_added(inputs, options.path)) {
+    if (!is_new_file(inputs, options.path)) {
         return true;
     }
     struct sweep_source *source = SIM_APPEND(inputs->sources);

@@ -8,10 +8,15 @@
 #include "sim/search/sweep/plan.h"
 #include "sim/search/sweep/scenario_file.h"
 
-/* Both arrays have one item for each scenario. They are kept until the process ends. */
+struct sweep_file_id {
+    uint64_t device, inode;
+};
+
+/* `sources` and `scenarios` have one item for each scenario. All arrays are kept until the process ends. */
 struct sweep_inputs {
     SIM_ARRAY(struct sweep_source) sources;
     SIM_ARRAY(struct sweep_scenario) scenarios;
+    SIM_ARRAY(struct sweep_file_id) files;
     size_t valid_count;
 };
 

@@ -22,18 +22,19 @@
 #define HEAP_BYTES      ((size_t)16 << 20)
 #define HUGE_PAGE_BYTES ((uintptr_t)2 << 20)
 
-/* A new process pays for each page that it touches first, thousands of them a run: huge ones are
- * few. The block is given back at once; what is allocated from now on is carved from it. */
+/* A new process takes a page fault for each page that it touches, so its heap gets huge pages. The block is released
+ * at once, and later allocations are cut from it. Its unaligned beginning stays allocated, and is never touched. */
 static void prepare_heap(void)
 {
 #ifdef HAS_HEAP_TO_TUNE
     char *block = malloc(HEAP_BYTES);
-    uintptr_t begin = ((uintptr_t)block + HUGE_PAGE_BYTES - 1) & ~(HUGE_PAGE_BYTES - 1);
-    uintptr_t end = ((uintptr_t)block + HEAP_BYTES) & ~(HUGE_PAGE_BYTES - 1);
-    if (block != NULL) {
-        (void)madvise(block + (begin - (uintptr_t)block), end - begin, MADV_HUGEPAGE);
+    if (block == NULL) {
+        return;
     }
-    free(block);
+    const size_t unaligned_bytes = -(uintptr_t)block % HUGE_PAGE_BYTES;
+    (void)madvise(block + unaligned_bytes, HEAP_BYTES - HUGE_PAGE_BYTES, MADV_HUGEPAGE);
+    char *volatile kept = realloc(block, unaligned_bytes + 1);
+    (void)kept;
 #endif
 }
 
