@@ -260,7 +260,7 @@ bool sim_pod_has(struct sim_pod *pod, struct rp_view path)
     return sim_truth_version(truth, path, rp_view_make(hex, sizeof hex)) != NULL;
 }
 
-bool sim_pod_holds_all(struct sim_pod *pod)
+bool sim_pod_holds_all(const struct sim_pod *pod)
 {
     return sim_truth_missing_count(pod->world->truth, pod) == 0;
 }

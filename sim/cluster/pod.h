@@ -126,7 +126,7 @@ void sim_pod_clock_right(struct sim_pod *pod);
 
 /* Truth about its disk, verified by content. */
 bool sim_pod_has(struct sim_pod *pod, struct rp_view path);
-bool sim_pod_holds_all(struct sim_pod *pod);
+bool sim_pod_holds_all(const struct sim_pod *pod);
 /* Visible names in order, after `cursor`; borrowed until the next event. */
 size_t sim_pod_files(struct sim_pod *pod, struct rp_view cursor, struct rp_view *paths_out,
                      size_t max);

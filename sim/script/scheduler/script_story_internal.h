@@ -19,6 +19,7 @@ struct script_story {
     struct script_condition *first; /* owned; in order of birth */
     struct script_condition **last;
     size_t every_event_count; /* of ALWAYS conditions to be looked at after each event */
+    uint64_t instant_count;   /* instants after which conditions were evaluated */
     uint64_t task_number;
     int run_reference, cluster_reference;
     bool is_done, is_dropped; /* the story returned; the world let go of it */

@@ -42,10 +42,12 @@ void *script_self(lua_State *lua)
 
 struct sim_pod *script_self_node(lua_State *lua)
 {
-    if (script_to_handle(lua, 1, SCRIPT_OBJECT_NODE) == NULL) {
+    const struct script_handle *handle = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);
+    if (handle == NULL) {
         luaL_error(lua, "a call of a node is written with a colon, as in n:up()");
     }
-    return script_self(lua);
+    RP_ASSERT(handle != NULL && handle->subject != NULL);
+    return handle->subject;
 }
 
 const char *script_self_name(lua_State *lua)
