@@ -1,6 +1,7 @@
 #include "sim/store/body.h"
 
 #include <signal.h>
+#include <stdlib.h>
 #include <xxhash.h>
 
 #include "protocol/base/error.h"
@@ -9,9 +10,13 @@
 #include "protocol/wire/hasher.h"
 #include "sim/base/memory.h"
 #include "sim/store/lazy.h"
+#include "sim/store/prefix.h"
 
 #define KEY_LITERAL   (UINT64_C(1) << 63)
 #define KEY_SPARSE    (UINT64_C(1) << 62)
+#define KEY_SHARING   (KEY_LITERAL | KEY_SPARSE)
+#define KEY_KIND_MASK (KEY_LITERAL | KEY_SPARSE)
+#define SUFFIX_BYTES  32 /* at the end of a sharing body, which make its digest unique */
 #define SCRATCH_BYTES ((size_t)16384) /* stays in the processor's first cache */
 
 /* A range of a generated body. */
@@ -29,6 +34,18 @@ struct literal {
     uint8_t bytes[];
 };
 
+/* A body that begins with a shared prefix, and continues as the generated body `suffix_key`. */
+struct sharing_body {
+    sim_body_key suffix_key;
+    uint64_t shared_bytes;
+    size_t prefix_number;
+};
+
+struct path_use {
+    size_t count;
+    uint8_t path[];
+};
+
 struct digest {
     uint64_t of[2]; /* key and length */
     char hex[RP_SHA256_HEX];
@@ -38,6 +55,9 @@ struct sim_bodies {
     const struct rp_alloc *alloc;
     struct literal **literals; /* owned */
     size_t literal_count, literal_max;
+    SIM_ARRAY(struct sharing_body) sharing;
+    SIM_ARRAY(struct sim_prefix *) prefixes; /* owned; by number */
+    struct rp_table path_uses;               /* by path -> struct path_use, owned */
     size_t piece_count;
     uint64_t made_bytes, hashed_bytes;
     struct rp_hasher *hasher; /* owned */
@@ -107,13 +127,36 @@ static void fill_literal(const struct literal *literal, uint64_t offset_bytes, u
     memset(bytes + copied, 0, length_bytes - copied);
 }
 
+/* Returns NULL for any other kind of body. */
+static const struct sharing_body *sharing_of(const struct sim_bodies *bodies, sim_body_key key)
+{
+    if ((key & KEY_KIND_MASK) != KEY_SHARING) {
+        return NULL;
+    }
+    RP_ASSERT((key & ~KEY_KIND_MASK) < bodies->sharing.count);
+    return &bodies->sharing.items[key & ~KEY_KIND_MASK];
+}
+
+static void fill_sharing(const struct sharing_body *body, uint64_t offset_bytes, uint8_t *bytes,
+                         size_t length_bytes)
+{
+    const uint64_t rest = offset_bytes < body->shared_bytes ? body->shared_bytes - offset_bytes : 0;
+    const size_t part = rest < length_bytes ? (size_t)rest : length_bytes;
+    fill_generated(sim_prefix_key(body->prefix_number), offset_bytes, bytes, part);
+    fill_generated(body->suffix_key, offset_bytes + part, bytes + part, length_bytes - part);
+}
+
 void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
                    uint8_t *bytes, size_t length_bytes)
 {
     if (length_bytes == 0) {
         return;
     }
-    if ((key & KEY_LITERAL) != 0) {
+    if ((key & KEY_KIND_MASK) == KEY_SHARING) {
+        fill_sharing(sharing_of(bodies, key), offset_bytes, bytes, length_bytes);
+        return;
+    }
+    if ((key & KEY_KIND_MASK) == KEY_LITERAL) {
         fill_literal(literal_of(bodies, key), offset_bytes, bytes, length_bytes);
         return;
     }
@@ -136,8 +179,45 @@ sim_body_key sim_body_key_make(uint64_t seed, struct rp_view name, uint64_t numb
 {
     uint64_t hash = XXH3_64bits_withSeed(name.length_bytes == 0 ? "" : (const void *)name.bytes,
                                          name.length_bytes, seed);
-    hash = word_at(hash, number) & ~(KEY_LITERAL | KEY_SPARSE);
+    hash = word_at(hash, number) & ~KEY_KIND_MASK;
     return is_sparse ? hash | KEY_SPARSE : hash;
+}
+
+/* ---- Shared prefixes --------------------------------------------------------------------------- */
+
+sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                                size_t prefix_number)
+{
+    RP_ASSERT((key & KEY_KIND_MASK) == 0);
+    if (length_bytes <= SIM_BODY_UNSHARED_BYTES_MAX) {
+        return key;
+    }
+    while (bodies->prefixes.count <= prefix_number) {
+        struct sim_prefix *prefix = sim_prefix_new(bodies, bodies->prefixes.count);
+        *SIM_APPEND(bodies->prefixes) = prefix;
+    }
+    *SIM_APPEND(bodies->sharing) =
+        (struct sharing_body){key, length_bytes - SUFFIX_BYTES, prefix_number};
+    return KEY_SHARING | (bodies->sharing.count - 1);
+}
+
+size_t sim_bodies_count_path_use(struct sim_bodies *bodies, struct rp_view path)
+{
+    struct path_use *use = rp_table_get(&bodies->path_uses, path);
+    if (use == NULL) {
+        use = sim_allocate(bodies->alloc, sizeof *use + path.length_bytes);
+        rp_view_copy(use->path, path);
+        sim_table_put(&bodies->path_uses, rp_view_make(use->path, path.length_bytes), use);
+    }
+    return use->count++;
+}
+
+bool sim_bodies_share_prefix(const struct sim_bodies *bodies, sim_body_key left, sim_body_key right)
+{
+    const struct sharing_body *first = sharing_of(bodies, left),
+                              *second = sharing_of(bodies, right);
+    return left != right && first != NULL && second != NULL &&
+           first->prefix_number == second->prefix_number;
 }
 
 /* ---- Chunks ------------------------------------------------------------------------------------ */
@@ -181,7 +261,7 @@ static struct rp_chunk literal_chunk(struct literal *literal, uint64_t offset_by
 int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
                    size_t length_bytes, struct rp_chunk *chunk_out)
 {
-    if ((key & KEY_LITERAL) != 0) {
+    if ((key & KEY_KIND_MASK) == KEY_LITERAL) {
         *chunk_out = literal_chunk(literal_of(bodies, key), offset_bytes, length_bytes);
         return 0;
     }
@@ -197,7 +277,7 @@ int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_
                  .fill = piece_fill},
         .bodies = bodies,
         .key = key,
-        .offset_bytes = (key & KEY_SPARSE) != 0 ? start : offset_bytes,
+        .offset_bytes = (key & KEY_KIND_MASK) == KEY_SPARSE ? start : offset_bytes,
     };
     bodies->piece_count += 1;
     *chunk_out = rp_chunk_of(&piece->lazy.block);
@@ -225,7 +305,7 @@ bool sim_body_identify(struct rp_chunk chunk, sim_body_key *key_out, uint64_t *o
 
 bool sim_body_same_place(sim_body_key key, uint64_t left_bytes, uint64_t right_bytes)
 {
-    if ((key & (KEY_LITERAL | KEY_SPARSE)) == KEY_SPARSE) {
+    if ((key & KEY_KIND_MASK) == KEY_SPARSE) {
         return left_bytes % SIM_BODY_PIECE_BYTES == right_bytes % SIM_BODY_PIECE_BYTES;
     }
     return left_bytes == right_bytes;
@@ -238,9 +318,19 @@ struct sim_bodies *sim_bodies_new(const struct rp_alloc *alloc)
     struct sim_bodies *bodies = sim_allocate(alloc, sizeof *bodies);
     bodies->alloc = alloc;
     rp_table_init(&bodies->digests, alloc);
+    rp_table_init(&bodies->path_uses, alloc);
     sim_must_succeed(rp_hasher_new(alloc, &bodies->hasher));
     sim_must_succeed(sim_bodies_open_hash(bodies, &bodies->hash));
     return bodies;
+}
+
+static void release_table(const struct rp_alloc *alloc, struct rp_table *table)
+{
+    size_t cursor = 0;
+    for (void *value; (value = rp_table_next(table, &cursor)) != NULL;) {
+        rp_release(alloc, value);
+    }
+    rp_table_clear(table);
 }
 
 void sim_bodies_free(struct sim_bodies *bodies)
@@ -249,12 +339,13 @@ void sim_bodies_free(struct sim_bodies *bodies)
         return;
     }
     RP_ASSERT(bodies->piece_count == 0);
-    size_t cursor = 0;
-    struct digest *digest;
-    while ((digest = rp_table_next(&bodies->digests, &cursor)) != NULL) {
-        rp_release(bodies->alloc, digest);
+    release_table(bodies->alloc, &bodies->digests);
+    release_table(bodies->alloc, &bodies->path_uses);
+    for (size_t index = 0; index < bodies->prefixes.count; index += 1) {
+        sim_prefix_free(bodies->prefixes.items[index]);
     }
-    rp_table_clear(&bodies->digests);
+    free((void *)bodies->prefixes.items);
+    free(bodies->sharing.items);
     for (size_t index = 0; index < bodies->literal_count; index += 1) {
         rp_block_release(&bodies->literals[index]->block);
     }
@@ -342,6 +433,20 @@ static void remember(struct sim_bodies *bodies, const struct digest *digest)
     }
 }
 
+static void compute_digest(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                           char hex_out[RP_SHA256_HEX])
+{
+    const struct sharing_body *body = sharing_of(bodies, key);
+    if (body != NULL) {
+        bodies->hashed_bytes += sim_prefix_sha256(bodies->prefixes.items[body->prefix_number], key,
+                                                  body->shared_bytes, length_bytes, hex_out);
+        return;
+    }
+    rp_hash_begin(bodies->hash);
+    sim_body_feed(bodies, key, length_bytes, bodies->hash);
+    rp_hash_finish(bodies->hash, hex_out);
+}
+
 void sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
                      char hex_out[64])
 {
@@ -349,9 +454,7 @@ void sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t lengt
     const struct digest *digest =
         rp_table_get(&bodies->digests, rp_view_make(fresh.of, sizeof fresh.of));
     if (digest == NULL) {
-        rp_hash_begin(bodies->hash);
-        sim_body_feed(bodies, key, length_bytes, bodies->hash);
-        rp_hash_finish(bodies->hash, fresh.hex);
+        compute_digest(bodies, key, length_bytes, fresh.hex);
         remember(bodies, &fresh);
         digest = &fresh;
     }

@@ -2,9 +2,9 @@
  * range, and its bytes are made when somebody asks for them (lazy.h). In an ordinary copy nobody
  * asks: hashes (hasher.h) and truth go by identity.
  *
- * Three sorts of bodies, told apart by the top bits of their keys: generated (endless), sparse (one
- * generated piece repeated, so that huge files cost no time to make), and literal (registered bytes,
- * from real files). `content` describes what an object on a disk holds as a list of extents. */
+ * The top bits of a key select one of four kinds: generated (endless), sparse (one generated piece
+ * repeated), literal (registered bytes, from real files), and sharing (a prefix that many large files
+ * have in common, and a suffix of its own). `content` describes what an object on a disk holds as a list of extents. */
 #ifndef REPLISIM_SIM_STORE_BODY_H
 #define REPLISIM_SIM_STORE_BODY_H
 
@@ -24,6 +24,19 @@ void sim_bodies_free(struct sim_bodies *bodies);
 sim_body_key sim_body_key_make(uint64_t seed, struct rp_view name, uint64_t number, bool is_sparse);
 /* Registers a copy of `bytes` as a body of that length. */
 sim_body_key sim_bodies_literal(struct sim_bodies *bodies, struct rp_view bytes);
+
+/* Returns a body for a file of this length that is cheap to hash (prefix.h): the shared prefix with this number,
+ * followed by a few bytes of the generated body `key`. A small file keeps `key`. Each version of a path needs its own
+ * prefix, because a node may resume the download of one version with the bytes of another. */
+#define SIM_BODY_UNSHARED_BYTES_MAX (UINT64_C(1) << 20)
+sim_body_key sim_body_key_share(struct sim_bodies *bodies, sim_body_key key, uint64_t length_bytes,
+                                size_t prefix_number);
+/* Returns the number of earlier calls with this path. */
+size_t sim_bodies_count_path_use(struct sim_bodies *bodies, struct rp_view path);
+/* Returns true for two different bodies with the same prefix. They belong to different paths, so a node that confuses
+ * them has a defect, even where their bytes are equal. */
+bool sim_bodies_share_prefix(const struct sim_bodies *bodies, sim_body_key left,
+                             sim_body_key right);
 
 /* Writes length_bytes of the body from `offset_bytes` on. Bytes beyond a literal's end are 0. */
 void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
@@ -50,7 +63,7 @@ void sim_body_sha256(struct sim_bodies *bodies, sim_body_key key, uint64_t lengt
 void sim_bodies_abandon(struct sim_bodies *bodies);
 bool sim_bodies_are_abandoned(const struct sim_bodies *bodies);
 const struct rp_alloc *sim_bodies_alloc(const struct sim_bodies *bodies);
-/* The work so far: bytes made for chunks, and bytes that sim_body_feed gave to hashes. */
+/* The work so far: bytes made for chunks, and bytes that were generated to be hashed. */
 uint64_t sim_bodies_made_bytes(const struct sim_bodies *bodies);
 uint64_t sim_bodies_hashed_bytes(const struct sim_bodies *bodies);
 
@@ -102,7 +115,8 @@ RP_MUST_USE int sim_content_read(const struct sim_content *content, uint64_t off
  * extents or pieces. */
 RP_MUST_USE int sim_content_read_joined(const struct sim_content *content, uint64_t offset_bytes,
                                         size_t length_bytes, struct rp_chunk *chunk_out);
-/* Truth: the bytes are those of the body, all of them. By identity where possible. */
+/* Truth: the bytes are those of the body, all of them. By identity where possible.
+ * The bytes of another body with the same prefix count as different (sim_bodies_share_prefix). */
 bool sim_content_is(const struct sim_content *content, sim_body_key key, uint64_t length_bytes);
 /* From that byte on, as far as it goes: each of its bytes is the body's at the same place? */
 bool sim_content_goes_on_as(const struct sim_content *content, sim_body_key key,

@@ -287,7 +287,11 @@ static bool bytes_are(const struct sim_content *content, const struct sim_extent
 static bool part_is(const struct sim_content *content, const struct sim_extent *extent,
                     sim_body_key key, uint64_t offset_bytes)
 {
-    bool is_same = extent->block == NULL && !extent->is_zero && extent->key == key &&
+    const bool is_body = extent->block == NULL && !extent->is_zero;
+    if (is_body && sim_bodies_share_prefix(content->bodies, extent->key, key)) {
+        return false;
+    }
+    bool is_same = is_body && extent->key == key &&
                    sim_body_same_place(key, extent->offset_bytes, offset_bytes);
     return is_same || bytes_are(content, extent, key, offset_bytes);
 }

@@ -337,6 +337,8 @@ static void fill_request(struct sim_compaction *compaction)
     for (size_t row = 0; row < compaction->input_count; row += 1) {
         request->size_bytes += (uint64_t)compaction->inputs[row]->size_bytes;
     }
+    compaction->key =
+        sim_body_key_share(compaction->world->bodies, compaction->key, request->size_bytes, 0);
 }
 
 /* ---- Beginning ------------------------------------------------------------------------------------- */

@@ -45,6 +45,12 @@ rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster)
 
 /* ---- Disks ------------------------------------------------------------------------------------- */
 
+/* Large files are cheap to hash, since they share a prefix. They count like the largest file that does not. */
+static uint64_t hashing_cost_bytes(uint64_t size_bytes)
+{
+    return size_bytes < SIM_BODY_UNSHARED_BYTES_MAX ? size_bytes : SIM_BODY_UNSHARED_BYTES_MAX;
+}
+
 /* Creates file contents as a flush does, but only as many as can be hashed quickly. */
 static void generate_file_bodies(struct sim_fill *fill)
 {
@@ -52,7 +58,8 @@ static void generate_file_bodies(struct sim_fill *fill)
     struct sim_rng rng;
     uint64_t number = ++world->run->flush_count, hashed_bytes = 0;
     const struct sim_range size_bytes = world->spec.cluster.file_bytes;
-    uint64_t body_max = HASHED_BYTES_MAX / (size_bytes.low == 0 ? 1 : size_bytes.low) + 2;
+    uint64_t body_max =
+        HASHED_BYTES_MAX / (size_bytes.low == 0 ? 1 : hashing_cost_bytes(size_bytes.low)) + 2;
     body_max = body_max < fill->file_count ? body_max : fill->file_count;
     fill->bodies = sim_world_hold(world, body_max * sizeof fill->bodies[0]);
     sim_rng_init(&rng, world->spec.seed, "workload", sim_pod_label(fill->origin), number);
@@ -60,11 +67,12 @@ static void generate_file_bodies(struct sim_fill *fill)
            (fill->body_count < 2 || hashed_bytes < HASHED_BYTES_MAX)) {
         uint64_t row = fill->body_count;
         struct file_body *body = &fill->bodies[fill->body_count++];
-        body->key =
+        const sim_body_key key =
             sim_body_key_make(world->spec.seed, rp_view_text("flush"), (number << 32) + row, false);
         body->size_bytes = sim_rng_range(&rng, size_bytes);
+        body->key = sim_body_key_share(world->bodies, key, body->size_bytes, 0);
         sim_body_sha256(world->bodies, body->key, body->size_bytes, body->sha256);
-        hashed_bytes += body->size_bytes;
+        hashed_bytes += hashing_cost_bytes(body->size_bytes);
     }
 }
 

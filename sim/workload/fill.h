@@ -2,7 +2,7 @@
  * `c:settle` had returned. The files are put on all disks at once, and each node treats them as verified. They are
  * registered through the Raft log as usual.
  *
- * Each distinct file content must be hashed once, so only a few are generated, and large files may share one. */
+ * Each distinct file content must be hashed once, so a limited number is generated, and files may share one. */
 #ifndef REPLISIM_SIM_WORKLOAD_FILL_H
 #define REPLISIM_SIM_WORKLOAD_FILL_H
 

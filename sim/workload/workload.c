@@ -43,7 +43,8 @@ struct sim_flush {
     char path[RP_PATH_BYTES_MAX + 1];
     size_t path_bytes;
     sim_body_key key;
-    struct rp_view *stored; /* owned */
+    sim_body_key generated_key; /* from which `key` was derived */
+    struct rp_view *stored;     /* owned */
     size_t stored_count, stored_max;
     int error;
     struct sim_flush *previous, *next;
@@ -184,6 +185,30 @@ static void name_file(struct sim_flush *flush)
                           ++flush->world->run->flush_number, flush->path, sizeof flush->path);
 }
 
+/* Returns true if the path ends like those of sim_workload_name and of merged files. */
+static bool may_be_generated_name(struct rp_view path)
+{
+    static const char pattern[] = "000000.parquet";
+    const size_t length_bytes = sizeof pattern - 1;
+    bool is_match = path.length_bytes >= length_bytes;
+    for (size_t at = 0; at < length_bytes && is_match; at += 1) {
+        const uint8_t byte = path.bytes[path.length_bytes - length_bytes + at];
+        is_match = pattern[at] == '0' ? byte >= '0' && byte <= '9' : byte == pattern[at];
+    }
+    return is_match;
+}
+
+/* No two versions of a path may share a prefix. A generated name is used once, and gets prefix 0. A path that the
+ * scenario names gets the next prefix that it cannot have had. */
+static size_t choose_prefix(const struct sim_flush *flush)
+{
+    const struct rp_view path = flush->spec.path;
+    if (path.length_bytes == 0 || flush->request.size_bytes <= SIM_BODY_UNSHARED_BYTES_MAX) {
+        return 0;
+    }
+    return sim_bodies_count_path_use(flush->world->bodies, path) + may_be_generated_name(path);
+}
+
 static void make_body(struct sim_flush *flush)
 {
     struct sim_world *world = flush->world;
@@ -193,11 +218,19 @@ static void make_body(struct sim_flush *flush)
         return;
     }
     const uint64_t request_id = flush->request.request_id;
-    flush->key =
+    const sim_body_key key =
         sim_body_key_make(world->spec.seed, rp_view_text(request_id != 0 ? "request" : "flush"),
                           request_id != 0 ? request_id : (flush->number << 32) + flush->next_file,
                           flush->spec.is_sparse);
-    flush->request.size_bytes = sim_rng_range(&flush->rng, flush->spec.size_bytes);
+    const uint64_t size_bytes = sim_rng_range(&flush->rng, flush->spec.size_bytes);
+    const bool is_retry = key == flush->generated_key && size_bytes == flush->request.size_bytes;
+    flush->generated_key = key;
+    flush->request.size_bytes = size_bytes;
+    if (request_id != 0 || flush->spec.is_sparse) {
+        flush->key = key; /* The id or the repeated piece determines the contents. */
+    } else if (!is_retry) {
+        flush->key = sim_body_key_share(world->bodies, key, size_bytes, choose_prefix(flush));
+    }
 }
 
 /* Is there a process that takes files? Ingest goes on in a stop until the node refuses it. Load for any writer moves to

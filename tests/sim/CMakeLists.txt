@@ -44,6 +44,7 @@ replisim_add_test(sim.property SOURCES check/test_property.c check/bad_catchup.c
 replisim_add_test(sim.property_quiet SOURCES check/test_property_quiet.c check/good_rows.c check/fake_cluster.c check/fake_story.c check/fake_truth.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.raft_wire SOURCES consensus/test_raft_wire.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.reach SOURCES result/test_reach.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.prefix SOURCES store/test_prefix.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.recover SOURCES cluster/test_recover.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.releases SOURCES cluster/test_releases.c LINK replisim_script LABELS sim TIMEOUT 300)
 replisim_add_test(sim.result SOURCES result/test_result.c LINK replisim_sim LABELS unit)
@@ -82,4 +83,6 @@ set_tests_properties(sim.world_whole PROPERTIES LABELS long TIMEOUT 3600 COST 10
 
 set_property(TEST sim.nemesis sim.sandbox sim.sweep_db sim.world APPEND PROPERTY LABELS heavy)
 # The sanitizer pass skips these tests, because it runs all scenarios, which cover the same code.
+add_test(NAME sim.prefix_states COMMAND test_sim_prefix states)
+set_tests_properties(sim.prefix_states PROPERTIES LABELS slow TIMEOUT 300)
 set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PROPERTIES LABELS slow)
