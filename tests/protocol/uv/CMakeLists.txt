@@ -14,8 +14,10 @@ replisim_add_test(uv.refusals SOURCES test_refusals.c LINK replisim_uv LABELS un
 replisim_add_test(uv.store SOURCES test_store.c LINK replisim_uv replisim_sim LABELS unit)
 replisim_add_test(uv.store_sync SOURCES test_store_sync.c LINK replisim_uv replisim_sim LABELS unit)
 target_link_options(test_uv_store_sync PRIVATE -Wl,--wrap=fsync)
+replisim_add_test(uv.store_hash SOURCES test_store_hash.c golden_node.c LINK replisim_uv replisim_sim LABELS unit)
+target_link_options(test_uv_store_hash PRIVATE -Wl,--wrap=rp_sha256_update)
 if(EXISTS /dev/shm)
-    add_test(NAME uv.store_in_memory COMMAND test_uv_store) # the store uses no threads there
+    add_test(NAME uv.store_in_memory COMMAND test_uv_store) # small jobs use no threads there
     set_tests_properties(uv.store_in_memory PROPERTIES LABELS unit TIMEOUT 120
         ENVIRONMENT "CK_TIMEOUT_MULTIPLIER=10;TMPDIR=/dev/shm")
 endif()

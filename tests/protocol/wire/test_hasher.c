@@ -65,4 +65,78 @@ TEST(lack_of_memory_is_told)
     rp_hash_close(open_hash_or_fail(&port));
 }
 
+/* ---- Hashing ahead ----------------------------------------------------------------------------- */
+
+static struct rp_chunk new_chunk(const char *text)
+{
+    struct rp_block *block = NULL;
+    ck_assert_int_eq(rp_block_copy(&memory.alloc, rp_view_text(text), &block), 0);
+    return rp_chunk_of(block);
+}
+
+/* Each row is a sequence of calls that feeds the hash "abc", whatever was hashed ahead. A lowercase letter updates with
+ * that byte, `x` with "bc". `(` copies the state, an uppercase letter hashes that byte ahead and submits it, and `)`
+ * submits nothing. `!` restarts the hash, and `~` closes it and opens it again. */
+static const char *const AHEAD_CALLS[] = {
+    "(Aa(Bb(Cc", "a(Cbc",   "a(Bx",    "(aBbc",   "a(A!abc", "b(!Aabc",
+    "b(A~abc",   "b(~Aabc", "a(B(Cbc", "a(B(Bbc", "a()bc",   "(Aa(Aa!abc",
+};
+
+TEST(work_done_ahead_never_changes_the_digest, .end = ROWS(AHEAD_CALLS))
+{
+    struct rp_chunk abc = new_chunk("abc");
+    struct rp_hash *hash = open_hash_or_fail(&port);
+    struct rp_hash_ahead *ahead = NULL;
+    rp_hash_begin(hash);
+    for (const char *call = AHEAD_CALLS[_i]; *call != '\0'; call += 1) {
+        switch (*call) {
+        case '(': ahead = rp_hash_ahead_new(hash); break;
+        case ')': rp_hash_ahead_submit(ahead); break;
+        case 'A':
+        case 'B':
+        case 'C':
+            rp_hash_ahead_run(ahead, rp_chunk_slice(abc, (size_t)(*call - 'A'), 1));
+            rp_hash_ahead_submit(ahead);
+            break;
+        case '~':
+            rp_hash_close(hash);
+            hash = open_hash_or_fail(&port);
+            rp_hash_begin(hash);
+            break;
+        case '!': rp_hash_begin(hash); break;
+        case 'x': rp_hash_update(hash, rp_chunk_slice(abc, 1, 2)); break;
+        default: rp_hash_update(hash, rp_chunk_slice(abc, (size_t)(*call - 'a'), 1));
+        }
+    }
+    assert_final_digest(hash, HASH_OF_ABC);
+    rp_hash_close(hash);
+    rp_block_release(abc.block);
+}
+
+/* The allocator would give the second block the address of the first, if that were freed. */
+TEST(work_done_ahead_is_not_taken_for_another_block)
+{
+    struct rp_hash *hash = open_hash_or_fail(&port);
+    rp_hash_begin(hash);
+    struct rp_hash_ahead *ahead = rp_hash_ahead_new(hash);
+    struct rp_chunk chunk = new_chunk("xyz");
+    rp_hash_ahead_run(ahead, chunk);
+    rp_hash_ahead_submit(ahead);
+    rp_block_release(chunk.block);
+    chunk = new_chunk("abc");
+    rp_hash_update(hash, chunk);
+    assert_final_digest(hash, HASH_OF_ABC);
+    rp_hash_close(hash);
+    rp_block_release(chunk.block);
+}
+
+TEST(hashing_ahead_reports_lack_of_memory, .first = 1, .end = 3)
+{
+    struct rp_hash *hash = open_hash_or_fail(&port);
+    memory.call_count = 0;
+    memory.fail_at = (size_t)_i;
+    ck_assert_ptr_null(rp_hash_ahead_new(hash));
+    rp_hash_close(hash);
+}
+
 TEST_DEFAULTS(.setup = setup, .teardown = teardown)
