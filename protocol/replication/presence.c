@@ -248,7 +248,14 @@ static enum rp_presence_verdict judge_content(struct rp_presence *presence,
     const struct record *record = lookup_next(presence, entry->path);
     bool is_known =
         record != NULL && is_same_version(record->entry, entry) && is_of_object(record, stat);
-    return is_known ? RP_PRESENCE_PRESENT : RP_PRESENCE_HASH_NEEDED;
+    if (!is_known) {
+        return RP_PRESENCE_HASH_NEEDED;
+    }
+    /* A file is stored before it is registered, so its record may hold a private copy of the manifest's entry. */
+    const struct rp_file_entry *former = record->entry;
+    presence->records[record - presence->records].entry = rp_file_entry_retain(entry);
+    rp_file_entry_release(former);
+    return RP_PRESENCE_PRESENT;
 }
 
 /* behaviour.md 7.3 */

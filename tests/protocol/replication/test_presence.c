@@ -140,6 +140,22 @@ TEST(known_bytes_of_another_version_are_no_damage)
     teardown();
 }
 
+/* A writer stores a file before it is registered. Once the manifest's entry is judged, the earlier one is released. */
+TEST(record_adopts_the_entry_that_is_judged)
+{
+    setup(RP_RELEASE_CURRENT);
+    struct rp_file_entry stored = make_entry("db/a", "h", 10);
+    struct rp_file_entry registered = make_entry("db/a", "h", 10);
+    const uint32_t reference_count = stored.reference_count;
+    struct rp_store_stat stat = make_stat(10, 1, 1);
+    rp_presence_verified(presence, &stored, &stat);
+    ck_assert_int_eq(rp_presence_judge(presence, &registered, &stat), RP_PRESENCE_PRESENT);
+    ck_assert_uint_eq(stored.reference_count, reference_count);
+    ck_assert_uint_eq(registered.reference_count, reference_count + 1);
+    ck_assert(rp_presence_holds(presence, &stored));
+    teardown();
+}
+
 /* A verdict on another version of a path ends the one on the former version. */
 TEST(replaced_version_counts_as_a_loss)
 {
