@@ -135,11 +135,15 @@ struct listing {
 /* To be asked in path order. */
 static bool is_listed(struct listing *listing, const struct rp_file_entry *entry)
 {
-    while (listing->item < listing->end && rp_view_compare(listing->item->path, entry->path) < 0) {
-        listing->item += 1;
+    while (listing->item < listing->end) {
+        const struct rp_store_list_item *item = listing->item;
+        const int order = rp_view_compare(item->path, entry->path);
+        listing->item += order <= 0;
+        if (order >= 0) {
+            return order == 0 && item->size_bytes == (uint64_t)entry->size_bytes;
+        }
     }
-    return listing->item < listing->end && rp_view_equal(listing->item->path, entry->path) &&
-           listing->item->size_bytes == (uint64_t)entry->size_bytes;
+    return false;
 }
 
 /* Returns how many entries it has compared, from the first on. What is known to be missing is left to
@@ -150,10 +154,12 @@ static size_t compare(struct rp_node *node, struct listing *listing,
     size_t row = 0;
     while (row < count && !listing->is_held_up) {
         const struct rp_file_entry *entry = entries[row];
-        if (listing->last.length_bytes > 0 && rp_view_compare(entry->path, listing->last) > 0) {
+        const bool is_missing = !is_listed(listing, entry);
+        if (is_missing && listing->last.length_bytes > 0 &&
+            rp_view_compare(entry->path, listing->last) > 0) {
             break;
         }
-        if (!is_listed(listing, entry) && rp_presence_holds(node->presence, entry)) {
+        if (is_missing && rp_presence_holds(node->presence, entry)) {
             check_anew(node, entry);
             listing->is_held_up = !node_walk_has_room(node);
         }
