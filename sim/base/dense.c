@@ -11,11 +11,18 @@ void *sim_array_grow(const struct rp_alloc *alloc, void *items, size_t *capacity
     return sim_must(rp_resize(alloc, items, *capacity * item_bytes));
 }
 
+/* The allocation doubles, but `*max` grows by an eighth, so the rest is not touched and uses no physical memory. */
 void *sim_dense_grow(const struct rp_alloc *alloc, void *items, size_t *max, size_t needed,
                      size_t item_bytes)
 {
-    size_t kept = *max;
-    items = sim_array_grow(alloc, items, max, needed, item_bytes);
+    const size_t kept = *max;
+    size_t capacity = 8;
+    RP_ASSERT(needed > kept);
+    while (capacity < needed) {
+        capacity *= 2;
+    }
+    *max = needed + needed / 8 + 7 < capacity ? needed + needed / 8 + 7 : capacity;
+    items = sim_must(rp_resize(alloc, items, capacity * item_bytes));
     memset((char *)items + kept * item_bytes, 0, (*max - kept) * item_bytes);
     return items;
 }

@@ -44,7 +44,7 @@ struct sim_truth {
     /* Whose callbacks of that index are taken, and in which life: a restart replays the log. */
     uint64_t last_pod, last_life;
     struct file_record **sorted; /* owned; the first `sorted_count` of `files` in path order */
-    size_t sorted_count;
+    size_t sorted_count, sorted_max;
 };
 
 struct sim_truth *sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc)
@@ -674,8 +674,9 @@ static void sort_files(struct sim_truth *truth)
     }
     struct file_record **news =
         sim_allocate(truth->alloc, new_count * sizeof(struct file_record *));
-    struct file_record **sorted = sim_must(
-        rp_resize(truth->alloc, truth->sorted, truth->file_count * sizeof(struct file_record *)));
+    struct file_record **sorted =
+        sim_dense_reserve(truth->alloc, truth->sorted, &truth->sorted_max, truth->file_count,
+                          sizeof(struct file_record *));
     for (size_t row = 0; row < new_count; row += 1) {
         news[row] = sim_dense_get(&truth->files, old_count + row);
     }

@@ -24,9 +24,12 @@
 #define CLASS_LARGE        ((size_t)0)
 #define SMALL_BYTES_MAX    ((CLASS_COUNT - 1) * STEP_BYTES - sizeof(size_t))
 #define REGION_FIRST_BYTES ((size_t)256 << 10)
+#define PAGE_BYTES_MAX     ((size_t)64 << 10) /* a multiple of the page size of every system */
+#define RETURNED_BYTES_MIN ((size_t)1 << 20)
 #define HUGE_PAGE_BYTES    ((size_t)2 << 20)
 #define REGION_BYTES_MAX   (8 * HUGE_PAGE_BYTES)
 
+_Static_assert(STEP_BYTES >= 2 * sizeof(size_t), "the header of a large block has two words");
 _Static_assert(STEP_BYTES % _Alignof(max_align_t) == 0, "blocks are aligned as those of malloc");
 
 /* A released block, or the beginning of a region. */
@@ -53,32 +56,52 @@ static size_t size_class_for_bytes(size_t size_bytes)
     return (size_bytes + sizeof(size_t) + STEP_BYTES - 1) / STEP_BYTES;
 }
 
+/* Gives advice on the part of the memory that consists of whole, aligned units. */
+static void advise_whole_units(uint8_t *memory, size_t size_bytes, size_t unit_bytes, int advice)
+{
+    const size_t before_bytes = (size_t)(-(uintptr_t)memory % unit_bytes);
+    if (size_bytes >= before_bytes + unit_bytes) {
+        (void)madvise(memory + before_bytes, (size_bytes - before_bytes) / unit_bytes * unit_bytes,
+                      advice);
+    }
+}
+
 /* A large run touches all of its memory, so small pages would cause many TLB misses. */
 static void ask_for_huge_pages(uint8_t *memory, size_t size_bytes)
 {
 #ifdef MADV_HUGEPAGE
-    size_t before_bytes = (size_t)(-(uintptr_t)memory % HUGE_PAGE_BYTES);
-    if (size_bytes >= before_bytes + HUGE_PAGE_BYTES) {
-        (void)madvise(memory + before_bytes,
-                      (size_bytes - before_bytes) / HUGE_PAGE_BYTES * HUGE_PAGE_BYTES,
-                      MADV_HUGEPAGE);
-    }
+    advise_whole_units(memory, size_bytes, HUGE_PAGE_BYTES, MADV_HUGEPAGE);
 #endif
 }
 
 /* ---- Large blocks ------------------------------------------------------------------------------ */
 
-/* Resizes a block that comes from libc, or allocates one if `block` is NULL. */
-static void *resize_large_block(uint8_t *block, size_t size_bytes)
+/* The header of a large block has its size before its size class. */
+static size_t *large_size_header(void *block)
+{
+    return size_class_header(block) - 1;
+}
+
+static void *allocate_large_block(size_t size_bytes)
 {
     if (size_bytes > SIZE_MAX - STEP_BYTES) {
         return NULL;
     }
-    uint8_t *memory =
-        sim_must(realloc(block == NULL ? NULL : block - STEP_BYTES, STEP_BYTES + size_bytes));
-    ask_for_huge_pages(memory, size_bytes);
-    *size_class_header(memory + STEP_BYTES) = CLASS_LARGE;
-    return memory + STEP_BYTES;
+    uint8_t *block = (uint8_t *)sim_must(malloc(STEP_BYTES + size_bytes)) + STEP_BYTES;
+    ask_for_huge_pages(block, size_bytes);
+    *size_class_header(block) = CLASS_LARGE;
+    *large_size_header(block) = size_bytes;
+    return block;
+}
+
+/* Arrays that double leave gaps in libc's heap which no later block fits, so their pages go back to the system. */
+static void release_large_block(uint8_t *block)
+{
+    const size_t size_bytes = *large_size_header(block);
+    if (size_bytes >= RETURNED_BYTES_MIN) {
+        advise_whole_units(block, size_bytes, PAGE_BYTES_MAX, MADV_DONTNEED);
+    }
+    free(block - STEP_BYTES);
 }
 
 /* ---- Small blocks ------------------------------------------------------------------------------ */
@@ -115,7 +138,7 @@ static void *allocate(void *state, size_t size_bytes)
 {
     struct sim_heap *heap = state;
     if (size_bytes > SMALL_BYTES_MAX) {
-        return resize_large_block(NULL, size_bytes);
+        return allocate_large_block(size_bytes);
     }
     size_t size_class = size_class_for_bytes(size_bytes);
     struct free_list_node *block = heap->released[size_class];
@@ -137,7 +160,7 @@ static void release(void *state, void *block)
     size_t size_class = *size_class_header(block);
     RP_ASSERT(size_class < CLASS_COUNT);
     if (size_class == CLASS_LARGE) {
-        free((uint8_t *)block - STEP_BYTES);
+        release_large_block(block);
         return;
     }
     struct free_list_node *link = block;
@@ -150,10 +173,9 @@ static void *resize(void *state, void *block, size_t size_bytes)
     if (block == NULL) {
         return allocate(state, size_bytes);
     }
-    if (*size_class_header(block) == CLASS_LARGE) {
-        return resize_large_block(block, size_bytes);
-    }
-    size_t room_bytes = *size_class_header(block) * STEP_BYTES - sizeof(size_t);
+    const size_t size_class = *size_class_header(block);
+    const size_t room_bytes = size_class == CLASS_LARGE ? *large_size_header(block)
+                                                        : size_class * STEP_BYTES - sizeof(size_t);
     if (size_bytes <= room_bytes) {
         return block;
     }

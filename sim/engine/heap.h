@@ -1,6 +1,6 @@
 /* The memory of one run. A run makes and releases millions of small blocks on one thread, and libc's
  * allocator takes a fifth of its time for that. Here small blocks come from one free list per size.
- * Memory of small blocks goes back to the system only with the whole heap.
+ * Memory of small blocks goes back to the system only with the whole heap; that of the largest ones, at once.
  *
  * When the system has no more memory, the process ends (sim/base/memory.h). A node that saw that failure would make
  * the run depend on the host.
