@@ -128,6 +128,10 @@ struct rp_store_request {
     /* A hint for read, stage_write and hash_ahead, or NULL: the bytes that the call transfers will be the next update
      * of this hash. A store may hash them on another thread, which makes that update cheap. No digest depends on it. */
     struct rp_hash *hash;
+    /* Hints for read, from a caller that reads a file in order. With them the store chooses the size of the piece: it
+     * may return more than was asked, up to `sequence_bytes`. */
+    uint64_t sequence_bytes; /* how much the caller is going to read from this offset on, or 0 */
+    rp_conn destination;     /* the connection on which the bytes will be sent, or 0 */
 
     struct rp_store_stat stat; /* stat; stage_publish, file_rename: of what is published */
     rp_store_handle handle;    /* stage_open, file_open, read_open */

@@ -85,7 +85,8 @@ struct rp_flush_request {
     uint64_t size_bytes;
     bool is_update; /* UpdateFile instead of RegisterFile: made of the version that is here now */
     struct rp_view read_sha256; /* is_update: the hash of that version; empty: the manifest's */
-    /* A piece of the body at `offset`, at most `max_bytes`, at least one byte while there are any.
+    /* A piece of the body at `offset`, at least one byte while there are any. It exceeds `max_bytes` only if it takes
+     * no memory for its bytes (chunk.h).
      * Its reference passes to the node. False: the source failed (RP_ERR_IO). */
     bool (*read)(void *context, uint64_t offset, size_t max_bytes, struct rp_chunk *chunk_out);
     /* Of what was read, when done. A host that knows it already says so, and saves a reading: a body of gigabytes would

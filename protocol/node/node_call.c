@@ -38,6 +38,15 @@ struct rp_store_request *node_call_begin(struct node_call *call, node_done_fn *d
     return &call->request;
 }
 
+void node_read_next(struct rp_node *node, struct rp_store_request *request, rp_store_handle reader,
+                    uint64_t offset_bytes, uint64_t left_bytes)
+{
+    request->sequence_bytes = left_bytes;
+    node->ports.store.read(node->ports.store.state, request, reader, offset_bytes,
+                           left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes
+                                                            : RP_BODY_CHUNK_BYTES);
+}
+
 void node_call_cancel(struct node_call *call)
 {
     if (call->is_in_flight && !call->node->is_dead) {

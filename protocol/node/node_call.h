@@ -32,6 +32,9 @@ node_call_begin_hashed(struct node_call *call, node_done_fn *done, struct rp_has
     return request;
 }
 void node_call_cancel(struct node_call *call); /* not in flight: nothing */
+/* Reads the next piece of the `left_bytes` that the caller is going to read in order. The store chooses its size. */
+void node_read_next(struct rp_node *node, struct rp_store_request *request, rp_store_handle reader,
+                    uint64_t offset_bytes, uint64_t left_bytes);
 
 /* Begins an `operation` of the store port. The last arguments are those that follow its request in ports.h. */
 #define NODE_STORE(operation, call, done, ...)                                                     \

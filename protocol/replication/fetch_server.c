@@ -471,16 +471,15 @@ static void read_more(struct rp_fetch_server *server)
         finish(server, RP_SERVE_SERVED, 0);
         return;
     }
-    uint64_t length = RP_BODY_CHUNK_BYTES;
-    if (is_announced(server) && server->remaining < length) {
-        length = server->remaining;
-    }
+    uint64_t left = is_announced(server) ? server->remaining : UINT64_MAX;
+    uint64_t length = left < RP_BODY_CHUNK_BYTES ? left : RP_BODY_CHUNK_BYTES;
     server->state = SERVER_READING;
     server->is_store_outstanding = true;
     server->asked_bytes = length;
     struct rp_serve_action *action = push(server, RP_SERVE_DO_READ);
     action->offset_bytes = server->offset_bytes + server->body_bytes;
     action->length_bytes = (size_t)length;
+    action->left_bytes = left;
 }
 
 static void on_stated(struct rp_fetch_server *server, const struct rp_serve_event *event)
@@ -545,7 +544,7 @@ static void on_read(struct rp_fetch_server *server, const struct rp_serve_event 
         finish(server, RP_SERVE_CUT_SHORT, event->error);
         return;
     }
-    RP_ASSERT(length <= server->asked_bytes);
+    RP_ASSERT(!is_announced(server) || length <= server->remaining);
     server->is_object_at_end = length < server->asked_bytes;
     if (length == 0) {
         finish(server, is_announced(server) ? RP_SERVE_CUT_SHORT : RP_SERVE_SERVED, 0);

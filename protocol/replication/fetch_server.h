@@ -130,7 +130,8 @@ struct rp_serve_action {
     enum rp_serve_action_kind kind;
     struct rp_view path; /* borrowed from the server */
     uint64_t offset_bytes;
-    size_t length_bytes;
+    size_t length_bytes;   /* DO_READ: a shorter result means the end of the object */
+    uint64_t left_bytes;   /* DO_READ: the result may be as long as this */
     struct rp_chunk chunk; /* DO_SEND: borrowed until the next step; retain to keep */
     uint64_t body_bytes;
     enum rp_serve_outcome outcome;

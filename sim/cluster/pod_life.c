@@ -308,6 +308,7 @@ static int make_ports(struct sim_pod *pod)
     if (error != 0) {
         return error;
     }
+    sim_endpoint_set_owner(pod->endpoint, pod);
     sim_pod_keep_leases(pod);
     make_hostile(pod);
     sim_endpoint_datagrams(pod->endpoint, pod, sim_pod_receive_message);
@@ -679,6 +680,7 @@ void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns)
     cancel_event(pod, &pod->thaw_event);
     sim_pod_hold(pod);
     pod->is_frozen = true;
+    sim_coarse_interrupt_all(&pod->world->run->coarse);
     note_state(pod);
     pod->thaw_event = schedule(pod, duration_ns, on_thaw);
 }

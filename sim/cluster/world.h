@@ -31,7 +31,10 @@ struct sim_network_spec {
     sim_chance loss;
 };
 
+enum sim_pieces { SIM_PIECES_COARSE, SIM_PIECES_FINE };
+
 struct sim_storage_spec {
+    enum sim_pieces pieces; /* how files above 1 MiB move */
     uint64_t read_bytes_per_s, write_bytes_per_s;
     struct sim_range latency_ns; /* an operation */
     struct sim_range sync_ns;    /* what it takes more to make something durable */

@@ -181,6 +181,7 @@ struct sim_run {
     struct sim_dns *dns;
     struct sim_net *net;
     struct sim_disks *disks;
+    struct sim_coarse_list coarse;
     struct rp_entry_pool *pool;
     const struct sim_check_port *check; /* borrowed */
     struct sim_paths paths;

@@ -17,6 +17,9 @@ static void advance_flows_to_now(struct sim_line *line)
         line->now_ns = now_ns;
         return;
     }
+    if (now_ns < line->now_ns) {
+        return; /* interleaved work occupies the link */
+    }
     uint64_t part_ns = (now_ns - line->now_ns) / line->flow_count;
     uint64_t left_ns = line->first->end_ns - line->served_ns;
     part_ns = part_ns < left_ns ? part_ns : left_ns;
@@ -24,11 +27,19 @@ static void advance_flows_to_now(struct sim_line *line)
     line->now_ns += part_ns * line->flow_count;
 }
 
+/* Returns how much of the flow's first load had not been transmitted when the link was last advanced. */
+static uint64_t bytes_left(const struct sim_flow *flow)
+{
+    const struct sim_line *line = flow->line;
+    return ((flow->end_ns - line->served_ns) * line->bytes_per_s + RP_NS_PER_S - 1) / RP_NS_PER_S;
+}
+
 static void deactivate_flow(struct sim_flow *flow)
 {
     struct sim_line *line = flow->line;
     RP_QUEUE_REMOVE(line->first, line->last, flow);
     line->flow_count -= 1;
+    line->round_ns -= flow->first->turn_ns;
 }
 
 /* Starts transmitting the flow's first queued transfer. */
@@ -43,6 +54,7 @@ static void activate_flow(struct sim_flow *flow)
     }
     RP_QUEUE_INSERT(line->first, line->last, before, flow);
     line->flow_count += 1;
+    line->round_ns += flow->first->turn_ns;
 }
 
 static void on_transfer_complete(void *context, uint64_t argument);
@@ -128,13 +140,36 @@ void sim_line_remove(struct sim_load *load)
     }
 }
 
+size_t sim_line_progress(const struct sim_load *load)
+{
+    const struct sim_flow *flow = load->flow;
+    if (flow == NULL || flow->first != load) {
+        return flow == NULL ? load->size_bytes : 0;
+    }
+    advance_flows_to_now(flow->line);
+    const uint64_t left_bytes = bytes_left(flow);
+    return left_bytes < load->size_bytes ? load->size_bytes - (size_t)left_bytes : 0;
+}
+
+rp_time_ns sim_line_interleave(struct sim_line *line, rp_time_ns work_ns)
+{
+    if (line == NULL || line->flow_count == 0) {
+        return 0;
+    }
+    if (work_ns != 0) {
+        advance_flows_to_now(line);
+        line->now_ns += work_ns;
+        schedule_next_completion(line);
+    }
+    /* Each flow has one fine piece waiting, and one of these is half done on average. */
+    return line->round_ns - line->round_ns / (2 * (uint64_t)line->flow_count);
+}
+
 void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s)
 {
     advance_flows_to_now(line);
     for (struct sim_flow *flow = line->first; flow != NULL; flow = flow->next) {
-        uint64_t left_ns = flow->end_ns - line->served_ns;
-        uint64_t left_bytes = (left_ns * line->bytes_per_s + RP_NS_PER_S - 1) / RP_NS_PER_S;
-        flow->end_ns = line->served_ns + sim_line_transfer_ns(left_bytes, bytes_per_s);
+        flow->end_ns = line->served_ns + sim_line_transfer_ns(bytes_left(flow), bytes_per_s);
     }
     line->bytes_per_s = bytes_per_s;
     schedule_next_completion(line);

@@ -1,4 +1,5 @@
-/* A `sim_line` is a network link with limited bandwidth. Its flows (connections) share the bandwidth as in TCP: each
+/* A `sim_line` is a network link with limited bandwidth, or a disk, whose "bytes" are nanoseconds of work.
+ * Its flows (connections) share the bandwidth as in TCP: each
  * flow with queued data gets an equal share, so a small sender is not held up by a large one. The loads (blocks of
  * bytes) of one flow are transmitted in order, and the total never exceeds the link's rate.
  *
@@ -16,6 +17,8 @@ struct sim_load {
     struct sim_load *next; /* the next load of the same flow */
     struct sim_flow *flow; /* NULL if the load is not queued on a link */
     size_t size_bytes;
+    rp_time_ns
+        turn_ns; /* for a coarse piece, the time that each of its fine pieces takes on this link */
     /* called once transmitted; must not add or remove loads on this link */
     void (*passed)(void *context);
     void *context;
@@ -36,6 +39,7 @@ struct sim_line {
     rp_time_ns now_ns;             /* when served_ns was last updated */
     uint64_t served_ns;
     uint32_t flow_count; /* the number of flows with queued data */
+    rp_time_ns round_ns; /* the sum of `turn_ns` over the loads that are being transmitted */
     struct sim_flow *first, *last;
     sim_event event; /* fires when the earliest transfer is complete */
     rp_time_ns event_ns;
@@ -49,6 +53,11 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
                   size_t size_bytes);
 /* Cancels the rest of a transfer. Does nothing if the transfer is not queued on a link. */
 void sim_line_remove(struct sim_load *load);
+/* Returns how many bytes of the load have been transmitted. */
+size_t sim_line_progress(const struct sim_load *load);
+/* Accounts for short work that is not queued here: it delays all loads by `work_ns`. Returns how long that work would
+ * wait for its turn if the loads moved in fine pieces. */
+rp_time_ns sim_line_interleave(struct sim_line *line, rp_time_ns work_ns);
 /* Changes the link's bandwidth, also for transfers in progress. */
 void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s);
 

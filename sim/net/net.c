@@ -45,6 +45,8 @@ void sim_net_free(struct sim_net *net)
     for (size_t site = 0; site < net->site_count; site += 1) {
         net_line_free(net, net->sites[site].out);
         net_line_free(net, net->sites[site].in);
+        net_line_free(net, net->sites[site].coarse_out);
+        net_line_free(net, net->sites[site].coarse_in);
     }
     sim_alloc_scope_clear(&net->memory);
     rp_release(net->spec.alloc, net);
@@ -245,6 +247,8 @@ rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_b
         arrive_ns =
             net_later(from->egress_free_ns, net_later(to->ingress_free_ns, now_ns) + wire_ns);
         to->ingress_free_ns = arrive_ns;
+        arrive_ns += net_later(sim_line_interleave(from->coarse_out, wire_ns),
+                               sim_line_interleave(to->coarse_in, wire_ns));
     }
     arrive_ns += net_latency(net, link) + (is_stream ? link->trouble->faults.late_ns : 0);
     sim_chance loss = link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
@@ -459,6 +463,9 @@ void sim_net_tap(struct sim_net *net, struct sim_net_tap *tap)
 {
     tap->next = net->taps;
     net->taps = tap;
+    if (!tap->is_passive) {
+        sim_coarse_interrupt_all(net->spec.coarse);
+    }
 }
 
 void sim_net_untap(struct sim_net *net, struct sim_net_tap *tap)

@@ -30,6 +30,7 @@
 
 #include "fault/link.h"
 #include "protocol/ports.h"
+#include "sim/engine/coarse.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/gate.h"
 #include "sim/engine/rng.h"
@@ -50,9 +51,10 @@ typedef uint32_t sim_site; /* index, from 0, in order of sim_net_site */
 struct sim_net_spec {
     const struct rp_alloc *alloc;
     struct sim_event_queue *queue;
-    struct sim_trace *trace; /* may be NULL */
-    struct sim_dns *dns;     /* may be NULL: addresses only */
-    struct sim_reach *reach; /* may be NULL: nobody counts faults */
+    struct sim_trace *trace;        /* may be NULL */
+    struct sim_dns *dns;            /* may be NULL: addresses only */
+    struct sim_reach *reach;        /* may be NULL: nobody counts faults */
+    struct sim_coarse_list *coarse; /* may be NULL; faults interrupt these pieces */
     uint64_t seed;
     struct sim_range latency_ns;
     uint64_t bandwidth_bytes_per_s; /* of a site, each direction; 0: no time */
@@ -107,6 +109,13 @@ void sim_net_vacate(struct sim_net *net, struct rp_view address);
 void sim_net_forward(struct sim_net *net, struct rp_view host, struct rp_view target);
 /* After a freeze: what came meanwhile is delivered, from events of now. */
 void sim_net_thaw(struct sim_endpoint *endpoint);
+
+/* Allows coarse pieces to this endpoint. */
+void sim_endpoint_set_owner(struct sim_endpoint *endpoint, void *owner);
+/* Adds the connection to the route of a coarse piece, and returns the owner of the receiving endpoint. Returns NULL if
+ * the connection needs fine pieces. */
+void *sim_endpoint_add_stage(struct sim_endpoint *endpoint, rp_conn handle,
+                             struct sim_coarse *piece);
 
 /* Live connections of the endpoint, dials included. */
 size_t sim_endpoint_conn_count(const struct sim_endpoint *endpoint);
@@ -199,6 +208,8 @@ struct sim_net_tap {
     void *context;
     sim_site left, right;
     void (*passes)(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
+    bool
+        is_passive; /* the tap only watches messages, so file bodies may bypass it in coarse pieces */
     struct sim_net_tap *next; /* the network's */
 };
 void sim_net_tap(struct sim_net *net, struct sim_net_tap *tap); /* borrowed until untapped */

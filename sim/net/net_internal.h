@@ -68,6 +68,8 @@ struct net_site {
     size_t page_count;
     struct sim_line *out, *in;                  /* owned; NULL: too fast to be shared */
     rp_time_ns egress_free_ns, ingress_free_ns; /* without them */
+    struct sim_line *coarse_out,
+        *coarse_in; /* owned or NULL; coarse pieces use these without `out` and `in` */
     uint32_t isolated_count;
     enum sim_net_inbound inbound;
 };
@@ -107,7 +109,8 @@ struct net_stream {
     uint32_t ack_first, ack_count, ack_max;
     size_t unacked_bytes;
     uint64_t sent_bytes;
-    struct sim_flow *flows; /* one a line; NULL: it has met no shared line */
+    struct sim_flow *flows;    /* one a line; NULL: it has met no shared line */
+    struct sim_coarse *coarse; /* borrowed: the coarse piece that is under way, or NULL */
     rp_time_ns last_arrive_ns;
     rp_time_ns stalled_ns; /* since when a cut holds it up; 0: not */
     uint32_t size_next;    /* of the link's cutting sizes */
@@ -168,6 +171,7 @@ struct sim_endpoint {
     struct sim_net *net;
     struct net_host *host;
     sim_site site;
+    void *owner; /* NULL if the endpoint takes no coarse pieces */
     struct sim_gate gate;
     struct rp_net_port port;
     struct rp_net_events events;
@@ -259,6 +263,9 @@ size_t net_piece_max(const struct sim_net *net, const struct net_link *link);
 struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
                                     struct sim_flow **flows, size_t size_bytes);
 void net_transit_free(struct net_transit *transit);
+/* Adds the bandwidth limits of the link to the route of a coarse piece. */
+void net_add_coarse_lines(struct sim_net *net, const struct net_link *link, struct sim_flow **flows,
+                          struct sim_coarse *piece);
 
 /* net_link.c */
 struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to);
@@ -290,6 +297,9 @@ void net_dial_again(struct net_conn *conn);
 /* net_stream.c */
 /* The endpoint gets a handle of that side. */
 void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigned index);
+/* Returns the connection and side that the handle names. The connection is NULL if the handle is stale. */
+struct net_handle net_handle_find(const struct sim_endpoint *endpoint, rp_conn handle);
+bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to);
 void net_port_init(struct sim_endpoint *endpoint);
 void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
                   struct rp_chunk *chunk);

@@ -216,6 +216,7 @@ rp_time_ns net_retry_ns(const struct sim_net *net, rp_time_ns since_ns, rp_time_
 
 void net_publish_fault(struct sim_net *net, sim_site site, struct sim_fault_record fault)
 {
+    sim_coarse_interrupt_all(net->spec.coarse);
     if (site != SIM_SITE_NONE) {
         fault.node = sim_net_site_id(net, site);
     }
@@ -257,6 +258,7 @@ void sim_net_stall(struct sim_net *net, sim_site from, sim_site to, rp_time_ns d
 int sim_net_segment(struct sim_net *net, sim_site from, sim_site to, const size_t *sizes_bytes,
                     size_t size_count, bool is_coalesced)
 {
+    sim_coarse_interrupt_all(net->spec.coarse);
     return fault_segment_set(&troubled_link(net, from, to)->trouble->segment, sizes_bytes,
                              size_count, is_coalesced);
 }

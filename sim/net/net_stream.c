@@ -100,8 +100,7 @@ static void stream_clear(struct sim_net *net, struct net_stream *stream)
 
 /* ---- Handles ----------------------------------------------------------------------------------- */
 
-/* Returns the connection and side that the handle names. The connection is NULL if the handle is stale. */
-static struct net_handle handle_find(const struct sim_endpoint *endpoint, rp_conn handle)
+struct net_handle net_handle_find(const struct sim_endpoint *endpoint, rp_conn handle)
 {
     uint32_t place = (uint32_t)handle - 1u;
     bool is_current = place < endpoint->handle_max &&
@@ -150,6 +149,8 @@ static void side_shut(struct net_conn *conn, unsigned index)
     if (!side->is_open) {
         return;
     }
+    sim_coarse_interrupt(conn->sides[0].out.coarse);
+    sim_coarse_interrupt(conn->sides[1].out.coarse);
     struct sim_endpoint *endpoint = side->endpoint;
     const uint32_t place = (uint32_t)side->handle - 1u;
     struct net_handle *handle = &endpoint->handles[place];
@@ -278,7 +279,7 @@ static void note_piece(const struct net_conn *conn, unsigned index, struct rp_ch
     sim_trace_note_words(net->spec.trace, "net", note, 5);
 }
 
-static bool tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to)
+bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to)
 {
     bool is_forth = (tap->left == SIM_SITE_NONE || tap->left == from) &&
                     (tap->right == SIM_SITE_NONE || tap->right == to);
@@ -293,7 +294,7 @@ void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passa
     struct sim_net_tap *tap = net->taps;
     while (tap != NULL) {
         struct sim_net_tap *next = tap->next;
-        if (tap_matches(tap, passage->from, passage->to)) {
+        if (net_tap_matches(tap, passage->from, passage->to)) {
             struct rp_block *before = chunk->block;
             tap->passes(tap->context, passage, chunk);
             if (chunk->block != before || chunk->length_bytes == 0) {
@@ -387,12 +388,15 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     struct net_stream *stream = &conn->sides[index].out;
     struct net_link *link = conn->links[index];
     size_t sent_bytes = chunk.length_bytes;
-    if (net->taps != NULL) {
+    /* A coarse piece has spent its time on the link already, before any fault that is set now. */
+    const bool is_fine = sim_piece_kind_of(chunk) != SIM_PIECE_PASSED;
+    if (is_fine && net->taps != NULL) {
         run_taps(conn, index, &chunk, is_end);
     }
     stream->sent_bytes += sent_bytes;
     stream->unacked_bytes += unacked_bytes;
-    if (chunk.length_bytes > 0 && sim_rng_chance(&link->rng, link->trouble->faults.corrupt)) {
+    if (is_fine && chunk.length_bytes > 0 &&
+        sim_rng_chance(&link->rng, link->trouble->faults.corrupt)) {
         struct fault_random random = {&link->rng, draw};
         fault_piece_corrupt(net->spec.alloc, &random, &chunk);
     }
@@ -404,7 +408,7 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
         return;
     }
     bool is_lost;
-    rp_time_ns rest_ns = net_passage(net, link, chunk.length_bytes, true, &is_lost);
+    rp_time_ns rest_ns = is_fine ? net_passage(net, link, chunk.length_bytes, true, &is_lost) : 0;
     if (!conn->sides[1 - index].is_open && !conn->is_dialing) {
         rp_block_release(chunk.block);
         if (!is_end) {
@@ -417,8 +421,9 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     piece->unacked_bytes = (uint32_t)unacked_bytes;
     piece->arrive_ns = RP_TIME_NEVER;
     piece->is_end = is_end;
-    piece->is_reset = !is_end && sim_rng_chance(&link->rng, link->trouble->faults.reset);
-    piece->transit = net_transit_new(net, link, &stream->flows, chunk.length_bytes);
+    piece->is_reset = is_fine && !is_end && sim_rng_chance(&link->rng, link->trouble->faults.reset);
+    piece->transit =
+        is_fine ? net_transit_new(net, link, &stream->flows, chunk.length_bytes) : NULL;
     if (piece->transit == NULL) {
         piece_passed(conn, index, piece, rest_ns);
         return;
@@ -431,7 +436,7 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
 
 static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
 {
-    const struct net_handle found = handle_find(state, handle);
+    const struct net_handle found = net_handle_find(state, handle);
     struct net_conn *conn = found.conn;
     const unsigned index = found.side;
     if (conn == NULL || conn->sides[index].out.is_ended) {
@@ -442,6 +447,12 @@ static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
     size_t room = side->is_told && side->out.unacked_bytes < SIM_NET_WINDOW_BYTES
                       ? SIM_NET_WINDOW_BYTES - side->out.unacked_bytes
                       : 0;
+    if (room > 0 && sim_piece_kind_of(chunk) == SIM_PIECE_PASSED) {
+        /* The window holds two fine pieces, and as many coarse ones. */
+        rp_block_retain(chunk.block);
+        send_taken(conn, index, chunk, SIM_NET_PIECE_BYTES, false);
+        return chunk.length_bytes;
+    }
     size_t taken = chunk.length_bytes < room ? chunk.length_bytes : room;
     size_t piece_bytes = taken == 0 ? 0 : net_piece_max(conn->net, conn->links[index]);
     for (size_t at = 0; at < taken;) {
@@ -460,7 +471,7 @@ static size_t port_send(void *state, rp_conn handle, struct rp_chunk chunk)
 
 static size_t port_unsent_bytes(void *state, rp_conn handle)
 {
-    const struct net_handle found = handle_find(state, handle);
+    const struct net_handle found = net_handle_find(state, handle);
     if (found.conn == NULL) {
         return 0;
     }
@@ -471,7 +482,7 @@ static size_t port_unsent_bytes(void *state, rp_conn handle)
 
 static void port_pause(void *state, rp_conn handle, bool is_paused)
 {
-    const struct net_handle found = handle_find(state, handle);
+    const struct net_handle found = net_handle_find(state, handle);
     if (found.conn != NULL) {
         found.conn->sides[found.side].is_paused = is_paused;
         net_side_schedule(found.conn, found.side);
@@ -562,7 +573,7 @@ void net_side_end(struct net_conn *conn, unsigned index, bool is_silent)
 
 static void port_close(void *state, rp_conn handle)
 {
-    const struct net_handle found = handle_find(state, handle);
+    const struct net_handle found = net_handle_find(state, handle);
     if (found.conn != NULL) {
         net_side_end(found.conn, found.side, false);
     }
@@ -570,7 +581,7 @@ static void port_close(void *state, rp_conn handle)
 
 static void port_abort(void *state, rp_conn handle)
 {
-    const struct net_handle found = handle_find(state, handle);
+    const struct net_handle found = net_handle_find(state, handle);
     struct net_conn *conn = found.conn;
     const unsigned index = found.side;
     if (conn == NULL) {

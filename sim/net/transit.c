@@ -89,15 +89,46 @@ static void on_shared_link_crossed(void *context)
     }
 }
 
+static struct sim_flow *flows_of_sender(struct sim_net *net, struct sim_flow **flows)
+{
+    if (*flows == NULL) {
+        *flows = sim_allocate(&net->memory.alloc, NET_LINE_COUNT * sizeof **flows);
+    }
+    return *flows;
+}
+
+static struct sim_line *coarse_line(const struct sim_net *net, struct sim_line **line,
+                                    sim_site site)
+{
+    if (*line == NULL) {
+        *line = shared_link_new(net, net->spec.bandwidth_bytes_per_s, site);
+    }
+    return *line;
+}
+
+void net_add_coarse_lines(struct sim_net *net, const struct net_link *link, struct sim_flow **flows,
+                          struct sim_coarse *piece)
+{
+    struct sim_line *lines[NET_LINE_COUNT];
+    find_shared_links(net, link, lines);
+    if (lines[NET_LINE_OUT] == NULL) {
+        lines[NET_LINE_OUT] = coarse_line(net, &net->sites[link->from].coarse_out, link->from);
+        lines[NET_LINE_IN] = coarse_line(net, &net->sites[link->to].coarse_in, link->to);
+    }
+    for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
+        if (lines[row] != NULL) {
+            sim_coarse_add_line(piece, SIM_STAGE_NETWORK, lines[row],
+                                &flows_of_sender(net, flows)[row], SIM_FINE_BYTES);
+        }
+    }
+}
+
 struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
                                     struct sim_flow **flows, size_t size_bytes)
 {
     struct sim_line *lines[NET_LINE_COUNT];
     if (!find_shared_links(net, link, lines)) {
         return NULL;
-    }
-    if (*flows == NULL) {
-        *flows = sim_allocate(&net->memory.alloc, NET_LINE_COUNT * sizeof **flows);
     }
     struct net_transit *transit = sim_allocate(net->spec.alloc, sizeof *transit);
     transit->net = net;
@@ -109,7 +140,7 @@ struct net_transit *net_transit_new(struct sim_net *net, struct net_link *link,
         load->passed = on_shared_link_crossed;
         load->context = transit;
         transit->line_count += 1;
-        sim_line_add(lines[row], &(*flows)[row], load, size_bytes);
+        sim_line_add(lines[row], &flows_of_sender(net, flows)[row], load, size_bytes);
     }
     return transit;
 }

@@ -5,6 +5,7 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/check.h"
+#include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 #include "sim/engine/heap.h"
 #include "sim/kubernetes/kubernetes.h"
@@ -206,6 +207,7 @@ static void make_net_and_disks(struct sim_run *run, const struct sim_network_spe
         .trace = run->trace,
         .dns = run->dns,
         .reach = &run->result.reach,
+        .coarse = &run->coarse,
         .seed = run->seed,
         .latency_ns = network->latency_ns,
         .bandwidth_bytes_per_s = network->bandwidth_bytes_per_s,
@@ -219,7 +221,10 @@ static void make_net_and_disks(struct sim_run *run, const struct sim_network_spe
         .reach = &run->result.reach,
         .seed = run->seed,
         .watch = {run, on_visible, on_vanished, on_called, on_damaged, on_staged},
+        .coarse = &run->coarse,
+        .complete_route = sim_pod_complete_route,
     };
+    run->coarse.queue = run->queue;
     run->net = sim_net_new(&net);
     run->disks = sim_disks_new(&disks);
 }

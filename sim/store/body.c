@@ -25,6 +25,7 @@ struct piece {
     struct sim_bodies *bodies;
     sim_body_key key;
     uint64_t offset_bytes; /* within the body */
+    enum sim_piece_kind kind;
 };
 
 struct literal {
@@ -258,10 +259,11 @@ static struct rp_chunk literal_chunk(struct literal *literal, uint64_t offset_by
                              length_bytes < rest ? length_bytes : rest};
 }
 
-int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
-                   size_t length_bytes, struct rp_chunk *chunk_out)
+int sim_body_piece(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
+                   size_t length_bytes, enum sim_piece_kind kind, struct rp_chunk *chunk_out)
 {
     if ((key & KEY_KIND_MASK) == KEY_LITERAL) {
+        RP_ASSERT(kind == SIM_PIECE_FINE);
         *chunk_out = literal_chunk(literal_of(bodies, key), offset_bytes, length_bytes);
         return 0;
     }
@@ -270,7 +272,7 @@ int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_
         return RP_ERR_NOMEM;
     }
     size_t start = (size_t)(offset_bytes % SIM_BODY_PIECE_BYTES);
-    size_t rest = (size_t)SIM_BODY_PIECE_BYTES - start;
+    size_t rest = kind == SIM_PIECE_FINE ? (size_t)SIM_BODY_PIECE_BYTES - start : length_bytes;
     *piece = (struct piece){
         .lazy = {.block = {&SIM_BODY_BLOCK, 1, NULL, length_bytes < rest ? length_bytes : rest},
                  .alloc = bodies->alloc,
@@ -278,10 +280,28 @@ int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_
         .bodies = bodies,
         .key = key,
         .offset_bytes = (key & KEY_KIND_MASK) == KEY_SPARSE ? start : offset_bytes,
+        .kind = kind,
     };
     bodies->piece_count += 1;
     *chunk_out = rp_chunk_of(&piece->lazy.block);
     return 0;
+}
+
+int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
+                   size_t length_bytes, struct rp_chunk *chunk_out)
+{
+    return sim_body_piece(bodies, key, offset_bytes, length_bytes, SIM_PIECE_FINE, chunk_out);
+}
+
+enum sim_piece_kind sim_piece_kind_of(struct rp_chunk chunk)
+{
+    bool is_piece = chunk.block != NULL && chunk.block->kind == &SIM_BODY_BLOCK;
+    return is_piece ? ((const struct piece *)chunk.block)->kind : SIM_PIECE_FINE;
+}
+
+bool sim_body_is_literal(sim_body_key key)
+{
+    return (key & KEY_KIND_MASK) == KEY_LITERAL;
 }
 
 bool sim_body_identify(struct rp_chunk chunk, sim_body_key *key_out, uint64_t *offset_out)

@@ -45,8 +45,16 @@ void sim_body_fill(const struct sim_bodies *bodies, sim_body_key key, uint64_t o
  * chunk_out->block. Errors: RP_ERR_NOMEM. */
 RP_MUST_USE int sim_body_chunk(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
                                size_t length_bytes, struct rp_chunk *chunk_out);
+/* Coarse pieces (sim/engine/coarse.h) are marked, so that ports know whether their time has been spent. */
+enum sim_piece_kind { SIM_PIECE_FINE, SIM_PIECE_COARSE, SIM_PIECE_PASSED };
+/* Like sim_body_chunk, but a coarse piece has the full length. A literal body has fine pieces only. */
+RP_MUST_USE int sim_body_piece(struct sim_bodies *bodies, sim_body_key key, uint64_t offset_bytes,
+                               size_t length_bytes, enum sim_piece_kind kind,
+                               struct rp_chunk *chunk_out);
+enum sim_piece_kind sim_piece_kind_of(struct rp_chunk chunk);
 /* Whose bytes these are, by identity; false for any other block. */
 bool sim_body_identify(struct rp_chunk chunk, sim_body_key *key_out, uint64_t *offset_out);
+bool sim_body_is_literal(sim_body_key key);
 /* The same bytes of that body: equal offsets, or equal within the repeated piece of a sparse one. */
 bool sim_body_same_place(sim_body_key key, uint64_t left_bytes, uint64_t right_bytes);
 /* A hash that computes from every byte; close it before the bodies go. Errors: RP_ERR_NOMEM. */
@@ -114,6 +122,11 @@ RP_MUST_USE int sim_content_read(const struct sim_content *content, uint64_t off
 /* As before, but exactly min(length_bytes, rest): joined (joined.h) when it spans several
  * extents or pieces. */
 RP_MUST_USE int sim_content_read_joined(const struct sim_content *content, uint64_t offset_bytes,
+                                        size_t length_bytes, struct rp_chunk *chunk_out);
+/* Returns how many bytes from the offset on are one range of a generated body. */
+uint64_t sim_content_generated_run(const struct sim_content *content, uint64_t offset_bytes);
+/* Reads such a range as a coarse piece that has passed its route. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int sim_content_read_passed(const struct sim_content *content, uint64_t offset_bytes,
                                         size_t length_bytes, struct rp_chunk *chunk_out);
 /* Truth: the bytes are those of the body, all of them. By identity where possible.
  * The bytes of another body with the same prefix count as different (sim_bodies_share_prefix). */

@@ -264,6 +264,29 @@ int sim_content_read_joined(const struct sim_content *content, uint64_t offset_b
     return join(content, offset_bytes, wanted, chunk_out);
 }
 
+uint64_t sim_content_generated_run(const struct sim_content *content, uint64_t offset_bytes)
+{
+    uint64_t within;
+    uint32_t index = find(content, offset_bytes, &within);
+    if (index == content->extent_count) {
+        return 0;
+    }
+    const struct sim_extent *extent = &extents_seen(content)[index];
+    bool is_generated =
+        !extent->is_zero && extent->block == NULL && !sim_body_is_literal(extent->key);
+    return is_generated ? extent->length_bytes - within : 0;
+}
+
+int sim_content_read_passed(const struct sim_content *content, uint64_t offset_bytes,
+                            size_t length_bytes, struct rp_chunk *chunk_out)
+{
+    RP_ASSERT(length_bytes > 0 && length_bytes <= sim_content_generated_run(content, offset_bytes));
+    uint64_t within;
+    const struct sim_extent *extent = &extents_seen(content)[find(content, offset_bytes, &within)];
+    return sim_body_piece(content->bodies, extent->key, extent->offset_bytes + within, length_bytes,
+                          SIM_PIECE_PASSED, chunk_out);
+}
+
 /* ---- Truth ------------------------------------------------------------------------------------- */
 
 static bool bytes_are(const struct sim_content *content, const struct sim_extent *extent,

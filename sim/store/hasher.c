@@ -2,6 +2,7 @@
 
 #include "protocol/base/error.h"
 #include "sim/store/joined.h"
+#include "sim/store/lazy.h"
 
 struct sim_hash {
     struct rp_hash hash; /* must be the first member */
@@ -62,7 +63,7 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
         sim_body_feed(hasher->bodies, own->key, own->length_bytes, own->real);
     }
     if (own->is_real_fed && !sim_bodies_are_abandoned(hasher->bodies)) {
-        rp_hash_update(own->real, chunk);
+        sim_chunk_feed(chunk, own->real);
     }
     if (hasher->hashed != NULL) {
         hasher->hashed(hasher->context, chunk.length_bytes);

@@ -38,6 +38,8 @@ struct sim_store *sim_store_new(struct sim_disks *disks, const struct sim_store_
     store->spec = *spec;
     store->spec.name = rp_view_text(NULL);
     store->table.index = &disks->index;
+    store->line = (struct sim_line){
+        .queue = disks->spec.queue, .number = spec->number, .bytes_per_s = RP_NS_PER_S};
     sim_rng_init(&store->rng, disks->spec.seed, "disk", spec->name, 0);
     sim_rng_init(&store->fault_rng, disks->spec.seed, "disk-fault", spec->name, 0);
     store_port_init(store);
@@ -344,6 +346,7 @@ void sim_store_set_faults(struct sim_store *store, const struct fault_disk_spec 
     }
     store->faults = *faults;
     fault_disk_set(store->fault, faults, store_free_bytes(store));
+    sim_coarse_interrupt_all(store->disks->spec.coarse);
 }
 
 struct fault_disk_spec sim_store_faults(const struct sim_store *store)

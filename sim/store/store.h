@@ -20,6 +20,7 @@
 #include "protocol/base/buffer.h"
 #include "protocol/ports.h"
 #include "protocol/release.h"
+#include "sim/engine/coarse.h"
 #include "sim/engine/event_queue.h"
 #include "sim/engine/gate.h"
 #include "sim/engine/rng.h"
@@ -67,6 +68,10 @@ struct sim_disks_spec {
     struct sim_reach *reach; /* may be NULL: nobody counts faults */
     uint64_t seed;
     struct sim_store_watch watch;
+    struct sim_coarse_list *coarse; /* borrowed; NULL means that all pieces are fine */
+    /* Adds the rest of the route, from the owner of a store to `destination` if that is not 0, and sets the piece's
+     * longest duration. Returns false if the route needs fine pieces. */
+    bool (*complete_route)(void *owner, rp_conn destination, struct sim_coarse *piece);
 };
 
 struct sim_store_spec {
@@ -118,6 +123,13 @@ void sim_store_killed(struct sim_store *store, bool is_power_lost);
 void sim_store_thaw(struct sim_store *store);
 /* A new volume: an empty, healthy disk. Detached only. */
 void sim_store_wipe(struct sim_store *store);
+
+/* ---- Coarse pieces ---------------------------------------------------------------------------- */
+
+/* Returns the largest coarse piece of a file, or 0 if the file moves in fine pieces. */
+uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes);
+/* Adds this disk to the route of a piece, as SIM_STAGE_READ or SIM_STAGE_WRITE. */
+void sim_store_add_stage(struct sim_store *store, enum sim_stage stage, struct sim_coarse *piece);
 
 /* ---- Snapshots -------------------------------------------------------------------------------- */
 

@@ -80,6 +80,8 @@ struct store_op {
     rp_store_handle handle;
     struct rp_chunk chunk; /* owned reference: bytes to write, or read */
     uint64_t offset_bytes, length_bytes;
+    struct sim_coarse *coarse; /* owned; NULL unless the operation began as a coarse piece */
+    uint64_t passed_bytes;     /* how much of that piece has passed its route */
     size_t item_max;
     struct rp_view path;   /* or prefix; in `text` */
     struct rp_view second; /* hash, cursor or new path; in `text` */
@@ -116,12 +118,27 @@ struct sim_store {
     uint64_t used_bytes;
     size_t plain_count;
     rp_time_ns busy_until_ns, last_finish_ns;
+    struct sim_line line;          /* the work for coarse pieces, which is not in `busy_until_ns` */
     bool is_instant;               /* its calls have no latency */
     struct fault_disk_spec faults; /* those of calls are in `fault` */
     rp_time_ns held_up_until_ns;   /* 0: it never was slow or stuck */
     struct fault_disk *fault;      /* owned; between the node and `port` */
     struct sim_rng fault_rng;
 };
+
+/* store_coarse.c */
+/* Returns the length of a coarse piece for a read of at most `left_bytes`. */
+uint64_t store_coarse_read_bytes(const struct sim_content *content, uint64_t offset_bytes,
+                                 uint64_t left_bytes);
+/* Tries to move up to `length_bytes` of the read or write as a coarse piece; store_op_continue then follows. */
+bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn destination);
+
+/* store_port.c */
+/* These functions return how long the bytes occupy the disk. */
+rp_time_ns store_read_ns(const struct sim_store *store, uint64_t bytes);
+rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes);
+/* Schedules a read or write of which `passed_bytes` have taken their time already. With 0, it moves a fine piece. */
+void store_op_continue(struct store_op *op, uint64_t passed_bytes);
 
 /* store_index.c */
 void store_index_init(struct store_index *index, const struct rp_alloc *alloc);

@@ -98,6 +98,10 @@ static void op_free(struct store_op *op)
 {
     RP_QUEUE_REMOVE(op->store->first, op->store->last, op);
     rp_block_release(op->chunk.block);
+    if (op->coarse != NULL) {
+        sim_coarse_cancel(op->coarse);
+        rp_release(store_alloc(op->store), op->coarse);
+    }
     rp_release(store_alloc(op->store), op);
 }
 
@@ -168,7 +172,8 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
     }
     store->busy_until_ns = later(store->busy_until_ns, now_ns) + cost_ns;
     rp_time_ns latency_ns = sim_rng_range(&store->rng, store->spec.latency_ns);
-    rp_time_ns finish_ns = store->busy_until_ns + (store->is_instant ? 0 : latency_ns);
+    rp_time_ns finish_ns = store->busy_until_ns + (store->is_instant ? 0 : latency_ns) +
+                           sim_line_interleave(&store->line, cost_ns);
     finish_ns = later(finish_ns, store->last_finish_ns);
     store->last_finish_ns = finish_ns;
     op->finish_ns = store->spec.sync_ns.high == 0 ? finish_ns : durable_at(op, finish_ns);
@@ -176,6 +181,36 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
         op->request->port_handle = (uint64_t)(uintptr_t)op;
     }
     op_schedule(op, op->finish_ns);
+}
+
+rp_time_ns store_read_ns(const struct sim_store *store, uint64_t bytes)
+{
+    return time_of(bytes, store->spec.read_bytes_per_s);
+}
+
+rp_time_ns store_write_ns(const struct sim_store *store, uint64_t bytes)
+{
+    return time_of(bytes, store->spec.write_bytes_per_s) +
+           time_of(bytes, store->spec.hash_bytes_per_s);
+}
+
+void store_op_continue(struct store_op *op, uint64_t passed_bytes)
+{
+    struct sim_store *store = op->store;
+    if (op->kind == STORE_STAGE_WRITE && sim_piece_kind_of(op->chunk) == SIM_PIECE_COARSE) {
+        const size_t taken_bytes = passed_bytes != 0 ? (size_t)passed_bytes : SIM_FINE_BYTES;
+        op->chunk.length_bytes =
+            taken_bytes < op->chunk.length_bytes ? taken_bytes : op->chunk.length_bytes;
+    }
+    op->passed_bytes = passed_bytes;
+    if (passed_bytes != 0 && store->is_attached) {
+        op->request->port_handle = (uint64_t)(uintptr_t)op;
+        op_schedule(op, store_now(store));
+    } else if (op->kind == STORE_READ) {
+        op_start(op, store_read_ns(store, op->length_bytes));
+    } else {
+        op_start(op, store_write_ns(store, op->chunk.length_bytes));
+    }
 }
 
 static struct store_stage *stage_new(struct sim_store *store, const struct store_op *op)
@@ -327,8 +362,14 @@ static int apply_read(struct sim_store *store, struct store_op *op)
     if (!is_reader) {
         return RP_ERR_IO;
     }
-    return sim_content_read_joined(&handle->object->content, op->offset_bytes,
-                                   (size_t)op->length_bytes, &op->chunk);
+    const struct sim_content *content = &handle->object->content;
+    /* The file may have been damaged or truncated while a coarse piece was under way. */
+    if (op->passed_bytes != 0 &&
+        op->passed_bytes <= sim_content_generated_run(content, op->offset_bytes)) {
+        return sim_content_read_passed(content, op->offset_bytes, (size_t)op->passed_bytes,
+                                       &op->chunk);
+    }
+    return sim_content_read_joined(content, op->offset_bytes, (size_t)op->length_bytes, &op->chunk);
 }
 
 /* A life that is over left them; nobody will go on with them. `path` NULL: whatever they stand for. */
@@ -465,7 +506,7 @@ static void op_due(void *context, uint64_t argument)
 void sim_store_thaw(struct sim_store *store)
 {
     for (struct store_op *op = store->first; op != NULL; op = op->next) {
-        if (op->event == 0) {
+        if (op->event == 0 && op->is_applied) {
             op_schedule(op, store_now(store));
         }
     }
@@ -476,12 +517,6 @@ void sim_store_thaw(struct sim_store *store)
 static struct rp_view none(void)
 {
     return rp_view_text(NULL);
-}
-
-static uint64_t write_cost(const struct sim_store *store, uint64_t bytes)
-{
-    return time_of(bytes, store->spec.write_bytes_per_s) +
-           time_of(bytes, store->spec.hash_bytes_per_s);
 }
 
 static void port_stat(void *state, struct rp_store_request *request, struct rp_view path)
@@ -519,7 +554,10 @@ static void port_stage_write(void *state, struct rp_store_request *request, rp_s
     struct store_op *op = op_new(state, STORE_STAGE_WRITE, request, none(), none());
     op->handle = writer;
     op->chunk = keep(op->store, chunk);
-    op_start(op, write_cost(state, chunk.length_bytes));
+    const enum sim_piece_kind kind = sim_piece_kind_of(chunk);
+    if (kind != SIM_PIECE_COARSE || !store_coarse_start(op, chunk.length_bytes, 0)) {
+        store_op_continue(op, kind == SIM_PIECE_PASSED ? chunk.length_bytes : 0);
+    }
 }
 
 static void port_stage_publish(void *state, struct rp_store_request *request,
@@ -578,7 +616,15 @@ static void port_read(void *state, struct rp_store_request *request, rp_store_ha
     op->handle = reader;
     op->offset_bytes = offset_bytes;
     op->length_bytes = length_bytes;
-    op_start(op, time_of(length_bytes, store->spec.read_bytes_per_s));
+    const struct store_handle *handle = handle_find(store, reader);
+    const uint64_t coarse_bytes =
+        handle == NULL || handle->object == NULL
+            ? 0
+            : store_coarse_read_bytes(&handle->object->content, offset_bytes,
+                                      request->sequence_bytes);
+    if (!store_coarse_start(op, coarse_bytes, request->destination)) {
+        store_op_continue(op, 0);
+    }
 }
 
 static void port_remove(void *state, struct rp_store_request *request, struct rp_view path)
@@ -609,6 +655,9 @@ static void port_cancel(void *state, struct rp_store_request *request)
         return;
     }
     op->is_cancelled = true;
+    if (op->coarse != NULL) {
+        sim_coarse_cancel(op->coarse);
+    }
     sim_event_queue_cancel(store->disks->spec.queue, op->event);
     op_schedule(op, store_now(store));
 }

@@ -5,6 +5,7 @@
 
 #include "protocol/base/list.h"
 #include "sim/base/memory.h"
+#include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 
@@ -256,10 +257,8 @@ static void on_single_stored(struct rp_flush_request *request, int error)
 static bool read_body(void *context, uint64_t offset, size_t max_bytes, struct rp_chunk *chunk_out)
 {
     struct sim_compaction *compaction = context;
-    uint64_t rest = compaction->request.size_bytes - offset;
-    size_t wanted = rest < max_bytes ? (size_t)rest : max_bytes;
-    return sim_body_chunk(compaction->world->bodies, compaction->key, offset, wanted, chunk_out) ==
-           0;
+    return sim_pod_read_source(compaction->pod, compaction->key, compaction->request.size_bytes,
+                               offset, max_bytes, chunk_out);
 }
 
 static void begin_singles(struct sim_compaction *compaction)

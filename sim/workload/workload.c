@@ -7,6 +7,7 @@
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 #include "sim/base/arena.h"
+#include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 
 /* One sim_flush a call of `flush`: it makes the bodies one after another, hands each to the node's
@@ -91,10 +92,8 @@ static void end_flush(struct sim_flush *flush, int error)
 static bool read_body(void *context, uint64_t offset, size_t max_bytes, struct rp_chunk *chunk_out)
 {
     struct sim_flush *flush = context;
-    uint64_t rest = flush->request.size_bytes - offset;
-    size_t wanted = rest < max_bytes ? (size_t)rest : max_bytes;
-    return !sim_bodies_are_abandoned(flush->world->bodies) &&
-           sim_body_chunk(flush->world->bodies, flush->key, offset, wanted, chunk_out) == 0;
+    return sim_pod_read_source(flush->pod, flush->key, flush->request.size_bytes, offset, max_bytes,
+                               chunk_out);
 }
 
 static void resume(void *context, uint64_t argument)

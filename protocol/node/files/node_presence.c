@@ -332,14 +332,13 @@ static void on_read(void *owner, int error)
 
 static void read_more(struct node_check *check)
 {
-    const struct rp_store_port *store = &check->node->ports.store;
     uint64_t left_bytes = check->stat.size_bytes - check->offset_bytes;
     if (left_bytes == 0) {
         end_reading(check);
         return;
     }
-    store->read(store->state, begin_call(check, on_read), check->reader, check->offset_bytes,
-                left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
+    node_read_next(check->node, begin_call(check, on_read), check->reader, check->offset_bytes,
+                   left_bytes);
 }
 
 /* The reader was opened between two stats. If both show the same object, the reader reads that
@@ -546,11 +545,9 @@ static void on_prefix_read(void *owner, int error)
 
 static void read_prefix(struct node_prefix *prefix)
 {
-    uint64_t left_bytes = prefix->size_bytes - prefix->hashed_bytes;
-    size_t length_bytes =
-        left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES;
-    NODE_STORE_HASHED(read, &prefix->call, on_prefix_read, prefix->hash, prefix->reader,
-                      prefix->hashed_bytes, length_bytes);
+    node_read_next(prefix->call.node,
+                   node_call_begin_hashed(&prefix->call, on_prefix_read, prefix->hash),
+                   prefix->reader, prefix->hashed_bytes, prefix->size_bytes - prefix->hashed_bytes);
 }
 
 static void on_prefix_opened(void *owner, int error)

@@ -163,9 +163,8 @@ static void hash_next_chunk(struct node_recovery *recovery)
         close_file_and_continue(recovery, register_file(recovery));
         return;
     }
-    NODE_STORE_HASHED(read, &recovery->call, on_read, recovery->hash, recovery->reader,
-                      recovery->offset_bytes,
-                      left_bytes < RP_BODY_CHUNK_BYTES ? (size_t)left_bytes : RP_BODY_CHUNK_BYTES);
+    node_read_next(recovery->node, node_call_begin_hashed(&recovery->call, on_read, recovery->hash),
+                   recovery->reader, recovery->offset_bytes, left_bytes);
 }
 
 /* The stat runs after the open, so the opened file either has this mtime or has been replaced or removed since. */

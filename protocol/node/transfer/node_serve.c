@@ -190,6 +190,13 @@ static bool may_go_on(const struct node_serve *serve)
     return now != NULL && now->lsn == entry->lsn;
 }
 
+static void read_next(struct node_serve *serve, const struct rp_serve_action *action)
+{
+    struct rp_store_request *request = node_call_begin(&serve->call, on_read);
+    request->destination = node_inbound_link(serve->inbound)->conn.number;
+    node_read_next(serve->node, request, serve->reader, action->offset_bytes, action->left_bytes);
+}
+
 static void send_chunk(struct node_serve *serve, const struct rp_serve_action *action)
 {
     struct rp_serve_event event = {.kind = RP_SERVE_EV_SENT};
@@ -246,10 +253,7 @@ static bool carry_out(struct node_serve *serve, const struct rp_serve_action *ac
     case RP_SERVE_DO_REPORT_BEGIN: see(serve, RP_SEE_SERVE_BEGIN, action); break;
     case RP_SERVE_DO_STAT: return ask_existence(serve, action->path);
     case RP_SERVE_DO_OPEN: NODE_STORE(read_open, &serve->call, on_opened, action->path); break;
-    case RP_SERVE_DO_READ:
-        NODE_STORE(read, &serve->call, on_read, serve->reader, action->offset_bytes,
-                   action->length_bytes);
-        break;
+    case RP_SERVE_DO_READ: read_next(serve, action); break;
     case RP_SERVE_DO_CANCEL_STORE: node_call_cancel(&serve->call); break;
     case RP_SERVE_DO_READ_CLOSE: node_read_close(serve->node, &serve->reader); break;
     case RP_SERVE_DO_SEND: send_chunk(serve, action); break;

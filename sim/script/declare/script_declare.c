@@ -231,6 +231,7 @@ static const struct script_option storage_options[] = {
     {"sync", SCRIPT_DURATION_RANGE, .to = STORAGE(sync_ns)},
     {"hash", SCRIPT_RATE, .to = STORAGE(hash_bytes_per_s)},
     {"capacity", SCRIPT_SIZE, .to = STORAGE(capacity_bytes)},
+    {"pieces", SCRIPT_WORD, .to = STORAGE(pieces), .words = SCRIPT_WORDS("coarse", "fine")},
     {0},
 };
 

@@ -276,7 +276,8 @@ void witness_begin_recording(void *context, struct sim_world *world)
     witness->tap = (struct sim_net_tap){.context = witness,
                                         .left = SIM_SITE_NONE,
                                         .right = SIM_SITE_NONE,
-                                        .passes = witness_on_network_send};
+                                        .passes = witness_on_network_send,
+                                        .is_passive = true};
     sim_trace_listen(sim_world_trace(world), &listener);
     sim_net_tap(sim_world_net(world), &witness->tap);
 }

@@ -1,0 +1,58 @@
+#include "sim/cluster/pod_coarse.h"
+
+#include "sim/cluster/world_internal.h"
+
+/* A time-out loses the coarse piece that is under way, so a piece lasts only this fraction of the shortest time-out. */
+#define PIECES_PER_TIMEOUT    32
+#define PIECE_DURATION_MAX_NS (2 * RP_NS_PER_S)
+
+/* With `storage.hash`, each piece holds the node up while it is hashed, so the size of pieces matters. */
+static bool moves_coarse_pieces(const struct sim_pod *pod)
+{
+    const struct sim_storage_spec *storage = &pod->world->spec.storage;
+    return storage->pieces == SIM_PIECES_COARSE && storage->hash_bytes_per_s == 0 &&
+           !pod->is_frozen && sim_store_is_healthy(pod->store);
+}
+
+static void limit_duration(struct sim_coarse *piece, rp_time_ns timeout_ns)
+{
+    if (timeout_ns / PIECES_PER_TIMEOUT < piece->duration_max_ns) {
+        piece->duration_max_ns = timeout_ns / PIECES_PER_TIMEOUT;
+    }
+}
+
+bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *piece)
+{
+    struct sim_pod *pod = owner;
+    piece->duration_max_ns = PIECE_DURATION_MAX_NS;
+    if (!moves_coarse_pieces(pod)) {
+        return false;
+    }
+    if (destination == 0) {
+        return true;
+    }
+    struct sim_pod *receiver =
+        pod->is_hostile ? NULL : sim_endpoint_add_stage(pod->endpoint, destination, piece);
+    if (receiver == NULL || !moves_coarse_pieces(receiver)) {
+        return false;
+    }
+    sim_store_add_stage(receiver->store, SIM_STAGE_WRITE, piece);
+    limit_duration(piece, pod->config.replication_serve_timeout_ns);
+    limit_duration(piece, receiver->config.replication_fetch_timeout_ns);
+    return true;
+}
+
+bool sim_pod_read_source(struct sim_pod *pod, sim_body_key key, uint64_t size_bytes,
+                         uint64_t offset_bytes, size_t asked_bytes, struct rp_chunk *chunk_out)
+{
+    struct sim_bodies *bodies = pod->world->bodies;
+    const uint64_t left_bytes = size_bytes - offset_bytes;
+    const uint64_t coarse_bytes = sim_coarse_bytes_of_file(size_bytes);
+    const bool is_coarse =
+        coarse_bytes != 0 && !sim_body_is_literal(key) && moves_coarse_pieces(pod);
+    const uint64_t wanted_bytes = is_coarse ? coarse_bytes : asked_bytes;
+    return !sim_bodies_are_abandoned(bodies) &&
+           sim_body_piece(bodies, key, offset_bytes,
+                          (size_t)(left_bytes < wanted_bytes ? left_bytes : wanted_bytes),
+                          is_coarse ? SIM_PIECE_COARSE : SIM_PIECE_FINE, chunk_out) == 0;
+}

@@ -1,0 +1,66 @@
+/* Decides which reads and writes of a store move a coarse piece (sim/engine/coarse.h), and how large it is. */
+#include "sim/base/memory.h"
+#include "sim/store/store_internal.h"
+
+/* A file moves in at least this many coarse pieces, so that a crash finds a partial copy. */
+#define PIECES_PER_FILE 4
+
+uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes)
+{
+    const uint64_t unit = PIECES_PER_FILE * SIM_FINE_BYTES;
+    const uint64_t piece_bytes = (file_bytes + unit - 1) / unit * SIM_FINE_BYTES;
+    if (file_bytes <= SIM_FINE_FILE_BYTES_MAX) {
+        return 0;
+    }
+    return piece_bytes > SIM_FINE_FILE_BYTES_MAX ? piece_bytes : SIM_FINE_FILE_BYTES_MAX;
+}
+
+void sim_store_add_stage(struct sim_store *store, enum sim_stage stage, struct sim_coarse *piece)
+{
+    const bool is_read = stage == SIM_STAGE_READ;
+    piece->latency_ns[stage] = store->is_instant ? (struct sim_range){0} : store->spec.latency_ns;
+    sim_coarse_add_line(piece, stage, &store->line, NULL,
+                        is_read ? store_read_ns(store, SIM_FINE_BYTES)
+                                : store_write_ns(store, SIM_FINE_BYTES));
+}
+
+static void on_passed(void *context, uint64_t fine_count)
+{
+    struct store_op *op = context;
+    store_op_continue(op, fine_count * SIM_FINE_BYTES);
+}
+
+bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn destination)
+{
+    struct sim_store *store = op->store;
+    const struct sim_disks_spec *disks = &store->disks->spec;
+    if (disks->coarse == NULL || !store->is_attached || length_bytes <= SIM_FINE_BYTES) {
+        return false;
+    }
+    struct sim_coarse *piece = sim_allocate(disks->alloc, sizeof *piece);
+    piece->done = on_passed;
+    piece->context = op;
+    sim_store_add_stage(store, op->kind == STORE_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE, piece);
+    if (disks->complete_route(store->spec.owner, destination, piece) &&
+        sim_coarse_start(disks->coarse, piece, length_bytes / SIM_FINE_BYTES, &store->rng)) {
+        op->coarse = piece;
+        op->request->port_handle = (uint64_t)(uintptr_t)op;
+        return true;
+    }
+    rp_release(disks->alloc, piece);
+    return false;
+}
+
+/* The last fine piece of a file is left over. It passes the stages one after another, which accounts for the time that
+ * a pipeline takes to drain. */
+uint64_t store_coarse_read_bytes(const struct sim_content *content, uint64_t offset_bytes,
+                                 uint64_t left_bytes)
+{
+    const uint64_t piece_bytes = sim_coarse_bytes_of_file(content->length_bytes);
+    if (piece_bytes == 0 || left_bytes == 0) {
+        return 0;
+    }
+    const uint64_t run_bytes = sim_content_generated_run(content, offset_bytes);
+    left_bytes = left_bytes < run_bytes ? left_bytes : run_bytes;
+    return left_bytes > piece_bytes ? piece_bytes : left_bytes - (left_bytes > 0);
+}
