@@ -1,4 +1,4 @@
-/* This file alone uses OpenSSL's SHA256_CTX, which version 3 ships but marks as deprecated. That state is a plain
+/* This file uses OpenSSL's SHA256_CTX, which version 3 ships but marks as deprecated. That state is a plain
  * struct, so a MAC begins with a copy of it. The EVP calls run the same code for the blocks, but allocate, wipe and
  * free a state for every start, which costs more than the hashing of a short message. */
 #define OPENSSL_SUPPRESS_DEPRECATED

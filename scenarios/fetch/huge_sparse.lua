@@ -3,7 +3,7 @@
 --
 -- Its size and offsets exceed 32 bits. One reader gets it in one attempt. The other loses its connection beyond 2 GiB
 -- and again beyond 4 GiB, and resumes there; after a restart it finds the file intact. The content is not `sparse`,
--- which repeats itself and would hide an offset that has wrapped around. Hashing it takes seconds.
+-- which repeats itself and would hide an offset that has wrapped around.
 local BYTES_PER_S = 12500000
 
 return {

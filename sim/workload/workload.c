@@ -197,6 +197,16 @@ static bool may_be_generated_name(struct rp_view path)
     return is_match;
 }
 
+/* Returns true if some release may store another path as the same file, as Arc does with `a..b` and `a_b`. */
+static bool may_be_alias(struct rp_view path)
+{
+    bool has_two_dots = false;
+    for (size_t at = 1; at < path.length_bytes; at += 1) {
+        has_two_dots = has_two_dots || (path.bytes[at - 1] == '.' && path.bytes[at] == '.');
+    }
+    return has_two_dots || (path.length_bytes != 0 && rp_path_storable(path) != RP_PATH_OK);
+}
+
 /* No two versions of a path may share a prefix. A generated name is used once, and gets prefix 0. A path that the
  * scenario names gets the next prefix that it cannot have had. */
 static size_t choose_prefix(const struct sim_flush *flush)
@@ -225,8 +235,9 @@ static void make_body(struct sim_flush *flush)
     const bool is_retry = key == flush->generated_key && size_bytes == flush->request.size_bytes;
     flush->generated_key = key;
     flush->request.size_bytes = size_bytes;
-    if (request_id != 0 || flush->spec.is_sparse) {
-        flush->key = key; /* The id or the repeated piece determines the contents. */
+    /* Requests with one id have equal contents under any path, and an alias needs distinct ones. */
+    if (request_id != 0 || flush->spec.is_sparse || may_be_alias(flush->spec.path)) {
+        flush->key = key;
     } else if (!is_retry) {
         flush->key = sim_body_key_share(world->bodies, key, size_bytes, choose_prefix(flush));
     }

@@ -166,6 +166,26 @@ TEST(a_part_of_another_file_counts_as_wrong)
     sim_content_clear(&content);
 }
 
+/* Arc stores both paths as one file, so a download of one can resume with the bytes of the other. */
+TEST(an_alias_shares_no_prefix)
+{
+    struct script_outcome outcome;
+    const struct script_options options = {
+        .path = "case.lua",
+        .seed = 1,
+        .text = "return { name = 'x', closing = 'short', run = function(c)\n"
+                "  c:flush{ bytes = '2MiB', path = 'db/a_b' } c:flush{ bytes = '2MiB', path = "
+                "'db/a..b' }\n"
+                "end }"};
+    ck_assert_int_eq(script_run_file(&options, &outcome), 0);
+    ck_assert_msg(outcome.is_run, "%s", outcome.error);
+    size_t cursor = 0;
+    const struct sim_version *plain = sim_truth_next_version(outcome.world->truth, &cursor);
+    const struct sim_version *alias = sim_truth_next_version(outcome.world->truth, &cursor);
+    ck_assert(!sim_bodies_share_prefix(outcome.world->bodies, plain->key, alias->key));
+    script_outcome_clear(&outcome);
+}
+
 /* A flush, a preloaded file, a merge and a named file are each written twice more, by a rewrite and by a flush. */
 TEST(versions_of_a_path_differ_from_their_first_bytes)
 {

@@ -144,7 +144,7 @@ TEST(search_for_an_old_missing_file_does_not_depend_on_its_cursor)
     script_outcome_clear(&outcome);
 }
 
-/* For large files only a few bodies are hashed, but adjacent files still differ. */
+/* Large files share a prefix, but their digests differ. */
 TEST(large_files_differ_from_their_neighbours)
 {
     static const char text[] =
