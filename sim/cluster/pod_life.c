@@ -123,6 +123,13 @@ static void fill_random(void *state, enum rp_random_purpose purpose, uint8_t *by
     sim_rng_fill(&pod->random[purpose], bytes, length_bytes);
 }
 
+static void report_mixed_hash(void *context)
+{
+    struct sim_pod *pod = context;
+    sim_world_violate(pod->world, sim_property_name(SIM_PROP_STAGING_DISCIPLINE), pod,
+                      "hash/other-file", "a hash of one file continues with the bytes of another");
+}
+
 static void write_log(void *state, enum rp_log_level level, struct rp_view text)
 {
     struct sim_pod *pod = state;
@@ -300,7 +307,7 @@ static int make_ports(struct sim_pod *pod)
     pod->ports.clock = *sim_clock_attach(pod->clock, &gate, pod->number);
     sim_store_set_names(pod->store, rp_release_traits(pod->release));
     pod->ports.store = *sim_store_attach(pod->store, &gate, &pod->ports.clock);
-    pod->hasher = (struct sim_hasher){world->bodies, pod, sim_pod_hashed};
+    pod->hasher = (struct sim_hasher){world->bodies, pod, sim_pod_hashed, report_mixed_hash};
     pod->ports.hash = sim_hasher_port(&pod->hasher);
     pod->ports.random = (struct rp_random_port){pod, fill_random};
     pod->ports.log = (struct rp_log_port){pod, write_log};

@@ -29,10 +29,19 @@ static void begin(struct rp_hash *hash)
 static bool chunk_continues_file_body(const struct sim_hash *own, struct rp_chunk part,
                                       sim_body_key *key_out)
 {
+    const struct sim_hasher *hasher = own->hasher;
     uint64_t offset_bytes;
-    return sim_body_identify(part, key_out, &offset_bytes) &&
-           (own->length_bytes == 0 || *key_out == own->key) &&
-           sim_body_same_place(*key_out, offset_bytes, own->length_bytes);
+    if (!sim_body_identify(part, key_out, &offset_bytes) ||
+        !sim_body_same_place(*key_out, offset_bytes, own->length_bytes)) {
+        return false;
+    }
+    if (own->length_bytes == 0 || *key_out == own->key) {
+        return true;
+    }
+    if (hasher->mixed != NULL && sim_bodies_share_prefix(hasher->bodies, own->key, *key_out)) {
+        hasher->mixed(hasher->context);
+    }
+    return false;
 }
 
 /* Returns true, and adds the chunk's length, if the whole chunk continues the file body hashed so far. */

@@ -15,6 +15,9 @@ struct sim_hasher {
     void *context;
     /* Called from within rp_hash_update with the number of bytes hashed; may be NULL. */
     void (*hashed)(void *context, size_t length_bytes);
+    /* Called when one file's bytes continue another's with the same prefix (body.h), which the digest cannot reveal.
+     * May be NULL. */
+    void (*mixed)(void *context);
 };
 
 struct rp_hash_port sim_hasher_port(struct sim_hasher *hasher);

@@ -212,6 +212,27 @@ TEST(a_repeated_piece_has_the_hash_of_its_bytes, .first = GENERATED, .end = LITE
     expect_hash_of_fed_bytes();
 }
 
+static void count_mixed(void *context)
+{
+    *(int *)context += 1;
+}
+
+/* The hash begins with another file. `_i` is that file's prefix, and only prefix 0 gives equal bytes. */
+TEST(files_with_one_prefix_are_reported_when_mixed, .end = 2)
+{
+    const uint64_t length_bytes = SIM_BODY_UNSHARED_BYTES_MAX + 1;
+    const sim_body_key wanted = sim_body_key_share(bodies, keys[GENERATED], length_bytes, 0);
+    const sim_body_key other = sim_body_key_share(bodies, keys[OTHER], length_bytes, (size_t)_i);
+    int mixed_count = 0;
+    hasher.context = &mixed_count;
+    hasher.mixed = count_mixed;
+    restart_hash();
+    hash_and_release_chunk(take_body_chunk(other, 0, 100));
+    hash_and_release_chunk(take_body_chunk(wanted, 100, 100));
+    expect_hash_of_fed_bytes();
+    ck_assert_int_eq(mixed_count, _i == 0 ? 1 : 0);
+}
+
 /* If the allocation for caching a digest fails, the digest is still right, and is recomputed next
  * time. */
 TEST(a_digest_needs_no_memory)
