@@ -18,13 +18,14 @@
 #include "protocol/base/panic.h"
 #include "sim/base/memory.h"
 
-#define DIGIT_BITS  6
-#define SLOT_COUNT  64
-#define LEVEL_COUNT 11 /* 11 * 6 >= 64 bits */
-#define POOL_FIRST  1024u
-#define RUN_FIRST   24u  /* a slot of so many entries is sorted rather than spread */
-#define RUN_SPLIT   128u /* a run that grew to so many is cut when it can be */
-#define DEAD_MIN    8192u
+#define DIGIT_BITS    6
+#define SLOT_COUNT    64
+#define LEVEL_COUNT   11 /* 11 * 6 >= 64 bits */
+#define POOL_FIRST    1024u
+#define RUN_FIRST     24u   /* a slot of so many entries is sorted rather than spread */
+#define RUN_SPLIT     128u  /* a run that grew to so many is cut when it can be */
+#define SLOT_KEPT_MAX 1024u /* a larger slot frees its array once it is empty */
+#define DEAD_MIN      8192u
 
 struct event {
     sim_event_fn run;
@@ -247,6 +248,10 @@ static void slot_spread(struct sim_event_queue *queue, unsigned level, unsigned 
     slot_clear(queue, level, slot);
     for (uint32_t index = 0; index < count; index += 1) {
         slot_append(queue, source->items[index]);
+    }
+    if (source->max > SLOT_KEPT_MAX) {
+        rp_release(queue->alloc, source->items);
+        *source = (struct entries){0};
     }
 }
 
