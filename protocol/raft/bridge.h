@@ -26,6 +26,7 @@
 struct raft_io;
 struct rp_bridge;
 struct rp_raft_guard;
+struct raft_buffer;
 
 /* What the bridge needs of the transport besides raft_io. */
 struct rp_bridge_world {
@@ -37,9 +38,11 @@ struct rp_bridge_world {
     /* The member cannot go on: its folder cannot be read, or a snapshot not restored. It applies nothing more, and the
      * process must end. Once, maybe from within the library. */
     void (*failed)(void *context, const char *reason);
-    /* Returns the command for an entry of libraft's log. A transport may give the library references in place of the
-     * commands that it receives. NULL if the entries always hold the commands themselves. */
-    struct rp_view (*resolve)(void *context, struct rp_view stored);
+    /* A transport that keeps the commands itself may give libraft short references in their place. `shorten` may
+     * overwrite a command that is about to be appended at `index`. `resolve` returns the command for any entry of the
+     * log. Both are NULL if the entries always hold the commands. */
+    void (*shorten)(void *context, uint64_t index, struct raft_buffer *command);
+    struct rp_view (*resolve)(void *context, const struct raft_buffer *stored);
 };
 
 /* A new cluster from this member's log, at its start (behaviour.md 15.5). The port's `start` then gives

@@ -40,10 +40,8 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, voi
         return 0;
     }
     const struct rp_bridge_world *world = &bridge->params.world;
-    struct rp_view command = rp_view_make(buffer->base, buffer->len);
-    if (world->resolve != NULL) {
-        command = world->resolve(world->context, command);
-    }
+    const struct rp_view command = world->resolve != NULL ? world->resolve(world->context, buffer)
+                                                          : rp_view_make(buffer->base, buffer->len);
     uint64_t index = raft_last_applied(&bridge->raft) + 1;
     bridge->is_in_event = true;
     bridge->apply_error = bridge->events.apply(bridge->events.context, index,

@@ -26,6 +26,10 @@ static void submit(struct rp_bridge *bridge, struct proposal *proposal)
 {
     int status = RAFT_NOTLEADER;
     if (rp_bridge_is_leader(bridge)) {
+        const struct rp_bridge_world *world = &bridge->params.world;
+        if (world->shorten != NULL) {
+            world->shorten(world->context, raft_last_index(&bridge->raft) + 1, &proposal->buffer);
+        }
         status = raft_apply(&bridge->raft, &proposal->apply, &proposal->buffer, 1, on_applied);
     }
     if (status != 0) {

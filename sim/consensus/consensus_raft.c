@@ -68,6 +68,42 @@ static void note(const struct sim_consensus_raft *member, enum sim_raft_note wha
     }
 }
 
+/* ---- References to commands (raft_loans.c) --------------------------------------------------- */
+
+static void lend_proposed_command(void *context, uint64_t index, struct raft_buffer *command)
+{
+    struct sim_consensus_raft *member = context;
+    struct rp_block *block = NULL;
+    if (rp_block_copy(member->alloc, rp_view_make(command->base, command->len), &block) == 0) {
+        raft_loans_lend(&member->loans, index, block, command);
+        rp_block_release(block);
+    }
+}
+
+/* `request` is libraft's copy of the message. */
+static void lend_received_commands(struct sim_consensus_raft *member,
+                                   const struct sim_raft_message *message,
+                                   struct raft_append_entries *request)
+{
+    if (request->prev_log_index >= member->disk.next_index) {
+        return; /* libraft rejects entries that would leave a gap in its log */
+    }
+    for (unsigned row = 0; row < request->n_entries; row += 1) {
+        if (request->entries[row].type == RAFT_COMMAND) {
+            raft_loans_lend(&member->loans, request->prev_log_index + 1 + row,
+                            message->entries[row].block, &request->entries[row].buf);
+        }
+    }
+}
+
+static struct rp_view resolve_command(void *context, const struct raft_buffer *stored)
+{
+    const struct sim_consensus_raft *member = context;
+    const struct rp_block *block = raft_loans_find(&member->loans, stored);
+    return block != NULL ? rp_view_make(block->bytes, block->length_bytes)
+                         : rp_view_make(stored->base, stored->len);
+}
+
 /* ---- Routes ---------------------------------------------------------------------------------- */
 
 static void route_set(void *context, uint64_t raft_id, struct rp_view address)
@@ -247,12 +283,6 @@ static void on_disk(void *context)
     }
 }
 
-static struct rp_view resolve_command(void *context, struct rp_view stored)
-{
-    const struct sim_consensus_raft *member = context;
-    return raft_loans_resolve(&member->loans, stored);
-}
-
 /* The bytes of an entry to append: those of the message it came in, or a copy of its own. */
 static int append_block(struct sim_consensus_raft *member, const struct raft_entry *entry,
                         uint64_t index, struct rp_block **block_out)
@@ -267,8 +297,7 @@ static int append_block(struct sim_consensus_raft *member, const struct raft_ent
             return 0;
         }
     }
-    const struct rp_view stored = rp_view_make(entry->buf.base, entry->buf.len);
-    return rp_block_copy(member->alloc, resolve_command(member, stored), block_out);
+    return raft_loans_share_or_copy(&member->loans, member->alloc, &entry->buf, block_out);
 }
 
 /* NULL: no memory. */
@@ -595,10 +624,8 @@ static void hear(struct sim_consensus_raft *member, struct sim_raft_message *mes
         if (message->wire.kind == RP_RAFT_SNAPSHOT) {
             raft_folder_damage_incoming(member->folder, &copy.install_snapshot.data);
         }
-        /* libraft rejects entries that would leave a gap in its log. */
-        if (message->wire.kind == RP_RAFT_APPEND &&
-            copy.append_entries.prev_log_index < member->disk.next_index) {
-            raft_loans_lend(&member->loans, message->entries, &copy.append_entries);
+        if (message->wire.kind == RP_RAFT_APPEND) {
+            lend_received_commands(member, message, &copy.append_entries);
         }
         member->receiving = message;
         member->receive(&member->io, &copy);
@@ -663,7 +690,7 @@ static int create_bridge(struct sim_consensus_raft *member,
         .alloc = params->alloc,
         .clock = params->clock,
         .io = &member->io,
-        .world = {member, send_aux, route_set, on_failed, resolve_command},
+        .world = {member, send_aux, route_set, on_failed, lend_proposed_command, resolve_command},
         .guard = &member->guard,
         .raft_id = params->folder->raft_id,
         .raft_address = params->raft_address,

@@ -182,12 +182,18 @@ struct raft_loans {
     size_t count, capacity;
 };
 
-/* Replaces commands in `request`, which is a copy of `shared`, with references. A command stays as it is if its index
- * was lent before, or if memory is short. */
-void raft_loans_lend(struct raft_loans *loans, const struct raft_shared_entry *shared,
-                     struct raft_append_entries *request);
-/* Returns the bytes of an entry that libraft holds as `stored`. `loans` may be NULL. */
-struct rp_view raft_loans_resolve(const struct raft_loans *loans, struct rp_view stored);
+/* Replaces `command`, which is a copy of `block`, with a reference to the block. The command stays as it is if this
+ * index or a later one was lent before, or if memory is short. */
+void raft_loans_lend(struct raft_loans *loans, uint64_t index, struct rp_block *block,
+                     struct raft_buffer *command);
+/* Returns the borrowed block to which an entry of libraft refers, or NULL if the entry holds its own bytes. `loans` may
+ * be NULL. */
+struct rp_block *raft_loans_find(const struct raft_loans *loans, const struct raft_buffer *stored);
+/* Gives the caller a reference to that block, or else to a copy of the entry. Errors: RP_ERR_NOMEM. */
+RP_MUST_USE int raft_loans_share_or_copy(const struct raft_loans *loans,
+                                         const struct rp_alloc *alloc,
+                                         const struct raft_buffer *stored,
+                                         struct rp_block **block_out);
 /* Releases the commands that a snapshot has removed from the library's log. */
 void raft_loans_end_compacted(struct raft_loans *loans, struct raft *raft);
 /* Releases all commands. The library must be closed. */

@@ -1,7 +1,7 @@
-/* Lends the bytes of received commands to libraft instead of copying them.
+/* Lends the bytes of commands to libraft instead of copying them.
  *
  * libraft keeps a private copy of each entry until a snapshot compacts its log. With many files, the copies on all
- * followers would be the largest part of a run's memory. The library never reads a command, so it gets a short
+ * members would be the largest part of a run's memory. The library never reads a command, so it gets a short
  * reference to the block that the members' folders already share. */
 #include "protocol/raft/libraft_guards.h"
 #include "sim/consensus/consensus_raft_internal.h"
@@ -35,34 +35,35 @@ static bool reserve_loan(struct raft_loans *loans)
 }
 
 /* Each index is lent at most once, so repeated messages cannot make the loans grow. */
-void raft_loans_lend(struct raft_loans *loans, const struct raft_shared_entry *shared,
-                     struct raft_append_entries *request)
+void raft_loans_lend(struct raft_loans *loans, uint64_t index, struct rp_block *block,
+                     struct raft_buffer *command)
 {
-    for (unsigned row = 0; row < request->n_entries; row += 1) {
-        struct raft_entry *entry = &request->entries[row];
-        const uint64_t index = request->prev_log_index + 1 + row;
-        const struct reference reference = {loans, shared[row].block};
-        const bool is_new = loans->count == 0 || index > loans->items[loans->count - 1].index;
-        if (is_new && entry->type == RAFT_COMMAND && entry->buf.len > sizeof reference &&
-            reserve_loan(loans)) {
-            loans->items[loans->count++] =
-                (struct raft_loan){index, rp_block_retain(reference.block)};
-            memcpy(entry->buf.base, &reference, sizeof reference);
-            entry->buf.len = sizeof reference;
-        }
+    const struct reference reference = {loans, block};
+    const bool is_new = loans->count == 0 || index > loans->items[loans->count - 1].index;
+    if (is_new && command->len > sizeof reference && reserve_loan(loans)) {
+        loans->items[loans->count++] = (struct raft_loan){index, rp_block_retain(block)};
+        memcpy(command->base, &reference, sizeof reference);
+        command->len = sizeof reference;
     }
 }
 
-struct rp_view raft_loans_resolve(const struct raft_loans *loans, struct rp_view stored)
+struct rp_block *raft_loans_find(const struct raft_loans *loans, const struct raft_buffer *stored)
 {
     struct reference reference;
-    if (loans == NULL || stored.length_bytes != sizeof reference) {
-        return stored;
+    if (loans == NULL || stored->len != sizeof reference) {
+        return NULL;
     }
-    memcpy(&reference, stored.bytes, sizeof reference);
-    return reference.lender == loans
-               ? rp_view_make(reference.block->bytes, reference.block->length_bytes)
-               : stored;
+    memcpy(&reference, stored->base, sizeof reference);
+    return reference.lender == loans ? reference.block : NULL;
+}
+
+int raft_loans_share_or_copy(const struct raft_loans *loans, const struct rp_alloc *alloc,
+                             const struct raft_buffer *stored, struct rp_block **block_out)
+{
+    *block_out = rp_block_retain(raft_loans_find(loans, stored));
+    return *block_out != NULL
+               ? 0
+               : rp_block_copy(alloc, rp_view_make(stored->base, stored->len), block_out);
 }
 
 void raft_loans_end_compacted(struct raft_loans *loans, struct raft *raft)

@@ -82,8 +82,7 @@ static int share_entry(const struct sim_raft_message *message, const struct raft
         shared->block = rp_block_retain(stored->block);
         return 0;
     }
-    const struct rp_view bytes = rp_view_make(entry->buf.base, entry->buf.len);
-    return rp_block_copy(message->alloc, raft_loans_resolve(loans, bytes), &shared->block);
+    return raft_loans_share_or_copy(loans, message->alloc, &entry->buf, &shared->block);
 }
 
 static int fill_append(struct sim_raft_message *message, const struct raft_message *source,
