@@ -53,26 +53,25 @@ uint64_t rp_table_hash(struct rp_view key)
     return hash ^ (hash >> 29);
 }
 
-static uint64_t add_mixed_word(uint64_t hash, uint64_t word)
+/* Multiplies to 128 bits and folds the halves together. */
+static uint64_t fold_product(uint64_t left, uint64_t right)
 {
-    return (hash << 23 | hash >> 41) + hash_mix(HASH_START, word);
+    __extension__ const unsigned __int128 product = (unsigned __int128)left * right;
+    return (uint64_t)product ^ (uint64_t)(product >> 64);
 }
 
-/* Each word is mixed by itself, so the processor multiplies several at a time. */
+/* As in wyhash, one multiplication takes two words. The last two may overlap earlier ones. */
 uint64_t rp_table_slot_hash(struct rp_view key)
 {
-    uint64_t hash = key.length_bytes;
-    if (key.length_bytes < sizeof(uint64_t)) {
-        hash = add_mixed_word(hash, last_word(key, key.length_bytes));
-    } else {
-        const uint8_t *last = key.bytes + key.length_bytes - sizeof(uint64_t);
-        for (const uint8_t *at = key.bytes; at < last; at += sizeof(uint64_t)) {
-            hash = add_mixed_word(hash, word_at(at));
-        }
-        hash = add_mixed_word(hash, word_at(last));
+    const size_t length = key.length_bytes;
+    uint64_t hash = HASH_START ^ length;
+    for (size_t at = 0; at + 16 < length; at += 16) {
+        hash =
+            fold_product(word_at(key.bytes + at) ^ HASH_FACTOR, word_at(key.bytes + at + 8) ^ hash);
     }
-    hash *= HASH_FINISH_FACTOR;
-    return hash ^ (hash >> 32);
+    const uint64_t first = length < 8 ? 0 : word_at(key.bytes + (length < 16 ? 0 : length - 16));
+    const uint64_t last = length < 8 ? last_word(key, length) : word_at(key.bytes + length - 8);
+    return fold_product(fold_product(first ^ HASH_FACTOR, last ^ hash), HASH_FINISH_FACTOR);
 }
 
 void rp_table_init(struct rp_table *table, const struct rp_alloc *alloc)
