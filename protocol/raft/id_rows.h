@@ -19,15 +19,11 @@ static inline size_t rp_id_rows_place(const void *rows, size_t row_bytes, size_t
     if (guess < count && rp_id_rows_raft_id_at(rows, row_bytes, guess) == raft_id) {
         return guess;
     }
+    /* A leader's peers answer in random order, so no branch depends on the comparison. */
     size_t low = 0;
-    size_t high = count;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (rp_id_rows_raft_id_at(rows, row_bytes, middle) < raft_id) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
+    for (; count > 0; count /= 2) {
+        const bool is_above = rp_id_rows_raft_id_at(rows, row_bytes, low + count / 2) < raft_id;
+        low += is_above * (count - count / 2);
     }
     return low;
 }

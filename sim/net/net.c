@@ -339,9 +339,9 @@ static uint64_t session_at(const struct net_host *host)
 }
 
 /* Its turn comes in order, as on one connection; faults may hold it back after that. */
-static void datagram_passed(struct net_datagram *datagram, rp_time_ns rest_ns)
+static void datagram_passed(struct net_datagram *datagram, struct net_link *link,
+                            rp_time_ns rest_ns)
 {
-    struct net_link *link = net_link(datagram->net, datagram->from, datagram->host->site);
     rp_time_ns arrive_ns =
         net_later(net_now(datagram->net) + rest_ns, link->trouble->stalled_until_ns);
     struct net_channel *channel = net_link_channel(datagram->net, link);
@@ -355,7 +355,8 @@ static void transit_passed(struct net_transit *transit)
     rp_time_ns rest_ns = transit->rest_ns;
     datagram->transit = NULL;
     net_transit_free(transit);
-    datagram_passed(datagram, rest_ns);
+    datagram_passed(datagram, net_link(datagram->net, datagram->from, datagram->host->site),
+                    rest_ns);
 }
 
 static void datagram_launch(struct sim_endpoint *from, struct net_host *host, struct rp_chunk chunk,
@@ -377,7 +378,7 @@ static void datagram_launch(struct sim_endpoint *from, struct net_host *host, st
     struct net_transit *transit =
         net_transit_new(net, link, &net_link_channel(net, link)->flows, wire_bytes);
     if (transit == NULL) {
-        datagram_passed(datagram, rest_ns);
+        datagram_passed(datagram, link, rest_ns);
         return;
     }
     transit->rest_ns = rest_ns;

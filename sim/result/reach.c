@@ -16,8 +16,11 @@ size_t sim_reach_fault_place(const char *name)
 {
     RP_ASSERT(fault_catalog_count() <= SIM_REACH_FAULT_MAX);
     size_t place = 0;
-    while (place < fault_catalog_count() && strcmp(fault_catalog_at(place)->name, name) != 0) {
-        place += 1;
+    for (; place < fault_catalog_count(); place += 1) {
+        const char *other = fault_catalog_at(place)->name;
+        if (other[0] == name[0] && strcmp(other, name) == 0) {
+            break;
+        }
     }
     RP_ASSERT(place < fault_catalog_count());
     return place;

@@ -23,6 +23,7 @@
 /* A file that may be on this disk. */
 struct local_file {
     const struct rp_file_entry *entry; /* owned reference */
+    uint64_t path_hash;                /* 0 until it is needed */
     /* Peers are identified by a hash of their id. 0 stands for no peer. */
     uint64_t holder;       /* a peer that reported having the file in this round */
     uint64_t verifier;     /* the peer that is asked to verify its copy */
@@ -192,11 +193,14 @@ static uint64_t hash_peer(struct rp_view node_id)
 
 /* The holder with the highest rank verifies a file, so the holders share the reading. The ranks change
  * from time to time, because one holder may have a slow disk. */
-static bool outranks_verifier(const struct node_handover *handover, const struct local_file *file,
+static bool outranks_verifier(const struct node_handover *handover, struct local_file *file,
                               uint64_t peer)
 {
+    if (file->path_hash == 0) {
+        file->path_hash = rp_table_hash(file->entry->path);
+    }
     uint64_t period = (node_now(handover->node) - handover->began_ns) / RP_HANDOVER_VERIFY_NS;
-    uint64_t key = rp_table_hash(file->entry->path) + period * GOLDEN_RATIO;
+    uint64_t key = file->path_hash + period * GOLDEN_RATIO;
     return (key ^ peer) * GOLDEN_RATIO > (key ^ file->verifier) * GOLDEN_RATIO;
 }
 

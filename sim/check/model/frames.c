@@ -94,18 +94,31 @@ static bool parse_json_key(struct rp_view *rest, struct rp_view *key_out)
     return consume_byte_if_next(rest, '"') && consume_byte_if_next(rest, ':');
 }
 
+/* Returns the position of the quote that ends the string at `opening`, or the length if there is none. */
+static size_t find_string_end(struct rp_view rest, size_t opening)
+{
+    const uint8_t *quote = rest.bytes + opening, *end = rest.bytes + rest.length_bytes;
+    while ((quote = memchr(quote + 1, '"', (size_t)(end - quote) - 1)) != NULL) {
+        size_t backslash_count = 0;
+        while (*(quote - 1 - backslash_count) == '\\') {
+            backslash_count += 1;
+        }
+        if (backslash_count % 2 == 0) {
+            return (size_t)(quote - rest.bytes);
+        }
+    }
+    return rest.length_bytes;
+}
+
 /* Returns the length up to the comma or brace that ends the value. Returns 0 if there is none, or if there is
  * whitespace outside strings. */
 static size_t json_value_length(struct rp_view rest)
 {
     size_t depth = 0;
-    bool is_in_string = false;
     for (size_t at = 0; at < rest.length_bytes; at += 1) {
         uint8_t byte = rest.bytes[at];
         if (byte == '"') {
-            is_in_string = !is_in_string;
-        } else if (is_in_string) {
-            at += byte == '\\';
+            at = find_string_end(rest, at);
         } else if (byte <= ' ') {
             return 0;
         } else if (byte == '[' || byte == '{') {
