@@ -27,6 +27,7 @@ option(REPLISIM_TESTS "Build the tests and the benches" ON)
 option(REPLISIM_FUZZ "Build the fuzz targets for libFuzzer, with sanitizers (clang only)" OFF)
 option(REPLISIM_FUZZ_REPLAY "Build the fuzz targets to replay corpora, without the other tests" OFF)
 option(REPLISIM_FUZZ_INSTALL "Build the preset fuzz too, and install its targets" OFF)
+option(REPLISIM_PROFILE_GUIDED "Build with profile-guided and link-time optimisation (GCC only)" OFF)
 if(REPLISIM_TESTS)
     pkg_check_modules(CHECK REQUIRED IMPORTED_TARGET check)
     # Some 150 programs are linked, and mold needs a tenth of the time.
@@ -73,6 +74,10 @@ foreach(kind debug macro)
     list(APPEND replisim_path_options
         -f${kind}-prefix-map=${CMAKE_BINARY_DIR}=build -f${kind}-prefix-map=${CMAKE_SOURCE_DIR}=.)
 endforeach()
+
+if(REPLISIM_PROFILE_GUIDED OR DEFINED REPLISIM_INSTRUMENT_FOR)
+    include(sim/package/profile.cmake)
+endif()
 
 # replisim_library(NAME FOLDERS folder... DEPENDS target... PRIVATE target...): a static library of the C files in
 # these folders. "node/*" stands for the subfolders of node.

@@ -10,7 +10,7 @@ cd "$root"
 
 # shellcheck disable=SC2086 # a list of words
 setup_packages $setup_build_packages dpkg-dev clang libclang-rt-dev
-setup_say "building (build/package)"
+setup_say "building and training, which takes several minutes (build/package)"
 mkdir -p build
 if ! cmake --workflow --preset package >build/package.log 2>&1; then
     tail -n 40 build/package.log >&2

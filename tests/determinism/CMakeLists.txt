@@ -11,4 +11,4 @@ add_test(NAME determinism.runs
 add_test(NAME determinism.builds
     COMMAND ${determinism} ${CMAKE_CURRENT_BINARY_DIR}/builds $<TARGET_FILE:replisim> every)
 set_tests_properties(determinism.runs PROPERTIES LABELS "sim;slow" TIMEOUT 600)
-set_tests_properties(determinism.builds PROPERTIES LABELS long TIMEOUT 1800)
+set_tests_properties(determinism.builds PROPERTIES LABELS long TIMEOUT 3600)

@@ -4,8 +4,8 @@
 #
 # usage: test_determinism.sh SOURCES FOLDER PROGRAM [every]
 #   FOLDER  for its files
-#   every   also builds the program in FOLDER, by each compiler with and without optimisation, and compares these
-#           (kept, so the second time is quick)
+#   every   also builds the program in FOLDER, by each compiler with and without optimisation and as the preset
+#           `fast` does, and compares these (kept, so the second time is quick)
 # A variant whose tool is absent is skipped with a word.
 set -eu
 
@@ -126,6 +126,7 @@ if [ -n "$every" ]; then
             variant "$compiler-$level" "$compiler" -DCMAKE_BUILD_TYPE=None "-DCMAKE_C_FLAGS=-$level"
         done
     done
+    variant gcc-fast gcc -DCMAKE_BUILD_TYPE=RelWithDebInfo -DREPLISIM_PROFILE_GUIDED=ON
 fi
 
 if ! has setarch; then
