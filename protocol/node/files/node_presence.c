@@ -62,6 +62,7 @@ static void on_progress_written(void *owner, int error)
     struct node_progress *progress = owner;
     struct rp_node *node = progress->node;
     progress->is_busy = false;
+    node_note_clear(&progress->note); /* frees the text, which lists every file */
     progress->is_on_disk = progress->is_on_disk || error == 0;
     progress->written_count = error == 0 ? progress->written_count : 0;
     if (node->phase == NODE_RUNNING) {
