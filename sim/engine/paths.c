@@ -39,12 +39,15 @@ const struct sim_path *sim_paths_at(struct sim_paths *paths, uint32_t number)
  * costs less than a search. */
 const struct sim_path *sim_paths_get_slow(struct sim_paths *paths, struct rp_view text)
 {
-    uint64_t mixed = (uintptr_t)text.bytes * UINT64_C(0x9e3779b97f4a7c15);
-    const struct sim_path **guess = &paths->guesses[(mixed >> 32) % SIM_PATHS_GUESS_COUNT];
-    if (*guess == NULL || !rp_view_equal((*guess)->text, text)) {
+    const uintptr_t address = (uintptr_t)text.bytes;
+    const uint64_t mixed = address * UINT64_C(0x9e3779b97f4a7c15);
+    struct sim_path_guess *guess = &paths->guesses[(mixed >> 32) % SIM_PATHS_GUESS_COUNT];
+    if (guess->address != address || guess->path == NULL ||
+        !rp_view_equal(guess->path->text, text)) {
         const struct sim_path *known = rp_table_get(&paths->table, text);
-        *guess = known != NULL ? known : intern_new_path(paths, text);
+        guess->address = address;
+        guess->path = known != NULL ? known : intern_new_path(paths, text);
     }
-    paths->last = *guess;
+    paths->last = guess->path;
     return paths->last;
 }

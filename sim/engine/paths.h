@@ -22,7 +22,10 @@ struct sim_paths {
     struct sim_dense by_number;  /* the same records, by number */
     const struct sim_path *last; /* the last path looked up, or NULL */
     /* A cache keyed by the string's address. Each hit is verified, so results never depend on addresses. */
-    const struct sim_path *guesses[SIM_PATHS_GUESS_COUNT];
+    struct sim_path_guess {
+        uintptr_t address; /* rejects most wrong guesses without reading the path from memory */
+        const struct sim_path *path;
+    } guesses[SIM_PATHS_GUESS_COUNT];
 };
 
 void sim_paths_init(struct sim_paths *paths, const struct rp_alloc *alloc);
