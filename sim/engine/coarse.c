@@ -72,6 +72,17 @@ static rp_time_ns sample_pace(const struct sim_coarse *piece, uint64_t count, st
     return (written - start) / count;
 }
 
+/* Returns how much longer, in 1024ths, transfers take because they get in each other's way on this line. A line never
+ * idles while it has a load, and delays no transfer that is slower for other reasons. Fine pieces do both, most of all
+ * where the transfers just saturate the resource. The result is an eighth there, and falls with the fourth power on
+ * either side. This curve is fitted to runs with fine pieces and two to eight transfers. */
+static uint64_t queueing_loss(const struct sim_coarse_share *share, rp_time_ns pace_ns)
+{
+    const rp_time_ns round_ns = fine_time(share) * (share->line->flow_count + 1);
+    const uint64_t ratio = 1024 * smaller(round_ns, pace_ns) / larger(round_ns, pace_ns);
+    return share->line->flow_count == 0 ? 0 : (ratio * ratio * ratio * ratio >> 30) / 8;
+}
+
 void sim_coarse_cancel(struct sim_coarse *piece)
 {
     if (piece->list == NULL) {
@@ -147,8 +158,16 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, ui
     if (piece->fine_count < FINE_COUNT_MIN) {
         return false;
     }
+    uint64_t loss_max = 0;
+    for (uint32_t row = 0; row < piece->share_count; row += 1) {
+        struct sim_coarse_share *share = &piece->shares[row];
+        const uint64_t loss = queueing_loss(share, pace_ns);
+        share->fine_size += share->fine_size * loss / 1024;
+        loss_max = larger(loss_max, loss);
+    }
     piece->pace = (struct sim_line){.queue = list->queue, .bytes_per_s = RP_NS_PER_S};
-    sim_coarse_add_line(piece, SIM_STAGE_NETWORK, &piece->pace, NULL, (size_t)pace_ns);
+    sim_coarse_add_line(piece, SIM_STAGE_NETWORK, &piece->pace, NULL,
+                        (size_t)(pace_ns + pace_ns * loss_max / 1024));
 
     piece->list = list;
     RP_QUEUE_APPEND(list->first, list->last, piece);

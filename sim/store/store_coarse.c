@@ -15,10 +15,26 @@ uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes)
     return piece_bytes > SIM_FINE_FILE_BYTES_MAX ? piece_bytes : SIM_FINE_FILE_BYTES_MAX;
 }
 
+/* Each transfer has an open reader or writer. */
+static uint32_t count_other_transfers(const struct sim_store *store)
+{
+    uint32_t count = 0;
+    for (uint32_t index = 0; index < store->handle_max; index += 1) {
+        count += store->handles[index].stage != NULL || store->handles[index].object != NULL;
+    }
+    return count > 0 ? count - 1 : 0;
+}
+
 void sim_store_add_stage(struct sim_store *store, enum sim_stage stage, struct sim_coarse *piece)
 {
     const bool is_read = stage == SIM_STAGE_READ;
-    piece->latency_ns[stage] = store->is_instant ? (struct sim_range){0} : store->spec.latency_ns;
+    struct sim_range latency_ns =
+        store->is_instant ? (struct sim_range){0} : store->spec.latency_ns;
+    /* A disk completes calls in order, so a call takes the longest latency among itself and the calls before it. These
+     * belong to half of the other transfers on average. The raised minimum gives the mean of that longest latency. */
+    const uint32_t other_count = count_other_transfers(store);
+    latency_ns.low += (latency_ns.high - latency_ns.low) / (other_count + 4) * other_count;
+    piece->latency_ns[stage] = latency_ns;
     sim_coarse_add_line(piece, stage, &store->line, NULL,
                         is_read ? store_read_ns(store, SIM_FINE_BYTES)
                                 : store_write_ns(store, SIM_FINE_BYTES));

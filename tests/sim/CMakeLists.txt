@@ -4,6 +4,15 @@ replisim_add_test(sim.catalog SOURCES script/test_catalog.c LINK replisim_script
 replisim_add_test(sim.chosen SOURCES workload/test_chosen.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.clock SOURCES engine/test_clock.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.clusters SOURCES cluster/test_clusters.c LINK replisim_script LABELS sim TIMEOUT 300)
+replisim_add_test(sim.coarse SOURCES engine/test_coarse.c LINK replisim_sim LABELS unit)
+# With one seed, the two kinds of run differ by chance too. bench.pieces has the real limit.
+add_test(NAME sim.pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/compare_pieces.py
+    $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua 1 15)
+set_tests_properties(sim.pieces PROPERTIES LABELS slow TIMEOUT 300)
+# Random faults interrupt coarse pieces in every state. This test also runs with sanitizers.
+add_test(NAME sim.coarse_storm COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/nemesis/storm.lua
+    --seeds 1..3 --jobs 1 --set bytes=1MiB..6MiB --set flush_every=3s)
+set_tests_properties(sim.coarse_storm PROPERTIES LABELS sim TIMEOUT 300)
 replisim_add_test(sim.conform SOURCES live/test_conform.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.consensus SOURCES consensus/test_consensus.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.consensus_storm SOURCES consensus/test_consensus_storm.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)

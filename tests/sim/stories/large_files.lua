@@ -1,4 +1,4 @@
--- Large files under different loads and faults. The test cli.pieces runs each case with coarse and with fine pieces.
+-- Large files under different loads and faults. The test sim.pieces runs each case with coarse and with fine pieces.
 -- Every case has a steady flush, for the lag, and replaces one pod, for the time until it is ready.
 
 ---@class LargeFilesCase
@@ -81,7 +81,7 @@ return {
     if case.fault then case.fault(c) end
     local pod = c:node("reader-1"):replace{ identity = "stable", volume = case.volume or "lost" }
     for _ = 1, c.params.flushes do
-      c:node("writer-1"):flush{ bytes = case.new_bytes or "8MiB", sparse = true }
+      c:node("writer-1"):flush{ bytes = case.new_bytes or "8MiB" }
       c:sleep(case.every or "1s")
     end
     c:wait(function() return pod:ready() end, "20m", "the new pod has caught up")
