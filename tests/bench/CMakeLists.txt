@@ -36,3 +36,9 @@ set_tests_properties(bench.other_queues PROPERTIES LABELS bench TIMEOUT 600 RUN_
 
 add_test(NAME bench.report COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/report.sh $<TARGET_FILE:replisim>)
 set_tests_properties(bench.report PROPERTIES LABELS bench TIMEOUT 300 RUN_SERIAL TRUE SKIP_RETURN_CODE 77)
+
+add_test(NAME bench.production
+    COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/production.py $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR})
+add_test(NAME bench.pieces COMMAND python3 ${CMAKE_SOURCE_DIR}/tests/sim/engine/compare_pieces.py
+    $<TARGET_FILE:replisim> ${CMAKE_SOURCE_DIR}/tests/sim/stories/large_files.lua 8 5)
+set_tests_properties(bench.production bench.pieces PROPERTIES LABELS bench TIMEOUT 1200 RUN_SERIAL TRUE)
