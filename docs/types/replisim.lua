@@ -58,6 +58,7 @@
 ---@field sync? replisim.Duration
 ---@field hash? replisim.Rate
 ---@field capacity? replisim.Size
+---@field pieces? "coarse"|"fine"
 
 ---@class (exact) replisim.Scenario.expect
 ---@field violates? string
