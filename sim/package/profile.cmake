@@ -24,7 +24,8 @@ if(DEFINED REPLISIM_INSTRUMENT_FOR)
 
     # Lua seeds its string hashes with time(), which would change the counts from build to build.
     set(fixed_time ${CMAKE_BINARY_DIR}/fixed_time.c)
-    file(CONFIGURE OUTPUT ${fixed_time} CONTENT "#include <time.h>\ntime_t time(time_t *out) { return out ? *out = 0 : 0; }")
+    file(CONFIGURE OUTPUT ${fixed_time}
+        CONTENT "#include <time.h>\ntime_t time(time_t *out) { return out ? *out = 0 : 0; }")
     cmake_language(DEFER CALL target_sources replisim PRIVATE ${fixed_time})
 
     file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS scenarios/*.lua tests/bench/*.lua)
