@@ -528,7 +528,7 @@ static enum rp_frame_progress take_frame(struct rp_fetch_client *client, struct 
 
 static void take_header(struct rp_fetch_client *client, struct rp_chunk chunk)
 {
-    struct rp_frame frame;
+    struct rp_frame frame = {0};
     bool is_out_of_memory = false;
     enum rp_frame_progress progress = take_frame(client, &chunk, &frame, &is_out_of_memory);
     if (progress == RP_FRAME_NEED_MORE) {
