@@ -5,6 +5,7 @@
 
 #define FINE_COUNT_MIN UINT64_C(3)     /* fewer fine pieces take no more events than a coarse one */
 #define FINE_COUNT_MAX UINT64_C(16384) /* 4 GiB, which keeps the arithmetic of lines in range */
+#define DEMAND_FULL    UINT64_C(1024)
 #define WARM_UP_COUNT  UINT64_C(4)
 #define SAMPLE_COUNT   UINT64_C(64)
 
@@ -72,15 +73,25 @@ static rp_time_ns sample_pace(const struct sim_coarse *piece, uint64_t count, st
     return (written - start) / count;
 }
 
-/* Returns how much longer, in 1024ths, transfers take because they get in each other's way on this line. A line never
- * idles while it has a load, and delays no transfer that is slower for other reasons. Fine pieces do both, most of all
- * where the transfers just saturate the resource. The result is an eighth there, and falls with the fourth power on
- * either side. This curve is fitted to runs with fine pieces and two to eight transfers. */
-static uint64_t queueing_loss(const struct sim_coarse_share *share, rp_time_ns pace_ns)
+/* Fine pieces queue behind those of other transfers even on a line that is not saturated. This function adds that wait
+ * to the latency, as the M/D/1 formula gives it, but at most one piece's time. Beyond that, the line delays them. */
+static void add_queueing_delay(struct sim_coarse *piece, const struct sim_coarse_share *share)
 {
-    const rp_time_ns round_ns = fine_time(share) * (share->line->flow_count + 1);
-    const uint64_t ratio = 1024 * smaller(round_ns, pace_ns) / larger(round_ns, pace_ns);
-    return share->line->flow_count == 0 ? 0 : (ratio * ratio * ratio * ratio >> 30) / 8;
+    const uint64_t demand = smaller(share->line->demand, DEMAND_FULL * 2 / 3);
+    piece->latency_ns[share->stage].high += fine_time(share) * demand / (DEMAND_FULL - demand);
+}
+
+/* A line never idles while it has a load. With fine pieces, a resource that is barely saturated does, when all of its
+ * transfers wait for a latency at once. This function adds that time to the load: a sixteenth at saturation, falling
+ * with the fourth power of the demand on either side. The curve is fitted to fine pieces with two to eight transfers. */
+static void add_idle_time(struct sim_coarse_share *share)
+{
+    const uint64_t demand = share->line->demand + share->demand;
+    const uint64_t ratio = DEMAND_FULL * smaller(demand, DEMAND_FULL) / larger(demand, DEMAND_FULL);
+    if (share->line->demand > 0) {
+        share->fine_size +=
+            share->fine_size * (ratio * ratio * ratio * ratio >> 30) / DEMAND_FULL / 16;
+    }
 }
 
 void sim_coarse_cancel(struct sim_coarse *piece)
@@ -89,7 +100,9 @@ void sim_coarse_cancel(struct sim_coarse *piece)
         return;
     }
     for (uint32_t row = 0; row < piece->share_count; row += 1) {
-        sim_line_remove(&piece->shares[row].load);
+        struct sim_coarse_share *share = &piece->shares[row];
+        sim_line_remove(&share->load);
+        share->line->demand -= share->demand;
     }
     sim_event_queue_cancel(piece->list->queue, piece->deadline);
     RP_QUEUE_REMOVE(piece->list->first, piece->list->last, piece);
@@ -148,6 +161,7 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, ui
         const struct sim_coarse_share *share = &piece->shares[row];
         const rp_time_ns shared_ns = fine_time(share) * (share->line->flow_count + 1);
         fine_count = smaller(fine_count, piece->duration_max_ns / larger(shared_ns, 1));
+        add_queueing_delay(piece, share);
     }
     if (fine_count < FINE_COUNT_MIN) {
         return false;
@@ -158,16 +172,14 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, ui
     if (piece->fine_count < FINE_COUNT_MIN) {
         return false;
     }
-    uint64_t loss_max = 0;
     for (uint32_t row = 0; row < piece->share_count; row += 1) {
         struct sim_coarse_share *share = &piece->shares[row];
-        const uint64_t loss = queueing_loss(share, pace_ns);
-        share->fine_size += share->fine_size * loss / 1024;
-        loss_max = larger(loss_max, loss);
+        share->demand = DEMAND_FULL * fine_time(share) / pace_ns;
+        add_idle_time(share);
+        share->line->demand += share->demand;
     }
     piece->pace = (struct sim_line){.queue = list->queue, .bytes_per_s = RP_NS_PER_S};
-    sim_coarse_add_line(piece, SIM_STAGE_NETWORK, &piece->pace, NULL,
-                        (size_t)(pace_ns + pace_ns * loss_max / 1024));
+    sim_coarse_add_line(piece, SIM_STAGE_NETWORK, &piece->pace, NULL, (size_t)pace_ns);
 
     piece->list = list;
     RP_QUEUE_APPEND(list->first, list->last, piece);

@@ -30,6 +30,7 @@ struct sim_coarse_share {
     struct sim_line *line; /* borrowed */
     struct sim_flow *flow; /* borrowed, or `own_flow` */
     size_t fine_size;      /* the load of one fine piece on this line */
+    uint64_t demand;       /* this piece's part of the line's `demand` */
     enum sim_stage stage;
     struct sim_load load;
     struct sim_flow own_flow;

@@ -40,6 +40,8 @@ struct sim_line {
     uint64_t served_ns;
     uint32_t flow_count; /* the number of flows with queued data */
     rp_time_ns round_ns; /* the sum of `turn_ns` over the loads that are being transmitted */
+    uint64_t
+        demand; /* the part of this link, in 1024ths, that the coarse pieces under way could use */
     struct sim_flow *first, *last;
     sim_event event; /* fires when the earliest transfer is complete */
     rp_time_ns event_ns;

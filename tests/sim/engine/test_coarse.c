@@ -35,7 +35,7 @@ static void bench_finish(struct bench *bench)
     while (sim_event_queue_step(bench->list.queue)) {
     }
     ck_assert(bench->list.first == NULL && bench->disk.flow_count == 0);
-    ck_assert_uint_eq(bench->disk.round_ns, 0);
+    ck_assert(bench->disk.round_ns == 0 && bench->disk.demand == 0);
     sim_event_queue_free(bench->list.queue);
 }
 

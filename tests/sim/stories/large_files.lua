@@ -6,6 +6,7 @@
 ---@field bytes? string the size of those files
 ---@field new_bytes? string the size of each flushed file
 ---@field every? string the time between flushes
+---@field readers? integer
 ---@field release? string
 ---@field volume? string what happens to the volume of the replaced pod
 ---@field network? table
@@ -17,6 +18,7 @@
 local CASES = {
   default = {},
   gigabytes = { files = 8, bytes = "512MiB", new_bytes = "64MiB" },
+  many_readers = { readers = 6, files = 20 },
   small_among_large = { new_bytes = "16KiB", every = "200ms" },
   shared_network = { network = { bandwidth = "125MB/s" } },
   fast_network = { network = { latency = "50us..100us" } },
@@ -67,7 +69,7 @@ return {
     local case = CASES[params.case]
     return {
       writers = 2,
-      readers = 2,
+      readers = case.readers or 2,
       release = case.release,
       config = case.config,
       files = { count = case.files or 100, bytes = case.bytes or "20MiB" },
