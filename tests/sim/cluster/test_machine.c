@@ -25,7 +25,8 @@ TEST(port_keeps_its_contract_and_tells_each_byte)
     struct rp_block block = {.reference_count = 1, .bytes = bytes, .length_bytes = sizeof bytes};
     test_alloc_init(&memory);
     bodies = sim_bodies_new(&memory.alloc);
-    struct sim_hasher hasher = {bodies, &hashed_bytes, count_hashed_bytes};
+    struct sim_hasher hasher = {
+        .bodies = bodies, .context = &hashed_bytes, .hashed = count_hashed_bytes};
     const struct rp_hash_port port = sim_hasher_port(&hasher);
     check_begin_resets_hash(&port);
     check_hashes_are_independent(&port);
