@@ -70,19 +70,37 @@ static rp_time_ns sample_pace(const struct sim_coarse *piece, uint64_t count, st
         acked[number % 2] = taken + piece->ack_ns;
         written = taken + busy[SIM_STAGE_WRITE] + latency[SIM_STAGE_WRITE];
     }
-    return (written - start) / count;
+    return larger((written - start) / count, 1);
 }
 
 /* Fine pieces queue behind those of other transfers even on a line that is not saturated. This function adds that wait
- * to the latency, as the M/D/1 formula gives it, but at most one piece's time. Beyond that, the line delays them. */
-static void add_queueing_delay(struct sim_coarse *piece, const struct sim_coarse_share *share)
+ * to the latency, as the M/D/1 formula gives it, and returns whether there is one. A saturated line needs no addition. */
+static bool add_queueing_delay(struct sim_coarse *piece, const struct sim_coarse_share *share)
 {
-    const uint64_t demand = smaller(share->line->demand, DEMAND_FULL * 2 / 3);
+    const uint64_t others = share->line->demand;
+    if (others == 0 || others + share->demand >= DEMAND_FULL) {
+        return false;
+    }
+    const uint64_t demand = smaller(others, DEMAND_FULL * 2 / 3);
     piece->latency_ns[share->stage].high += fine_time(share) * demand / (DEMAND_FULL - demand);
+    return true;
+}
+
+/* Sets the piece's demand on each line, and returns its pace beside the other transfers. */
+static rp_time_ns estimate_pace(struct sim_coarse *piece, uint64_t count, struct sim_rng *rng)
+{
+    const rp_time_ns alone_ns = sample_pace(piece, count, rng);
+    bool is_delayed = false;
+    for (uint32_t row = 0; row < piece->share_count; row += 1) {
+        struct sim_coarse_share *share = &piece->shares[row];
+        share->demand = DEMAND_FULL * fine_time(share) / alone_ns;
+        is_delayed = add_queueing_delay(piece, share) || is_delayed;
+    }
+    return is_delayed ? sample_pace(piece, count, rng) : alone_ns;
 }
 
 /* A line never idles while it has a load. With fine pieces, a resource that is barely saturated does, when all of its
- * transfers wait for a latency at once. This function adds that time to the load: a sixteenth at saturation, falling
+ * transfers wait for a latency at once. This function adds that time to the load: an eighth at saturation, falling
  * with the fourth power of the demand on either side. The curve is fitted to fine pieces with two to eight transfers. */
 static void add_idle_time(struct sim_coarse_share *share)
 {
@@ -90,7 +108,7 @@ static void add_idle_time(struct sim_coarse_share *share)
     const uint64_t ratio = DEMAND_FULL * smaller(demand, DEMAND_FULL) / larger(demand, DEMAND_FULL);
     if (share->line->demand > 0) {
         share->fine_size +=
-            share->fine_size * (ratio * ratio * ratio * ratio >> 30) / DEMAND_FULL / 16;
+            share->fine_size * (ratio * ratio * ratio * ratio >> 30) / DEMAND_FULL / 8;
     }
 }
 
@@ -161,20 +179,17 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, ui
         const struct sim_coarse_share *share = &piece->shares[row];
         const rp_time_ns shared_ns = fine_time(share) * (share->line->flow_count + 1);
         fine_count = smaller(fine_count, piece->duration_max_ns / larger(shared_ns, 1));
-        add_queueing_delay(piece, share);
     }
     if (fine_count < FINE_COUNT_MIN) {
         return false;
     }
-    const rp_time_ns pace_ns =
-        larger(sample_pace(piece, smaller(fine_count, SAMPLE_COUNT), rng), 1);
+    const rp_time_ns pace_ns = estimate_pace(piece, smaller(fine_count, SAMPLE_COUNT), rng);
     piece->fine_count = smaller(fine_count, piece->duration_max_ns / pace_ns);
     if (piece->fine_count < FINE_COUNT_MIN) {
         return false;
     }
     for (uint32_t row = 0; row < piece->share_count; row += 1) {
         struct sim_coarse_share *share = &piece->shares[row];
-        share->demand = DEMAND_FULL * fine_time(share) / pace_ns;
         add_idle_time(share);
         share->line->demand += share->demand;
     }
