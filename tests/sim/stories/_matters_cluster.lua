@@ -160,8 +160,9 @@ local function files(row)
   end)
   row("c:allocations", true, false, function(c, with)
     local before = c:allocations()
-    if with then flushed(c, { files = 100, bytes = 1 }) end
-    return c:allocations() >= before + 100
+    if with then c:add{ role = "reader" } end
+    c:sleep("10s")
+    return c:allocations() >= before + 40
   end)
   row("c:reconcile", "complete", "none", function(c, with) return with and c:reconcile("reader-1").reason or "none" end,
     { cluster = { config = { ["reconciliation.enabled"] = true } } })
