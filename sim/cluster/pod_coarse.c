@@ -5,6 +5,7 @@
 /* A time-out loses the coarse piece that is under way, so a piece lasts only this fraction of the shortest time-out. */
 #define PIECES_PER_TIMEOUT    32
 #define PIECE_DURATION_MAX_NS (2 * RP_NS_PER_S)
+#define SLOW_FINE_COUNT       ((UINT64_C(64) << 30) / SIM_FINE_BYTES)
 
 /* With `storage.hash`, each piece holds the node up while it is hashed, so the size of pieces matters. */
 static bool moves_coarse_pieces(const struct sim_pod *pod)
@@ -21,9 +22,8 @@ static void limit_duration(struct sim_coarse *piece, rp_time_ns timeout_ns)
     }
 }
 
-bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *piece)
+static bool complete_route(struct sim_pod *pod, rp_conn destination, struct sim_coarse *piece)
 {
-    struct sim_pod *pod = owner;
     piece->duration_max_ns = PIECE_DURATION_MAX_NS;
     if (!moves_coarse_pieces(pod)) {
         return false;
@@ -40,6 +40,22 @@ bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse 
     limit_duration(piece, pod->config.replication_serve_timeout_ns);
     limit_duration(piece, receiver->config.replication_fetch_timeout_ns);
     return true;
+}
+
+bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *piece)
+{
+    struct sim_pod *pod = owner;
+    if (complete_route(pod, destination, piece)) {
+        return true;
+    }
+    if (pod->world->spec.storage.pieces == SIM_PIECES_COARSE &&
+        ++pod->world->run->coarse.refused_count == SLOW_FINE_COUNT) {
+        sim_world_warn(
+            pod->world,
+            "This run is slow because more than 64 GiB of large files moved in fine pieces, which "
+            "faults and storage.hash require. See \"Large files\" in docs/scenario-api.md.");
+    }
+    return false;
 }
 
 bool sim_pod_read_source(struct sim_pod *pod, sim_body_key key, uint64_t size_bytes,

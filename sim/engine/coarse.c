@@ -170,11 +170,10 @@ static void on_deadline(void *context, uint64_t argument)
     sim_coarse_interrupt(piece);
 }
 
-bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, uint64_t fine_count,
-                      struct sim_rng *rng)
+bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, struct sim_rng *rng)
 {
     RP_ASSERT(piece->list == NULL && piece->done != NULL);
-    fine_count = smaller(fine_count, FINE_COUNT_MAX);
+    uint64_t fine_count = smaller(piece->fine_count, FINE_COUNT_MAX);
     for (uint32_t row = 0; row < piece->share_count; row += 1) {
         const struct sim_coarse_share *share = &piece->shares[row];
         const rp_time_ns shared_ns = fine_time(share) * (share->line->flow_count + 1);

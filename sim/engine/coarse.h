@@ -40,10 +40,12 @@ struct sim_coarse_share {
 struct sim_coarse_list {
     struct sim_event_queue *queue; /* borrowed */
     struct sim_coarse *first, *last;
+    uint64_t refused_count; /* how often a route took a fine piece of a large file instead */
 };
 
 /* The caller owns the memory, which starts zeroed, and describes the route before sim_coarse_start. */
 struct sim_coarse {
+    uint64_t fine_count; /* how many fine pieces it stands for; sim_coarse_start may lower this */
     struct sim_range latency_ns[SIM_STAGE_COUNT]; /* of a fine piece in each stage */
     rp_time_ns
         ack_ns; /* from the receiver's taking a piece until the window has room for another */
@@ -55,7 +57,6 @@ struct sim_coarse {
 
     struct sim_coarse_list *list; /* NULL unless the piece is under way */
     struct sim_coarse *previous, *next;
-    uint64_t fine_count;
     uint32_t share_count, waiting_count;
     sim_event deadline;
     struct sim_line pace; /* this piece's private line for the latencies */
@@ -65,10 +66,8 @@ struct sim_coarse {
 /* Adds a shared resource to the route. With a `flow`, the piece queues behind that flow's other loads. */
 void sim_coarse_add_line(struct sim_coarse *piece, enum sim_stage stage, struct sim_line *line,
                          struct sim_flow *flow, size_t fine_size);
-/* Starts a piece of at most `fine_count` fine pieces. Returns false, and starts nothing, if it would be too short to
- * save events. */
-bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, uint64_t fine_count,
-                      struct sim_rng *rng);
+/* Starts the piece. Returns false, and starts nothing, if it would be too short to save events. */
+bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, struct sim_rng *rng);
 /* Ends the piece without calling `done`. Does nothing unless it is under way. */
 void sim_coarse_cancel(struct sim_coarse *piece);
 /* These functions end pieces early, and call `done`. Their argument may be NULL. */

@@ -35,6 +35,12 @@ void sim_store_add_stage(struct sim_store *store, enum sim_stage stage, struct s
     const uint32_t other_count = count_other_transfers(store);
     latency_ns.low += (latency_ns.high - latency_ns.low) / (other_count + 4) * other_count;
     piece->latency_ns[stage] = latency_ns;
+    /* Pieces shrink as the disk fills up, so that it is full at the same time as with fine ones. */
+    const uint64_t room_count =
+        store_free_bytes(store) / SIM_FINE_BYTES / (2 * (uint64_t)other_count + 2);
+    if (!is_read && room_count < piece->fine_count) {
+        piece->fine_count = room_count;
+    }
     sim_coarse_add_line(piece, stage, &store->line, NULL,
                         is_read ? store_read_ns(store, SIM_FINE_BYTES)
                                 : store_write_ns(store, SIM_FINE_BYTES));
@@ -54,11 +60,12 @@ bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn dest
         return false;
     }
     struct sim_coarse *piece = sim_allocate(disks->alloc, sizeof *piece);
+    piece->fine_count = length_bytes / SIM_FINE_BYTES;
     piece->done = on_passed;
     piece->context = op;
     sim_store_add_stage(store, op->kind == STORE_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE, piece);
     if (disks->complete_route(store->spec.owner, destination, piece) &&
-        sim_coarse_start(disks->coarse, piece, length_bytes / SIM_FINE_BYTES, &store->rng)) {
+        sim_coarse_start(disks->coarse, piece, &store->rng)) {
         op->coarse = piece;
         op->request->port_handle = (uint64_t)(uintptr_t)op;
         return true;

@@ -149,6 +149,22 @@ static int store_batch_on_all_nodes(struct sim_fill *fill, uint64_t first, uint6
     return error;
 }
 
+static void explain_store_error(const struct sim_fill *fill, int error, char note_out[160])
+{
+    uint64_t needed_bytes = 0;
+    for (uint64_t row = 0; row < fill->file_count; row += 1) {
+        needed_bytes += fill->bodies[row % fill->body_count].size_bytes;
+    }
+    if (error == RP_ERR_NO_SPACE) {
+        (void)snprintf(note_out, 160,
+                       "cluster.files: the disks are too small for them; each node needs a "
+                       "storage.capacity of %lluGiB",
+                       (unsigned long long)(needed_bytes >> 30) + 1);
+    } else {
+        (void)snprintf(note_out, 160, "cluster.files: %s", rp_strerror(error));
+    }
+}
+
 static int store_all_files_on_nodes(struct sim_fill *fill, char note_out[160])
 {
     for (uint64_t first = 0; first < fill->file_count; first += BATCH_FILES) {
@@ -156,9 +172,7 @@ static int store_all_files_on_nodes(struct sim_fill *fill, char note_out[160])
         int error = store_batch_on_all_nodes(fill, first,
                                              left_count < BATCH_FILES ? left_count : BATCH_FILES);
         if (error != 0) {
-            (void)snprintf(note_out, 160, "cluster.files: %s",
-                           error == RP_ERR_NO_SPACE ? "the disks are too small for them"
-                                                    : rp_strerror(error));
+            explain_store_error(fill, error, note_out);
             return RP_ERR_INVALID;
         }
     }

@@ -9,6 +9,9 @@ replisim_add_test(sim.coarse SOURCES engine/test_coarse.c LINK replisim_sim LABE
 add_test(NAME sim.pieces COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/engine/compare_pieces.py
     $<TARGET_FILE:replisim> ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua 1 15)
 set_tests_properties(sim.pieces PROPERTIES LABELS slow TIMEOUT 300)
+add_test(NAME sim.pieces_warning COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/stories/large_files.lua
+    --set case=gigabytes --set cluster.files.count=130 --set storage.hash=2GB/s)
+set_tests_properties(sim.pieces_warning PROPERTIES LABELS slow PASS_REGULAR_EXPRESSION "moved in fine pieces")
 # Random faults interrupt coarse pieces in every state. This test also runs with sanitizers.
 add_test(NAME sim.coarse_storm COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/nemesis/storm.lua
     --seeds 1..3 --jobs 1 --set bytes=1MiB..6MiB --set flush_every=3s)

@@ -67,8 +67,8 @@ static void assert_ends_about(const struct transfer *transfer, rp_time_ns expect
 
 static bool start(struct transfer *transfer, uint64_t fine_count)
 {
-    return sim_coarse_start(&transfer->bench->list, &transfer->piece, fine_count,
-                            &transfer->bench->rng);
+    transfer->piece.fine_count = fine_count;
+    return sim_coarse_start(&transfer->bench->list, &transfer->piece, &transfer->bench->rng);
 }
 
 TEST(transfers_share_a_disk_equally)

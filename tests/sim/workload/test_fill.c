@@ -71,7 +71,8 @@ static const struct {
     {"{ count = 2000000 }", "cluster.files.count"},
     {"{ count = 3, bytes = 'much' }", "cluster.files.bytes"},
     {"3", "cluster.files: expected a table, got number"},
-    {"{ count = 3, bytes = '1MiB' }", "cluster.files: the disks are too small for them"},
+    {"{ count = 3, bytes = '1MiB' }",
+     "cluster.files: the disks are too small for them; each node needs a storage.capacity of 1GiB"},
 };
 
 TEST(wrong_files_are_told, .end = ROWS(wrong))
