@@ -61,6 +61,20 @@ static bool try_extend_file_body_prefix(struct sim_hash *own, struct rp_chunk ch
     return true;
 }
 
+/* A coarse piece may have gigabytes, so its bytes are generated in small steps. */
+static void hash_real_bytes(const struct sim_hash *own, struct rp_chunk chunk)
+{
+    uint8_t scratch[16384];
+    struct rp_block block = {.reference_count = 1, .bytes = scratch};
+    for (size_t at = 0; at < chunk.length_bytes && !sim_bodies_are_abandoned(own->hasher->bodies);
+         at += sizeof scratch) {
+        size_t rest = chunk.length_bytes - at;
+        block.length_bytes = rest < sizeof scratch ? rest : sizeof scratch;
+        sim_chunk_copy(rp_chunk_slice(chunk, at, block.length_bytes), scratch);
+        rp_hash_update(own->real, rp_chunk_of(&block));
+    }
+}
+
 static void update(struct rp_hash *hash, struct rp_chunk chunk)
 {
     struct sim_hash *own = (struct sim_hash *)hash;
@@ -71,8 +85,8 @@ static void update(struct rp_hash *hash, struct rp_chunk chunk)
         rp_hash_begin(own->real);
         sim_body_feed(hasher->bodies, own->key, own->length_bytes, own->real);
     }
-    if (own->is_real_fed && !sim_bodies_are_abandoned(hasher->bodies)) {
-        sim_chunk_feed(chunk, own->real);
+    if (own->is_real_fed) {
+        hash_real_bytes(own, chunk);
     }
     if (hasher->hashed != NULL) {
         hasher->hashed(hasher->context, chunk.length_bytes);

@@ -81,15 +81,3 @@ uint64_t sim_chunk_xxh3(struct rp_chunk chunk)
     rp_release(lazy->alloc, bytes);
     return hash;
 }
-
-void sim_chunk_feed(struct rp_chunk chunk, struct rp_hash *hash)
-{
-    uint8_t scratch[16384];
-    struct rp_block block = {.reference_count = 1, .bytes = scratch};
-    for (size_t at = 0; at < chunk.length_bytes; at += sizeof scratch) {
-        size_t rest = chunk.length_bytes - at;
-        block.length_bytes = rest < sizeof scratch ? rest : sizeof scratch;
-        sim_chunk_copy(rp_chunk_slice(chunk, at, block.length_bytes), scratch);
-        rp_hash_update(hash, rp_chunk_of(&block));
-    }
-}

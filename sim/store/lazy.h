@@ -3,7 +3,7 @@
 #ifndef REPLISIM_SIM_STORE_LAZY_H
 #define REPLISIM_SIM_STORE_LAZY_H
 
-#include "protocol/ports.h"
+#include "protocol/base/chunk.h"
 
 /* The header (first member) of every block that uses sim_lazy_make. The block's creator sets the first three fields. */
 struct sim_lazy {
@@ -24,6 +24,5 @@ void sim_lazy_free(struct sim_lazy *lazy);
 /* These functions copy or hash the bytes of any chunk. A lazy block does not keep the bytes that they generate. */
 void sim_chunk_copy(struct rp_chunk chunk, uint8_t *bytes);
 uint64_t sim_chunk_xxh3(struct rp_chunk chunk);
-void sim_chunk_feed(struct rp_chunk chunk, struct rp_hash *hash);
 
 #endif
