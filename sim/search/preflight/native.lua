@@ -1,0 +1,110 @@
+-- The records and functions that C provides to `replisim check`. native.c adds the functions that are fields here.
+
+--- A parsed Kubernetes object. In `value`, a table with a metatable is a JSON object with exactly the keys that the
+--- metatable lists (sim/base/lua/json.lua). Any other table is an array if it is empty or a sequence.
+---@class preflight.Object
+---@field value table holds the data of Secrets, so it must never be printed as a whole
+---@field file string the path as the user gave it, or "standard input"
+---@field line integer
+---@field lines? table<string, integer> the lines of its fields, for native.line_of
+
+---@class preflight.Note
+---@field text string does not name the workloads
+---@field workloads string[] the names of the workloads that it is about; empty if it is about the whole input
+
+--- A reason why the pods of one workload would not start, would stay alone or would copy no files.
+---@class preflight.Problem
+---@field text string such as "Arc would not start without a shared secret: ..."
+---@field workload string
+---@field file string
+---@field line integer
+---@field variable? string the first environment variable that the text names
+
+---@class preflight.Notes
+---@field severe preflight.Problem[] each one is a finding, because no simulated run shows it reliably
+---@field warning preflight.Note[]
+---@field simulated preflight.Note[]
+---@field assumed preflight.Note[]
+---@field ignored preflight.Note[]
+
+---@class preflight.Setting
+---@field key? string the name in `replisim describe`; nil if the setting is not simulated
+---@field value? string nil if it is unknown, comes from a Secret, or may be a credential
+---@field pair? string the Lua fragment "key = value", if the setting is simulated
+---@field is_variable boolean an environment variable sets it, which overrides any file
+---@field is_in_command boolean the container's command or `--config KEY=VALUE` sets it, which overrides `env`
+
+---@class preflight.Volume
+---@field kind "volumeClaimTemplate"|"persistentVolumeClaim"|"hostPath"|"emptyDir"|"ephemeral"|"none"
+---@field name? string its name in `volumes` or `volumeClaimTemplates`
+---@field bytes? integer nil if the manifests give no size
+---@field is_pinned boolean it ties its pod to one Node
+---@field directory? string where Arc stores its files, if the input shows that
+
+---@class preflight.Pod
+---@field name string such as "arc-reader-1"; the pods of a Deployment are numbered in the same way
+---@field id string the simulated node, such as "reader-2"
+---@field role "writer"|"reader"|"compactor"
+
+---@class preflight.Workload
+---@field kind "StatefulSet"|"Deployment"
+---@field name string
+---@field namespace string "" if the manifest names none
+---@field object integer its index in `Model.objects`
+---@field container string the name of the container that is the node
+---@field container_index integer its index in `containers`, from 1
+---@field image string
+---@field release string
+---@field replicas integer
+---@field role "writer"|"reader"|"compactor" the role of new pods
+---@field pods preflight.Pod[] in the order of ordinals
+---@field node_ids string[] the ids of `pods`
+---@field pairs string[] the other arguments of c:statefulset or c:deployment, each "key = value" in Lua
+---@field config? string the Lua expression for the argument `config`; it refers to the local table `configs`
+---@field is_on_delete boolean
+---@field is_held boolean `paused` or `partition` keeps a rollout from replacing any pod
+---@field replacement_s integer how long replacing one pod may take, according to its fields
+---@field volume preflight.Volume
+---@field headless_service? integer an index in `Model.objects`
+---@field budgets integer[] the indexes of the PodDisruptionBudgets that limit its evictions
+---@field settings table<string, preflight.Setting> by variable, such as ARC_CLUSTER_SEEDS, even if a file sets it
+
+---@class preflight.Model
+---@field objects preflight.Object[] the controllers, Services, budgets, claims, ConfigMaps and Secrets of the input
+---@field input_name string names the files in messages
+---@field application string such as "arc" for the workloads arc-writer and arc-reader
+---@field release string such as "arc-26.09"
+---@field release_title string such as "Arc 26.09.4"
+---@field is_arc boolean
+---@field counts {writers: integer, readers: integer, compactors: integer}
+---@field configs string[] Lua assignments to the local table `configs`
+---@field cluster_keys string[] the keys of a scenario's `cluster` besides the counts, each "key = value" in Lua
+---@field notes preflight.Notes
+---@field workloads preflight.Workload[]
+
+---@class preflight.Task
+---@field name string names the scenario in errors
+---@field text string a complete scenario
+---@field seed integer
+
+---@class preflight.Native
+--- Imports the objects with the user's --release, --config, --select and similar options, so the model needs no further
+--- options to run. `release` overrides --release and the images. The error has the form "FILE:LINE: cause".
+---@field import fun(objects: preflight.Object[], release?: string): preflight.Model?, string?
+--- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
+--- times out gives a result with the verdict "error". `title` labels the progress. Raises an error after Ctrl-C.
+---@field run fun(tasks: preflight.Task[], title: string): table[]
+local native = {}
+
+--- Returns the line of a field, or of its nearest parent that exists.
+---@param object preflight.Object
+---@param path string|(string|integer)[] such as "spec.template.spec.containers.1.image"; list indexes begin at 1
+---@return integer
+function native.line_of(object, path)
+  local lines = object.lines or {}
+  local key = type(path) == "table" and table.concat(path, ".") or path
+  while key and not lines[key] do key = key:match("^(.*)%.") end
+  return lines[key] or object.line
+end
+
+return native
