@@ -16,6 +16,23 @@ function format.seconds(s)
   return ("%.0f days %.0f h"):format(s // 86400, s % 86400 // 3600)
 end
 
+--- Returns a duration with the precision of speech: "0.4 s", "38 s", "12 min" or "3.5 h".
+---@param s number seconds, not negative
+---@return string
+function format.rough_seconds(s)
+  if s > 0 and s < 0.95 then return ("%.1f s"):format(math.max(s, 0.1)) end
+  if s < 119.5 then return ("%.0f s"):format(s) end
+  if s < 119.5 * 60 then return ("%.0f min"):format(s / 60) end
+  return (("%.1f h"):format(s / 3600):gsub("%.0", ""))
+end
+
+--- Returns a text as one word of a POSIX shell, in quotes only if it needs them.
+---@param text string
+---@return string
+function format.shell_word(text)
+  return text:find("^[%w_@%%+=:,./-]+$") and text or "'" .. text:gsub("'", "'\\''") .. "'"
+end
+
 local BYTE_UNITS = { "B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB" }
 
 --- Returns "512 B", "64.0 KiB" or "1.50 GiB".
