@@ -1,6 +1,7 @@
--- Reports a sweep to GitHub Actions: annotations, and the summary page of the job.
+-- Reports a sweep or a check to GitHub Actions: annotations, and the summary page of the job.
 local sweep_view = require "sim.cli.views.sweep"
 local terminal = require "sim.cli.views.terminal"
+local wording = require "reports.check.wording"
 local count, head = terminal.count, terminal.head
 local github = {}
 
@@ -55,6 +56,27 @@ function github.page(out, sweep)
   out.raw("### replisim sweep\n\n%stext", fence)
   sweep_view.summary(out, sweep, GROUPS_ON_PAGE)
   out.raw("\n  version: %s\n%s\n", sweep.program, fence)
+end
+
+--- Annotates the manifest's line that causes each finding. An accepted finding is a notice.
+---@param out terminal.Output
+---@param check table the result of report.document
+function github.check(out, check)
+  for _, finding in ipairs(check.findings) do
+    local cause = finding.cause or {}
+    local path = cause.file ~= "standard input" and cause.file and cause.file:gsub("^%./", "")
+    annotate(out, finding.is_accepted and "notice" or "error", "replisim check: " .. finding.id,
+      wording.sentence(check, finding) .. wording.plain(wording.details(finding)), path,
+      cause.line or 1)
+  end
+  for _, operation in ipairs(check.operations) do
+    if operation.verdict == "error" then
+      annotate(out, "error", "replisim check: " .. operation.name, operation.reason)
+    end
+  end
+  for _, warning in ipairs((head(check.warnings, ANNOTATIONS_MAX))) do
+    annotate(out, "warning", "replisim check", warning)
+  end
 end
 
 return github

@@ -2,6 +2,7 @@
 local markup = require "sim.base.lua.markup"
 local remarks = require "reports.run.remarks"
 local terminal = require "sim.cli.views.terminal"
+local wording = require "reports.check.wording"
 local junit = {}
 
 local tag = markup.formatter(function(value) return markup.escape_xml(value, true) end)
@@ -142,6 +143,46 @@ function junit.conform(out, report)
   print_suite(out, {
     name = "replisim conform, release " .. report.release, failures = report.failed, errors = 0,
     skipped = report.skipped, seconds = seconds, release = report.release, warnings = {},
+    cases = cases,
+  })
+end
+
+--- Returns the content of an operation's test case. `findings` has the finding of each symptom by its id.
+local function describe_operation(check, operation, findings)
+  if operation.verdict == "skipped" then return tag('<skipped message="%s"/>', operation.reason) end
+  if operation.verdict == "error" then
+    return tag('<error message="%s">%s</error>', operation.reason, operation.reproduce or "")
+  end
+  local first, failures, others = nil, "", ""
+  for _, symptom in ipairs(operation.symptoms) do
+    local line, finding = wording.sentence(check, symptom), findings[symptom.id]
+    if symptom.is_failure and not symptom.is_accepted then
+      first = first or symptom
+      failures = failures .. line .. wording.plain(wording.details(finding or {})) .. "\n\n"
+    else
+      others = others .. (symptom.is_accepted and "accepted: " or "tolerated: ") .. line .. "\n"
+    end
+  end
+  return (first and tag('<failure message="%s" type="%s">%s</failure>', first.sentence, first.kind,
+    markup.raw(text(failures))) or "") .. "<system-out>" .. text(others) .. "</system-out>"
+end
+
+--- Prints a check of manifests, with one test case for each operation.
+---@param out terminal.Output
+---@param check table the result of report.document
+function junit.check(out, check)
+  local counts, findings = { fail = 0, error = 0, skipped = 0 }, {}
+  for _, finding in ipairs(check.findings) do
+    for _, id in ipairs(finding.symptoms) do findings[id] = finding end
+  end
+  local cases = terminal.map(check.operations, function(operation)
+    counts[operation.verdict] = (counts[operation.verdict] or 0) + 1
+    return tag('<testcase name="%s" classname="replisim.check">', operation.name)
+      .. describe_operation(check, operation, findings) .. "</testcase>"
+  end)
+  print_suite(out, {
+    name = "replisim check", is_root_named = true, failures = counts.fail, errors = counts.error,
+    skipped = counts.skipped, seconds = 0, release = check.release, warnings = check.warnings,
     cases = cases,
   })
 end

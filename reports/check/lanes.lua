@@ -1,0 +1,151 @@
+-- Draws what the pods did over time. The lanes are HTML and not SVG, so their text keeps its size on any screen.
+local format = require "sim.base.lua.format"
+
+local lanes = {}
+
+local PODS_MAX, TICKS_MAX = 24, 5
+local STEPS_S = { 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600 }
+
+-- The colours are those of Okabe and Ito. States also differ in pattern or height, so they can be read without colour.
+local STATES = {
+  { "answering", "ready" },
+  { "missing", "answers with rows missing" },
+  { "doubled", "answers with rows doubled" },
+  { "refusing", "refuses queries" },
+  { "unready", "not ready" },
+  { "down", "not running" },
+  { "leads", "has a leader" },
+  { "leaderless", "no leader" },
+}
+local LABELS = {}
+for _, state in ipairs(STATES) do LABELS[state[1]] = state[2] end
+
+lanes.STYLE = [[
+.lanes { display: grid; grid-template-columns: fit-content(30%) 1fr; gap: 4px .75rem;
+  align-items: center; margin: .4rem 1.25rem .75rem 0; font-size: .85rem; overflow-wrap: anywhere; }
+.lane, .axis { position: relative; height: 18px; }
+.lane i { position: absolute; top: 0; bottom: 0; min-width: 1px; }
+.axis { border-top: 1px solid var(--axis); height: 24px; color: var(--soft); }
+.axis span { position: absolute; top: 4px; transform: translateX(-50%); white-space: nowrap; }
+.axis span::before { content: ""; position: absolute; left: 50%; top: -4px; height: 4px;
+  border-left: 1px solid var(--axis); }
+.legend { display: flex; flex-wrap: wrap; gap: .2rem 1.1rem; font-size: .85rem; }
+.legend i { display: inline-block; width: 26px; height: 14px; margin: 0 .4rem -2px 0; }
+i.answering, i.leads { background: #56b4e9; }
+i.leads { clip-path: inset(28% 0); }
+i.missing { background: repeating-linear-gradient(135deg, #d55e00 0 5px, #6b2f00 5px 7px); }
+i.doubled { background: repeating-linear-gradient(45deg, #cc79a7 0 5px, #66294b 5px 7px); }
+i.refusing { background: repeating-linear-gradient(0deg, #f0e442 0 4px, #8a8100 4px 5px); }
+i.unready { background: #9aa3ad; clip-path: inset(20% 0); }
+i.down { background: var(--ink); clip-path: inset(44% 0); }
+i.leaderless { background: var(--ink); }
+.lane .missing, .lane .doubled, .lane .leaderless { min-width: 3px; z-index: 1; }
+@media screen and (max-width: 640px) {
+  .lanes { grid-template-columns: 1fr; gap: 1px; margin: .4rem 1rem .75rem .5rem; }
+  .axis { margin-top: 4px; }
+}
+]]
+
+local function end_of(service)
+  local end_s = 0
+  for _, pod in ipairs(service.pods) do
+    if pod.lane[1] then end_s = math.max(end_s, pod.lane[#pod.lane].to_s) end
+  end
+  return end_s
+end
+
+--- Returns the lane of the cluster's leadership, in which the gaps between leaders are entries too.
+local function leadership_lane(service)
+  local lane, at_s = {}, service.leaders[1] and service.leaders[1].from_s or 0
+  local function add(to_s, state, pod)
+    if to_s <= at_s then return end
+    lane[#lane + 1] = { from_s = at_s, to_s = to_s, state = state, pod = pod }
+    at_s = to_s
+  end
+  for _, term in ipairs(service.leaders) do
+    add(term.from_s, "leaderless")
+    add(term.to_s, "leads", term.pod)
+  end
+  add(end_of(service), "leaderless")
+  return lane
+end
+
+local function put_lane(page, name, lane, picture)
+  page:put('<div>%s</div><div class="lane">', name)
+  for _, part in ipairs(lane) do
+    local length_s = part.to_s - part.from_s
+    picture.is_used[part.state] = true
+    page:put('<i class="%s" style="left:%.2f%%;width:%.2f%%" title="%s for %s"></i>', part.state,
+      100 * part.from_s / picture.end_s, 100 * length_s / picture.end_s,
+      part.pod and part.pod .. " leads" or LABELS[part.state], format.rough_seconds(length_s))
+  end
+  page:put("</div>\n")
+end
+
+local function put_axis(page, end_s)
+  local step_s, index = 1, 1
+  while end_s / step_s > TICKS_MAX do
+    index = index + 1
+    step_s = STEPS_S[index] or step_s * 2
+  end
+  local unit_s, unit = 1, "s"
+  if step_s >= 60 then unit_s, unit = 60, "min" end
+  if step_s >= 3600 then unit_s, unit = 3600, "h" end
+  page:put('<div></div><div class="axis">')
+  for at_s = 0, end_s, step_s do
+    page:put('<span style="left:%.2f%%">%s</span>', 100 * at_s / end_s,
+      at_s == 0 and "0" or ("%d %s"):format(at_s // unit_s, unit))
+  end
+  page:put("</div>")
+end
+
+--- Returns the pods to draw, in the order of their names. Of too many, those that were incomplete longest are kept.
+local function choose_pods(service)
+  local pods = table.move(service.pods, 1, #service.pods, 1, {})
+  local function is_named_first(left, right)
+    if left.controller ~= right.controller then return left.controller < right.controller end
+    return #left.name < #right.name or #left.name == #right.name and left.name < right.name
+  end
+  table.sort(pods, function(left, right)
+    if left.incomplete_s == right.incomplete_s then return is_named_first(left, right) end
+    return left.incomplete_s > right.incomplete_s
+  end)
+  pods = table.move(pods, 1, math.min(#pods, PODS_MAX), 1, {})
+  table.sort(pods, is_named_first)
+  return pods
+end
+
+local function put_run(page, title, service, picture)
+  local function total(outage)
+    return outage.seconds > 0 and format.rough_seconds(outage.seconds) or "none"
+  end
+  local pods = choose_pods(service)
+  local totals = ("incomplete results: %s; no reader: %s; no leader: %s%s"):format(
+    total(service.incomplete), total(service.no_reader), total(service.no_leader),
+    #pods < #service.pods and ("; %d of %d pods are shown"):format(#pods, #service.pods) or "")
+  page:put('<h3>%s <span class="soft">%s</span></h3>\n', title, totals)
+  page:put('<div class="lanes" role="img" aria-label="The states of the pods over time">\n')
+  for _, pod in ipairs(pods) do put_lane(page, pod.name, pod.lane, picture) end
+  put_lane(page, "(cluster)", leadership_lane(service), picture)
+  put_axis(page, picture.end_s)
+  page:put("</div>\n")
+end
+
+--- Adds the lanes of a finding before and after its fix, on one scale of time, and their legend.
+---@param page html.Page
+---@param before table the member `service` of a result
+---@param after? table
+function lanes.put(page, before, after)
+  local picture = { end_s = math.max(end_of(before), end_of(after or before), 1), is_used = {} }
+  put_run(page, after and "Before the fix" or "The worst run", before, picture)
+  if after then put_run(page, "After the fix", after, picture) end
+  page:put('<p class="legend">')
+  for _, state in ipairs(STATES) do
+    if picture.is_used[state[1]] then
+      page:put('<span><i class="%s"></i>%s</span> ', state[1], state[2])
+    end
+  end
+  page:put("</p>\n")
+end
+
+return lanes

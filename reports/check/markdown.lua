@@ -1,0 +1,82 @@
+-- A check as a comment on a pull request, or as the summary of a CI job.
+local grid = require "reports.lag.grid"
+local wording = require "reports.check.wording"
+
+local markdown = {}
+
+local BYTES_MAX = 60000 -- GitHub accepts a comment of 65,536 characters.
+
+--- Puts every word that could be markup, a link or an @mention into a code span.
+local function prose(text)
+  return (text:gsub("%S+", function(word)
+    local before, core, after = word:match("^(%(?)(.-)([,.:;)]*)$")
+    local is_plain = core:find("^%w[%w,'/-]*$") or core:find("^[%d.]*$")
+    return is_plain and word or before .. grid.code(core) .. after
+  end))
+end
+
+local function code_block(language, lines)
+  local text, fence = table.concat(lines, "\n"), "```"
+  while text:find(fence, 1, true) do fence = fence .. "`" end
+  return ("%s%s\n%s\n%s"):format(fence, language, text, fence)
+end
+
+local function add_rows(blocks, rows)
+  for _, row in ipairs(rows) do
+    local label = ("**%s:**"):format(row[1]:gsub("^.", string.upper))
+    if row.is_command and row[2][1] then
+      blocks[#blocks + 1] = label .. "\n" .. code_block("sh", row[2])
+    elseif not row.is_command then
+      for _, text in ipairs(row[2]) do
+        blocks[#blocks + 1] = label .. " " .. (text:find("^%-%-") and grid.code or prose)(text)
+      end
+    end
+  end
+  return blocks
+end
+
+local function folded(summary, blocks)
+  return blocks[1] and ("<details><summary>%s</summary>\n\n%s\n\n</details>"):format(summary,
+    table.concat(blocks, "\n\n"))
+end
+
+local function render_finding(check, finding, number)
+  local blocks = { ("**%d.%s** %s"):format(number, finding.is_accepted and " Accepted:" or "",
+    prose(wording.sentence(check, finding))) }
+  if finding.is_accepted then return blocks[1] end
+  local patches = {}
+  for index, patch in ipairs(finding.fix and finding.fix.patches or {}) do
+    patches[index] = grid.code(patch.file) .. "\n" .. code_block("yaml", patch.lines)
+  end
+  add_rows(blocks, wording.details(finding))
+  blocks[#blocks + 1] = folded("The patch", patches)
+  return "---\n\n" .. table.concat(blocks, "\n\n")
+end
+
+---@param check table the result of report.document
+---@return string
+function markdown.render(check)
+  local operations = wording.table(check)
+  local blocks = { "### replisim check: " .. check.verdict:upper(), prose(wording.subject(check)),
+    grid.markdown(operations, #operations.rows):sub(1, -2) }
+  add_rows(blocks, wording.conditions(check))
+  add_rows(blocks, wording.footnotes(check))
+  for number, finding in ipairs(check.findings) do
+    blocks[#blocks + 1] = render_finding(check, finding, number)
+  end
+  blocks[#blocks + 1] = folded("What was assumed and ignored", add_rows({}, {
+    { "assumed", check.assumed }, { "ignored", check.ignored },
+    { "internal", { (wording.internal(check)) } },
+  }))
+  local bytes = 0
+  for index, block in ipairs(blocks) do
+    bytes = bytes + #block + 2
+    if bytes > BYTES_MAX then
+      return table.concat(blocks, "\n\n", 1, index - 1)
+        .. "\n\nThe rest does not fit into a comment. The page of `--out` has all of it.\n"
+    end
+  end
+  return table.concat(blocks, "\n\n") .. "\n"
+end
+
+return markdown

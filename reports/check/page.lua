@@ -1,0 +1,78 @@
+-- Writes index.html of a check.
+local grid = require "reports.lag.grid"
+local html = require "reports.run.html"
+local lanes = require "reports.check.lanes"
+local markup = require "sim.base.lua.markup"
+local wording = require "reports.check.wording"
+
+local check_page = {}
+
+local STYLE = [[
+h3 { font-size: 1rem; margin: 1.25rem 0 0; } h3 .soft { font-weight: 400; font-size: .85rem; }
+section h2 { margin: 0 0 .75rem; overflow-wrap: anywhere; }
+summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: anywhere; }
+.rows { display: grid; grid-template-columns: 6rem minmax(0, 1fr); gap: .4rem .5rem; }
+.rows dt { color: var(--soft); } .rows dd { grid-column: 2; margin: 0; overflow-wrap: anywhere; }
+.rows pre { background: var(--ground); padding: .2rem .6rem; }
+td { min-width: 5rem; }
+@media screen and (max-width: 640px) {
+  .rows { display: block; } .rows dt { margin-top: .5rem; }
+}
+]]
+
+---@param page html.Page
+---@param rows check.Row[]
+local function put_rows(page, rows)
+  page:put('<dl class="rows">\n')
+  for _, row in ipairs(rows) do
+    if row[2][1] then
+      page:put(row[1] == "warning" and '<dt class="warn">%s</dt>' or "<dt>%s</dt>", row[1])
+      for _, text in ipairs(row.is_command and { table.concat(row[2], "\n") } or row[2]) do
+        page:put(row.is_command and "<dd><pre>%s</pre></dd>\n" or "<dd>%s</dd>\n", text)
+      end
+    end
+  end
+  page:put("</dl>\n")
+end
+
+local function put_finding(page, check, finding, number)
+  page:put('<section id="finding-%d"><h2>%d. %s%s</h2>\n', number, number,
+    finding.is_accepted and html.fragment('<span class="warn">Accepted:</span> ') or "",
+    wording.sentence(check, finding))
+  put_rows(page, wording.details(finding))
+  for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
+    page:put("<details><summary>%s</summary><pre>%s</pre></details>\n", patch.file:match("[^/]*$"),
+      table.concat(patch.lines, "\n"))
+  end
+  if finding.before then lanes.put(page, finding.before, finding.after) end
+  page:put("</section>\n")
+end
+
+---@param check table the result of report.document
+---@param output report.Output
+function check_page.write(check, output)
+  local page = html.page()
+  page:put("<style>\n%s</style>\n", markup.raw(STYLE .. lanes.STYLE))
+  page:put('<h1>replisim check<span class="verdict %s">%s</span></h1>\n', check.verdict,
+    check.verdict)
+  page:paragraph("answer", wording.subject(check))
+  put_rows(page, wording.conditions(check))
+  grid.put(page, wording.table(check))
+  put_rows(page, wording.footnotes(check))
+  for number, finding in ipairs(check.findings) do put_finding(page, check, finding, number) end
+  local internal, violations = wording.internal(check)
+  page:put("<h2>What was simulated</h2>\n")
+  put_rows(page, {
+    { "command", { check.command }, is_command = true },
+    { "assumed", check.assumed },
+    { "ignored", check.ignored },
+  })
+  if internal then
+    page:put("<details><summary>%s</summary>\n", internal)
+    put_rows(page, violations)
+    page:put("</details>\n")
+  end
+  output.write("index.html", page:document(output.template(), "replisim check: " .. check.verdict))
+end
+
+return check_page

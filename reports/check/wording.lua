@@ -1,0 +1,251 @@
+-- The texts and the table that all views of a check share. They come from the document of `check --json`.
+local format = require "sim.base.lua.format"
+local grid = require "reports.lag.grid"
+local words = require "reports.lag.words"
+
+local counted = words.counted
+local wording = {}
+
+---@class check.Row a labelled paragraph, or labelled commands
+---@field [1] string the label
+---@field [2] string[] paragraphs or commands; a row without any is not shown
+---@field is_command? boolean
+
+wording.MEASURES = { "incomplete", "no_reader", "no_leader" }
+
+local RESULTS = {
+  pass = { text = "ok" },
+  fail = { text = "FAIL", tone = "bad" },
+  error = { text = "ERROR", tone = "bad" },
+  accepted = { text = "accepted", tone = "warn" },
+  skipped = { text = "skipped" },
+}
+
+--- Inserts a remark in brackets at the end of a text's first sentence.
+local function with_remark(text, remark)
+  local at = (text .. " "):find("%. ") or #text + 1
+  return ("%s (%s)%s"):format(text:sub(1, at - 1), remark, text:sub(at))
+end
+
+--- Returns a size as options take it: "500GiB" or "1.5MiB".
+local function size_value(bytes)
+  return (format.bytes(bytes):gsub("%.0+ ", " "):gsub("(%.%d)0 ", "%1 "):gsub(" ", ""))
+end
+
+local function rate_value(every_s)
+  local count, unit = 60 / every_s, "min"
+  if count < 1 then count, unit = count * 60, "h" end
+  return ("%.6g/%s"):format(count, unit)
+end
+
+local function describe_cluster(cluster)
+  local roles = {}
+  for _, role in ipairs({ "writer", "reader", "compactor" }) do
+    local count = cluster.counts[role .. "s"]
+    if count > 0 then roles[#roles + 1] = counted(count, role) end
+  end
+  return table.concat(roles, ", ")
+end
+
+--- Returns what the verdict is about: "Arc 26.09.4: 3 writers, 2 readers, 500 GiB in 25,600 files; 10 seeds".
+---@param check table
+---@return string
+function wording.subject(check)
+  return ("%s: %s, %s in %s; %s"):format(check.release_title, describe_cluster(check),
+    size_value(check.load.data_bytes):gsub("%a+", " %0"), counted(check.load.file_count, "file"),
+    counted(#check.seeds, "seed"))
+end
+
+--- Returns the options that were given, and those that have their defaults.
+local function load_options(load)
+  local given, defaults = {}, {}
+  for _, option in ipairs({
+    { "data", size_value(load.data_bytes) },
+    { "file_size", size_value(load.file_bytes) },
+    { "ingest", rate_value(load.ingest_every_s) },
+    { "disk", size_value(load.disk_bytes_per_s) .. "/s" },
+    { "network", size_value(load.network_bytes_per_s) .. "/s" },
+  }) do
+    table.insert(load.defaults[option[1]] and defaults or given,
+      ("--%s %s"):format(option[1]:gsub("_", "-"), option[2]))
+  end
+  return given[1] and table.concat(given, " "), defaults[1] and table.concat(defaults, " ")
+end
+
+--- Returns the strictest limit that any operation has for each measure.
+local function strictest_limits(check)
+  local limits = {}
+  for _, operation in ipairs(check.operations) do
+    for measure, limit_s in pairs(operation.limits_s or {}) do
+      limits[measure] = math.min(limits[measure] or limit_s, limit_s)
+    end
+  end
+  return limits
+end
+
+--- Returns the rows between the verdict and the table: the conditions under which the verdict holds.
+---@param check table
+---@return check.Row[]
+function wording.conditions(check)
+  local given, defaults = load_options(check.load)
+  local limits, values = strictest_limits(check), {}
+  for _, measure in ipairs(wording.MEASURES) do
+    values[#values + 1] = limits[measure] and ("--at-most %s=%gs"):format(measure, limits[measure])
+  end
+  local target = check.target
+  return {
+    { "change to", { target and target.release_title .. ": " .. describe_cluster(target) } },
+    { "load", { given } },
+    { "defaults", { defaults } },
+    { "limits", { values[1] and table.concat(values, " ") } },
+    { "warning", check.warnings },
+  }
+end
+
+--- Returns the cell of a metric. It has a tone if a symptom of one of `kinds` fails.
+local function metric_cell(operation, text, kinds)
+  if operation.verdict == "skipped" or operation.verdict == "error" and not text then return "-" end
+  local cell = { text = text or "none" }
+  for _, symptom in ipairs(operation.symptoms) do
+    if kinds[symptom.kind] and symptom.is_failure and cell.tone ~= "bad" then
+      cell.tone = symptom.is_accepted and "warn" or "bad"
+    end
+  end
+  return cell
+end
+
+local function loss_cell(operation)
+  local lost, unregistered = operation.lost_files, operation.unregistered_files
+  local text = lost > 0 and counted(lost, "file")
+    or unregistered > 0 and words.count(unregistered) .. " unregistered"
+  return metric_cell(operation, text, { lost = true, unregistered = true })
+end
+
+--- Shortens a name from its beginning, because pods differ at the end.
+local function shorten(name, width)
+  if grid.width(name) <= width then return name end
+  local tail = name:sub(utf8.offset(name, 3 - math.max(width, 4)))
+  return "..." .. (tail:match("%-(.+%-.+)") or tail)
+end
+
+local function outage_cell(operation, measure, pod)
+  local seconds = operation[measure .. "_s"]
+  local text = seconds > 0 and format.rough_seconds(seconds) .. (pod and ", " .. pod or "")
+  local cell = metric_cell(operation, text, { [measure] = true })
+  if text and pod then cell.is_name = true end
+  return cell
+end
+
+local function duration_cell(operation)
+  local cell = metric_cell(operation, "-", { stuck = true })
+  if operation.takes_s and not cell.tone then return format.rough_seconds(operation.takes_s) end
+  return cell.tone and { text = "stuck", tone = cell.tone } or "-"
+end
+
+--- Returns the table of operations.
+---@param check table
+---@param pod_width? integer longer names of pods are shortened
+---@return grid.Grid
+function wording.table(check, pod_width)
+  local function column(text, cell_of)
+    return { text = text, is_number = false, cell_of = cell_of }
+  end
+  return grid.new("Operations", check.operations, {
+    column("operation", function(row) return row.title end),
+    column("result", function(row) return RESULTS[row.verdict] end),
+    column("data lost", loss_cell),
+    column("incomplete results", function(row)
+      local pod = row.incomplete_pod
+      return outage_cell(row, "incomplete", pod and pod_width and shorten(pod, pod_width) or pod)
+    end),
+    column("no reader", function(row) return outage_cell(row, "no_reader") end),
+    column("no leader", function(row) return outage_cell(row, "no_leader") end),
+    column("takes", duration_cell),
+  })
+end
+
+--- Returns the rows below the table: operations without a verdict, and harm that does not fail the check.
+---@param check table
+---@return check.Row[]
+function wording.footnotes(check)
+  local rows, limits, skipped, tolerated, resolved = {}, strictest_limits(check), {}, {}, {}
+  for _, operation in ipairs(check.operations) do
+    local reason = operation.reason and operation.title .. ": " .. operation.reason
+    if operation.verdict == "skipped" then skipped[#skipped + 1] = reason end
+    if operation.verdict == "error" then
+      rows[#rows + 1] = { "error", { reason } }
+      rows[#rows + 1] = { "reproduce", { operation.reproduce }, is_command = true }
+    end
+    for _, symptom in ipairs(operation.symptoms) do
+      local limit_s = limits[symptom.kind]
+      local is_within_limit = limit_s and (symptom.seconds or 0) <= limit_s
+      if not symptom.is_failure and not is_within_limit then
+        tolerated[#tolerated + 1] = symptom.sentence
+      end
+    end
+    for _, id in ipairs(operation.resolved or {}) do resolved[#resolved + 1] = id end
+  end
+  rows[#rows + 1] = { "skipped", skipped }
+  rows[#rows + 1] = { "tolerated", tolerated }
+  rows[#rows + 1] = { "resolved", { resolved[1]
+    and table.concat(resolved, ", ") .. ". Renew the baseline, or these can return unnoticed." } }
+  return rows
+end
+
+--- Returns the sentence of a finding, with the number of seeds that show it.
+---@param check table
+---@param finding table a finding or a symptom
+---@return string
+function wording.sentence(check, finding)
+  if #finding.failed_seeds == 0 then return finding.sentence end
+  return with_remark(finding.sentence,
+    #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed"))
+end
+
+--- Returns the cause of a finding, its fix, and the commands.
+---@param finding table
+---@return check.Row[]
+function wording.details(finding)
+  local cause, fix, no_fix = finding.cause, finding.fix or {}, finding.no_fix or {}
+  local place = cause and cause.file and ("%s:%d"):format(cause.file, cause.line or 1)
+  return {
+    { "cause", { place and with_remark(cause.text, place) or cause and cause.text } },
+    { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
+    { "no fix", { no_fix.text } },
+    { "defect", { no_fix.defect and no_fix.defect .. " (docs/reference.md)" } },
+    { "apply", fix.apply or {}, is_command = true },
+    { "caution", { fix.caution } },
+    { "reproduce", { finding.reproduce }, is_command = true },
+  }
+end
+
+--- Returns one sentence about violations of internal properties, and rows with their details.
+---@param check table
+---@return string?, check.Row[]
+function wording.internal(check)
+  local rows, is_counted, count = {}, {}, 0
+  for _, operation in ipairs(check.operations) do
+    for _, violation in ipairs(operation.violations) do
+      count = count + (is_counted[violation.property] and 0 or 1)
+      is_counted[violation.property] = true
+      rows[#rows + 1] = { "property", { ("%s, in %s of %s: %s"):format(violation.property,
+        counted(violation.runs, "run"), operation.title, violation.detail) } }
+      rows[#rows + 1] = { "reproduce", { violation.reproduce }, is_command = true }
+    end
+  end
+  return count > 0 and ("Runs violate %d %s of the protocol. This does not decide the verdict.")
+    :format(count, count == 1 and "property" or "properties") or nil, rows
+end
+
+--- Returns rows as plain text, with a line break before each.
+---@param rows check.Row[]
+---@return string
+function wording.plain(rows)
+  local lines = {}
+  for _, row in ipairs(rows) do
+    for _, text in ipairs(row[2]) do lines[#lines + 1] = ("\n%s: %s"):format(row[1], text) end
+  end
+  return table.concat(lines)
+end
+
+return wording

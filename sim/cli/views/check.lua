@@ -1,0 +1,149 @@
+-- Prints the result of `replisim check`: first the verdict and the table, and after the search for fixes the rest.
+local format = require "sim.base.lua.format"
+local grid = require "reports.lag.grid"
+local markdown = require "reports.check.markdown"
+local terminal = require "sim.cli.views.terminal"
+local wording = require "reports.check.wording"
+
+local view = {}
+
+local WIDTH, LABEL_WIDTH, NOTES_MAX = 100, 11, 3
+-- These are the colours of verdicts, of the tones of cells, and of labels.
+local COLOURS = {
+  pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
+}
+
+--- Joins words into lines of at most `width` characters. A longer word gets a line of its own.
+local function fill(words, width)
+  local lines = { words[1] }
+  for index = 2, #words do
+    local joined = lines[#lines] .. " " .. words[index]
+    local fits = grid.width(joined) <= width
+    lines[fits and #lines or #lines + 1] = fits and joined or words[index]
+  end
+  return lines
+end
+
+local function wrap_text(text, width)
+  local words = {}
+  for word in text:gmatch("%S+") do words[#words + 1] = word end
+  return fill(words, width)
+end
+
+--- Continues a long command with backslashes, which are never put inside quotes.
+local function wrap_command(command, width)
+  if grid.width(command) <= width then return { command } end
+  local words, is_quoted = {}, false
+  for word in (command .. " "):gmatch("([^ ]*) ") do
+    words[is_quoted and #words or #words + 1] = is_quoted and words[#words] .. " " .. word or word
+    local _, quotes = word:gsub("'\\''", ""):gsub("'", "")
+    is_quoted = is_quoted ~= (quotes % 2 == 1)
+  end
+  local lines = fill(words, width - 4)
+  for index, line in ipairs(lines) do
+    lines[index] = (index > 1 and "  " or "") .. line .. (index < #lines and " \\" or "")
+  end
+  return lines
+end
+
+--- Prints lines below each other, the first of them after `lead`.
+local function print_hanging(out, lead, lines, colour)
+  for index, line in ipairs(lines) do
+    local before = index > 1 and (" "):rep(#lead) or colour and out.paint(colour, lead) or lead
+    out.raw("%s%s", before, terminal.escape(line))
+  end
+end
+
+---@param out terminal.Output
+---@param indent string
+---@param rows check.Row[]
+local function print_rows(out, indent, rows)
+  for _, row in ipairs(rows) do
+    local lead = indent .. row[1] .. (" "):rep(LABEL_WIDTH - #row[1])
+    for index, text in ipairs(row[2]) do
+      -- The command that reproduces a finding stays on one line, so that it can be taken from a log with grep.
+      local width = row[1] == "reproduce" and math.huge or WIDTH - #lead
+      local lines = (row.is_command and wrap_command or wrap_text)(text, width)
+      print_hanging(out, index == 1 and lead or (" "):rep(#lead), lines, COLOURS[row[1]])
+    end
+  end
+end
+
+--- Returns the table with names of pods that are as long as the width allows.
+local function fit_table(check)
+  for pod_width = WIDTH, 1, -1 do
+    local operations, widest = wording.table(check, pod_width), 0
+    for line in grid.terminal(operations, function(_, text) return text end):gmatch("[^\n]+") do
+      widest = math.max(widest, grid.width(line))
+    end
+    if widest <= WIDTH or pod_width == 1 then return operations end
+  end
+end
+
+---@param out terminal.Output
+---@param check table the result of report.document
+function view.table(out, check)
+  local lead = check.verdict:upper() .. "  "
+  print_hanging(out, lead, wrap_text(wording.subject(check), WIDTH - #lead), COLOURS[check.verdict])
+  print_rows(out, "  ", wording.conditions(check))
+  out.raw("\n%s\n", grid.terminal(fit_table(check), function(tone, text)
+    return out.paint(COLOURS[tone], text)
+  end))
+end
+
+local function first_notes(check, notes)
+  local shown, rest = terminal.head(notes, check.is_verbose and #notes or NOTES_MAX)
+  if rest > 0 then shown[#shown] = ("%s; and %d more (--verbose)"):format(shown[#shown], rest) end
+  return shown
+end
+
+--- Returns the rows that say what to do next.
+local function next_steps(check)
+  local first = check.findings[1]
+  if check.verdict == "error" then
+    return { { "next", { "Reproduce the error with the command above." } } }
+  elseif check.verdict == "pass" then
+    local advice = check.load.defaults.data and "Give the real amount of data, as in --data 500GiB."
+      or "Check each change in CI (docs/check.md)."
+    return { { "next", { advice } } }
+  end
+  local advice = first and first.fix and "Apply fix 1, and check again. " or ""
+  local file = format.shell_word((check.folder or "OUT") .. "/check.json")
+  return {
+    { "next", { advice .. "To accept the findings as they are, check again with:" } },
+    { "", { "--baseline " .. file }, is_command = true },
+  }
+end
+
+---@param out terminal.Output
+---@param check table the result of report.document
+function view.findings(out, check)
+  for number, finding in ipairs(check.findings) do
+    local lead = number .. ". "
+    local text = (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding)
+    print_hanging(out, lead, wrap_text(text, WIDTH - #lead), "bold")
+    if check.is_verbose or not finding.is_accepted then
+      print_rows(out, (" "):rep(#lead), wording.details(finding))
+    end
+    out.raw("")
+  end
+  local internal, violations = wording.internal(check)
+  if internal and not check.is_verbose then internal = internal:gsub("%.$", " (--verbose).") end
+  print_rows(out, "", wording.footnotes(check))
+  print_rows(out, "", {
+    { "assumed", first_notes(check, check.assumed) },
+    { "ignored", first_notes(check, check.ignored) },
+    { "internal", { internal } },
+  })
+  if check.is_verbose then print_rows(out, "  ", violations) end
+  print_rows(out, "", { { "page", { check.folder and check.folder .. "/index.html" } } })
+  print_rows(out, "", next_steps(check))
+end
+
+---@param out terminal.Output
+---@param check table the result of report.document
+function view.markdown(out, check)
+  out.write(markdown.render(check))
+end
+
+return view
