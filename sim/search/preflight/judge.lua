@@ -1,4 +1,7 @@
 -- Judges the runs of an operation by what users notice.
+local format = require "sim.base.lua.format"
+local words = require "reports.lag.words"
+
 local judge = {}
 
 ---@alias preflight.SymptomKind
@@ -27,6 +30,8 @@ local judge = {}
 ---@field sentence string for users, with a full stop and without the number of seeds
 ---@field file? string with `line`, the place in the manifests, if they alone show the symptom
 ---@field line? integer
+---@field variable? string the environment variable that keeps the pods from starting
+---@field is_accepted? boolean --baseline lists this failure
 
 ---@class preflight.Violation an internal property that runs violated
 ---@field property string
@@ -51,14 +56,202 @@ local judge = {}
 ---@field no_leader_s number
 ---@field takes_s? number the duration of the operation; absent if no run completed it
 ---@field violations preflight.Violation[] these do not decide the verdict
+---@field resolved? string[] the ids in --baseline that no longer fail
 ---@field symptoms preflight.Symptom[] failures first, and the gravest kind first
 
----@param context table a preflight.Context
+local KIND_RANKS = {
+  cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5, incomplete = 6, no_reader = 7,
+  no_leader = 8,
+}
+
+--- One run, with the failures that its scenario's `expect` found. The verdict of a check rests on those alone, so that
+--- `replisim run` gives the same one.
+---@class preflight.Run
+---@field result table
+---@field service table
+---@field exceeds table<string, boolean> by measure
+---@field obstacle? string why the scenario gave up
+
+local function read_run(result)
+  local run = { result = result, service = result.service, exceeds = {} }
+  for _, violation in ipairs(result.violations) do
+    local measure = violation.place:match("^expect/at%-most%-(.*)")
+      or violation.place:match("^expect/(lost)%-")
+    if measure then
+      run.exceeds[measure] = true
+    elseif not violation.tolerated then
+      run.obstacle = run.obstacle or violation.detail:match("[^;\n]*"):gsub("^.-:%d+: ", "")
+    end
+  end
+  return run
+end
+
+local function workload_of_pod(run, name)
+  for _, pod in ipairs(run.service.pods) do
+    if pod.name == name then return pod.controller end
+  end
+end
+
+local function workload_of_role(run, role)
+  for _, pod in ipairs(run.service.pods) do
+    if pod.role == role then return pod.controller end
+  end
+end
+
+local function duration_text(seconds, outage)
+  return (outage.at_end and "at least " or "") .. format.rough_seconds(seconds)
+end
+
+local function find_lost(run, add)
+  local lost, avoidable = run.result.lost, run.service.avoidable_loss
+  if lost.count == 0 then return end
+  local pod = avoidable.pod or lost.files[1].pod
+  add("lost", run.exceeds.lost or run.exceeds.avoidable_loss, { pod = pod, files = lost.count },
+    ("%s (%s) %s lost%s%s"):format(words.counted(lost.count, "file"), format.bytes(lost.bytes),
+      lost.count == 1 and "is" or "are", pod and " with " .. pod or "",
+      avoidable.count == 0 and ", before there was time to make a copy" or ""))
+end
+
+local function find_unregistered(run, add)
+  local files = run.service.unregistered
+  if files.count == 0 then return end
+  add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
+    ("%s acknowledges %s that the cluster never registers, so no other pod gets the rows")
+      :format(files.pod or "a writer", words.counted(files.count, "file")))
+end
+
+local function find_stuck(run, add)
+  if not run.obstacle then return end
+  local refused = run.obstacle:match("^Kubernetes refuses .* (%S+)$")
+  local pod = run.obstacle:match("pod ([^%s,]+)")
+  add("stuck", true, { pod = workload_of_pod(run, pod) and pod, workload = refused },
+    refused and run.obstacle or "the operation never completes: " .. run.obstacle)
+end
+
+--- Adds a symptom for the worst pod of each workload. If the pods of no workload exceed the limit by themselves, the
+--- failure is that of the workload with the worst pod.
+local function find_incomplete(run, add, limits)
+  local outage, worst, total_s = run.service.incomplete, {}, {}
+  for _, pod in ipairs(run.service.pods) do
+    local name = pod.controller
+    total_s[name] = (total_s[name] or 0) + pod.incomplete_s
+    if pod.incomplete_s > (worst[name] and worst[name].incomplete_s or 0) then worst[name] = pod end
+  end
+  for name, pod in pairs(worst) do
+    local is_doubled = pod.doubled.seconds > pod.missing.seconds
+    local files = (is_doubled and pod.doubled or pod.missing).files_max
+    local seconds = math.min(total_s[name], outage.seconds)
+    local is_failure = run.exceeds.incomplete
+      and (seconds > limits.incomplete or name == workload_of_pod(run, outage.pod))
+    local fault = is_doubled and "with the rows of up to %s doubled" or "without up to %s"
+    local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
+      and "" or (" (all pods together: %s)"):format(format.rough_seconds(outage.seconds))
+    add("incomplete", is_failure, { pod = pod.name, files = files, seconds = seconds },
+      ("%s answers queries %s, for %s%s"):format(pod.name, fault:format(words.counted(files, "file")),
+        duration_text(pod.incomplete_s, outage), others))
+  end
+end
+
+local function find_outages(run, add)
+  local reader, writer = workload_of_role(run, "reader"), workload_of_role(run, "writer")
+  for _, row in ipairs({
+    { "no_reader", reader or writer, reader and "no reader answers queries" or "no pod answers queries" },
+    { "no_leader", writer, "the cluster has no leader to register new files" },
+  }) do
+    local outage = run.service[row[1]]
+    if outage.seconds > 0 then
+      add(row[1], run.exceeds[row[1]], { workload = row[2], seconds = outage.seconds },
+        ("%s for %s"):format(row[3], duration_text(outage.seconds, outage)))
+    end
+  end
+end
+
+local FINDERS = { find_lost, find_unregistered, find_stuck, find_incomplete, find_outages }
+
+local function is_worse(symptom, known)
+  if symptom.is_failure ~= known.is_failure then return symptom.is_failure end
+  return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
+end
+
+--- Adds the symptoms of a run to `symptoms`, which keeps the worst occurrence of each id.
+local function add_symptoms(operation, run, seed, symptoms)
+  local function add(kind, is_failure, symptom, clause)
+    symptom.workload = symptom.workload or workload_of_pod(run, symptom.pod)
+    symptom.id = table.concat({ operation.name, kind, symptom.workload }, "/")
+    symptom.operation, symptom.kind, symptom.is_failure = operation.name, kind, is_failure or false
+    symptom.seed, symptom.service, symptom.limit_s = seed, run.service, operation.limits[kind]
+    symptom.sentence = ("%s, %s."):format(operation.opening, clause)
+    local known = symptoms[symptom.id]
+    local is_alike = known and known.is_failure == symptom.is_failure
+    symptom.failed_seeds = is_alike and known.failed_seeds or {}
+    table.insert(symptom.failed_seeds, seed)
+    if not known or is_worse(symptom, known) then symptoms[symptom.id] = symptom end
+  end
+  for _, find in ipairs(FINDERS) do find(run, add, operation.limits) end
+end
+
+local function add_metrics(outcome, run)
+  local service, takes = run.service, run.result.metrics.takes
+  if service.incomplete.seconds > outcome.incomplete_s then
+    outcome.incomplete_s, outcome.incomplete_pod = service.incomplete.seconds, service.incomplete.pod
+  end
+  outcome.lost_files = math.max(outcome.lost_files, run.result.lost.count)
+  outcome.unregistered_files = math.max(outcome.unregistered_files, service.unregistered.count)
+  outcome.no_reader_s = math.max(outcome.no_reader_s, service.no_reader.seconds)
+  outcome.no_leader_s = math.max(outcome.no_leader_s, service.no_leader.seconds)
+  outcome.takes_s = takes and math.max(outcome.takes_s or 0, takes.last) or outcome.takes_s
+end
+
+local function add_violations(result, seed, violations)
+  local is_counted = {}
+  for _, violation in ipairs(result.violations) do
+    local property = violation.property
+    if violation.tolerated and not is_counted[property] then
+      violations[property] = violations[property]
+        or { property = property, runs = 0, seed = seed, detail = violation.detail }
+      violations[property].runs, is_counted[property] = violations[property].runs + 1, true
+    end
+  end
+end
+
+local function is_graver(left, right)
+  if left.is_failure ~= right.is_failure then return left.is_failure end
+  if left.kind ~= right.kind then return KIND_RANKS[left.kind] < KIND_RANKS[right.kind] end
+  if is_worse(left, right) or is_worse(right, left) then return is_worse(left, right) end
+  return left.id .. left.sentence < right.id .. right.sentence
+end
+
+---@param context preflight.Context
 ---@param operation preflight.Operation
----@param results table[] the result of each run; empty if the operation is skipped
+---@param results table[] the result of each run; empty if the operation has no scenario
 ---@return preflight.Outcome
 function judge.judge(context, operation, results)
-  error(("not implemented: %s %s %s"):format(context, operation, results))
+  local outcome = {
+    name = operation.name, title = operation.title, operation = operation, reason = operation.skipped,
+    seeds = {}, failed_seeds = {}, violations = {}, symptoms = { table.unpack(operation.symptoms) },
+    lost_files = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0, no_leader_s = 0,
+  }
+  local symptoms, violations = {}, {}
+  for index, result in ipairs(results) do
+    local seed = result.seed or context.seeds[index]
+    outcome.seeds[index] = seed
+    if result.verdict ~= "error" and result.service then
+      local run = read_run(result)
+      if result.verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
+      add_symptoms(operation, run, seed, symptoms)
+      add_metrics(outcome, run)
+      add_violations(result, seed, violations)
+    elseif not outcome.error_seed then
+      outcome.error_seed, outcome.reason = seed, result.error or "the run has no result"
+    end
+  end
+  for _, symptom in pairs(symptoms) do table.insert(outcome.symptoms, symptom) end
+  for _, violation in pairs(violations) do table.insert(outcome.violations, violation) end
+  table.sort(outcome.symptoms, is_graver)
+  local is_failed = #outcome.failed_seeds > 0 or #operation.symptoms > 0
+  outcome.verdict = outcome.error_seed and "error" or is_failed and "fail"
+    or #results == 0 and "skipped" or "pass"
+  return outcome
 end
 
 return judge

@@ -1,0 +1,173 @@
+-- Drafts the operations that roll out new revisions: the rolling restart, and the change to the manifests of --to.
+local scenario = require "sim.search.preflight.scenario"
+
+local rollout = {}
+
+--- The fields of the pod template, with the values that remove them.
+local TEMPLATE_DEFAULTS = {
+  startupProbe = "false", readinessProbe = "false", livenessProbe = "false", preStop = "0",
+  terminationGracePeriodSeconds = "30", podAntiAffinity = "false", tolerationSeconds = "300",
+}
+local IMMUTABLE_DEFAULTS = {
+  serviceName = "", selector = {}, podManagementPolicy = "OrderedReady", volumeClaimTemplates = {},
+}
+--- Pods that differ in these settings reject each other, which the simulated pods would not do.
+local CLUSTER_WIDE = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
+
+--- Appends what an operator does to complete the rollouts that Kubernetes holds back.
+local function complete_rollouts(workloads, steps)
+  for _, workload in ipairs(workloads) do
+    local set = scenario.set(workload)
+    if workload.is_on_delete then
+      steps[#steps + 1] = ("for ordinal = %d, 0, -1 do -- With OnDelete an operator deletes the pods.\n  \z
+        await(unready_pod)\n  %s:pod(ordinal):delete_pod()\nend"):format(workload.replicas - 1, set)
+    elseif (scenario.fields(workload).updateStrategy or ""):find("partition = [1-9]") then
+      steps[#steps + 1] = ("await(unready_pod) -- An operator then releases the remaining pods.\n\z
+        %s:patch{ updateStrategy = { rollingUpdate = { partition = 0 } } }"):format(set)
+    end
+  end
+  return table.concat(steps, "\n")
+end
+
+---@param context preflight.Context
+---@return preflight.Draft
+function rollout.draft_restart(context)
+  local steps = { "for _, set in pairs(sets) do set:rollout{ wait = false } end" }
+  return { steps = complete_rollouts(context.model.workloads, steps) }
+end
+
+local function are_equal(left, right)
+  if type(left) ~= "table" or type(right) ~= "table" then return left == right end
+  for key, value in next, left do
+    if not are_equal(value, right[key]) then return false end
+  end
+  for key in next, right do
+    if left[key] == nil then return false end
+  end
+  return true
+end
+
+local function by_name(items)
+  local found = {}
+  for _, item in ipairs(items) do found[item.name] = item end
+  return found
+end
+
+--- Returns all simulated settings of a workload, so that those of the cluster cannot outlast its old pods.
+local function whole_config(workload)
+  local fragments = {}
+  for _, setting in pairs(workload.settings) do fragments[#fragments + 1] = setting.pair end
+  return ("{ %s }"):format(table.concat(fragments, ", "))
+end
+
+--- Returns the keys of `cluster`, or nil and why they cannot be written. Only pods that start use the seed addresses
+--- and raft_bootstrap, so these are the new ones.
+local function upgrade_cluster_keys(model, target)
+  local old, new = scenario.by_key(model.cluster_keys), scenario.by_key(target.cluster_keys)
+  local old_ids, ids, configs = {}, {}, {}
+  for _, workload in ipairs(model.workloads) do
+    for _, pod in ipairs(workload.pods) do
+      old_ids[pod.name] = pod.id
+      configs[#configs + 1] = ("  [%q] = %s,\n"):format(pod.id, whole_config(workload))
+    end
+  end
+  for _, workload in ipairs(target.workloads) do
+    for _, pod in ipairs(workload.pods) do ids[pod.id] = old_ids[pod.name] end
+  end
+  old.config, old.env, old.configs = nil, nil, ("{\n%s}"):format(table.concat(configs))
+  old.advertise = new.advertise
+  for _, key in ipairs({ "seeds", "bootstrap" }) do
+    local kept = {}
+    for id in (new[key] or ""):gmatch('"(.-)"') do kept[#kept + 1] = ids[id] end
+    if #kept == 0 and (new[key] or ""):find('"') then
+      return nil, "new pods would found a cluster or be its only seeds, which cannot be simulated"
+    end
+    old[key] = new[key] and scenario.list(kept)
+  end
+  local keys = {}
+  for key, value in pairs(old) do keys[#keys + 1] = ("%s = %s"):format(key, value) end
+  return keys
+end
+
+--- Returns the name of a field that the API server refuses to change.
+local function find_refused_field(old, new, old_spec, new_spec)
+  for key, default in pairs(IMMUTABLE_DEFAULTS) do
+    local before, after = old_spec[key] or default, new_spec[key] or default
+    -- Claims that were read from a cluster have defaulted fields, so only what matters is compared.
+    if key == "volumeClaimTemplates" and #before > 0 and #after > 0 then
+      before, after = { #before, old.volume }, { #after, new.volume }
+    end
+    if not are_equal(before, after) then return key end
+  end
+end
+
+local function find_unsupported_change(old, new)
+  if old.kind ~= new.kind then return "kind" end
+  if old.namespace ~= new.namespace and old.namespace ~= "" and new.namespace ~= "" then
+    return "namespace"
+  end
+  if old.role ~= new.role then return "role" end
+  if old.volume.kind ~= new.volume.kind or old.volume.directory ~= new.volume.directory then
+    return "volume"
+  end
+  for _, variable in ipairs(CLUSTER_WIDE) do
+    if (old.settings[variable] or {}).value ~= (new.settings[variable] or {}).value then
+      return variable
+    end
+  end
+end
+
+--- Returns the fields with which the controller begins, and those that change. What is not part of the pod template
+--- has no effect before the change, so it has its new value from the beginning.
+local function split_fields(old, new)
+  local before, initial = scenario.fields(old), scenario.fields(new)
+  local changes = { wait = "false", replicas = initial.replicas, config = whole_config(new),
+    release = scenario.quote(new.release) }
+  for key, default in pairs(TEMPLATE_DEFAULTS) do
+    changes[key] = initial[key] ~= before[key] and (initial[key] or default) or nil
+    initial[key] = before[key]
+  end
+  initial.replicas, initial.nodes, initial.config = before.replicas, before.nodes, whole_config(old)
+  return initial, changes
+end
+
+--- Returns the draft of the change to `context.target`, or nil and why it cannot be simulated.
+---@param context preflight.Context
+---@return preflight.Draft?, string?
+function rollout.draft_upgrade(context)
+  local model, target = context.model, assert(context.target)
+  local old_workloads, new_workloads = by_name(model.workloads), by_name(target.workloads)
+  local steps, rolled, fields = {}, {}, {}
+  for _, old in ipairs(model.workloads) do
+    local new, set = new_workloads[old.name], scenario.set(old)
+    local old_spec = model.objects[old.object].value.spec
+    local new_spec = new and target.objects[new.object].value.spec
+    local refused = new and old.kind == new.kind and find_refused_field(old, new, old_spec, new_spec)
+    local unsupported = new and not refused and find_unsupported_change(old, new)
+    if unsupported then
+      return nil, ("a change of the %s of %s cannot be simulated"):format(unsupported, old.name)
+    end
+    local changes
+    fields[old], changes = split_fields(old, not refused and new or old)
+    if refused then
+      steps[#steps + 1] = ("c:check(false, %s)"):format(scenario.quote(
+        ("Kubernetes refuses to change spec.%s of %s %s"):format(refused, old.kind, old.name)))
+    elseif new and not (are_equal(old_spec.template, new_spec.template)
+      and old.release == new.release and whole_config(old) == whole_config(new)) then
+      steps[#steps + 1], rolled[#rolled + 1] = scenario.call(set .. ":rollout", changes), new
+    else
+      steps[#steps + 1] = ("%s:scale(%d, { wait = false })"):format(set, new and new.replicas or 0)
+    end
+  end
+  for _, new in ipairs(target.workloads) do
+    if not old_workloads[new.name] then
+      local added = scenario.fields(new)
+      added.nodes, added.config, added.release = nil, whole_config(new), scenario.quote(new.release)
+      steps[#steps + 1] = scenario.controller(new, added)
+    end
+  end
+  local keys, why = upgrade_cluster_keys(model, target)
+  return keys and { steps = complete_rollouts(rolled, steps), fields = fields, cluster_keys = keys }, why
+end
+
+return rollout
