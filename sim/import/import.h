@@ -4,6 +4,7 @@
 #ifndef REPLISIM_SIM_IMPORT_IMPORT_H
 #define REPLISIM_SIM_IMPORT_IMPORT_H
 
+#include <jansson.h>
 #include <stdio.h>
 
 #include "protocol/base/types.h"
@@ -13,6 +14,12 @@
 struct import_file {
     const char *name; /* for messages */
     FILE *stream;     /* borrowed */
+};
+
+/* One --config: the text of a file that is part of the image, or one key that overrides all other sources. */
+struct import_config {
+    const char *file, *key; /* one of them is NULL */
+    const char *text;
 };
 
 enum import_volume { IMPORT_VOLUME_UNKNOWN, IMPORT_VOLUME_KEPT, IMPORT_VOLUME_LOST };
@@ -27,6 +34,12 @@ struct import_options {
     const char *container;
     const char *release; /* as rp_release_resolve accepts it; overrides the images */
     bool is_verbose;     /* also list the ignored fields that cannot change the verdict */
+    /* If this object is set, `release` applies only to the images that are its keys, and `other_release` to the rest. */
+    const json_t *release_images;
+    const char *other_release;
+    const struct import_config *configs;
+    size_t config_count;
+    bool is_strict; /* refuse what would otherwise be replaced by a guess with a warning */
     /* The remaining members apply only to incidents. */
     const char *const *replicas; /* N or PATTERN=N, checked by import_is_replicas_rule */
     size_t replicas_count;
@@ -48,6 +61,13 @@ RP_MUST_USE bool import_incident(const struct import_file *events, const struct 
 RP_MUST_USE bool import_manifests(const struct import_file *files, size_t file_count,
                                   const struct import_options *options,
                                   struct import_result *result_out);
+/* Both functions return the preflight.Model of sim/search/preflight/native.lua, which the caller owns, or NULL with an
+ * error in the result. The second one imports the `objects` of an earlier model, which may have been changed. */
+json_t *import_model_of_files(const struct import_file *files, size_t file_count,
+                              const struct import_options *options,
+                              struct import_result *result_out);
+json_t *import_model_of_objects(const json_t *objects, const struct import_options *options,
+                                struct import_result *result_out);
 void import_result_clear(struct import_result *result);
 
 /* Parses a time such as "2026-03-14T09:30:00Z". It may have an offset, and a fraction, which is dropped. */

@@ -191,11 +191,6 @@ void import_append_unique(struct import_job *job, import_texts *texts, const cha
 
 /* ---- Notes ----------------------------------------------------------------------------------- */
 
-struct import_note {
-    const char *text;
-    import_texts subjects;
-};
-
 static struct import_note *add_note(struct import_job *job, enum import_section section,
                                     const char *text, bool is_unique)
 {

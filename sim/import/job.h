@@ -30,6 +30,11 @@ enum import_section {
 
 typedef SIM_ARRAY(const char *) import_texts;
 
+struct import_note {
+    const char *text;
+    import_texts subjects;
+};
+
 struct import_file_location {
     const char *file;
     size_t line; /* 0 stands for the file as a whole */

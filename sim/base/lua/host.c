@@ -120,7 +120,7 @@ static json_t *table_to_json(lua_State *lua)
     sim_lua_push_function(lua, "sim.base.lua.json", "keys");
     lua_pushvalue(lua, table);
     lua_call(lua, 1, 1);
-    const bool is_object = lua_rawgeti(lua, -1, 1) == LUA_TSTRING;
+    const bool is_object = lua_rawgeti(lua, -1, 1) == LUA_TSTRING || lua_getmetatable(lua, table);
     json_t *converted = is_object ? json_object() : json_array();
     for (lua_Integer index = 1; lua_rawgeti(lua, table + 1, index) != LUA_TNIL; index++) {
         const char *key = is_object ? lua_tostring(lua, -1) : NULL;

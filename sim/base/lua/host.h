@@ -26,8 +26,8 @@ RP_MUST_USE int sim_lua_run(void (*body)(struct lua_State *lua, void *context), 
 /* These functions may raise a Lua error, so call them only from the `body` of sim_lua_run. */
 void sim_lua_push_function(struct lua_State *lua, const char *module, const char *function);
 void sim_lua_push_json(struct lua_State *lua, json_t *value);
-/* Pops a value and returns it as JSON, which the caller owns. A table becomes an array if it is empty or a sequence,
- * and otherwise an object in the order of `pairs`. Strings may hold any bytes. */
+/* Pops a value and returns it as JSON, which the caller owns. A table without a metatable becomes an array if it is
+ * empty or a sequence. Any other becomes an object in the order of `pairs`. Strings may hold any bytes. */
 json_t *sim_lua_to_json(struct lua_State *lua);
 
 #endif

@@ -192,7 +192,7 @@ static const char *format_lua_size(struct import_job *job, uint64_t size_bytes)
                          units[index].name);
 }
 
-const char *manifest_read_size(const struct manifest_field *field)
+const char *manifest_read_size(const struct manifest_field *field, uint64_t *size_bytes_out)
 {
     struct import_job *job = field->document->job;
     const char *text = json_is_number(field->value)
@@ -206,5 +206,6 @@ const char *manifest_read_size(const struct manifest_field *field)
         manifest_reject_field(field, "is no more than a byte: m means thousandths, M millions");
     }
     manifest_mark_used(field);
+    *size_bytes_out = size_bytes;
     return size_bytes == 0 ? NULL : format_lua_size(job, size_bytes);
 }

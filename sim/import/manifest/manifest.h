@@ -1,5 +1,5 @@
 /* The model of a cluster that Kubernetes manifests describe. manifest_read and manifest_finish_cluster_model build it, and
- * rollout.c writes a scenario from it. Writing does not change the model.
+ * rollout.c writes a scenario from it, and model.c a JSON document. Writing does not change the model.
  *
  * Each field that is read is marked as used, and all others are listed as ignored. That list therefore includes fields
  * that the importer does not know. */
@@ -16,6 +16,7 @@ struct manifest_document {
     struct import_parsed_object item; /* holds only the file and line if the kind is not imported */
     struct rp_table marks;            /* maps the path of a field to its enum manifest_mark */
     bool is_replaced;                 /* a later object has the same kind, namespace and name */
+    size_t object_number;             /* its position in the `objects` of model.c, from 1; or 0 */
 };
 
 /* A position in a document, with or without a value. */
@@ -25,6 +26,13 @@ struct manifest_field {
     const char *key;                     /* NULL for the root and for an element of a list */
     const char *path;                    /* such as "spec.containers[db].env" */
     json_t *value;                       /* NULL if the field is missing or null */
+};
+
+/* The volume that holds the files of a controller's pods. */
+struct manifest_volume {
+    const char *kind, *name; /* NULL if there is no such volume */
+    uint64_t size_bytes;     /* 0 if the manifests give no size */
+    bool is_pinned;
 };
 
 /* A StatefulSet or a Deployment. */
@@ -41,6 +49,9 @@ struct manifest_controller {
     bool is_on_delete;
     bool is_held;       /* `paused` or `partition` keeps a rollout from replacing any pod */
     import_texts pairs; /* the arguments of c:statefulset or c:deployment, each "key = value" */
+    struct manifest_volume volume;
+    const struct manifest_document *headless_service; /* may be NULL */
+    SIM_ARRAY(const struct manifest_document *) budgets;
 };
 
 struct manifests {
@@ -49,10 +60,13 @@ struct manifests {
     struct rp_table by_name;                             /* the documents of imported kinds */
     SIM_ARRAY(struct manifest_controller *) controllers; /* the selected controllers */
     struct import_cluster cluster;
+    bool keeps_config_sources; /* ConfigMaps and Secrets keep their values too */
 };
 
-/* Reads the files and the cluster's controllers. Both functions return false if the job has failed. */
+/* Reads the files and the cluster's controllers. These functions return false if the job has failed. */
 bool manifest_read(struct manifests *manifests, const struct import_file *files, size_t count);
+/* Reads a list of objects that each have a `file`, a `line` and a parsed `value`, instead of files. */
+bool manifest_read_objects(struct manifests *manifests, const json_t *objects);
 /* Gives roles and ids to the pods, combines the setups, and notes what was ignored. */
 bool manifest_finish_cluster_model(struct manifests *manifests);
 
@@ -84,7 +98,7 @@ int64_t manifest_read_int_or_percent(const struct manifest_field *field, import_
 bool manifest_read_choice(const struct manifest_field *field, const char *first, const char *second,
                           import_texts *pairs);
 /* Marks a quantity such as 10Gi as used and returns it as a Lua string, or NULL if it is missing or zero. */
-const char *manifest_read_size(const struct manifest_field *field);
+const char *manifest_read_size(const struct manifest_field *field, uint64_t *size_bytes_out);
 
 /* ---- Readers, each in the source file named after it --- -------------------------------------- */
 

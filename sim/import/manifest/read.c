@@ -7,6 +7,22 @@
 
 /* ---- Documents ------------------------------------------------------------------------------- */
 
+static void keep_value(struct manifest_document *document, const struct import_parsed_object *item,
+                       struct rp_table *by_name)
+{
+    struct import_job *job = document->job;
+    document->item.value = import_own_json(job, json_incref(item->value));
+    document->item.lines = import_own_json(job, json_incref(item->lines));
+    job->kept_bytes += item->memory_bytes;
+    const struct rp_view key = rp_view_text(
+        import_format(job, "%s\n%s\n%s", document->kind, document->namespace_name, document->name));
+    struct manifest_document *earlier = rp_table_get(by_name, key);
+    if (earlier != NULL) {
+        earlier->is_replaced = true;
+    }
+    sim_table_put(by_name, key, document);
+}
+
 static void add_document(void *context, const struct import_parsed_object *item)
 {
     struct manifests *manifests = context;
@@ -28,16 +44,7 @@ static void add_document(void *context, const struct import_parsed_object *item)
     } else if (import_is_in_word_list(
                    read.kind,
                    "StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim")) {
-        document->item.value = import_own_json(job, json_incref(item->value));
-        document->item.lines = import_own_json(job, json_incref(item->lines));
-        job->kept_bytes += item->memory_bytes;
-        const struct rp_view key = rp_view_text(
-            import_format(job, "%s\n%s\n%s", read.kind, read.namespace_name, read.name));
-        struct manifest_document *earlier = rp_table_get(&manifests->by_name, key);
-        if (earlier != NULL) {
-            earlier->is_replaced = true;
-        }
-        sim_table_put(&manifests->by_name, key, document);
+        keep_value(document, item, &manifests->by_name);
     } else if (!import_is_in_word_list(read.kind, "ReplicaSet Job") &&
                import_has_database_image(import_json_at_path(item->value, "spec.template"))) {
         /* A ReplicaSet belongs to a Deployment, and a Job is not a member of the cluster. */
@@ -45,7 +52,11 @@ static void add_document(void *context, const struct import_parsed_object *item)
                     "%s %s runs nodes, but only StatefulSets and Deployments are simulated.",
                     read.kind, read.name);
     }
-    (void)import_keep_configmap_or_secret(job, item->value);
+    /* The objects of a model include its ConfigMaps and Secrets, so that they can be imported again. */
+    if (import_keep_configmap_or_secret(job, item->value) && manifests->keeps_config_sources &&
+        import_is_config_source_kept(job, read.kind, read.name)) {
+        keep_value(document, item, &manifests->by_name);
+    }
 }
 
 /* ---- Controllers ----------------------------------------------------------------------------- */
@@ -158,6 +169,23 @@ static void add_controller(struct manifests *manifests, struct manifest_controll
     }
 }
 
+static bool read_controllers(struct manifests *manifests, const import_texts *file_names)
+{
+    struct import_job *job = manifests->job;
+    job->input_name = import_join(job, file_names, FILES_SHOWN_MAX);
+    const import_workloads workloads = find_controllers(manifests);
+    int64_t pod_count = 0;
+    (void)import_select_workloads(job, &workloads);
+    for (size_t index = 0; index < workloads.count && !import_has_failed(job); index += 1) {
+        if (workloads.items[index]->is_selected) {
+            add_controller(manifests, (struct manifest_controller *)workloads.items[index],
+                           &pod_count);
+        }
+    }
+    return pod_count == 0 ? IMPORT_REFUSE(job, "has no pods: `replicas` is 0")
+                          : !import_has_failed(job);
+}
+
 bool manifest_read(struct manifests *manifests, const struct import_file *files, size_t count)
 {
     struct import_job *job = manifests->job;
@@ -170,18 +198,25 @@ bool manifest_read(struct manifests *manifests, const struct import_file *files,
             return false;
         }
     }
-    job->input_name = import_join(job, &names, FILES_SHOWN_MAX);
-    const import_workloads workloads = find_controllers(manifests);
-    int64_t pod_count = 0;
-    (void)import_select_workloads(job, &workloads);
-    for (size_t index = 0; index < workloads.count && !import_has_failed(job); index += 1) {
-        if (workloads.items[index]->is_selected) {
-            add_controller(manifests, (struct manifest_controller *)workloads.items[index],
-                           &pod_count);
-        }
+    return read_controllers(manifests, &names);
+}
+
+bool manifest_read_objects(struct manifests *manifests, const json_t *objects)
+{
+    struct import_job *job = manifests->job;
+    import_texts names = {0};
+    manifests->by_name = import_new_table(job);
+    for (size_t index = 0; index < json_array_size(objects); index += 1) {
+        const json_t *object = json_array_get(objects, index);
+        const struct import_parsed_object item = {
+            .value = json_object_get(object, "value"),
+            .place = {import_json_printable(job, object, "file"),
+                      (size_t)json_integer_value(json_object_get(object, "line"))}};
+        import_append_unique(job, &names, item.place.file, SIZE_MAX);
+        add_document(manifests, &item);
+        manifests->documents.items[index]->object_number = index + 1;
     }
-    return pod_count == 0 ? IMPORT_REFUSE(job, "has no pods: `replicas` is 0")
-                          : !import_has_failed(job);
+    return read_controllers(manifests, &names);
 }
 
 /* ---- Nodes ----------------------------------------------------------------------------------- */
@@ -246,12 +281,16 @@ bool manifest_finish_cluster_model(struct manifests *manifests)
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         add_nodes(manifests->controllers.items[index], &nodes, &names);
     }
+    (void)import_check_role_options(job, &names);
     if (!import_assign_default_roles(job, &nodes)) {
+        if (job->options->is_strict) {
+            return IMPORT_REFUSE(job, "no pod is a writer. Add the writers' manifests, or name "
+                                      "them with --select or --role NAME=writer");
+        }
         cluster->node_counts[IMPORT_WRITER] = 1;
         import_note(job, IMPORT_ASSUMED,
                     "no pod is a writer, so writer-1 is added, without a controller (--role)");
     }
-    (void)import_check_role_options(job, &names);
     manifest_report_ignored_fields(manifests, IMPORT_IGNORED);
     manifest_report_ignored_fields(manifests, IMPORT_DETAIL);
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {

@@ -46,7 +46,7 @@ bool manifest_selector_matches(const json_t *selector, const struct manifest_con
 }
 
 /* Appends the budget as a Lua table, unless it sets no limit. */
-static void read_disruption_budget(const struct manifest_controller *controller,
+static void read_disruption_budget(struct manifest_controller *controller,
                                    struct manifest_document *document, import_texts *budgets)
 {
     struct import_job *job = document->job;
@@ -71,6 +71,7 @@ static void read_disruption_budget(const struct manifest_controller *controller,
     manifest_mark_used(selector);
     (void)manifest_read_choice(manifest_field_at_path(spec, "unhealthyPodEvictionPolicy"),
                                "IfHealthyBudget", "AlwaysAllow", &pairs);
+    *IMPORT_APPEND(job, controller->budgets) = document;
     *IMPORT_APPEND(job, *budgets) = import_lua_table(job, &pairs, NULL);
 }
 
@@ -84,6 +85,7 @@ static void read_headless_service(struct manifest_controller *controller,
     if (publishes->value != NULL && !json_is_boolean(publishes->value)) {
         manifest_reject_field(publishes, "is neither true nor false");
     }
+    controller->headless_service = document;
     manifest_mark_used(publishes);
     manifest_mark_used(manifest_field_at_path(spec, "clusterIP"));
     manifest_mark_used(manifest_field_at_path(spec, "selector"));

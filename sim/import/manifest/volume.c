@@ -6,6 +6,7 @@ static void add_volume_claim_argument(struct manifest_controller *controller, co
 {
     const bool is_stateful = controller->base.kind == IMPORT_STATEFULSET;
     import_texts pairs = {0};
+    controller->volume.is_pinned = is_pinned;
     import_lua_add_pair(controller->job, &pairs, "storage", size);
     import_lua_add_pair(controller->job, &pairs, "pinned", is_pinned ? "true" : NULL);
     import_lua_add_pair(controller->job, &controller->pairs,
@@ -37,7 +38,8 @@ static void read_claim(struct manifest_controller *controller, const struct mani
     manifest_mark_used(manifest_field_at_path(claim, "metadata.name"));
     add_volume_claim_argument(
         controller,
-        manifest_read_size(manifest_field_at_path(claim, "spec.resources.requests.storage")),
+        manifest_read_size(manifest_field_at_path(claim, "spec.resources.requests.storage"),
+                           &controller->volume.size_bytes),
         is_pinned);
 }
 
@@ -64,6 +66,9 @@ static void read_named_claim(const struct manifests *manifests,
 /* Warns about volumes that are deleted with their pods: their files survive only if replication copies them in time. */
 static void warn_of_ephemeral_volume(const struct manifest_controller *controller)
 {
+    if (controller->job->options->is_strict) {
+        return; /* A strict import is simulated with the user's amount of data. */
+    }
     import_note(controller->job, IMPORT_WARNING,
                 "%s: the files are deleted with each pod, so the verdict holds only for this "
                 "amount of data. Give yours with --set files=, bytes= and every=.",
@@ -75,7 +80,8 @@ static void read_empty_dir(struct manifest_controller *controller,
 {
     import_texts pairs = {0};
     warn_of_ephemeral_volume(controller);
-    import_lua_add_pair(controller->job, &pairs, "sizeLimit", manifest_read_size(size));
+    import_lua_add_pair(controller->job, &pairs, "sizeLimit",
+                        manifest_read_size(size, &controller->volume.size_bytes));
     import_lua_add_pair(controller->job, &controller->pairs, "emptyDir",
                         import_lua_table(controller->job, &pairs, "{}"));
 }
@@ -89,8 +95,10 @@ static bool read_volume_entry(const struct manifests *manifests,
         manifest_field_at_path(volume, "persistentVolumeClaim.claimName");
     const struct manifest_field *host_path = manifest_field_at_path(volume, "hostPath");
     if (claim->value != NULL && controller->replicas == 1) {
+        controller->volume.kind = "persistentVolumeClaim";
         read_named_claim(manifests, controller, claim);
     } else if (host_path->value != NULL && controller->base.kind == IMPORT_STATEFULSET) {
+        controller->volume.kind = "hostPath";
         manifest_mark_used(host_path);
         import_note(controller->job, IMPORT_ASSUMED, "%s: the hostPath is a local volume",
                     controller->base.name);
@@ -98,13 +106,16 @@ static bool read_volume_entry(const struct manifests *manifests,
     } else if (import_json_has_path(volume->value, "ephemeral")) {
         const struct manifest_field *spec =
             manifest_field_at_path(volume, "ephemeral.volumeClaimTemplate.spec");
+        controller->volume.kind = "ephemeral";
         read_empty_dir(controller, manifest_field_at_path(spec, "resources.requests.storage"));
     } else if (json_object_get(volume->value, "emptyDir") != NULL ||
                json_object_size(volume->value) == 1) {
+        controller->volume.kind = "emptyDir";
         read_empty_dir(controller, manifest_field_at_path(volume, "emptyDir.sizeLimit"));
     } else {
         return false;
     }
+    controller->volume.name = import_json_printable(controller->job, volume->value, "name");
     manifest_mark_used(manifest_field_at_path(volume, "name"));
     return true;
 }
@@ -122,13 +133,23 @@ void manifest_read_volume(const struct manifests *manifests, struct manifest_con
     const struct manifest_field *claim = manifest_find_element(claims, volume);
     const bool is_arc = controller->setup->program == IMPORT_ARC;
     if (has_claims && (claim->value != NULL || (volume == NULL && !is_arc))) {
-        read_claim(controller, volume == NULL ? manifest_list_element(claims, 0) : claim);
+        claim = volume == NULL ? manifest_list_element(claims, 0) : claim;
+        controller->volume.kind = "volumeClaimTemplate";
+        controller->volume.name =
+            import_json_printable(controller->job, claim->value, "metadata.name");
+        read_claim(controller, claim);
     } else if (volume == NULL) {
         import_note(controller->job, IMPORT_ASSUMED,
                     "%s: it mounts no volume for files, so they go with the pod",
                     controller->base.name);
         warn_of_ephemeral_volume(controller);
     } else if (!read_volume_entry(manifests, controller, manifest_find_element(volumes, volume))) {
+        if (controller->job->options->is_strict && controller->replicas > 0) {
+            manifest_reject_field(
+                manifest_find_element(volumes, volume),
+                "holds the files, and is shared between pods or of a type that is not simulated. "
+                "Replication needs a volume for each pod, such as one of volumeClaimTemplates");
+        }
         import_note(
             controller->job, IMPORT_SEVERE,
             "%s: the volume of the files is shared or of a type that is not simulated. Each "

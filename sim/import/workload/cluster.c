@@ -23,7 +23,7 @@ static void add_per_node_overrides(const struct import_workload_setup *setup, im
 
 /* ---- Configuration --------------------------------------------------------------------------- */
 
-static const char *setting_as_lua_pair(struct import_job *job, const struct import_setting *setting)
+const char *import_setting_as_lua_pair(struct import_job *job, const struct import_setting *setting)
 {
     const char *value = import_lua_string(job, import_intern_printable(job, setting->text));
     bool is_on = false;
@@ -60,7 +60,7 @@ static void add_cluster_config_keys(struct import_job *job, struct import_cluste
             if (setting->key == NULL || setting->text[0] == '\0') {
                 continue;
             }
-            const char *pair = setting_as_lua_pair(job, setting);
+            const char *pair = import_setting_as_lua_pair(job, setting);
             import_texts *common = setting->is_variable ? &variables : &file;
             *IMPORT_APPEND(job, all) = pair;
             if (!is_setting_in_all_setups(&cluster->setups, setting)) {

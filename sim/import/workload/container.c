@@ -172,6 +172,11 @@ bool import_keep_configmap_or_secret(struct import_job *job, const json_t *objec
     return true;
 }
 
+bool import_is_config_source_kept(struct import_job *job, const char *kind, const char *name)
+{
+    return json_object_get(job->sources, import_format(job, "%s/%s", kind, name)) != NULL;
+}
+
 bool import_is_config_source_used(struct import_job *job, const char *kind, const char *name)
 {
     return json_object_get(job->sources, import_format(job, "used %s/%s", kind, name)) != NULL;

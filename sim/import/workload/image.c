@@ -43,7 +43,7 @@ bool import_has_database_image(const json_t *pod)
 static void apply_release_option(struct import_workload_setup *setup, bool has_arc_settings)
 {
     char note[RP_RELEASE_NOTE_BYTES];
-    if (!rp_release_resolve(rp_view_text(setup->job->options->release), &setup->release, note)) {
+    if (!rp_release_resolve(rp_view_text(setup->version), &setup->release, note)) {
         (void)import_fail(setup->job, setup->place, "--release: not a release");
     } else if (note[0] != '\0') {
         import_note(setup->job, IMPORT_WARNING, "%s", note);
@@ -53,6 +53,11 @@ static void apply_release_option(struct import_workload_setup *setup, bool has_a
     }
     if (has_arc_settings && setup->release != RP_RELEASE_CURRENT) {
         setup->program = IMPORT_ARC;
+    } else if (setup->job->options->is_strict && setup->release == RP_RELEASE_CURRENT &&
+               (has_arc_settings || strstr(setup_command_line(setup), "replisim") != NULL)) {
+        setup->program = IMPORT_REPLISIM;
+        setup_add_summary_note(setup, IMPORT_ASSUMED, "the image is a build of replisim");
+        return;
     }
     setup_add_summary_note(setup, IMPORT_ASSUMED, "%s",
                            setup->program == IMPORT_ARC
@@ -60,14 +65,38 @@ static void apply_release_option(struct import_workload_setup *setup, bool has_a
                                : "the image is not Arc, so the workload lends only its shape");
 }
 
+/* Returns the option that sets the release of the setup's image, and its value, which may be NULL. */
+static const char *release_option(const struct import_workload_setup *setup, const char **value_out)
+{
+    const struct import_options *options = setup->job->options;
+    const bool is_other = options->release_images != NULL &&
+                          json_object_get(options->release_images,
+                                          import_json_string(setup->container, "image")) == NULL;
+    *value_out = is_other ? options->other_release : options->release;
+    return is_other ? "--to-release" : "--release";
+}
+
 /* Sets the release from the tag of an Arc image. `image` has no registry and no path. */
-static void read_arc_tag(struct import_workload_setup *setup, const char *image)
+static void read_arc_tag(struct import_workload_setup *setup, const char *image, const char *option)
 {
     const char *end = image + strcspn(image, ":@");
     const struct rp_view tag = rp_view_make(end + 1, *end == ':' ? strcspn(end + 1, "@") : 0);
     char note[RP_RELEASE_NOTE_BYTES] = "";
     /* A tag such as `current` names a release of replisim, but no version of Arc. */
-    if (!rp_release_parse(tag, &setup->release) && rp_release_resolve(tag, &setup->release, note)) {
+    const bool is_version =
+        !rp_release_parse(tag, &setup->release) && rp_release_resolve(tag, &setup->release, note);
+    const bool is_guess =
+        is_version ? note[0] != '\0' && setup->release == RP_RELEASE_ARC_26_09 : note[0] == '\0';
+    setup->version = import_copy_prefix(setup->job, tag.bytes, tag.length_bytes);
+    if (is_guess && setup->job->options->is_strict) {
+        (void)import_fail(
+            setup->job, setup->place,
+            "%s: the image %s %s. Give the version to simulate, as in %s 26.09.4",
+            setup->workload->name, image,
+            is_version ? "may be newer than Arc 26.09.4, the last version that replisim models"
+                       : "names no version of Arc",
+            option);
+    } else if (is_version) {
         if (note[0] != '\0') {
             import_note(setup->job, IMPORT_WARNING, "%s", note);
         }
@@ -89,10 +118,11 @@ void setup_read_image(struct import_workload_setup *setup, bool has_arc_settings
         setup->job, image_basename(import_json_string(setup->container, "image")));
     setup->program = import_program_of_image(image);
     setup->release = RP_RELEASE_CURRENT;
-    if (setup->job->options->release != NULL) {
+    const char *option = release_option(setup, &setup->version);
+    if (setup->version != NULL) {
         apply_release_option(setup, has_arc_settings);
     } else if (setup->program == IMPORT_ARC) {
-        read_arc_tag(setup, image);
+        read_arc_tag(setup, image, option);
     } else if (setup->program == IMPORT_OTHER_PROGRAM) {
         import_note(setup->job, has_arc_settings ? IMPORT_SEVERE : IMPORT_WARNING,
                     "%s, so the workload lends only its shape. It was imported as the release "
@@ -101,5 +131,13 @@ void setup_read_image(struct import_workload_setup *setup, bool has_arc_settings
                                    : import_format(setup->job, "The image %s is not Arc", image),
                     has_arc_settings ? ". If it is a build of Arc, give its version with --release"
                                      : " (--release)");
+    }
+    if (setup->program == IMPORT_OTHER_PROGRAM && setup->job->options->is_strict) {
+        (void)import_fail(
+            setup->job, setup->place,
+            "%s: the image \"%s\" is neither Arc nor replisim. Choose the right pods "
+            "with --select or --container. For your own build of Arc, give its version "
+            "with %s; the container then needs ARC_ variables or an arc.toml",
+            setup->workload->name, image, option);
     }
 }

@@ -26,6 +26,9 @@ struct import_cluster {
     import_texts configs; /* assignments to the local table `configs` */
 };
 
+/* Returns "key = value" in Lua for a setting that is simulated. */
+const char *import_setting_as_lua_pair(struct import_job *job,
+                                       const struct import_setting *setting);
 /* Derives `keys` and `configs` from the setups: release, configuration, seeds and bootstrap. Adds notes, and fails the
  * job if the workloads would reject each other. */
 void import_combine_setups(struct import_job *job, struct import_cluster *cluster);

@@ -194,6 +194,7 @@ static bool apply_setting(struct import_workload_setup *setup, struct import_set
                               !rp_config_is_of_one_node(rp_view_text(key));
     const bool is_unknown = strpbrk(setting.text, UNKNOWN_MARKS) != NULL;
     setting.key = is_simulated ? key : NULL;
+    setting.is_secret = is_secret;
     if (is_unknown && is_simulated) {
         apply_unresolved_setting(setup, setting, is_secret);
         return true;
@@ -208,7 +209,7 @@ static bool apply_setting(struct import_workload_setup *setup, struct import_set
             setup, IMPORT_WARNING,
             "the command sets %s. The assignment is assumed to apply to every pod.", variable);
     }
-    if (setup->program == IMPORT_ARC && !is_unknown) {
+    if (setup->program == IMPORT_ARC && !is_unknown && !setting.is_option) {
         parse_value_like_arc(setup->job, &setting, entry, is_secret);
     }
     if (setting.key != NULL && !is_valid_config_value(key, setting.text)) {
@@ -404,6 +405,27 @@ static void read_command_settings(struct import_workload_setup *setup, const cha
     }
 }
 
+/* Applies either the files or the single keys of --config. */
+static void read_config_options(struct import_workload_setup *setup, bool is_file_wanted)
+{
+    struct import_job *job = setup->job;
+    for (size_t index = 0; index < job->options->config_count; index += 1) {
+        const struct import_config *config = &job->options->configs[index];
+        if (is_file_wanted && config->file != NULL) {
+            read_toml(setup, import_intern_printable(job, config->file), config->text);
+        } else if (!is_file_wanted && config->key != NULL) {
+            char variable[RP_CONFIG_VARIABLE_BYTES];
+            rp_config_variable(config->key, variable);
+            const struct import_setting setting = {.variable =
+                                                       import_intern_printable(job, variable),
+                                                   .text = config->text,
+                                                   .is_variable = true,
+                                                   .is_option = true};
+            (void)apply_setting(setup, setting, NULL, false);
+        }
+    }
+}
+
 /* ---- The setup ------------------------------------------------------------------------------- */
 
 /* Clustering and replication are on by default in the simulator and `replisim node`, but off in Arc. */
@@ -454,12 +476,14 @@ struct import_workload_setup *setup_read_workload(struct import_job *job,
     const char *command = setup_command_line(setup);
     setup_read_image(setup, import_has_arc_variable(variables) || mounted.count > 0);
     read_config_file(setup, &mounted, command);
+    read_config_options(setup, true);
     for (void *pair = json_object_iter(variables); pair != NULL;
          pair = json_object_iter_next(variables, pair)) {
         read_env_setting(setup, import_intern_printable(job, json_object_iter_key(pair)),
                          json_string_value(json_object_iter_value(pair)));
     }
     read_command_settings(setup, command);
+    read_config_options(setup, false);
     if (pod == NULL) {
         return setup;
     }

@@ -24,6 +24,8 @@ struct import_setting {
     const char *warning;  /* set if Arc interprets the value differently than written; else NULL */
     bool is_variable;     /* set by an environment variable, which overrides any file */
     bool is_in_command;   /* a shell command sets it, so `text` is a guess */
+    bool is_option;       /* set by --config KEY=VALUE */
+    bool is_secret;       /* a part of `text` comes from a Secret */
 };
 
 struct import_workload_setup {
@@ -34,6 +36,7 @@ struct import_workload_setup {
     bool has_unread_source; /* the configuration may hold more than the input shows */
     enum import_program program;
     enum rp_release release;
+    const char *version; /* the value of --release, or else the tag of an Arc image; may be NULL */
     SIM_ARRAY(struct import_setting) settings;
     import_texts ignored;  /* the names of settings that are not simulated */
     bool is_standalone;    /* clustering is off */
@@ -55,6 +58,8 @@ json_t *import_main_container(const struct import_job *job, const json_t *pod,
                               const char *workload);
 /* Keeps the data of a ConfigMap or Secret, replacing an earlier one of its name. Returns false for other kinds. */
 bool import_keep_configmap_or_secret(struct import_job *job, const json_t *object);
+/* Returns true if import_keep_configmap_or_secret has kept an object of this kind and name. */
+bool import_is_config_source_kept(struct import_job *job, const char *kind, const char *name);
 /* Returns true if a container has referred to the ConfigMap or Secret. */
 bool import_is_config_source_used(struct import_job *job, const char *kind, const char *name);
 /* Joins a path to a directory unless it is absolute, and resolves ".", ".." and repeated slashes. */
