@@ -15,7 +15,8 @@ replisim_library(replisim_shrink FOLDERS search/shrink search/explain
 replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load search/sweep/summary
     DEPENDS replisim_script replisim_process replisim_reports
     PRIVATE PkgConfig::SQLITE3)
-replisim_library(replisim_search FOLDERS search DEPENDS replisim_sweep replisim_lag_reports)
+replisim_library(replisim_search FOLDERS search search/preflight
+    DEPENDS replisim_sweep replisim_lag_reports replisim_import replisim_lua)
 replisim_library(replisim_live FOLDERS live live/node live/conform/sockets live/calibrate
     DEPENDS replisim_script replisim_process replisim_uv)
 

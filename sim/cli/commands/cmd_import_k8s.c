@@ -1,20 +1,12 @@
 /* replisim import-k8s: events or manifests of Kubernetes become a scenario. */
-#include <errno.h>
-#include <stdlib.h>
-#include <sys/stat.h>
-
-#include "protocol/release_version.h"
-#include "sim/cli/commands/commands.h"
-#include "sim/import/directory.h"
-#include "sim/import/import.h"
+#include "sim/cli/commands/import_common.h"
 
 struct import_request {
-    struct import_options options;
+    struct cli_import_choice choice;
     const char *events, *pods, *out; /* NULL if not given */
-    struct cli_words manifests, selections, roles, replicas;
-    bool needs_events;         /* An option was given that applies only to events. */
-    import_paths paths;        /* the manifests, or the events and then the pods */
-    struct import_file *files; /* owned; one for each path */
+    struct cli_words manifests, replicas;
+    bool needs_events;        /* An option was given that applies only to events. */
+    struct cli_inputs inputs; /* the manifests, or the events and then the pods */
 };
 
 static struct import_request given;
@@ -33,23 +25,17 @@ static bool parse_time_option(const char *option, const char *value, int64_t *un
 
 static bool parse_since_option(const char *value)
 {
-    return parse_time_option("--since", value, &given.options.since_unix_s);
+    return parse_time_option("--since", value, &given.choice.options.since_unix_s);
 }
 
 static bool parse_until_option(const char *value)
 {
-    return parse_time_option("--until", value, &given.options.until_unix_s);
+    return parse_time_option("--until", value, &given.choice.options.until_unix_s);
 }
 
 static bool parse_now_option(const char *value)
 {
-    return parse_time_option("--now", value, &given.options.now_unix_s);
-}
-
-static bool parse_role_option(const char *value)
-{
-    return require_valid_option(import_is_role_rule(value), "--role", value,
-                                "NAME=writer, NAME=reader or NAME=compactor");
+    return parse_time_option("--now", value, &given.choice.options.now_unix_s);
 }
 
 static bool parse_replicas_option(const char *value)
@@ -61,19 +47,9 @@ static bool parse_replicas_option(const char *value)
 static bool parse_volume_option(const char *value)
 {
     bool is_kept = strcmp(value, "keep") == 0;
-    given.options.volume = is_kept ? IMPORT_VOLUME_KEPT : IMPORT_VOLUME_LOST;
+    given.choice.options.volume = is_kept ? IMPORT_VOLUME_KEPT : IMPORT_VOLUME_LOST;
     return require_valid_option(is_kept || strcmp(value, "lost") == 0, "--volume", value,
                                 "keep or lost");
-}
-
-/* Parses the release option. Does not warn if the release is only approximated, because the import prints that
- * warning. */
-static bool parse_release_option(const char *value)
-{
-    enum rp_release release;
-    char note[RP_RELEASE_NOTE_BYTES];
-    return rp_release_resolve(rp_view_text(value), &release, note) ||
-           cli_take_release(value, &release);
 }
 
 /* Returns a message if the options conflict, or NULL. */
@@ -97,90 +73,22 @@ static bool validate_and_fill_request(struct import_request *request)
     if (request->out != NULL && strcmp(request->out, "-") == 0) {
         request->out = NULL;
     }
-    request->options.selections = request->selections.items;
-    request->options.selection_count = request->selections.count;
-    request->options.roles = request->roles.items;
-    request->options.role_count = request->roles.count;
-    request->options.replicas = request->replicas.items;
-    request->options.replicas_count = request->replicas.count;
+    cli_import_choice_finish(&request->choice);
+    request->choice.options.replicas = request->replicas.items;
+    request->choice.options.replicas_count = request->replicas.count;
     return true;
 }
 
 /* ---- Files ----------------------------------------------------------------------------------- */
 
-/* Collects the input paths, replacing each directory with its files. Returns false after printing an error. */
-static bool collect_input_paths(struct import_request *request)
-{
-    const char *const incident[] = {request->events, request->pods, NULL};
-    const char *error = NULL, *directory = NULL;
-    for (const char *const *name = incident; *name != NULL; name += 1) {
-        *SIM_APPEND(request->paths) = sim_copy_text(*name);
-    }
-    for (size_t index = 0; index < request->manifests.count; index += 1) {
-        const char *name = request->manifests.items[index];
-        struct stat about;
-        if (strcmp(name, "-") == 0 || stat(name, &about) != 0 || !S_ISDIR(about.st_mode)) {
-            *SIM_APPEND(request->paths) = sim_copy_text(name);
-            continue;
-        }
-        const char *cause = import_list_directory(name, &request->paths);
-        error = cause != NULL ? cause : error;
-        directory = cause != NULL ? name : directory;
-    }
-    if (error != NULL) {
-        (void)cli_error("%s: %s", directory, error);
-    }
-    return error == NULL;
-}
-
-/* Returns NULL, or the reason why the file cannot be used. */
-static const char *open_file(struct import_file *file, const char *out, bool *has_input_in_out)
-{
-    if (strcmp(file->name, "-") == 0) {
-        if (*has_input_in_out) {
-            return "standard input can be only one of the files";
-        }
-        *has_input_in_out = true;
-        *file = (struct import_file){"standard input", stdin};
-        return NULL;
-    }
-    struct stat about, target;
-    file->stream = fopen(file->name, "rb");
-    if (file->stream == NULL || fstat(fileno(file->stream), &about) != 0) {
-        return strerror(errno);
-    }
-    if (S_ISDIR(about.st_mode)) {
-        return "is a directory; --events and --pods take one file each";
-    }
-    bool is_out = out != NULL && stat(out, &target) == 0 && target.st_dev == about.st_dev &&
-                  target.st_ino == about.st_ino;
-    return is_out ? "--out would overwrite it" : NULL;
-}
-
 /* Returns false after printing an error. */
 static bool open_files(struct import_request *request)
 {
-    bool has_input = false;
-    request->files = sim_calloc(request->paths.count, sizeof *request->files);
-    for (size_t index = 0; index < request->paths.count; index += 1) {
-        request->files[index].name = request->paths.items[index];
-        const char *cause = open_file(&request->files[index], request->out, &has_input);
-        if (cause != NULL) {
-            (void)cli_error("%s: %s", request->files[index].name, cause);
-            return false;
-        }
+    const char *const incident[] = {request->events, request->pods, NULL};
+    for (const char *const *name = incident; *name != NULL; name += 1) {
+        *SIM_APPEND(request->inputs.paths) = sim_copy_text(*name);
     }
-    return true;
-}
-
-static void close_files(const struct import_request *request)
-{
-    for (size_t index = 0; request->files != NULL && index < request->paths.count; index += 1) {
-        FILE *stream = request->files[index].stream;
-        if (stream != NULL && stream != stdin) {
-            (void)fclose(stream);
-        }
-    }
+    return cli_inputs_open(&request->inputs, &request->manifests, "--out", request->out);
 }
 
 /* Returns false after printing an error. */
@@ -214,14 +122,15 @@ static void print_shell_quoted_path(const char *path)
 
 static int import_and_write_scenario(const struct import_request *request)
 {
-    const struct import_file *files = request->files;
+    const struct import_file *files = request->inputs.files;
     const char *out = request->out;
     struct import_result result;
     bool is_imported =
         request->events == NULL
-            ? import_manifests(files, request->paths.count, &request->options, &result)
-            : import_incident(&files[0], request->paths.count > 1 ? &files[1] : NULL,
-                              &request->options, &result);
+            ? import_manifests(files, request->inputs.paths.count, &request->choice.options,
+                               &result)
+            : import_incident(&files[0], request->inputs.paths.count > 1 ? &files[1] : NULL,
+                              &request->choice.options, &result);
     if (!is_imported) {
         return cli_error("%s", result.error);
     }
@@ -237,10 +146,9 @@ static int import_and_write_scenario(const struct import_request *request)
 
 static int import_command(void)
 {
-    bool is_ready =
-        validate_and_fill_request(&given) && collect_input_paths(&given) && open_files(&given);
+    bool is_ready = validate_and_fill_request(&given) && open_files(&given);
     int code = is_ready ? import_and_write_scenario(&given) : CLI_EXIT_WRONG;
-    close_files(&given);
+    cli_inputs_close(&given.inputs);
     return code;
 }
 
@@ -252,20 +160,7 @@ static const struct cli_option option_rows[] = {
     {"--pods", "FILE", .file = &given.pods, .flag = &given.needs_events,
      .help = "what `kubectl get pods -o json` prints: adds pods without events, volumes,\n"
              "roles, configuration, crashes and readiness; may hold ConfigMaps"},
-    {"--select", "NAME", .list = &given.selections,
-     .help = "the controllers that are the cluster: a name, a pattern such as 'arc-*',\n"
-             "or LABEL=VALUE; may be given again. Default: all that run Arc,\n"
-             "else the only application"},
-    {"--namespace", "NAME", .alias = "-n", .text = &given.options.namespace_name,
-     .help = "only controllers of this namespace"},
-    {"--container", "NAME", .text = &given.options.container,
-     .help = "the container that is the node; default: the one that is no sidecar"},
-    {"--role", "NAME=ROLE", .list = &given.roles, .take = parse_role_option,
-     .help = "gives a controller or a pod, or all that match a pattern, the role writer,\n"
-             "reader or compactor; may be given again"},
-    {"--release", "RELEASE", .text = &given.options.release, .take = parse_release_option,
-     .complete = cli_complete_releases,
-     .help = "overrides the image tag: a release, or a version of Arc such as 26.09.4"},
+    CLI_IMPORT_OPTIONS(&given.choice),
     CLI_HEADING("with --events:"),
     {"--replicas", "N", .list = &given.replicas, .take = parse_replicas_option,
      .flag = &given.needs_events,
@@ -283,7 +178,7 @@ static const struct cli_option option_rows[] = {
     CLI_HEADING("results:"),
     {"--out", "FILE", .alias = "-o", .file = &given.out,
      .help = "writes the scenario there, whole or not at all; default: standard output"},
-    {"--verbose", .alias = "-v", .flag = &given.options.is_verbose,
+    {"--verbose", .alias = "-v", .flag = &given.choice.options.is_verbose,
      .help = "also lists ignored fields that cannot change the verdict, such as labels"},
     {0},
 };

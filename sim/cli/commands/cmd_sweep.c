@@ -359,7 +359,7 @@ static void tell(const struct sweep_summary *summary, const struct sweep_driven 
         cli_refuse("the summary could not be printed");
     }
     if (!given.is_unjudged) {
-        cli_sweep_print_github(document);
+        cli_print_github("github.annotations", "github.page", document);
     }
     json_decref(document);
 }

@@ -53,6 +53,11 @@ static void format_state(const struct cli_progress *progress, const struct sweep
     if (state->planned != UINT64_MAX) {
         (void)snprintf(planned, sizeof planned, " of %" PRIu64, state->planned);
     }
+    if (progress->title != NULL) {
+        (void)snprintf(text_out, LINE_BYTES, "%.20s: %" PRIu64 "%s runs%s", progress->title,
+                       state->ran, planned, left);
+        return;
+    }
     (void)snprintf(text_out, LINE_BYTES, "%" PRIu64 "%s runs, %" PRIu64 " failed%s",
                    state->found + state->ran, planned, state->bad, left);
 }
@@ -183,17 +188,17 @@ json_t *cli_sweep_document(const struct sweep_summary *summary, const struct swe
     return sim_json_set(document, members);
 }
 
-void cli_sweep_print_github(json_t *document)
+void cli_print_github(const char *annotations_view, const char *page_view, json_t *document)
 {
     const char *actions = getenv("GITHUB_ACTIONS"), *path = getenv("GITHUB_STEP_SUMMARY");
     if (actions == NULL || strcmp(actions, "true") != 0) {
         return;
     }
     (void)fflush(stdout);
-    cli_view(stderr, "github.annotations", json_incref(document));
+    cli_view(stderr, annotations_view, json_incref(document));
     FILE *page = path == NULL || path[0] == '\0' ? NULL : fopen(path, "a");
     if (page != NULL) {
-        cli_view(page, "github.page", json_incref(document));
+        cli_view(page, page_view, json_incref(document));
         (void)fclose(page);
     }
 }

@@ -8,10 +8,11 @@
 
 /* On standard error: a bar that moves on a terminal, else a line now and then. */
 struct cli_progress {
-    bool is_quiet;   /* shows nothing */
-    double budget_s; /* of the whole sweep; INFINITY: none */
-    double shown_s;  /* when it was last shown */
-    size_t width;    /* of what stands in the line of the bar */
+    bool is_quiet;     /* shows nothing */
+    const char *title; /* if set, the bar shows it instead of the number of failed runs */
+    double budget_s;   /* of the whole sweep; INFINITY: none */
+    double shown_s;    /* when it was last shown */
+    size_t width;      /* of what stands in the line of the bar */
 };
 void cli_progress_show(struct cli_progress *progress, const struct sweep_state *state);
 /* Clears the bar away, so that something else may be printed. */
@@ -31,7 +32,7 @@ json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_d
 /* Returns the document for the views of sweep.lua and github.lua. The caller releases it. */
 json_t *cli_sweep_document(const struct sweep_summary *summary, const struct sweep_driven *driven,
                            const struct cli_sweep_words *words);
-/* Under GitHub Actions, prints annotations and appends the summary to the page of the job. */
-void cli_sweep_print_github(json_t *document);
+/* Under GitHub Actions, prints one view as annotations and appends the other to the page of the job. */
+void cli_print_github(const char *annotations_view, const char *page_view, json_t *document);
 
 #endif

@@ -18,7 +18,7 @@
 ---@field workload string
 ---@field file string
 ---@field line integer
----@field variable? string the first environment variable that the text names
+---@field variable? string the environment variable of the first setting that the text names
 
 ---@class preflight.Notes
 ---@field severe preflight.Problem[] each one is a finding, because no simulated run shows it reliably
@@ -55,6 +55,7 @@
 ---@field container_index integer its index in `containers`, from 1
 ---@field image string
 ---@field release string
+---@field version? string the value of --release, or else the tag of an Arc image
 ---@field replicas integer
 ---@field role "writer"|"reader"|"compactor" the role of new pods
 ---@field pods preflight.Pod[] in the order of ordinals
@@ -88,9 +89,9 @@
 ---@field seed integer
 
 ---@class preflight.Native
---- Imports the objects with the user's --release, --config, --select and similar options, so the model needs no further
---- options to run. `release` overrides --release and the images. The error has the form "FILE:LINE: cause".
----@field import fun(objects: preflight.Object[], release?: string): preflight.Model?, string?
+---@field import_objects fun(objects: preflight.Object[], release?: string): table|false, string use native.import instead
+--- Returns bytes, bytes a second or nanoseconds, or nil if the text is not a quantity of that kind.
+---@field parse_quantity fun(kind: "size"|"rate"|"duration", text: string): integer?
 --- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
 --- times out gives a result with the verdict "error". `title` labels the progress. Raises an error after Ctrl-C.
 ---@field run fun(tasks: preflight.Task[], title: string): table[]
@@ -105,6 +106,93 @@ function native.line_of(object, path)
   local key = type(path) == "table" and table.concat(path, ".") or path
   while key and not lines[key] do key = key:match("^(.*)%.") end
   return lines[key] or object.line
+end
+
+local function index_of_name(list, name)
+  for index, item in ipairs(type(list) == "table" and list or {}) do
+    if type(item) == "table" and item.name == name then return index end
+  end
+end
+
+--- Returns the variable of the first setting that a note names, as ARC_CLUSTER_ROLE or cluster.role or raft_bootstrap.
+local function variable_in(text, workload)
+  for word in text:gmatch("%a[%w]*[_.][%w_.]*%w") do
+    local name = word:upper():gsub("%.", "_")
+    for _, variable in ipairs { name, "ARC_" .. name, "ARC_CLUSTER_" .. name } do
+      if workload.settings[variable] or variable == word then return variable end
+    end
+  end
+end
+
+--- Returns the problem at the variable or probe that its text names, or else at the container.
+---@return preflight.Problem
+local function locate_problem(model, workload, text)
+  local object, variable = model.objects[workload.object], variable_in(text, workload)
+  local container = object.value.spec.template.spec.containers[workload.container_index]
+  local entry = variable and index_of_name(container.env, variable)
+  local field = entry and "env." .. entry or text:match("%l+Probe") or "name"
+  local path = { "spec.template.spec.containers", workload.container_index, field }
+  for _, source in ipairs(variable and not entry and model.objects or {}) do
+    if (source.lines or {})["data." .. variable] then object, path = source, { "data", variable } end
+  end
+  return {
+    text = text, workload = workload.name, variable = variable,
+    file = object.file, line = native.line_of(object, path),
+  }
+end
+
+--- Returns a problem for each workload with pods that a severe note is about.
+local function list_problems(model)
+  local problems = {}
+  for _, note in ipairs(model.notes.severe) do
+    local is_named = {}
+    for _, name in ipairs(note.workloads) do is_named[name] = true end
+    for _, workload in ipairs(model.workloads) do
+      local variable = #note.workloads == 0 and variable_in(note.text, workload)
+      local is_meant = is_named[workload.name]
+        or #note.workloads == 0 and (not variable or workload.settings[variable])
+      if is_meant and workload.replicas > 0 then
+        problems[#problems + 1] = locate_problem(model, workload, note.text)
+      end
+    end
+  end
+  return problems
+end
+
+local function release_title(workload)
+  if workload.release == "current" then return "replisim" end
+  -- The release arc is a commit between two versions, so only an image tag can name its version.
+  return "Arc " .. (workload.version:match("^v?(%d[%d.]*)")
+    or workload.release == "arc-26.09" and "26.09.4" or "(release " .. workload.release .. ")")
+end
+
+--- Adds the derived members to a document of the importer.
+---@param document table
+---@return preflight.Model
+function native.complete_model(document)
+  local model, first = {}, document.workloads[1]
+  for key, value in pairs(document) do model[key] = value end
+  model.objects = document.objects
+  model.release, model.release_title = first.release, release_title(first)
+  model.is_arc = first.release ~= "current"
+  model.notes.severe = list_problems(model)
+  return model
+end
+
+--- Imports the objects with the user's --release, --config, --select and similar options, so the model needs no further
+--- options to run. --release applies only to the images of the checked manifests, and --to-release to any other.
+---@param objects preflight.Object[] a new object may lack `file` and `line`
+---@param release? string overrides those options and the images
+---@return preflight.Model?, string? the error has the form "FILE:LINE: cause"
+function native.import(objects, release)
+  local without_lines = {}
+  for index, object in ipairs(objects) do
+    without_lines[index] = { file = object.file, line = object.line, value = object.value }
+  end
+  local document, cause = native.import_objects(without_lines, release)
+  if not document then return nil, cause end
+  document.objects = objects
+  return native.complete_model(document)
 end
 
 return native

@@ -1,0 +1,490 @@
+/* replisim check: from Kubernetes manifests to a verdict and a tested fix. This file reads the command line and the
+ * input, and writes the outputs. sim/search/preflight/main.lua does the rest. */
+#include <errno.h>
+#include <lauxlib.h>
+#include <math.h>
+#include <sys/stat.h>
+
+#include "protocol/base/error.h"
+#include "reports/run/render.h"
+#include "sim/base/arguments.h"
+#include "sim/base/json_value.h"
+#include "sim/base/limit.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/process/temporary.h"
+#include "sim/base/text.h"
+#include "sim/cli/commands/import_common.h"
+#include "sim/cli/views/sweep_view.h"
+#include "sim/cli/views/view.h"
+#include "sim/search/preflight/native.h"
+
+#define SEED_COUNT_DEFAULT 10
+#define SEED_COUNT_MAX     1000
+#define SEED_MAX           UINT32_MAX /* leaves room for the fresh seeds that test a fix */
+#define TIMEOUT_DEFAULT_S  600
+#define JSON_FLAGS         (JSON_INDENT(2) | JSON_REAL_PRECISION(15))
+
+static struct {
+    struct cli_import_choice choice;
+    struct cli_words manifests, targets, configs, limits, only;
+    SIM_ARRAY(struct import_config) import_configs;
+    const char *data, *file_size, *ingest, *disk, *network;
+    const char *out, *junit, *baseline;
+    uint64_t first_seed, last_seed;
+    uint32_t jobs;
+    double timeout_s;
+    bool is_json, is_markdown, is_verbose, has_no_fixes;
+    json_t *request; /* the preflight.Request of main.lua */
+    struct cli_progress progress;
+    char *temporary_out; /* the directory that takes the place of --out, once it exists */
+} given = {.first_seed = 1, .last_seed = SEED_COUNT_DEFAULT, .timeout_s = TIMEOUT_DEFAULT_S};
+
+/* ---- Options: each function returns false after printing an error ----------------------------- */
+
+/* The manifests that follow --to belong to it. */
+static bool take_manifest(const char *word)
+{
+    struct cli_words *words = given.targets.count > 0 ? &given.targets : &given.manifests;
+    *SIM_APPEND(*words) = word;
+    return true;
+}
+
+static bool take_seeds(const char *value)
+{
+    char note[SWEEP_NOTE_BYTES];
+    const bool is_parsed = sweep_parse_seeds(value, &given.first_seed, &given.last_seed, note);
+    given.first_seed = strstr(value, "..") == NULL ? 1 : given.first_seed;
+    return (is_parsed && given.first_seed <= given.last_seed && given.last_seed <= SEED_MAX &&
+            given.last_seed - given.first_seed < SEED_COUNT_MAX) ||
+           cli_refuse("--seeds %s: expected a number of seeds from 1 to %d, or a range of as many, "
+                      "such as 11..20",
+                      value, SEED_COUNT_MAX);
+}
+
+static bool take_limit(const char *value)
+{
+    struct sim_limit limit;
+    char note[SIM_LIMIT_NOTE_BYTES];
+    if (!sim_limit_parse(value, &limit, note)) {
+        return cli_refuse("--at-most %.100s: %s", value, note);
+    }
+    (void)json_object_set_new(json_object_get(given.request, "limits"),
+                              sim_measure_name(limit.measure),
+                              json_pack("{sf ss}", "amount", limit.amount, "text", limit.text));
+    return true;
+}
+
+static bool read_text(const char *option, const char *path, struct sim_text *text_out)
+{
+    const int error = sim_text_read_any(path, SIM_TEXT_BYTES_MAX, text_out);
+    if (error == 0) {
+        (void)cli_keep(text_out->bytes);
+    }
+    return error == 0 || cli_refuse("%s %s: %s", option, path,
+                                    error == RP_ERR_IO ? strerror(errno) : rp_strerror(error));
+}
+
+/* Validates the value as `run` does. The importer then applies it, so that it becomes part of the scenarios. */
+static bool take_config(const char *value)
+{
+    static struct cli_sets validated;
+    struct sim_text file = {0};
+    struct stat about;
+    if (cli_is_pair(value)) {
+        const size_t key_bytes = strcspn(value, "=");
+        *SIM_APPEND(given.import_configs) =
+            (struct import_config){.key = cli_keep(sim_copy_view(rp_view_make(value, key_bytes))),
+                                   .text = value + key_bytes + 1};
+        return cli_take_config(value, &validated);
+    }
+    if (stat(value, &about) == 0 && !S_ISREG(about.st_mode)) {
+        return cli_refuse("--config %s: is not a regular file", value);
+    }
+    const bool is_read = cli_take_config(value, &validated) && read_text("--config", value, &file);
+    *SIM_APPEND(given.import_configs) = (struct import_config){.file = value, .text = file.bytes};
+    return is_read;
+}
+
+static bool parse_command_line(const struct cli_command *command, int argc, char **argv)
+{
+    json_t *arguments = sim_arguments_new("check", "x");
+    (void)json_object_set_new(arguments, "text", json_string(""));
+    for (int index = 1; index < argc; index += 1) {
+        sim_arguments_add(arguments, argv[index], NULL);
+    }
+    const char *text = sim_json_get_text(arguments, "text");
+    given.request =
+        json_pack("{so s{}}", "arguments", sim_json_text(text + (*text == ' ')), "limits");
+    json_decref(arguments);
+    return cli_parse(command, argc, argv);
+}
+
+static bool check_options(void)
+{
+    if (given.manifests.count == 0) {
+        return cli_refuse(
+            "name the manifests%s, or - for standard input; see replisim check --help",
+            given.targets.count > 0 ? " before --to" : "");
+    }
+    if (given.is_json && given.is_markdown) {
+        return cli_refuse("standard output takes either --json or --markdown");
+    }
+    if (given.choice.options.other_release != NULL && given.targets.count == 0) {
+        return cli_refuse("--to-release needs the new manifests: --to NEW...");
+    }
+    for (size_t index = 0; index < given.manifests.count + given.targets.count; index += 1) {
+        const char *path = index < given.manifests.count
+                               ? given.manifests.items[index]
+                               : given.targets.items[index - given.manifests.count];
+        if (cli_is_same_file(path, given.out)) {
+            return cli_refuse("--out %s: is part of the input; choose another directory",
+                              given.out);
+        }
+    }
+    struct atomic_file junit = {.file = NULL};
+    const bool is_writable = given.junit == NULL || cli_file_open(&junit, given.junit);
+    atomic_file_drop(&junit);
+    return is_writable && (given.out == NULL || cli_folder_check(given.out));
+}
+
+/* ---- The request ------------------------------------------------------------------------------ */
+
+/* Sets the request's member `key` to the model of the manifests. Returns false after printing an error. */
+static bool import_into_request(const char *key, const struct cli_words *manifests)
+{
+    struct cli_inputs inputs = {.files = NULL};
+    struct import_result result;
+    json_t *model = NULL;
+    if (cli_inputs_open(&inputs, manifests, "--junit", given.junit)) {
+        model =
+            import_model_of_files(inputs.files, inputs.paths.count, &given.choice.options, &result);
+        if (model == NULL) {
+            (void)cli_import_error(result.error);
+        }
+    }
+    cli_inputs_close(&inputs);
+    return model != NULL && json_object_set_new(given.request, key, model) == 0;
+}
+
+static bool import_models(void)
+{
+    static json_t *images;
+    struct import_options *options = &given.choice.options;
+    cli_import_choice_finish(&given.choice);
+    options->configs = given.import_configs.items;
+    options->config_count = given.import_configs.count;
+    options->is_strict = true;
+    if (!import_into_request("model", &given.manifests)) {
+        return false;
+    }
+    /* --release describes the present images. If it applied to new ones too, it would hide an upgrade. */
+    const json_t *workloads = json_object_get(json_object_get(given.request, "model"), "workloads");
+    options->release_images = images = json_object();
+    for (size_t index = 0; index < json_array_size(workloads); index += 1) {
+        (void)json_object_set_new(
+            images, sim_json_get_text(json_array_get(workloads, index), "image"), json_true());
+    }
+    return given.targets.count == 0 || import_into_request("target", &given.targets);
+}
+
+static bool read_baseline(void)
+{
+    struct sim_text text;
+    json_error_t error;
+    if (!read_text("--baseline", given.baseline, &text)) {
+        return false;
+    }
+    json_t *document = json_loadb(text.bytes, text.length_bytes, 0, &error);
+    if (document == NULL) {
+        return cli_refuse("--baseline %s:%d: %s; expected the output of replisim check --json",
+                          given.baseline, error.line, error.text);
+    }
+    (void)json_object_set_new(
+        given.request, "baseline",
+        json_pack("{so so}", "path", sim_json_text(given.baseline), "document", document));
+    return true;
+}
+
+static void add_options_to_request(void)
+{
+    json_t *only = json_array();
+    for (size_t index = 0; index < given.only.count; index += 1) {
+        (void)json_array_append_new(only, sim_json_text(given.only.items[index]));
+    }
+    const struct sim_json_member load[] = {
+        {"data", sim_json_text(given.data)},       {"file_size", sim_json_text(given.file_size)},
+        {"ingest", sim_json_text(given.ingest)},   {"disk", sim_json_text(given.disk)},
+        {"network", sim_json_text(given.network)}, {0},
+    };
+    const struct sim_json_member members[] = {
+        {"load", sim_json_set(json_object(), load)},
+        {"first_seed", sim_json_count(given.first_seed)},
+        {"last_seed", sim_json_count(given.last_seed)},
+        {"only", only},
+        {"out", sim_json_text(given.out)},
+        {"no_fixes", json_boolean(given.has_no_fixes)},
+        {"is_verbose", json_boolean(given.is_verbose)},
+        {0},
+    };
+    (void)sim_json_set(given.request, members);
+}
+
+/* ---- Calling main.lua ------------------------------------------------------------------------- */
+
+static void show_progress(const char *title, const struct sweep_state *state)
+{
+    if (state != NULL) {
+        given.progress.title = title;
+        cli_progress_show(&given.progress, state);
+        return;
+    }
+    cli_progress_clear(&given.progress);
+    given.progress = (struct cli_progress){.is_quiet = !cli_has_terminal(), .budget_s = INFINITY};
+}
+
+static int show_table(lua_State *lua)
+{
+    if (!given.is_json && !given.is_markdown) {
+        (void)cli_view(stdout, "check.table", sim_lua_to_json(lua));
+        (void)fflush(stdout);
+    }
+    return 0;
+}
+
+static int make_folder(lua_State *lua)
+{
+    char *path = sim_format("%s/replisim-check-XXXXXX", process_temporary_root());
+    (void)cli_keep(path);
+    if (!process_temporary_folder(path)) {
+        return luaL_error(lua, "%s: %s; give a directory with --out", path, strerror(errno));
+    }
+    given.out = given.temporary_out = path;
+    lua_pushstring(lua, path);
+    return 1;
+}
+
+static void call_main(lua_State *lua, void *response_out)
+{
+    static const luaL_Reg callbacks[] = {
+        {"show_table", show_table}, {"make_folder", make_folder}, {NULL, NULL}};
+    static const struct sweep_clockwork clockwork = {cli_watch_now, cli_watch_alarm,
+                                                     cli_watch_world, cli_watch_is_timed_out};
+    static struct preflight_host host = {.import_options = &given.choice.options,
+                                         .clockwork = &clockwork,
+                                         .is_interrupted = cli_watch_is_interrupted,
+                                         .show_progress = show_progress};
+    host.jobs = given.jobs != 0 ? given.jobs : cli_default_jobs(PROCESS_JOBS_MAX);
+    host.timeout_s = given.timeout_s;
+    preflight_open_native(lua, &host);
+    sim_lua_push_function(lua, "sim.search.preflight.main", "check");
+    sim_lua_push_json(lua, given.request);
+    luaL_newlib(lua, callbacks);
+    lua_call(lua, 2, 1);
+    *(json_t **)response_out = sim_lua_to_json(lua);
+}
+
+/* ---- Outputs: each function returns false after printing an error ----------------------------- */
+
+static bool write_file(const struct atomic_folder *folder, const char *name, const char *text)
+{
+    struct atomic_file output;
+    if (!cli_file_open(&output, cli_keep(sim_format("%s/%s", folder->temporary, name)))) {
+        return false;
+    }
+    (void)fputs(text, output.file);
+    return cli_file_commit(&output);
+}
+
+static bool write_page(const struct atomic_folder *folder, json_t *document)
+{
+    char note[REPORT_NOTE_BYTES] = "";
+    const int error = report_render("reports.check.page", "write", json_incref(document),
+                                    folder->temporary, cli_data_path("reports/plots"), note);
+    if (error == REPORT_ERR_READ) {
+        (void)cli_error(
+            "warning: %s: no index.html: %s; the program needs the share folder that it was "
+            "installed with",
+            given.out, note);
+    }
+    return error == 0 || error == REPORT_ERR_READ ||
+           cli_refuse("%s: the page could not be written: %s", given.out, note);
+}
+
+static bool write_folder(const json_t *response)
+{
+    const json_t *files = json_object_get(response, "files");
+    const char *json =
+        cli_keep(sim_must(json_dumps(json_object_get(response, "json"), JSON_FLAGS)));
+    struct atomic_folder folder;
+    bool is_written = cli_folder_open(&folder, given.out) &&
+                      write_file(&folder, "check.json", cli_keep(sim_format("%s\n", json))) &&
+                      write_page(&folder, json_object_get(response, "document"));
+    for (size_t index = 0; is_written && index < json_array_size(files); index += 1) {
+        const json_t *file = json_array_get(files, index);
+        is_written =
+            write_file(&folder, sim_json_get_text(file, "name"), sim_json_get_text(file, "text"));
+    }
+    is_written = is_written && cli_folder_commit(&folder);
+    atomic_folder_drop(&folder);
+    if (is_written && given.temporary_out != NULL) {
+        process_temporary_forget(given.temporary_out);
+    }
+    return is_written;
+}
+
+static bool write_junit(json_t *document)
+{
+    struct atomic_file output;
+    if (!cli_file_open(&output, given.junit)) {
+        return false;
+    }
+    (void)cli_view(output.file, "junit.check", json_incref(document));
+    return cli_file_commit(&output);
+}
+
+/* Returns the exit code. */
+static int write_outputs(const json_t *response)
+{
+    json_t *document = json_object_get(response, "document");
+    const char *verdict = sim_json_get_text(document, "verdict");
+    const int code = strcmp(verdict, "pass") == 0   ? CLI_EXIT_PASS
+                     : strcmp(verdict, "fail") == 0 ? CLI_EXIT_FAIL
+                                                    : CLI_EXIT_BROKEN;
+    bool is_written = given.out == NULL || write_folder(response);
+    is_written = (given.junit == NULL || write_junit(document)) && is_written;
+    if (!given.is_json) {
+        (void)cli_view(stdout, given.is_markdown ? "check.markdown" : "check.findings",
+                       json_incref(document));
+    } else if (cli_print_json(json_incref(json_object_get(response, "json")), JSON_FLAGS) !=
+               CLI_EXIT_PASS) {
+        return CLI_EXIT_BROKEN;
+    }
+    cli_print_github("github.check", "check.markdown", document);
+    return is_written || code != CLI_EXIT_PASS ? code : CLI_EXIT_WRONG;
+}
+
+static int check_command(void)
+{
+    if (!check_options() || (given.baseline != NULL && !read_baseline()) || !import_models()) {
+        return CLI_EXIT_WRONG;
+    }
+    add_options_to_request();
+    show_progress(NULL, NULL);
+    cli_watch_begin(0);
+    struct sim_builder error = {0};
+    json_t *response = NULL;
+    const bool has_ended = sim_lua_run(call_main, &response, &error) == 0;
+    int code = CLI_EXIT_WRONG;
+    if (cli_watch_is_interrupted()) {
+        code = CLI_EXIT_INTERRUPTED;
+        (void)cli_refuse("interrupted; nothing was written");
+    } else if (!has_ended) {
+        code = CLI_EXIT_BROKEN;
+        (void)cli_refuse("internal error: %s", error.bytes);
+    } else if (json_object_get(response, "refusal") != NULL) {
+        (void)cli_refuse("%s", sim_json_get_text(response, "refusal"));
+    } else {
+        code = write_outputs(response);
+    }
+    cli_watch_end();
+    process_temporary_remove_all();
+    sim_builder_clear(&error);
+    json_decref(response);
+    return code;
+}
+
+static const struct cli_option option_rows[] = {
+    CLI_HEADING("your load (the defaults that apply are printed):"),
+    {"--data", "SIZE", .text = &given.data,
+     .help = "the data that each pod holds, such as 500GiB, 500Gi or 2TB. It decides how\n"
+             "long a new pod catches up. Default: a third of the smallest volume claim"},
+    {"--file-size", "SIZE", .text = &given.file_size,
+     .help = "the average size of a file; default 20MiB, less with volumes below 60GiB\n"
+             "and more with data above 1TiB"},
+    {"--ingest", "RATE", .text = &given.ingest,
+     .help = "new files or bytes in the whole cluster, such as 12/min, 1/5s or 30GB/day;\n"
+             "default 12/min"},
+    {"--disk", "RATE", .text = &given.disk, .help = "the throughput of a volume; default 125MB/s"},
+    {"--network", "RATE", .text = &given.network,
+     .help = "the bandwidth of a pod, such as 10Gbps; default 1Gbit/s"},
+    CLI_HEADING("what is checked:"),
+    {"--to", "NEW...", .list = &given.targets, .complete = cli_complete_files,
+     .help = "also checks the change to the manifests that follow, an upgrade included"},
+    {"--only", "OPERATION", .list = &given.only,
+     .suggestions =
+         "rolling-restart pod-crash node-drain node-loss partition scale delete-all upgrade",
+     .help = "rolling-restart, pod-crash, node-drain, node-loss, partition, scale,\n"
+             "delete-all or upgrade; may be given again, or as a list with commas"},
+    {"--seeds", "N", .take = take_seeds,
+     .help = "runs each operation with N random seeds, or with those of a range such as\n"
+             "11..20; default 10"},
+    {"--at-most", "WHAT=LIMIT", .list = &given.limits, .take = take_limit,
+     .suggestions = "incomplete= no_reader= no_leader=",
+     .help = "how long users may see incomplete results, no_reader or no_leader, as in\n"
+             "no_leader=1m; may be given again"},
+    {"--baseline", "FILE", .file = &given.baseline,
+     .help = "accepts the findings of an earlier --json, so that only new ones fail"},
+    {"--no-fixes", .flag = &given.has_no_fixes,
+     .help = "skips the search for fixes, which takes most of the time"},
+    CLI_HEADING("how the manifests are read:"),
+    CLI_IMPORT_OPTIONS(&given.choice),
+    {"--to-release", "RELEASE", .text = &given.choice.options.other_release,
+     .take = cli_check_release, .complete = cli_complete_releases,
+     .help = "the same for the new images of --to"},
+    {"--config", "FILE", .list = &given.configs, .take = take_config,
+     .complete = cli_complete_files,
+     .help = "an arc.toml that is part of your image; the pods' variables override it"},
+    {"--config", "KEY=VALUE", .help = "sets a configuration key of every pod; may be given again"},
+    CLI_HEADING("results:"),
+    {"--out", "DIR", .alias = "-o", .folder = &given.out,
+     .help = "writes the patches, a scenario for each operation, check.json and the page\n"
+             "index.html. Default: a new temporary directory, if there are findings"},
+    {"--json", .flag = &given.is_json, .help = "prints the result as JSON"},
+    {"--markdown", .flag = &given.is_markdown, .help = "prints it as Markdown, for a pull request"},
+    {"--junit", "FILE", .file = &given.junit,
+     .help = "writes a JUnit report with one test case for each operation"},
+    {"--verbose", .alias = "-v", .flag = &given.is_verbose,
+     .help = "also lists all assumptions, and the internal properties that were violated"},
+    {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = PROCESS_JOBS_MAX,
+     .help = "runs N simulations at a time; default: one for each processor"},
+    CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
+    {0},
+};
+
+const struct cli_command cli_check_command = {
+    .name = "check",
+    .summary = "checks whether Kubernetes manifests lose data or serve incomplete results",
+    .usage = "MANIFEST.yaml|DIRECTORY|-... [OPTION...] [--to NEW...]",
+    .prose = "Simulates the cluster that your manifests describe, under load, through a rolling "
+             "restart, crashes,\n"
+             "drains, the loss of a node, a partition, scaling, and the deletion of all pods. It "
+             "needs no cluster.\n\n"
+             "A table shows what users would notice: lost files, incomplete query results, and "
+             "time without a\n"
+             "ready reader or a leader. Each finding names its cause in your manifests, and the "
+             "smallest change\n"
+             "that removed it in further simulations, as a patch.\n\n"
+             "Files are YAML or JSON; - is standard input, and a directory stands for its "
+             "manifests. Include the\n"
+             "Services, disruption budgets and ConfigMaps. The image tag selects the release of "
+             "Arc. Give --data\n"
+             "and --ingest as they are in production, because the verdict depends on them.\n",
+    .options = option_rows,
+    .epilogue =
+        "exit codes: 0 passed; 1 there are findings; 2 an option or a file is wrong, or the "
+        "deployment cannot\n"
+        "be simulated; 3 a simulation crashed or took too long; 130 interrupted.\n"
+        "Under GitHub Actions, findings also appear as annotations on the manifests' lines.\n\n"
+        "examples:\n"
+        "  helm template arc ./chart -f prod.yaml | replisim check - --data 500GiB --ingest "
+        "12/min\n"
+        "  kubectl get sts,deploy,svc,pdb,cm -o yaml | replisim check - --out check\n"
+        "  replisim check old/ --only upgrade --to new/\n"
+        "  replisim check manifests/ --baseline known.json --junit junit.xml\n",
+    .take_word = take_manifest,
+    .complete = cli_complete_files,
+    .parse = parse_command_line,
+    .refuses_repeats = true,
+    .is_simulation = true,
+    .run = check_command,
+};

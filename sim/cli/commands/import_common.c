@@ -1,0 +1,118 @@
+#include "sim/cli/commands/import_common.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "protocol/release_version.h"
+
+void cli_import_choice_finish(struct cli_import_choice *choice)
+{
+    choice->options.selections = choice->selections.items;
+    choice->options.selection_count = choice->selections.count;
+    choice->options.roles = choice->roles.items;
+    choice->options.role_count = choice->roles.count;
+}
+
+bool cli_check_role_rule(const char *value)
+{
+    return import_is_role_rule(value) ||
+           cli_refuse("--role %s: expected NAME=writer, NAME=reader or NAME=compactor", value);
+}
+
+/* Does not warn if the release is only approximated, because the import prints that warning. */
+bool cli_check_release(const char *value)
+{
+    enum rp_release release;
+    char note[RP_RELEASE_NOTE_BYTES];
+    return rp_release_resolve(rp_view_text(value), &release, note) ||
+           cli_take_release(value, &release);
+}
+
+bool cli_is_same_file(const char *left, const char *right)
+{
+    struct stat first, second;
+    return right != NULL && stat(left, &first) == 0 && stat(right, &second) == 0 &&
+           first.st_dev == second.st_dev && first.st_ino == second.st_ino;
+}
+
+static bool is_directory(const char *path)
+{
+    struct stat about;
+    return strcmp(path, "-") != 0 && stat(path, &about) == 0 && S_ISDIR(about.st_mode);
+}
+
+/* Returns NULL, or the reason why the file cannot be used. */
+static const char *open_file(struct import_file *file, const char *output_option,
+                             const char *output)
+{
+    static bool is_stdin_taken;
+    if (strcmp(file->name, "-") == 0) {
+        if (is_stdin_taken) {
+            return "standard input can be only one of the files";
+        }
+        is_stdin_taken = true;
+        *file = (struct import_file){"standard input", stdin};
+        return NULL;
+    }
+    if (is_directory(file->name)) {
+        return "is a directory; --events and --pods take one file each";
+    }
+    if (cli_is_same_file(file->name, output)) {
+        return cli_keep(sim_format("%s would overwrite it", output_option));
+    }
+    file->stream = fopen(file->name, "rb");
+    return file->stream == NULL ? strerror(errno) : NULL;
+}
+
+bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifests,
+                     const char *output_option, const char *output)
+{
+    const char *name = NULL, *cause = NULL;
+    for (size_t index = 0; index < manifests->count && cause == NULL; index += 1) {
+        name = manifests->items[index];
+        if (is_directory(name)) {
+            cause = import_list_directory(name, &inputs->paths);
+        } else {
+            *SIM_APPEND(inputs->paths) = sim_copy_text(name);
+        }
+    }
+    inputs->files = sim_calloc(inputs->paths.count + 1, sizeof *inputs->files);
+    for (size_t index = 0; index < inputs->paths.count && cause == NULL; index += 1) {
+        name = inputs->files[index].name = inputs->paths.items[index];
+        cause = open_file(&inputs->files[index], output_option, output);
+    }
+    if (cause != NULL) {
+        (void)cli_import_error(cli_keep(sim_format("%s: %s", name, cause)));
+    }
+    return cause == NULL;
+}
+
+void cli_inputs_close(struct cli_inputs *inputs)
+{
+    for (size_t index = 0; inputs->files != NULL && index < inputs->paths.count; index += 1) {
+        FILE *stream = inputs->files[index].stream;
+        if (stream != NULL && stream != stdin) {
+            (void)fclose(stream);
+        }
+    }
+    for (size_t index = 0; index < inputs->paths.count; index += 1) {
+        free(inputs->paths.items[index]);
+    }
+    free(inputs->paths.items);
+    free(inputs->files);
+    *inputs = (struct cli_inputs){.files = NULL};
+}
+
+int cli_import_error(const char *error)
+{
+    static const char importer[] = "import-k8s", advice[] = "| replisim import-k8s";
+    const char *command = cli_command_name(), *pipe = strstr(error, advice);
+    if (pipe != NULL) {
+        return cli_error("%.*s| replisim %s%s", (int)(pipe - error), error, command,
+                         pipe + strlen(advice));
+    }
+    const bool names_other_option =
+        strcmp(command, importer) != 0 && strstr(error, " --events") != NULL;
+    return cli_error("%s%s", error, names_other_option ? " (see replisim import-k8s --help)" : "");
+}

@@ -1,0 +1,53 @@
+/* The options and input files that `import-k8s` and `check` share. */
+#ifndef REPLISIM_SIM_CLI_COMMANDS_IMPORT_COMMON_H
+#define REPLISIM_SIM_CLI_COMMANDS_IMPORT_COMMON_H
+
+#include "sim/cli/commands/commands.h"
+#include "sim/import/directory.h"
+#include "sim/import/import.h"
+
+/* The options that choose the pods and their release. */
+struct cli_import_choice {
+    struct import_options options;
+    struct cli_words selections, roles;
+};
+/* Completes `options` after the command line has been parsed. */
+void cli_import_choice_finish(struct cli_import_choice *choice);
+
+/* Both `take` callbacks return false after printing an error. */
+bool cli_check_role_rule(const char *value);
+bool cli_check_release(const char *value);
+
+/* clang-format off */
+#define CLI_IMPORT_OPTIONS(choice) \
+    {"--select", "NAME", .list = &(choice)->selections, \
+     .help = "the controllers that are the cluster: a name, a pattern such as 'arc-*',\n" \
+             "or LABEL=VALUE; may be given again. Default: all that run Arc,\n" \
+             "else the only application"}, \
+    {"--namespace", "NAME", .alias = "-n", .text = &(choice)->options.namespace_name, \
+     .help = "only controllers of this namespace"}, \
+    {"--container", "NAME", .text = &(choice)->options.container, \
+     .help = "the container that is the node; default: the one that is no sidecar"}, \
+    {"--role", "NAME=ROLE", .list = &(choice)->roles, .take = cli_check_role_rule, \
+     .help = "gives a controller or a pod, or all that match a pattern, the role writer,\n" \
+             "reader or compactor; may be given again"}, \
+    {"--release", "RELEASE", .text = &(choice)->options.release, .take = cli_check_release, \
+     .complete = cli_complete_releases, \
+     .help = "overrides the image tag: a release, or a version of Arc such as 26.09.4"}
+/* clang-format on */
+
+struct cli_inputs {
+    import_paths paths;
+    struct import_file *files; /* owned; one for each path */
+};
+/* Appends the manifests to the paths, with the files of a directory in its place, and opens all paths. Refuses an input
+ * that is also `output` (may be NULL), the value of `output_option`. Returns false after printing an error. */
+bool cli_inputs_open(struct cli_inputs *inputs, const struct cli_words *manifests,
+                     const char *output_option, const char *output);
+void cli_inputs_close(struct cli_inputs *inputs);
+/* Prints an error of the importer, with its advice adapted to the running command. Returns CLI_EXIT_WRONG. */
+int cli_import_error(const char *error);
+/* Returns true if both paths exist and name the same file or directory. `right` may be NULL. */
+bool cli_is_same_file(const char *left, const char *right);
+
+#endif
