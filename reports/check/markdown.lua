@@ -48,7 +48,7 @@ local function render_finding(check, finding, number)
   for index, patch in ipairs(finding.fix and finding.fix.patches or {}) do
     patches[index] = grid.code(patch.file) .. "\n" .. code_block("yaml", patch.lines)
   end
-  add_rows(blocks, wording.details(finding))
+  add_rows(blocks, wording.details(check, finding))
   blocks[#blocks + 1] = folded("The patch", patches)
   return "---\n\n" .. table.concat(blocks, "\n\n")
 end

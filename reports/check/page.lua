@@ -39,7 +39,7 @@ local function put_finding(page, check, finding, number)
   page:put('<section id="finding-%d"><h2>%d. %s%s</h2>\n', number, number,
     finding.is_accepted and html.fragment('<span class="warn">Accepted:</span> ') or "",
     wording.sentence(check, finding))
-  put_rows(page, wording.details(finding))
+  put_rows(page, wording.details(check, finding))
   for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
     page:put("<details><summary>%s</summary><pre>%s</pre></details>\n", patch.file:match("[^/]*$"),
       table.concat(patch.lines, "\n"))

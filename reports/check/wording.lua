@@ -11,8 +11,11 @@ local wording = {}
 ---@field [2] string[] paragraphs or commands; a row without any is not shown
 ---@field is_command? boolean
 
-wording.MEASURES = { "incomplete", "no_reader", "no_leader" }
-
+local KINDS = {
+  lost = "lost files", unregistered = "unregistered files", incomplete = "incomplete results",
+  no_reader = "no reader", no_leader = "no leader", stuck = "no recovery",
+  cannot_start = "pods that cannot start", no_room = "a volume that is too small",
+}
 local RESULTS = {
   pass = { text = "ok" },
   fail = { text = "FAIL", tone = "bad" },
@@ -89,22 +92,22 @@ end
 function wording.conditions(check)
   local given, defaults = load_options(check.load)
   local limits, values = strictest_limits(check), {}
-  for _, measure in ipairs(wording.MEASURES) do
-    values[#values + 1] = limits[measure] and ("--at-most %s=%gs"):format(measure, limits[measure])
+  for _, measure in ipairs({ "incomplete", "no_reader", "no_leader" }) do
+    values[#values + 1] = limits[measure] and ("%s=%gs"):format(measure, limits[measure])
   end
   local target = check.target
   return {
     { "change to", { target and target.release_title .. ": " .. describe_cluster(target) } },
     { "load", { given } },
     { "defaults", { defaults } },
-    { "limits", { values[1] and table.concat(values, " ") } },
+    { "limits", { values[1] and table.concat(values, ", ") .. " (--at-most)" } },
     { "warning", check.warnings },
   }
 end
 
 --- Returns the cell of a metric. It has a tone if a symptom of one of `kinds` fails.
 local function metric_cell(operation, text, kinds)
-  if operation.verdict == "skipped" or operation.verdict == "error" and not text then return "-" end
+  if operation.runs == 0 or operation.verdict == "error" and not text then return "-" end
   local cell = { text = text or "none" }
   for _, symptom in ipairs(operation.symptoms) do
     if kinds[symptom.kind] and symptom.is_failure and cell.tone ~= "bad" then
@@ -202,13 +205,33 @@ function wording.sentence(check, finding)
     #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed"))
 end
 
+--- Lists the further symptoms of a finding by kind: "Lost files in node drain, node loss; no leader in pod crash."
+local function further_symptoms(check, finding)
+  local is_further, titles, parts = {}, {}, {}
+  for index, id in ipairs(finding.symptoms) do is_further[id] = index > 1 end
+  for _, operation in ipairs(check.operations) do
+    for _, symptom in ipairs(operation.symptoms) do
+      local list = titles[symptom.kind] or {}
+      if is_further[symptom.id] and list[#list] ~= operation.title then
+        list[#list + 1], titles[symptom.kind] = operation.title, list
+      end
+    end
+  end
+  for kind, list in pairs(titles) do
+    parts[#parts + 1] = ("%s (%s)"):format(KINDS[kind], table.concat(list, ", "))
+  end
+  return parts[1] and table.concat(parts, "; "):gsub("^.", string.upper) .. "."
+end
+
 --- Returns the cause of a finding, its fix, and the commands.
+---@param check table
 ---@param finding table
 ---@return check.Row[]
-function wording.details(finding)
+function wording.details(check, finding)
   local cause, fix, no_fix = finding.cause, finding.fix or {}, finding.no_fix or {}
   local place = cause and cause.file and ("%s:%d"):format(cause.file, cause.line or 1)
   return {
+    { "also", { further_symptoms(check, finding) } },
     { "cause", { place and with_remark(cause.text, place) or cause and cause.text } },
     { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
     { "no fix", { no_fix.text } },

@@ -123,7 +123,7 @@ function view.findings(out, check)
     local text = (finding.is_accepted and "Accepted: " or "") .. wording.sentence(check, finding)
     print_hanging(out, lead, wrap_text(text, WIDTH - #lead), "bold")
     if check.is_verbose or not finding.is_accepted then
-      print_rows(out, (" "):rep(#lead), wording.details(finding))
+      print_rows(out, (" "):rep(#lead), wording.details(check, finding))
     end
     out.raw("")
   end

@@ -66,8 +66,8 @@ function github.check(out, check)
     local cause = finding.cause or {}
     local path = cause.file ~= "standard input" and cause.file and cause.file:gsub("^%./", "")
     annotate(out, finding.is_accepted and "notice" or "error", "replisim check: " .. finding.id,
-      wording.sentence(check, finding) .. wording.plain(wording.details(finding)), path,
-      cause.line or 1)
+      wording.sentence(check, finding) .. wording.plain(wording.details(check, finding)),
+      path, cause.line or 1)
   end
   for _, operation in ipairs(check.operations) do
     if operation.verdict == "error" then

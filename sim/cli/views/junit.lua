@@ -158,7 +158,8 @@ local function describe_operation(check, operation, findings)
     local line, finding = wording.sentence(check, symptom), findings[symptom.id]
     if symptom.is_failure and not symptom.is_accepted then
       first = first or symptom
-      failures = failures .. line .. wording.plain(wording.details(finding or {})) .. "\n\n"
+      local details = finding and wording.plain(wording.details(check, finding)) or ""
+      failures = failures .. line .. details .. "\n\n"
     else
       others = others .. (symptom.is_accepted and "accepted: " or "tolerated: ") .. line .. "\n"
     end

@@ -82,6 +82,8 @@ local function describe_operation(source, outcome)
   return pick(outcome, "name title reason failed_seeds lost_files unregistered_files incomplete_s \z
     incomplete_pod no_reader_s no_leader_s takes_s resolved", {
     verdict = verdict_of(outcome),
+    about = outcome.operation.about,
+    runs = #outcome.seeds,
     limits_s = next(outcome.operation.limits) and outcome.operation.limits or nil,
     reproduce = run_command(source, outcome.name, outcome.error_seed),
     symptoms = map(outcome.symptoms, function(symptom)
@@ -107,14 +109,14 @@ end
 
 local function describe_finding(source, finding)
   local worst = finding.symptoms[1]
-  return pick(finding, "id sentence", pick(worst, "operation kind workload seed failed_seeds", {
+  return pick(worst, "id sentence operation kind workload seed failed_seeds", {
     is_accepted = are_accepted(finding.symptoms),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     cause = finding.cause and pick(finding.cause, "text file line"),
     fix = finding.fix and describe_fix(source, finding.fix),
     no_fix = finding.no_fix and pick(finding.no_fix, "text defect is_cut_short"),
     reproduce = run_command(source, worst.operation, worst.seed),
-  }))
+  })
 end
 
 --- Returns the notes of the manifests, and those of --to that differ.
