@@ -65,6 +65,8 @@
 ---@field accept? any[]
 ---@field lost? replisim.Count
 ---@field at_most? table<string, number|string>
+---@field lag_tolerance? replisim.Duration
+---@field properties? "fail"|"report"
 
 ---@class (exact) replisim.Scenario
 ---@field name string

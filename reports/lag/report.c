@@ -223,7 +223,7 @@ static json_t *scenario_summary_to_json(const struct many_report *report,
     json_t *lag = json_object(), *median = json_object(), *ranges = json_object();
     json_t *worst_extra =
         json_pack("{so?}", "arguments", group->is_traced ? sim_arguments_parse(repeat) : NULL);
-    for (enum sim_measure i = 0; i < SIM_MEASURE_COUNT; i++) {
+    for (enum sim_measure i = 0; i < SIM_MEASURE_SERVICE_FIRST; i++) {
         json_object_set_new(median, sim_measure_name(i), interval_to_json(summary->median[i]));
     }
     for (enum sim_measure i = 0; i < MANY_QUANTILES; i++) {

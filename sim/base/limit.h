@@ -24,7 +24,18 @@
     X(SIM_MEASURE_BYTES, "bytes", SIM_UNIT_BYTES, "What nodes downloaded from one another.")       \
     X(SIM_MEASURE_MISSING, "missing", SIM_UNIT_COUNT,                                              \
       "How many copies of files never arrived, although nodes should have had them.")              \
-    X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT, "How many accepted files no disk has any more.")
+    X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT, "How many accepted files no disk has any more.")   \
+    X(SIM_MEASURE_INCOMPLETE, "incomplete", SIM_UNIT_SECONDS,                                      \
+      "How long at least one Kubernetes pod answered queries with rows missing or doubled. Rows "  \
+      "count as missing after expect.lag_tolerance, 10 s by default.")                             \
+    X(SIM_MEASURE_NO_READER, "no_reader", SIM_UNIT_SECONDS,                                        \
+      "How long no reader pod answered queries, or no pod at all in a cluster without readers.")   \
+    X(SIM_MEASURE_NO_LEADER, "no_leader", SIM_UNIT_SECONDS,                                        \
+      "How long a cluster of Kubernetes pods had no leader, in total.")                            \
+    X(SIM_MEASURE_UNREGISTERED, "unregistered", SIM_UNIT_COUNT,                                    \
+      "How many files Kubernetes pods acknowledged and still have, but never registered.")         \
+    X(SIM_MEASURE_AVOIDABLE_LOSS, "avoidable_loss", SIM_UNIT_COUNT,                                \
+      "How many files Kubernetes pods lost although there was time to copy them.")
 
 enum sim_unit {
     SIM_UNIT_SECONDS,
@@ -34,6 +45,8 @@ enum sim_unit {
 #define SIM_MEASURE_ENUM(id, name, unit, about) id,
 enum sim_measure { SIM_MEASURE_TABLE(SIM_MEASURE_ENUM) SIM_MEASURE_COUNT };
 #undef SIM_MEASURE_ENUM
+/* This measure and the later ones are members of a result's `service`, which only runs with controllers have. */
+#define SIM_MEASURE_SERVICE_FIRST SIM_MEASURE_INCOMPLETE
 
 const char *sim_measure_name(enum sim_measure measure);
 enum sim_unit sim_measure_unit(enum sim_measure measure);

@@ -23,6 +23,8 @@ static void record_loss(struct sim_copies *copies, const struct sim_pod *pod, rp
     copies->lost_ns = now_ns;
     copies->pod = pod;
     copies->was_stopped = pod != NULL && pod->was_stopped;
+    bool is_disk_fault = cause == SIM_LOSS_DAMAGED || cause == SIM_LOSS_REMOVED;
+    copies->fault_ns = is_disk_fault ? now_ns : pod != NULL ? pod->crashed_ns : 0;
 }
 
 /* A fault of the whole volume overrides the cause that the disk reports for each lost copy. */

@@ -41,6 +41,8 @@ struct sim_copies {
     /* The pod with the last copy, the writer for SIM_LOSS_ABSENT, or NULL. */
     const struct sim_pod *pod;
     bool was_stopped; /* that pod had stopped gracefully before */
+    /* When the crash or disk fault happened that led to the loss; 0 if there was none. */
+    rp_time_ns fault_ns;
 };
 
 const char *sim_loss_cause_name(enum sim_loss_cause cause);

@@ -47,6 +47,7 @@ static void note_state(struct sim_pod *pod)
         says = SIM_NODE_READY;
     }
     sim_staleness_says(pod->world->run->staleness, pod->number, says, sim_world_now(pod->world));
+    sim_service_changed(pod->world);
 }
 
 void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service)
@@ -67,6 +68,7 @@ static void tell_keeper(const struct sim_pod *pod)
 void sim_pod_keep(struct sim_pod *pod, const struct sim_pod_keeper *keeper)
 {
     pod->keeper = keeper;
+    sim_service_changed(pod->world);
 }
 
 bool sim_pod_is_kept(const struct sim_pod *pod)
@@ -405,6 +407,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
         pod->endpoint = NULL;
     }
     sim_store_detach(pod->store);
+    pod->crashed_ns = is_kill && pod->state != SIM_POD_STOPPING ? sim_world_true_now(world) : 0;
     if (is_kill) {
         pod->harm = SIM_LOSS_POWER;
         sim_store_killed(pod->store, is_host);
@@ -488,6 +491,7 @@ static void boot(void *context, uint64_t argument)
         return;
     }
     pod->life += 1;
+    pod->crashed_ns = 0;
     pod->is_damaged_unseen = false; /* it looks through its files now */
     pod->life_release = pod->release;
     pod->life_secrets = sim_pod_secrets(pod);

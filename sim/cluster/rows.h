@@ -36,6 +36,13 @@ static inline bool sim_version_is_merge(const struct sim_version *version)
     return version->source_count > 0 && !rp_view_equal(version->sources[0]->path, version->path);
 }
 
+/* What queries must return of some rows (answers.h). */
+enum sim_rows_demand {
+    SIM_ROWS_EXEMPT, /* nothing: the rows are not promised yet, or are deleted or lost */
+    SIM_ROWS_FRESH,  /* the rows at most once */
+    SIM_ROWS_DUE     /* the rows exactly once */
+};
+
 struct sim_rows {
     const struct sim_version **holders; /* oldest first */
     size_t holder_count;
@@ -43,6 +50,12 @@ struct sim_rows {
     bool is_committed; /* some version that contains the rows was registered */
     bool is_deleted;   /* the rows were deleted on purpose */
     bool is_undone;    /* the rows' registration was rolled back and not repeated */
+    /* The true time at which the rows were first acknowledged or committed; 0 before that. */
+    rp_time_ns promised_ns;
+    /* The remaining members belong to answers.c. */
+    size_t slot;     /* from 1; 0 until the rows are counted */
+    bool is_overdue; /* the lag tolerance has passed */
+    enum sim_rows_demand demand;
 };
 
 /* Returns true if the cluster must still have these rows. */

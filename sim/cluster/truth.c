@@ -179,6 +179,35 @@ const struct sim_version *sim_truth_version(const struct sim_truth *truth, struc
     return version_of(truth, path, sha256);
 }
 
+const struct sim_version *sim_truth_older(const struct sim_truth *truth, struct rp_view path,
+                                          const struct sim_version *version)
+{
+    const struct version_record *newer = (const struct version_record *)(const void *)version;
+    const struct version_record *record = newer == NULL ? latest_of(truth, path) : newer->former;
+    return record == NULL ? NULL : &record->version;
+}
+
+/* Records that clients may rely on the version's rows from now on. */
+static void promise_rows(struct sim_truth *truth, const struct sim_version *version)
+{
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        if (version->parts[part]->promised_ns == 0) {
+            version->parts[part]->promised_ns = sim_world_true_now(truth->world);
+            sim_service_promised(truth->world, version->parts[part]);
+        }
+    }
+}
+
+void sim_truth_acknowledged(struct sim_truth *truth, struct rp_view path, struct rp_view sha256)
+{
+    const struct sim_version *version = version_of(truth, path, sha256);
+    promise_rows(truth, version);
+    /* With a full queue, Arc acknowledges a file and drops its registration. Clients rely on the file all the same. */
+    if (version != NULL && version->source_count == 0 && truth->world->service != NULL) {
+        version->parts[0]->is_accepted = true;
+    }
+}
+
 bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path)
 {
     return latest_of(truth, path) != NULL;
@@ -283,6 +312,7 @@ static bool shows(const struct file_record *record, const struct sim_content *co
 static size_t recount(struct sim_truth *truth, struct file_record *record, bool was_registered)
 {
     size_t holder_count = 0;
+    sim_service_path_changed(truth->world, NULL, record->file.path);
     for (size_t index = 0; index < sim_world_pod_count(truth->world); index += 1) {
         struct sim_pod *pod = sim_world_pod_at(truth->world, index);
         uint64_t number = sim_pod_number(pod);
@@ -377,6 +407,7 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     bool is_renewed = version == record->file.version;
     record->file.former = was_registered ? record->file.version : NULL;
     sim_rows_registered(version, record->file.former);
+    promise_rows(truth, version);
     set_registered(truth, record, true);
     record->file.version = version;
     record->file.sha256 = version != NULL ? version->sha256 : rp_view_make(NULL, 0);
@@ -480,6 +511,7 @@ static void on_accepted(struct sim_truth *truth, const struct rp_observation *se
     const struct sim_version *version = sim_truth_version(truth, seen->path, seen->sha256);
     if (seen->error == 0 && version != NULL && version->source_count == 0) {
         version->parts[0]->is_accepted = true;
+        promise_rows(truth, version);
     }
 }
 
@@ -606,6 +638,7 @@ void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_v
                        const struct sim_content *content, enum sim_loss_cause cause)
 {
     path = sim_paths_get(truth->paths, path)->text;
+    sim_service_path_changed(truth->world, pod, path);
     struct file_record *record = find_file(truth, path);
     if (record != NULL) {
         set_holder(truth, record, pod, shows(record, content), cause);

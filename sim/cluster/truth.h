@@ -51,6 +51,11 @@ const struct sim_version *sim_truth_shown(const struct sim_truth *truth, struct 
                                           const struct sim_content *content);
 /* All versions, in the order in which they were made: start with `*cursor` 0; NULL at the end. */
 const struct sim_version *sim_truth_next_version(const struct sim_truth *truth, size_t *cursor);
+/* Iterates over the versions of a path, newest first. Pass NULL to get the first. Returns NULL after the last. */
+const struct sim_version *sim_truth_older(const struct sim_truth *truth, struct rp_view path,
+                                          const struct sim_version *version);
+/* Records that a node has reported the success of a flush to its client. */
+void sim_truth_acknowledged(struct sim_truth *truth, struct rp_view path, struct rp_view sha256);
 /* Did any flush write that path, registered or not? */
 bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path);
 /* Does any version of that path have rows that another version has, of whatever path? */

@@ -73,6 +73,7 @@ void sim_world_see(struct sim_world *world, struct sim_pod *pod,
         sim_pod_took_alias(pod, seen.peer_id);
     }
     sim_trace_observation(world->trace, now_ns, label, labelled);
+    sim_service_observe(pod, &seen);
     if (sim_pod_is_foreign(pod)) {
         world->check->observe(pod->checked, &seen);
         return;

@@ -249,6 +249,7 @@ void sim_world_spec_init(struct sim_world_spec *spec)
 {
     memset(spec, 0, sizeof *spec);
     spec->seed = 1;
+    spec->lag_tolerance_ns = 10 * RP_NS_PER_S;
     spec->cluster.name = copy_text("prod");
     spec->cluster.writer_count = 1;
     spec->cluster.reader_count = 3;

@@ -13,6 +13,7 @@
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/port_watch.h"
+#include "sim/cluster/service.h"
 #include "sim/cluster/truth.h"
 #include "sim/consensus/consensus_ideal.h"
 #include "sim/consensus/consensus_raft.h"
@@ -71,8 +72,10 @@ struct sim_pod {
     bool has_twin; /* another pod has or had the same node id */
     enum sim_pod_state state;
     bool is_gone, is_bootstrap;
-    bool is_in_service;       /* the pod's supervisor routes queries to it */
-    enum sim_serving serving; /* whether the pod answers queries, as last traced */
+    bool is_in_service;                  /* the pod's supervisor routes queries to it */
+    enum sim_serving serving;            /* whether the pod answers queries, as last traced */
+    struct sim_service_pod *service_pod; /* borrowed: the record of its Kubernetes pod, or NULL */
+    struct sim_pod_answers answers;
     /* Borrowed: the pod that replaced this one under a new identity, or NULL. */
     struct sim_pod *successor;
     const struct sim_pod_keeper *keeper; /* borrowed: the pod's supervisor, or NULL */
@@ -151,6 +154,8 @@ struct sim_pod {
     uint64_t missing_count; /* registered files that it lacks (truth.c) */
     bool is_damaged_unseen; /* stored files were damaged, unknown to this process */
     bool was_stopped;       /* the last process stopped gracefully */
+    /* While the pod is down: when it was killed outside a graceful stop. Otherwise 0. */
+    rp_time_ns crashed_ns;
     /* The cause to record for lost copies while a volume fault is being applied. */
     enum sim_loss_cause harm;
     rp_time_ns volume_lost_ns; /* when it last lost a volume; 0 if never */
@@ -263,6 +268,7 @@ struct sim_world {
     /* The ongoing faults injected by all nemeses, oldest first. */
     struct nemesis_trouble *troubles;
     struct sim_kubernetes *kubernetes; /* owned; NULL if the scenario has no controllers */
+    struct sim_service *service;       /* NULL unless the pods' service is being measured */
 };
 
 /* Returns zeroed memory. If nobody releases it earlier, it is freed with the world. */

@@ -98,6 +98,7 @@ static struct kube_pod *add_pod(struct sim_controller *controller, size_t ordina
     }
     *link = pod;
     sim_pod_keep(node, &kube->keeper);
+    sim_service_name_pod(node, pod->name, controller->name);
     kube_kubelet_init(pod);
     return pod;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/base/builder.h"
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/result/result.h"
 
@@ -66,6 +67,9 @@ static bool is_tolerated(const struct sim_expect *expect, const struct sim_viola
     enum sim_property property;
     if (!sim_property_parse(rp_view_text(violation->property), &property)) {
         return false;
+    }
+    if (expect->is_reporting_properties) {
+        return property != SIM_PROP_LIVENESS && property != SIM_PROP_SCENARIO_CHECK;
     }
     if (property == SIM_PROP_LIVENESS) {
         return is_wait_tolerated(expect, violation);
@@ -216,6 +220,73 @@ static void apply_limit(struct sim_result *result, const struct sim_limit *limit
     }
 }
 
+/* Returns the entry of `service.pods` with this name, or NULL. */
+static const json_t *find_pod(const json_t *service, const char *name)
+{
+    const json_t *pods = json_object_get(service, "pods");
+    size_t row = 0;
+    while (row < json_array_size(pods) &&
+           strcmp(sim_json_get_text(json_array_get(pods, row), "name"), name) != 0) {
+        row += 1;
+    }
+    return json_array_get(pods, row);
+}
+
+/* Describes a member of `service` for users. The caller frees the text. */
+static char *describe_service(enum sim_measure measure, const json_t *member, const json_t *pod,
+                              double value)
+{
+    const char *name = pod == NULL ? "a node" : sim_json_get_text(pod, "name");
+    char amount[48];
+    if (sim_measure_unit(measure) == SIM_UNIT_COUNT) {
+        (void)snprintf(amount, sizeof amount, "%.0f file%s", value, value == 1 ? " was" : "s were");
+    } else {
+        (void)snprintf(amount, sizeof amount, value < 100 ? "%.3g s" : "%.0f s", value);
+    }
+    switch (measure) {
+    case SIM_MEASURE_INCOMPLETE:
+        return sim_format("results were incomplete for %s: %s answered queries with up to %" PRIu64
+                          " files missing and %" PRIu64 " doubled",
+                          amount, name,
+                          sim_json_get_count(json_object_get(pod, "missing"), "files_max"),
+                          sim_json_get_count(json_object_get(pod, "doubled"), "files_max"));
+    case SIM_MEASURE_NO_READER: return sim_format("no reader answered queries for %s", amount);
+    case SIM_MEASURE_NO_LEADER: return sim_format("the cluster had no leader for %s", amount);
+    case SIM_MEASURE_UNREGISTERED:
+        return sim_format("%s acknowledged and never registered, first %s on %s", amount,
+                          sim_json_get_text(member, "path"), name);
+    default:
+        return sim_format("%s lost that had time to be copied, first %s on %s", amount,
+                          sim_json_get_text(member, "path"), name);
+    }
+}
+
+static void apply_service_limit(struct sim_result *result, const struct sim_limit *limit)
+{
+    const char *name = sim_measure_name(limit->measure);
+    const json_t *member = json_object_get(result->service, name);
+    const bool is_count = sim_measure_unit(limit->measure) == SIM_UNIT_COUNT;
+    const double value = json_number_value(json_object_get(member, is_count ? "count" : "seconds"));
+    char text[128];
+    if (member == NULL) {
+        (void)snprintf(text, sizeof text,
+                       "The limit on %s was not tested: the scenario has no Kubernetes controller.",
+                       name);
+        sim_warnings_add(&result->warnings, text, true);
+    } else if (value > limit->amount) {
+        const json_t *pod = find_pod(result->service, sim_json_get_text(member, "pod"));
+        char *what = describe_service(limit->measure, member, pod, value);
+        char *detail = sim_format("%s (at most %s=%s allowed)", what, name, limit->text);
+        (void)snprintf(text, sizeof text, LIMIT_PLACE "%s", name);
+        add_judgement(result, text, sim_json_get_text(pod, "node"),
+                      is_count ? result->virtual_seconds
+                               : json_number_value(json_object_get(member, "first_s")),
+                      detail);
+        free(what);
+        free(detail);
+    }
+}
+
 void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result, void *context,
                       enum rp_release (*release_of)(void *context, const char *node))
 {
@@ -240,7 +311,8 @@ void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result
     for (size_t measure = 0; measure < SIM_MEASURE_COUNT; measure += 1) {
         const struct sim_limit *limit = &expect->at_most[measure];
         if (limit->text[0] != '\0' && result->verdict != SIM_VERDICT_ERROR) {
-            apply_limit(result, limit);
+            (measure < SIM_MEASURE_SERVICE_FIRST ? apply_limit : apply_service_limit)(result,
+                                                                                      limit);
         }
     }
     is_failed = is_failed || result->violation_count > count_before;

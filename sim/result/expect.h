@@ -12,7 +12,9 @@ struct sim_expect {
     bool has_violates;
     enum sim_property violates; /* must be seen at least once */
     bool is_accepting;
-    bool accepts[RP_RELEASE_COUNT];              /* exceptions of these releases are no failures */
+    bool accepts[RP_RELEASE_COUNT]; /* exceptions of these releases are no failures */
+    bool
+        is_reporting_properties; /* `properties = "report"`: their violations do not fail the run */
     struct sim_limit at_most[SIM_MEASURE_COUNT]; /* by measure */
 };
 

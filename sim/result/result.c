@@ -198,7 +198,12 @@ static json_t *make_lost(const struct sim_result *result)
 {
     json_t *files = json_array();
     for (size_t i = 0; i < result->lost_listed_count; i++) {
-        json_array_append_new(files, make_lost_file(&result->lost[i]));
+        json_t *file = make_lost_file(&result->lost[i]);
+        if (result->service != NULL) {
+            json_object_set_new(file, "pod", sim_json_text(result->lost[i].pod));
+            json_object_set_new(file, "had_time", json_boolean(result->lost[i].had_time));
+        }
+        json_array_append_new(files, file);
     }
     return json_pack("{so so so}", "count", sim_json_count(result->lost_count), "bytes",
                      sim_json_count(result->lost_bytes), "files", files);
@@ -337,6 +342,7 @@ json_t *sim_result_members(const struct sim_result *result)
         {"alone", make_cut_offs(result, false)},
         {"unrecoverable", make_unrecoverable(result)},
         {"lost", make_lost(result)},
+        {"service", json_incref(result->service)},
         {"t_conv_s", sim_json_real(result->t_conv_s)},
         {"decisions", make_decisions(result)},
         {"vacuous", json_boolean(result->is_vacuous)},

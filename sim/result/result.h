@@ -96,6 +96,8 @@ struct sim_lost {
     char *node;         /* whose disk had that one; "": nobody's */
     const char *cause;  /* constant memory */
     char *reason;       /* the same in a sentence */
+    char *pod;          /* the Kubernetes pod of `node`, or NULL */
+    bool had_time;      /* the file had time to be copied */
 };
 /* More are counted, and not listed. */
 #define SIM_LOST_LISTED_MAX 1000
@@ -130,6 +132,7 @@ struct sim_result {
     uint64_t lost_count, lost_bytes;
     struct sim_lost *lost; /* the first of them, in the order of their times */
     size_t lost_listed_count;
+    struct json_t *service; /* see sim/cluster/service.h; NULL in a run without controllers */
     double t_conv_s;   /* bound of `converges` (sim/cluster/converge.h); 0: closing not reached */
     char *params_json; /* one JSON object, set by the caller */
     char *config_json; /* likewise: what is set for all nodes */

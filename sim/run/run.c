@@ -17,6 +17,9 @@
 static void on_event(void *context, rp_time_ns now_ns, enum sim_event_kind kind, uint64_t argument)
 {
     struct sim_run *run = context;
+    if (run->worlds[0]->service != NULL) {
+        sim_service_advance(run->worlds[0]->service, now_ns);
+    }
     sim_trace_event(run->trace, now_ns, kind, argument);
 }
 
@@ -111,6 +114,7 @@ static void clear_result(struct sim_result *result)
         free(result->lost[row].path);
         free(result->lost[row].cluster);
         free(result->lost[row].node);
+        free(result->lost[row].pod);
         free(result->lost[row].reason);
     }
     sim_warnings_clear(&result->warnings);
@@ -132,6 +136,7 @@ static void clear_result(struct sim_result *result)
     free(result->params_json);
     free(result->config_json);
     json_decref(result->arguments);
+    json_decref(result->service);
 }
 
 static void end_world(struct sim_world *world)

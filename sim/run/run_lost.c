@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/run/run_internal.h"
@@ -15,6 +16,7 @@ struct lost_file {
     const struct sim_truth_file *file; /* NULL if it was never registered */
     const struct sim_version
         *undone; /* set instead of `file` if the registration was rolled back */
+    const struct sim_version *version; /* NULL if no flush made the file */
 };
 
 struct lost_file_list {
@@ -58,21 +60,27 @@ static void add_file_if_lost(struct lost_file_list *losses, struct sim_world *wo
 {
     if (file->copies.cause != SIM_LOSS_NONE && !was_merged_or_rewritten(file) &&
         !are_merge_sources_on_disk(world, file->version)) {
-        *SIM_APPEND(*losses) = (struct lost_file){
-            world, &file->copies, file->path, (uint64_t)file->size_bytes, file, NULL};
+        *SIM_APPEND(*losses) =
+            (struct lost_file){world, &file->copies, file->path,   (uint64_t)file->size_bytes,
+                               file,  NULL,          file->version};
     }
 }
 
-/* Lists as lost a version that was flushed and accepted but never registered, and that no disk has now. If its path
- * was written again, the rows may have been replaced on purpose. */
+/* Returns true if a version was flushed and accepted but never registered. If its path was written again, the rows may
+ * have been replaced on purpose. */
+static bool is_unregistered(const struct sim_version *version)
+{
+    const struct sim_rows *rows = version->part_count == 0 ? NULL : version->parts[0];
+    return version->source_count == 0 && !version->has_others && rows != NULL &&
+           rows->is_accepted && !rows->is_committed && !rows->is_deleted;
+}
+
 static void add_unregistered_if_lost(struct lost_file_list *losses, struct sim_world *world,
                                      const struct sim_version *version)
 {
-    const struct sim_rows *rows = version->part_count == 0 ? NULL : version->parts[0];
-    if (version->source_count == 0 && !version->has_others && rows != NULL && rows->is_accepted &&
-        !rows->is_committed && !rows->is_deleted && !is_version_on_any_disk(world, version)) {
+    if (is_unregistered(version) && !is_version_on_any_disk(world, version)) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->copies, version->path, version->length_bytes, NULL, NULL};
+            world, &version->copies, version->path, version->length_bytes, NULL, NULL, version};
     }
 }
 
@@ -120,7 +128,7 @@ static void add_rolled_back_if_lost(struct lost_file_list *losses, struct sim_wo
     const struct sim_truth_file *file = sim_truth_file(world->truth, version->path);
     if (file->version != version || file->copies.cause == SIM_LOSS_NONE) {
         *SIM_APPEND(*losses) = (struct lost_file){
-            world, &version->undoing, version->path, version->length_bytes, NULL, version};
+            world, &version->undoing, version->path, version->length_bytes, NULL, version, version};
     }
 }
 
@@ -157,12 +165,71 @@ static int compare_losses(const void *left_pointer, const void *right_pointer)
                       : strcmp(left->world->spec.cluster.name, right->world->spec.cluster.name);
 }
 
+/* results.md, "Time to be copied". The rows of a merge or a rewrite are older than their file. */
+static bool had_time_to_be_copied(const struct lost_file *lost)
+{
+    const struct sim_version *version = lost->version;
+    if (version == NULL || version->source_count > 0 || lost->copies->count_max > 1) {
+        return true;
+    }
+    /* If the file was gone before its commit, only the version knows why. */
+    rp_time_ns fault_ns =
+        lost->copies->cause == SIM_LOSS_ABSENT ? version->copies.fault_ns : lost->copies->fault_ns;
+    return fault_ns == 0 ||
+           fault_ns > version->parts[0]->promised_ns + lost->world->spec.lag_tolerance_ns;
+}
+
+/* A number of files, and the first of them. */
+struct file_tally {
+    uint64_t count;
+    const struct sim_pod *pod;
+    struct rp_view path;
+};
+
+static void count_file(struct file_tally *tally, const struct sim_pod *pod, struct rp_view path)
+{
+    *tally = tally->count == 0 ? (struct file_tally){0, pod, path} : *tally;
+    tally->count += 1;
+}
+
+static json_t *tally_json(const struct file_tally *tally)
+{
+    char *path = tally->count == 0 ? NULL : sim_copy_view(tally->path);
+    json_t *object =
+        json_pack("{so so so}", "count", sim_json_count(tally->count), "pod",
+                  sim_json_text(sim_service_pod_name(tally->pod)), "path", sim_json_text(path));
+    free(path);
+    return object;
+}
+
+/* Completes the result's `service` with what only the end of the run shows. */
+static void add_files_to_service(struct sim_run *run, const struct lost_file_list *losses)
+{
+    struct sim_world *world = run->worlds[0];
+    struct file_tally avoidable = {0}, unregistered = {0};
+    for (size_t row = 0; row < losses->count; row += 1) {
+        const struct lost_file *lost = &losses->items[row];
+        if (lost->world == world && had_time_to_be_copied(lost)) {
+            count_file(&avoidable, lost->copies->pod, lost->path);
+        }
+    }
+    const struct sim_version *version;
+    for (size_t cursor = 0; (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
+        if (is_unregistered(version) && is_version_on_any_disk(world, version)) {
+            count_file(&unregistered, run->pods[version->origin_pod], version->path);
+        }
+    }
+    json_object_set_new(run->result.service, "unregistered", tally_json(&unregistered));
+    json_object_set_new(run->result.service, "avoidable_loss", tally_json(&avoidable));
+}
+
 static struct sim_lost describe_loss(const struct sim_run *run, const struct lost_file *lost)
 {
     char reason[SIM_LOSS_TEXT_BYTES];
     const struct sim_copies *copies = lost->copies;
     bool is_first = lost->world == run->worlds[0];
     bool is_committed = lost->file != NULL || lost->undone != NULL;
+    const char *pod_name = sim_service_pod_name(copies->pod);
     rp_time_ns commit_ns = 0;
     if (lost->file != NULL) {
         commit_ns = lost->file->commit_ns;
@@ -182,6 +249,8 @@ static struct sim_lost describe_loss(const struct sim_run *run, const struct los
         .node = sim_copy_text(copies->pod == NULL ? "" : copies->pod->label),
         .cause = sim_loss_cause_name(is_committed ? copies->cause : SIM_LOSS_UNREGISTERED),
         .reason = sim_copy_text(reason),
+        .pod = pod_name == NULL ? NULL : sim_copy_text(pod_name),
+        .had_time = had_time_to_be_copied(lost),
     };
 }
 
@@ -192,10 +261,15 @@ void sim_run_note_lost(struct sim_run *run)
     for (size_t row = 0; row < run->world_count; row += 1) {
         collect_lost_files(&losses, run->worlds[row]);
     }
+    if (losses.count > 0) {
+        qsort(losses.items, losses.count, sizeof *losses.items, compare_losses);
+    }
+    if (result->service != NULL) {
+        add_files_to_service(run, &losses);
+    }
     if (losses.count == 0) {
         return;
     }
-    qsort(losses.items, losses.count, sizeof *losses.items, compare_losses);
     size_t listed = losses.count < SIM_LOST_LISTED_MAX ? losses.count : SIM_LOST_LISTED_MAX;
     result->lost = sim_calloc(listed, sizeof *result->lost);
     for (size_t row = 0; row < losses.count; row += 1) {

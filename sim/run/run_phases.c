@@ -291,6 +291,7 @@ static void run_story(struct sim_run *run)
     }
     run->result.virtual_seconds = sim_world_seconds(run->worlds[0], sim_run_now(run));
     sim_lag_story_ends(run->copies, sim_run_now(run));
+    sim_service_end(run->worlds[0]);
     sim_reach_checked(&run->result.reach, SIM_PROP_LIVENESS);
     for (size_t row = 0; row < run->world_count; row += 1) { /* its pods are not down for good */
         sim_kubernetes_end(run->worlds[row]);

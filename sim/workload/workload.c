@@ -139,6 +139,8 @@ static void on_flushed(struct rp_flush_request *request, int error)
         offer_later(flush, error);
         return;
     }
+    sim_truth_acknowledged(flush->world->truth, request->path,
+                           rp_view_make(request->sha256, RP_SHA256_HEX));
     flush->failed_ns = 0;
     flush->next_file += 1;
     *SIM_APPEND_IN(&flush->world->held.alloc, flush->stored, flush->stored_count,

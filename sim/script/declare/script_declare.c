@@ -301,6 +301,21 @@ static void read_accept(const struct script_value *value)
     }
 }
 
+static void read_properties(const struct script_value *value)
+{
+    const char *word = script_take_text(value->lua, -1, value->what);
+    if (strcmp(word, "fail") != 0 && strcmp(word, "report") != 0) {
+        luaL_error(value->lua, "%s: '%s' is neither \"fail\" nor \"report\"", value->what, word);
+    }
+    *(bool *)value->target = word[0] == 'r';
+}
+
+static void read_lag_tolerance(const struct script_value *value)
+{
+    script_of(value->lua)->spec.lag_tolerance_ns =
+        script_draw_duration(value->lua, -1, value->what);
+}
+
 #define EXPECT(member) SCRIPT_MEMBER(struct sim_expect, member)
 static const struct script_option expect_options[] = {
     {"violates", SCRIPT_TEXT, .to = EXPECT(violates), .given = EXPECT(has_violates),
@@ -308,6 +323,9 @@ static const struct script_option expect_options[] = {
     {"accept", SCRIPT_LIST, .given = EXPECT(is_accepting), .read = read_accept, .pass = 1},
     {"lost", SCRIPT_COUNT, .read = read_lost, .max = SCRIPT_FILE_COUNT_MAX},
     {"at_most", SCRIPT_TABLE, .read = read_at_most, .annotation = "table<string, number|string>"},
+    {"lag_tolerance", SCRIPT_DURATION, .read = read_lag_tolerance},
+    {"properties", SCRIPT_TEXT, .to = EXPECT(is_reporting_properties), .read = read_properties,
+     .annotation = "\"fail\"|\"report\""},
     {0},
 };
 

@@ -1,0 +1,339 @@
+#include "sim/cluster/service.h"
+
+#include <math.h>
+
+#include "sim/base/json_value.h"
+#include "sim/base/memory.h"
+#include "sim/cluster/volume_snapshot.h"
+#include "sim/cluster/world_internal.h"
+
+#define SPAN_COUNT_MAX 200
+
+/* While two nodes have one pod name, after a forced deletion, the later state counts. */
+enum pod_state { ABSENT, DOWN, UNREADY, REFUSING, ANSWERING, DOUBLED, MISSING };
+
+/* A span lasts until the next one begins. */
+struct span {
+    rp_time_ns from_ns;
+    const char *text; /* a state or the name of a pod; NULL for a gap */
+    int severity;     /* of two spans that are joined, the more severe one remains */
+};
+
+struct lane {
+    struct span spans[SPAN_COUNT_MAX + 1];
+    size_t count;
+};
+
+/* The periods in which a condition held. */
+struct outage {
+    bool is_ongoing;
+    rp_time_ns first_ns, since_ns, total_ns, longest_ns;
+    uint64_t file_count_max;
+};
+
+struct sim_service_pod {
+    const char *name, *controller;
+    const struct sim_pod *node; /* the latest */
+    enum pod_state state;       /* this and the two counts are those of the current sample */
+    uint64_t missing_count, doubled_count;
+    struct outage incomplete, missing, doubled;
+    struct lane lane;
+};
+
+struct sim_service {
+    struct sim_world *world;
+    struct sim_answers *answers;
+    rp_time_ns sample_at_ns; /* the instant after which the next sample is due */
+    struct sim_service_pod **pods;
+    size_t pod_count, pod_max;
+    bool has_readers;
+    struct outage incomplete, no_reader, no_leader;
+    struct lane leaders;
+};
+
+/* ---- Recording -------------------------------------------------------------------------------- */
+
+/* Joins the two neighbours that are shortest together. The last span is still open, and is left alone. */
+static void join_shortest_spans(struct lane *lane)
+{
+    struct span *best = lane->spans;
+    for (struct span *span = best; span + 2 < lane->spans + lane->count; span += 1) {
+        best = span[2].from_ns - span->from_ns < best[2].from_ns - best->from_ns ? span : best;
+    }
+    if (best[1].severity > best->severity) {
+        *best = (struct span){best->from_ns, best[1].text, best[1].severity};
+    }
+    lane->count -= 1;
+    memmove(best + 1, best + 2, (size_t)(lane->spans + lane->count - best - 1) * sizeof *best);
+}
+
+static void extend_lane(struct lane *lane, struct span span)
+{
+    if (lane->count == 0 || lane->spans[lane->count - 1].text != span.text) {
+        lane->spans[lane->count++] = span;
+    }
+    if (lane->count > SPAN_COUNT_MAX) {
+        join_shortest_spans(lane);
+    }
+}
+
+/* Records whether the condition holds from now on. `file_count` is 0 if it does not. */
+static void record_outage(struct outage *outage, uint64_t file_count, rp_time_ns now_ns)
+{
+    if (outage->is_ongoing && file_count == 0) {
+        rp_time_ns length_ns = now_ns - outage->since_ns;
+        outage->total_ns += length_ns;
+        outage->longest_ns = length_ns > outage->longest_ns ? length_ns : outage->longest_ns;
+    } else if (!outage->is_ongoing && file_count != 0) {
+        outage->since_ns = now_ns;
+        outage->first_ns = outage->file_count_max == 0 ? now_ns : outage->first_ns;
+    }
+    outage->is_ongoing = file_count != 0;
+    if (file_count > outage->file_count_max) {
+        outage->file_count_max = file_count;
+    }
+}
+
+/* ---- Sampling --------------------------------------------------------------------------------- */
+
+static enum pod_state state_of(const struct sim_pod *node)
+{
+    if (node->keeper == NULL || node->is_gone) {
+        return ABSENT;
+    }
+    if (node->node == NULL) {
+        return DOWN;
+    }
+    if (!node->is_in_service || node->is_frozen) {
+        return UNREADY;
+    }
+    return rp_node_is_query_gated(node->node) ? REFUSING : ANSWERING;
+}
+
+/* Adds the node to the sample of its pod. Returns true if it answers the queries that `no_reader` is about. */
+static bool sample_node(struct sim_service *service, struct sim_pod *node)
+{
+    struct sim_service_pod *pod = node->service_pod;
+    enum pod_state state = state_of(node);
+    bool is_queried = state == ANSWERING && strcmp(node->role, "compactor") != 0;
+    if (is_queried) {
+        const struct sim_pod_answers *counts = sim_answers_of(service->answers, node);
+        pod->missing_count += counts->missing_count;
+        pod->doubled_count += counts->doubled_count;
+        state = counts->missing_count != 0 ? MISSING : counts->doubled_count != 0 ? DOUBLED : state;
+    }
+    pod->state = state > pod->state ? state : pod->state;
+    return is_queried && (!service->has_readers || strcmp(node->role, "reader") == 0);
+}
+
+/* Records the pod's sample and clears it. Returns the number of files that were missing or doubled. */
+static uint64_t record_pod(struct sim_service_pod *pod, rp_time_ns now_ns)
+{
+    static const char *const NAMES[] = {NULL,        "down",    "unready", "refusing",
+                                        "answering", "doubled", "missing"};
+    const uint64_t wrong_count = pod->missing_count + pod->doubled_count;
+    record_outage(&pod->missing, pod->missing_count, now_ns);
+    record_outage(&pod->doubled, pod->doubled_count, now_ns);
+    record_outage(&pod->incomplete, wrong_count, now_ns);
+    extend_lane(&pod->lane, (struct span){now_ns, NAMES[pod->state],
+                                          pod->state == ANSWERING ? 0 : (int)pod->state});
+    pod->state = ABSENT;
+    pod->missing_count = pod->doubled_count = 0;
+    return wrong_count;
+}
+
+/* Returns the name of the leader's pod, or its label if it has none. Returns NULL if no node leads. */
+static const char *leader_name(struct sim_world *world)
+{
+    const struct sim_pod *leader = sim_world_leader(world);
+    if (leader == NULL || leader->is_frozen || sim_pod_is_foreign(leader)) {
+        return NULL;
+    }
+    return leader->service_pod != NULL ? leader->service_pod->name : leader->label;
+}
+
+static void sample(struct sim_service *service, rp_time_ns true_ns)
+{
+    struct sim_world *world = service->world;
+    const rp_time_ns now_ns = true_ns - world->run->zero_ns;
+    bool has_reader = false;
+    uint64_t wrong_count = 0;
+    service->sample_at_ns = sim_answers_update(service->answers, true_ns);
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        struct sim_pod *node = world->pods[index];
+        has_reader |= node->service_pod != NULL && sample_node(service, node);
+    }
+    for (size_t index = 0; index < service->pod_count; index += 1) {
+        wrong_count += record_pod(service->pods[index], now_ns);
+    }
+    const char *leader = leader_name(world);
+    record_outage(&service->incomplete, wrong_count, now_ns);
+    record_outage(&service->no_reader, !has_reader, now_ns);
+    record_outage(&service->no_leader, leader == NULL, now_ns);
+    extend_lane(&service->leaders, (struct span){now_ns, leader, leader == NULL});
+}
+
+void sim_service_advance(struct sim_service *service, rp_time_ns now_ns)
+{
+    while (service->sample_at_ns < now_ns) {
+        sample(service, service->sample_at_ns);
+    }
+}
+
+/* ---- Changes ---------------------------------------------------------------------------------- */
+
+void sim_service_changed(struct sim_world *world)
+{
+    if (world->service != NULL) {
+        world->service->sample_at_ns = sim_world_true_now(world);
+    }
+}
+
+void sim_service_path_changed(struct sim_world *world, struct sim_pod *pod, struct rp_view path)
+{
+    if (world->service != NULL) {
+        sim_answers_changed(world->service->answers, pod, path);
+        sim_service_changed(world);
+    }
+}
+
+void sim_service_promised(struct sim_world *world, struct sim_rows *rows)
+{
+    if (world->service != NULL) {
+        sim_answers_promised(world->service->answers, rows);
+        sim_service_changed(world);
+    }
+}
+
+void sim_service_observe(struct sim_pod *pod, const struct rp_observation *seen)
+{
+    switch (seen->kind) {
+    case RP_SEE_FILE_REGISTERED:
+    case RP_SEE_FILE_DELETED:
+    case RP_SEE_FILE_WAITS:
+    case RP_SEE_PUBLISHED:
+    case RP_SEE_PRESENT: /* These can change which files `current` reads (reads.h). */
+        if (pod->answers.life == pod->life) {
+            sim_service_path_changed(pod->world, pod, seen->path);
+        }
+        break;
+    case RP_SEE_RESTORED: pod->answers.life = 0; /* fall through */
+    case RP_SEE_LEADER: sim_service_changed(pod->world); break;
+    default: break;
+    }
+}
+
+void sim_service_name_pod(struct sim_pod *node, const char *name, const char *controller)
+{
+    struct sim_world *world = node->world;
+    if (!sim_world_is_first(world) || world->run->phase != SIM_PHASE_STORY ||
+        world->run->result.service != NULL) {
+        return;
+    }
+    if (world->service == NULL) {
+        world->service = sim_world_hold(world, sizeof *world->service);
+        world->service->world = world;
+        world->service->answers = sim_answers_new(world);
+    }
+    struct sim_service *service = world->service;
+    size_t index = 0;
+    while (index < service->pod_count && strcmp(service->pods[index]->name, name) != 0) {
+        index += 1;
+    }
+    if (index == service->pod_count) {
+        *SIM_APPEND_IN(&world->held.alloc, service->pods, service->pod_count, service->pod_max) =
+            sim_world_hold(world, sizeof(struct sim_service_pod));
+        service->pods[index]->name = name;
+        service->pods[index]->controller = controller;
+    }
+    service->pods[index]->node = node;
+    service->has_readers |= strcmp(node->role, "reader") == 0;
+    node->service_pod = service->pods[index];
+    sim_service_changed(world);
+}
+
+const char *sim_service_pod_name(const struct sim_pod *node)
+{
+    return node == NULL || node->service_pod == NULL ? NULL : node->service_pod->name;
+}
+
+/* ---- The result ------------------------------------------------------------------------------- */
+
+static double seconds(rp_time_ns time_ns)
+{
+    return (double)time_ns / 1e9;
+}
+
+static json_t *lane_json(const struct lane *lane, const char *key, rp_time_ns end_ns)
+{
+    json_t *list = json_array();
+    for (size_t row = 0, next = 0; row < lane->count; row = next) {
+        const struct span *span = &lane->spans[row];
+        while (next < lane->count && lane->spans[next].text == span->text) {
+            next += 1;
+        }
+        rp_time_ns to_ns = next < lane->count ? lane->spans[next].from_ns : end_ns;
+        if (span->text != NULL && to_ns > span->from_ns) {
+            json_array_append_new(list,
+                                  json_pack("{sf sf so}", "from_s", seconds(span->from_ns), "to_s",
+                                            seconds(to_ns), key, sim_json_text(span->text)));
+        }
+    }
+    return list;
+}
+
+static json_t *outage_json(struct outage outage, rp_time_ns end_ns)
+{
+    const bool is_ongoing = outage.is_ongoing;
+    record_outage(&outage, 0, end_ns);
+    return json_pack("{sf sf so sb}", "seconds", seconds(outage.total_ns), "longest_s",
+                     seconds(outage.longest_ns), "first_s",
+                     sim_json_real(outage.file_count_max == 0 ? NAN : seconds(outage.first_ns)),
+                     "at_end", is_ongoing);
+}
+
+static json_t *files_json(struct outage outage, rp_time_ns end_ns)
+{
+    record_outage(&outage, 0, end_ns);
+    return json_pack("{sf so}", "seconds", seconds(outage.total_ns), "files_max",
+                     sim_json_count(outage.file_count_max));
+}
+
+static json_t *pod_json(const struct sim_service_pod *pod, rp_time_ns end_ns)
+{
+    return json_pack("{so so so so sf so so so}", "name", sim_json_text(pod->name), "controller",
+                     sim_json_text(pod->controller), "role", sim_json_text(pod->node->role), "node",
+                     sim_json_text(pod->node->label), "incomplete_s",
+                     seconds(pod->incomplete.total_ns), "missing", files_json(pod->missing, end_ns),
+                     "doubled", files_json(pod->doubled, end_ns), "lane",
+                     lane_json(&pod->lane, "state", end_ns));
+}
+
+void sim_service_end(struct sim_world *world)
+{
+    struct sim_service *service = world->service;
+    if (service == NULL) {
+        return;
+    }
+    const rp_time_ns end_ns = sim_world_now(world);
+    sim_service_advance(service, sim_world_true_now(world) + 1);
+    json_t *pods = json_array(), *incomplete = outage_json(service->incomplete, end_ns);
+    const char *worst = NULL;
+    rp_time_ns worst_ns = 0;
+    for (size_t index = 0; index < service->pod_count; index += 1) {
+        struct sim_service_pod *pod = service->pods[index];
+        record_outage(&pod->incomplete, 0, end_ns);
+        if (pod->incomplete.total_ns > worst_ns) {
+            worst = pod->name;
+            worst_ns = pod->incomplete.total_ns;
+        }
+        json_array_append_new(pods, pod_json(pod, end_ns));
+    }
+    json_object_set_new(incomplete, "pod", sim_json_text(worst));
+    world->run->result.service =
+        json_pack("{sf so so so so so}", "lag_tolerance_s", seconds(world->spec.lag_tolerance_ns),
+                  "incomplete", incomplete, "no_reader", outage_json(service->no_reader, end_ns),
+                  "no_leader", outage_json(service->no_leader, end_ns), "pods", pods, "leaders",
+                  lane_json(&service->leaders, "pod", end_ns));
+    world->service = NULL;
+}
