@@ -159,6 +159,9 @@ local OPERATIONS = {
     about = "The manifests of --to are applied.", draft = rollout.draft_upgrade, is_planned = true },
 }
 
+operations.NAMES = {}
+for index, row in ipairs(OPERATIONS) do operations.NAMES[index] = row.name end
+
 --- Returns the limits on outages. A default limit also allows for the absence of a pod that has no substitute.
 local function limit_outages(context, row)
   local counts, limits = context.model.counts, {}
@@ -240,37 +243,20 @@ local function new_operation(row, symptoms)
   }
 end
 
---- Returns the set of the operations to plan, or nil and what is wrong with the options.
-local function select_operations(context)
-  local names, is_known, is_selected = {}, {}, {}
-  for index, row in ipairs(OPERATIONS) do
-    names[index], is_known[row.name] = row.name, row.name ~= "upgrade" or context.target ~= nil
-  end
-  for _, name in ipairs(context.only or {}) do
-    if is_known[name] == false then return nil, "--only upgrade needs --to" end
-    if not is_known[name] and name ~= "start" then
-      return nil, ("--only: '%s' is not one of %s"):format(name, table.concat(names, ", "))
-    end
-    is_selected[name] = true
-  end
-  for measure in pairs(context.limits) do
-    if not (DEFAULT_LIMITS_S[measure] or limit_files(context, {})[measure]) then
-      return nil, ("--at-most: check judges incomplete, no_reader, no_leader, lost, avoidable_loss \z
-        and unregistered, but not %s"):format(measure)
-    end
-  end
-  return context.only and is_selected or is_known
-end
-
 --- Returns the operations that `context.only` selects, or nil and an error. Run those that have a `text`, and judge
 --- all of them. If the manifests alone show symptoms, the operation "start" comes first and has them.
 ---@param context preflight.Context
 ---@return preflight.Operation[]?, string?
 function operations.plan(context)
-  local is_selected, problem = select_operations(context)
-  if not is_selected then return nil, problem end
-  if context.model.counts.writers == 0 then
-    return nil, context.model.input_name .. ": no pod is a writer; name one with --role"
+  for measure in pairs(context.limits) do
+    if not (DEFAULT_LIMITS_S[measure] or limit_files(context, {})[measure]) then
+      return nil, ("--at-most: check judges incomplete, no_reader, no_leader, lost, \z
+        avoidable_loss and unregistered, but not %s"):format(measure)
+    end
+  end
+  local is_selected = {}
+  for _, name in ipairs(context.only or operations.NAMES) do
+    is_selected[name] = name ~= "upgrade" or context.target ~= nil
   end
   local start = new_operation({ name = "start", title = "start as configured" },
     inspect_manifests(context.model, context.load, "start"))
