@@ -88,6 +88,7 @@ end
 
 -- Waits until all pods are ready, have all files and answer correctly.
 local function recover()
+  c:sleep(1) -- Kubernetes notices what the step did.
   await(function() return unready_pod() or not c:leader() and "no pod becomes the leader" end)
   local is_settled = false
   c:go(function() is_settled = c:settle("30d") end)
@@ -234,9 +235,12 @@ end
 ---@return integer seconds
 function scenario.replacement_s(context)
   local longest_s = 0
+  -- `current` reads all its files at each start, on a disk that it may share with the ingest.
+  local verify_s = 2 * context.load.data_bytes // context.load.disk_bytes_per_s
   for _, model in ipairs({ context.model, context.target }) do
     for _, workload in ipairs(model.workloads) do
-      longest_s = math.max(longest_s, workload.replacement_s)
+      longest_s = math.max(longest_s,
+        workload.replacement_s + (workload.release == "current" and verify_s or 0))
     end
   end
   return longest_s
