@@ -1,7 +1,6 @@
 /* replisim check: from Kubernetes manifests to a verdict and a tested fix. This file reads the command line and the
  * input, and writes the outputs. sim/search/preflight/main.lua does the rest. */
 #include <errno.h>
-#include <lauxlib.h>
 #include <math.h>
 #include <sys/stat.h>
 
@@ -10,7 +9,6 @@
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/base/limit.h"
-#include "sim/base/lua/host.h"
 #include "sim/base/process/temporary.h"
 #include "sim/base/text.h"
 #include "sim/cli/commands/import_common.h"
@@ -36,7 +34,6 @@ static struct {
     bool is_json, is_markdown, is_verbose, has_no_fixes;
     json_t *request; /* the preflight.Request of main.lua */
     struct cli_progress progress;
-    char *temporary_out; /* the directory that takes the place of --out, once it exists */
 } given = {.first_seed = 1, .last_seed = SEED_COUNT_DEFAULT, .timeout_s = TIMEOUT_DEFAULT_S};
 
 /* ---- Options: each function returns false after printing an error ----------------------------- */
@@ -168,7 +165,6 @@ static bool import_into_request(const char *key, const struct cli_words *manifes
 
 static bool import_models(void)
 {
-    static json_t *images;
     struct import_options *options = &given.choice.options;
     cli_import_choice_finish(&given.choice);
     options->configs = given.import_configs.items;
@@ -179,7 +175,8 @@ static bool import_models(void)
     }
     /* --release describes the present images. If it applied to new ones too, it would hide an upgrade. */
     const json_t *workloads = json_object_get(json_object_get(given.request, "model"), "workloads");
-    options->release_images = images = json_object();
+    json_t *images = json_object();
+    options->release_images = images;
     for (size_t index = 0; index < json_array_size(workloads); index += 1) {
         (void)json_object_set_new(
             images, sim_json_get_text(json_array_get(workloads, index), "image"), json_true());
@@ -242,45 +239,45 @@ static void show_progress(const char *title, const struct sweep_state *state)
     given.progress = (struct cli_progress){.is_quiet = !cli_has_terminal(), .budget_s = INFINITY};
 }
 
-static int show_table(lua_State *lua)
+static void show_table(json_t *document)
 {
     if (!given.is_json && !given.is_markdown) {
-        (void)cli_view(stdout, "check.table", sim_lua_to_json(lua));
+        (void)cli_view(stdout, "check.table", json_incref(document));
         (void)fflush(stdout);
     }
-    return 0;
 }
 
-static int make_folder(lua_State *lua)
+static const char *make_folder(void)
 {
     char *path = sim_format("%s/replisim-check-XXXXXX", process_temporary_root());
     (void)cli_keep(path);
     if (!process_temporary_folder(path)) {
-        return luaL_error(lua, "%s: %s; give a directory with --out", path, strerror(errno));
+        (void)cli_refuse(
+            "warning: %s: %s; give a directory with --out to get the scenarios and patches",
+            process_temporary_root(), strerror(errno));
+        return NULL;
     }
-    given.out = given.temporary_out = path;
-    lua_pushstring(lua, path);
-    return 1;
+    given.out = path;
+    return path;
 }
 
-static void call_main(lua_State *lua, void *response_out)
+static json_t *run_check(struct sim_builder *error_out)
 {
-    static const luaL_Reg callbacks[] = {
-        {"show_table", show_table}, {"make_folder", make_folder}, {NULL, NULL}};
-    static const struct sweep_clockwork clockwork = {cli_watch_now, cli_watch_alarm,
-                                                     cli_watch_world, cli_watch_is_timed_out};
-    static struct preflight_host host = {.import_options = &given.choice.options,
-                                         .clockwork = &clockwork,
-                                         .is_interrupted = cli_watch_is_interrupted,
-                                         .show_progress = show_progress};
-    host.jobs = given.jobs != 0 ? given.jobs : cli_default_jobs(PROCESS_JOBS_MAX);
-    host.timeout_s = given.timeout_s;
-    preflight_open_native(lua, &host);
-    sim_lua_push_function(lua, "sim.search.preflight.main", "check");
-    sim_lua_push_json(lua, given.request);
-    luaL_newlib(lua, callbacks);
-    lua_call(lua, 2, 1);
-    *(json_t **)response_out = sim_lua_to_json(lua);
+    const struct sweep_clockwork clockwork = {cli_watch_now, cli_watch_alarm, cli_watch_world,
+                                              cli_watch_is_timed_out};
+    struct preflight_host host = {
+        .import_options = &given.choice.options,
+        .jobs = given.jobs != 0 ? given.jobs : cli_default_jobs(PROCESS_JOBS_MAX),
+        .timeout_s = given.timeout_s,
+        .clockwork = &clockwork,
+        .is_interrupted = cli_watch_is_interrupted,
+        .show_progress = show_progress,
+        .show_table = show_table,
+        .make_folder = make_folder,
+    };
+    show_progress(NULL, NULL);
+    cli_watch_begin(0);
+    return preflight_check(given.request, &host, error_out);
 }
 
 /* ---- Outputs: each function returns false after printing an error ----------------------------- */
@@ -326,8 +323,9 @@ static bool write_folder(const json_t *response)
     }
     is_written = is_written && cli_folder_commit(&folder);
     atomic_folder_drop(&folder);
-    if (is_written && given.temporary_out != NULL) {
-        process_temporary_forget(given.temporary_out);
+    if (is_written) {
+        process_temporary_forget(
+            given.out); /* The directory of make_folder outlives the process. */
     }
     return is_written;
 }
@@ -369,16 +367,13 @@ static int check_command(void)
         return CLI_EXIT_WRONG;
     }
     add_options_to_request();
-    show_progress(NULL, NULL);
-    cli_watch_begin(0);
     struct sim_builder error = {0};
-    json_t *response = NULL;
-    const bool has_ended = sim_lua_run(call_main, &response, &error) == 0;
+    json_t *response = run_check(&error);
     int code = CLI_EXIT_WRONG;
     if (cli_watch_is_interrupted()) {
         code = CLI_EXIT_INTERRUPTED;
         (void)cli_refuse("interrupted; nothing was written");
-    } else if (!has_ended) {
+    } else if (response == NULL) {
         code = CLI_EXIT_BROKEN;
         (void)cli_refuse("internal error: %s", error.bytes);
     } else if (json_object_get(response, "refusal") != NULL) {

@@ -11,7 +11,8 @@ local native = require "sim.search.preflight.native"
 ---@field disk_bytes_per_s integer
 ---@field network_bytes_per_s integer
 ---@field has_merges boolean the manifests have a compactor
----@field defaults {data: boolean, file_size: boolean, ingest: boolean, disk: boolean, network: boolean} true if not given
+---@field defaults table<"data"|"file_size"|"ingest"|"disk"|"network", boolean> true if the option was not given
+---@field texts table<string, string> the same options as the user wrote them, and the default disk and network
 
 local load = {}
 
@@ -73,7 +74,8 @@ local function parse_ingest(text, file_bytes)
   local bytes_per_s = bytes and bytes / period_s
     or text:find("%a") and native.parse_quantity("rate", text)
   if not bytes_per_s then
-    refuse("--ingest %s: expected a rate above 0 of files or bytes, such as 12/min, 1/5s or 30GB/day", text)
+    refuse("--ingest %s: expected a rate above 0 of files or bytes, "
+      .. "such as 12/min, 1/5s or 30GB/day", text)
   end
   local size = math.ceil(math.min(bytes_per_s * FLUSH_EVERY_S, file_bytes))
   return size / bytes_per_s, size
@@ -105,7 +107,6 @@ local function pod_count(model)
   return model and model.counts.writers + model.counts.readers + model.counts.compactors or 0
 end
 
----@param chosen preflight.Load
 local function check_limits(chosen, pods)
   local data, size = format.bytes(chosen.data_bytes), format.bytes(chosen.file_bytes)
   local copy_bytes_per_s = math.min(chosen.disk_bytes_per_s, chosen.network_bytes_per_s)
@@ -150,12 +151,14 @@ local function choose(given, model, target)
     network_bytes_per_s = parse("--network", "rate", given.network or NETWORK_DEFAULT),
     has_merges = model.counts.compactors > 0,
     defaults = {},
+    texts = { disk = DISK_DEFAULT, network = NETWORK_DEFAULT },
   }
   if given.ingest then
     chosen.ingest_every_s, chosen.ingest_bytes = parse_ingest(given.ingest, chosen.ingest_bytes)
   end
   for _, name in ipairs { "data", "file_size", "ingest", "disk", "network" } do
     chosen.defaults[name] = given[name] == nil
+    chosen.texts[name] = given[name] or chosen.texts[name]
   end
   check_limits(chosen, math.max(pod_count(model), pod_count(target)))
   return chosen

@@ -35,10 +35,6 @@ local search = require "sim.search.preflight.search"
 ---@field no_fixes boolean
 ---@field is_verbose boolean
 
----@class preflight.Command the callbacks of cmd_check.c
----@field show_table fun(document: table)
----@field make_folder fun(): string creates a temporary directory that takes the place of --out
-
 ---@class preflight.Response has either a refusal or all other members
 ---@field refusal? string
 ---@field document? table for the views
@@ -46,6 +42,13 @@ local search = require "sim.search.preflight.search"
 ---@field files? {name: string, text: string}[] the scenarios and patches
 
 local main = {}
+
+--- Returns the ids that the baseline accepts, or nil and a message.
+local function read_baseline(file)
+  if not file then return {} end
+  local known, cause = baseline.read(file.document)
+  return known, cause and ("--baseline %s: %s"):format(file.path, cause)
+end
 
 --- Returns the names of --only, which are nil without that option; or false and a message.
 local function parse_only(request)
@@ -120,7 +123,8 @@ end
 local function list_files(plan, findings)
   local files = {}
   for _, operation in ipairs(plan) do
-    files[#files + 1] = operation.text and { name = operation.name .. ".lua", text = operation.text }
+    local name = operation.name .. ".lua"
+    files[#files + 1] = operation.text and { name = name, text = operation.text }
   end
   for _, finding in ipairs(findings) do
     for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
@@ -131,15 +135,11 @@ local function list_files(plan, findings)
 end
 
 ---@param request preflight.Request
----@param command preflight.Command
 ---@return preflight.Response
-function main.check(request, command)
-  local known, plan, cause = {}, nil, nil
-  if request.baseline then
-    known, cause = baseline.read(request.baseline.document)
-    if not known then return { refusal = ("--baseline %s: %s"):format(request.baseline.path, cause) } end
-  end
-  local context
+function main.check(request)
+  local known, cause = read_baseline(request.baseline)
+  if not known then return { refusal = cause } end
+  local context, plan
   context, cause = make_context(request)
   if context then plan, cause = operations.plan(context) end
   if not (context and plan) then return { refusal = cause } end
@@ -150,14 +150,14 @@ function main.check(request, command)
   baseline.accept(known, outcomes)
   -- The commands that reproduce and fix a finding need files, even without --out.
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
-    context.out = command.make_folder()
+    context.out = native.make_folder()
   end
   ---@type preflight.Report
   local result = {
     verdict = report.verdict(outcomes), context = context, outcomes = outcomes,
     arguments = request.arguments, folder = context.out, is_verbose = request.is_verbose,
   }
-  command.show_table(report.document(result))
+  native.show_table(report.document(result))
   result.findings = search.find(context, outcomes)
   return {
     document = report.document(result), json = report.json(result),

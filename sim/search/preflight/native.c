@@ -132,16 +132,45 @@ static int parse_quantity(lua_State *lua)
     return error == 0;
 }
 
-void preflight_open_native(lua_State *lua, struct preflight_host *host)
+static int show_table(lua_State *lua)
 {
-    static const luaL_Reg functions[] = {{"import_objects", import_objects},
-                                         {"run", run},
-                                         {"parse_quantity", parse_quantity},
-                                         {NULL, NULL}};
+    json_t *document = sim_lua_to_json(lua);
+    host_of(lua)->show_table(document);
+    json_decref(document);
+    return 0;
+}
+
+static int make_folder(lua_State *lua)
+{
+    lua_pushstring(lua, host_of(lua)->make_folder());
+    return 1;
+}
+
+struct main_call {
+    struct preflight_host *host;
+    json_t *request, *response;
+};
+
+static void call_main(lua_State *lua, void *context)
+{
+    static const luaL_Reg functions[] = {
+        {"import_objects", import_objects}, {"run", run},
+        {"parse_quantity", parse_quantity}, {"show_table", show_table},
+        {"make_folder", make_folder},       {NULL, NULL}};
+    struct main_call *call = context;
     lua_getglobal(lua, "require");
     lua_pushliteral(lua, "sim.search.preflight.native");
     lua_call(lua, 1, 1);
-    lua_pushlightuserdata(lua, host);
+    lua_pushlightuserdata(lua, call->host);
     luaL_setfuncs(lua, functions, 1);
-    lua_pop(lua, 1);
+    sim_lua_push_function(lua, "sim.search.preflight.main", "check");
+    sim_lua_push_json(lua, call->request);
+    lua_call(lua, 1, 1);
+    call->response = sim_lua_to_json(lua);
+}
+
+json_t *preflight_check(json_t *request, struct preflight_host *host, struct sim_builder *error_out)
+{
+    struct main_call call = {host, request, NULL};
+    return sim_lua_run(call_main, &call, error_out) == 0 ? call.response : NULL;
 }

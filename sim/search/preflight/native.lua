@@ -1,4 +1,5 @@
 -- The records and functions that C provides to `replisim check`. native.c adds the functions that are fields here.
+local problems = require "sim.search.preflight.problems"
 
 --- A parsed Kubernetes object. In `value`, a table with a metatable is a JSON object with exactly the keys that the
 --- metatable lists (sim/base/lua/json.lua). Any other table is an array if it is empty or a sequence.
@@ -11,14 +12,6 @@
 ---@class preflight.Note
 ---@field text string does not name the workloads
 ---@field workloads string[] the names of the workloads that it is about; empty if it is about the whole input
-
---- A reason why the pods of one workload would not start, would stay alone or would copy no files.
----@class preflight.Problem
----@field text string such as "Arc would not start without a shared secret: ..."
----@field workload string
----@field file string
----@field line integer
----@field variable? string the environment variable of the first setting that the text names
 
 ---@class preflight.Notes
 ---@field severe preflight.Problem[] each one is a finding, because no simulated run shows it reliably
@@ -89,12 +82,14 @@
 ---@field seed integer
 
 ---@class preflight.Native
----@field import_objects fun(objects: preflight.Object[], release?: string): table|false, string use native.import instead
+---@field import_objects fun(objects: preflight.Object[], release?: string): table|false, string see native.import
 --- Returns bytes, bytes a second or nanoseconds, or nil if the text is not a quantity of that kind.
 ---@field parse_quantity fun(kind: "size"|"rate"|"duration", text: string): integer?
 --- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
 --- times out gives a result with the verdict "error". `title` labels the progress. Raises an error after Ctrl-C.
 ---@field run fun(tasks: preflight.Task[], title: string): table[]
+---@field show_table fun(document: table) prints the table of operations
+---@field make_folder fun(): string? creates a temporary directory that takes the place of --out
 local native = {}
 
 --- Returns the line of a field, or of its nearest parent that exists.
@@ -103,65 +98,15 @@ local native = {}
 ---@return integer
 function native.line_of(object, path)
   local lines = object.lines or {}
-  local key = type(path) == "table" and table.concat(path, ".") or path
+  ---@type string?
+  local key = type(path) == "table" and table.concat(path, ".") or tostring(path)
   while key and not lines[key] do key = key:match("^(.*)%.") end
   return lines[key] or object.line
 end
 
-local function index_of_name(list, name)
-  for index, item in ipairs(type(list) == "table" and list or {}) do
-    if type(item) == "table" and item.name == name then return index end
-  end
-end
-
---- Returns the variable of the first setting that a note names, as ARC_CLUSTER_ROLE or cluster.role or raft_bootstrap.
-local function variable_in(text, workload)
-  for word in text:gmatch("%a[%w]*[_.][%w_.]*%w") do
-    local name = word:upper():gsub("%.", "_")
-    for _, variable in ipairs { name, "ARC_" .. name, "ARC_CLUSTER_" .. name } do
-      if workload.settings[variable] or variable == word then return variable end
-    end
-  end
-end
-
---- Returns the problem at the variable or probe that its text names, or else at the container.
----@return preflight.Problem
-local function locate_problem(model, workload, text)
-  local object, variable = model.objects[workload.object], variable_in(text, workload)
-  local container = object.value.spec.template.spec.containers[workload.container_index]
-  local entry = variable and index_of_name(container.env, variable)
-  local field = entry and "env." .. entry or text:match("%l+Probe") or "name"
-  local path = { "spec.template.spec.containers", workload.container_index, field }
-  for _, source in ipairs(variable and not entry and model.objects or {}) do
-    if (source.lines or {})["data." .. variable] then object, path = source, { "data", variable } end
-  end
-  return {
-    text = text, workload = workload.name, variable = variable,
-    file = object.file, line = native.line_of(object, path),
-  }
-end
-
---- Returns a problem for each workload with pods that a severe note is about.
-local function list_problems(model)
-  local problems = {}
-  for _, note in ipairs(model.notes.severe) do
-    local is_named = {}
-    for _, name in ipairs(note.workloads) do is_named[name] = true end
-    for _, workload in ipairs(model.workloads) do
-      local variable = #note.workloads == 0 and variable_in(note.text, workload)
-      local is_meant = is_named[workload.name]
-        or #note.workloads == 0 and (not variable or workload.settings[variable])
-      if is_meant and workload.replicas > 0 then
-        problems[#problems + 1] = locate_problem(model, workload, note.text)
-      end
-    end
-  end
-  return problems
-end
-
 local function release_title(workload)
   if workload.release == "current" then return "replisim" end
-  -- The release arc is a commit between two versions, so only an image tag can name its version.
+  -- The release arc is a commit between two versions, so it has no number of its own.
   return "Arc " .. (workload.version:match("^v?(%d[%d.]*)")
     or workload.release == "arc-26.09" and "26.09.4" or "(release " .. workload.release .. ")")
 end
@@ -170,12 +115,16 @@ end
 ---@param document table
 ---@return preflight.Model
 function native.complete_model(document)
-  local model, first = {}, document.workloads[1]
+  local model, titles = { is_arc = false }, {}
   for key, value in pairs(document) do model[key] = value end
   model.objects = document.objects
-  model.release, model.release_title = first.release, release_title(first)
-  model.is_arc = first.release ~= "current"
-  model.notes.severe = list_problems(model)
+  for _, workload in ipairs(model.workloads) do
+    local title = release_title(workload)
+    if not titles[title] then titles[title], titles[#titles + 1] = true, title end
+    model.is_arc = model.is_arc or workload.release ~= "current"
+  end
+  model.release, model.release_title = model.workloads[1].release, table.concat(titles, " and ")
+  model.notes.severe = problems.list(model, native.line_of)
   return model
 end
 

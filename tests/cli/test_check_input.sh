@@ -1,0 +1,204 @@
+#!/bin/sh
+# replisim check: how it reads options and manifests, what it refuses, and what it writes.
+# usage: test_check_input.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+unset GITHUB_ACTIONS
+mkdir tmp
+export TMPDIR="$scratch/tmp"
+
+cat >arc.yaml <<'END'
+kind: ConfigMap
+metadata: {name: settings}
+data:
+  ARC_CLUSTER_ENABLED: "true"
+  ARC_CLUSTER_REPLICATION_ENABLED: "true"
+---
+kind: Secret
+metadata: {name: keys}
+stringData: {secret: hunter2}
+---
+kind: StatefulSet
+metadata: {name: store}
+spec:
+  serviceName: store
+  replicas: 3
+  podManagementPolicy: Parallel
+  template:
+    metadata: {labels: {app: store}}
+    spec:
+      containers:
+        - name: arc
+          image: arc:26.09.4
+          envFrom: [{configMapRef: {name: settings}}]
+          env:
+            - {name: ARC_CLUSTER_ROLE, value: writer}
+            - {name: ARC_CLUSTER_SHARED_SECRET, valueFrom: {secretKeyRef: {name: keys, key: secret}}}
+          readinessProbe: {httpGet: {path: /ready, port: 8000}}
+          volumeMounts: [{name: data, mountPath: /app/data}]
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 3Gi}}}}]
+END
+
+# quick ARGUMENT...: checks one operation with one seed, and prints JSON.
+quick()
+{
+    title="check $*"
+    run check --only node-drain --seeds 1 --no-fixes --json "$@"
+    [ "$code" -le 1 ] || fail "$title: exit code $code: $(cat err.txt)"
+}
+
+# refused PATTERN ARGUMENT...
+refused()
+{
+    pattern=$1
+    shift
+    run check "$@"
+    expect 2 "$pattern" "check $*"
+    [ ! -s out.txt ] || fail "check $*: printed a result"
+}
+
+# edited SCRIPT: writes edited.yaml, which is arc.yaml after this script of sed.
+edited()
+{
+    sed "$1" arc.yaml >edited.yaml
+}
+
+# ---- The load ----
+
+quick arc.yaml
+has out.txt '"data_bytes": 1073741824' '"file_bytes": 1048576' '"file_count": 1024' '"ingest_every_s": 5' \
+    '"disk_bytes_per_s": 125000000' '"network_bytes_per_s": 125000000' '"data": true'
+quick arc.yaml --data 0.5Gi --file-size 64MiB --ingest 3/min --disk 200MiB/s --network 10Gbps
+has out.txt '"data_bytes": 536870912' '"file_count": 8' '"ingest_every_s": 20' '"ingest_bytes": 67108864' \
+    '"disk_bytes_per_s": 209715200' '"network_bytes_per_s": 1250000000' '"data": false'
+while read -r every bytes rate; do
+    quick arc.yaml --data '10 MB' --file-size 1MB --ingest "$rate"
+    grep -Eq "\"ingest_every_s\": $every(\\.0)?,?\$" out.txt || fail "--ingest $rate: $(grep ingest_ out.txt)"
+    has out.txt "\"ingest_bytes\": $bytes,"
+done <<'END'
+10 1000000 1/10s
+30 1000000 120 files per hour
+5 500000 8.64GB/day
+4 1000000 2Mbps
+END
+
+refused '--data 500: expected a size with a unit' arc.yaml --data 500
+refused '--data 1,5GiB: expected a size' arc.yaml --data 1,5GiB
+refused '--data 0GiB: expected a size' arc.yaml --data 0GiB
+refused '--disk 125MB: expected a rate' arc.yaml --disk 125MB
+for rate in 12 0/min 12/week fast 12/; do
+    refused "--ingest $rate: expected a rate" arc.yaml --ingest "$rate"
+done
+refused 'give a larger --file-size or less --data' arc.yaml --data 1TiB --file-size 64KiB
+refused 'larger than the data' arc.yaml --data 1MiB --file-size 1GiB
+refused 'at most 24 h .* --disk' arc.yaml --data 1PB
+refused '--ingest: at most 20 new files a second' arc.yaml --ingest 1000/s
+refused '--ingest: .* without load' arc.yaml --ingest 1/day
+refused 'no pod could ever catch up' arc.yaml --ingest 200MB/s --file-size 100MB
+
+# ---- Options ----
+
+refused 'name the manifests'
+refused 'name the manifests before --to' --to arc.yaml arc.yaml
+refused '"restart" is not an operation; choose from rolling-restart' arc.yaml --only pod-crash,restart
+refused '--only upgrade needs' arc.yaml --only upgrade
+refused '--to-release needs' arc.yaml --to-release 26.09.4
+refused '--seeds 0: expected' arc.yaml --seeds 0
+refused '--seeds 1..5000: expected' arc.yaml --seeds 1..5000
+refused '--data is given twice' arc.yaml --data 1GiB --data 2GiB
+refused 'either --json or --markdown' arc.yaml --json --markdown
+refused '--at-most nothing=1s' arc.yaml --at-most nothing=1s
+refused 'lag.p99' arc.yaml --at-most lag.p99=1s
+refused 'replication_pull_worker' arc.yaml --config replication_pull_worker=2
+refused '--baseline arc.yaml:1: ' arc.yaml --baseline arc.yaml
+refused '--baseline absent.json: No such file' arc.yaml --baseline absent.json
+refused '--junit would overwrite it' arc.yaml --junit arc.yaml
+refused 'exists and is no folder' edited.yaml --out "$sources/README.md"
+refused 'standard input can be only one' - --to - <arc.yaml
+
+# ---- What cannot be simulated ----
+
+for image in arc arc:latest arc:26.09 arc:26.12.1 arc@sha256:0123; do
+    edited "s/arc:26.09.4/$image/"
+    refused "^edited.yaml:11: store: the image $image .* --release 26.09.4" edited.yaml
+done
+quick edited.yaml --data 10MB --release 26.09.4
+has out.txt '"release": "arc-26.09"'
+refused 'the image arc@sha256:0123 .* --to-release' arc.yaml --release 26.09.4 --to edited.yaml
+edited 's/arc:26.09.4/postgres:17/'
+refused 'the image "postgres:17" is neither Arc nor replisim.* --release' edited.yaml
+edited 's/ARC_CLUSTER_ROLE, value: writer/ARC_STORAGE_BACKEND, value: s3/'
+refused 'storage.backend is not local' edited.yaml
+edited 's/^  volumeClaimTemplates.*/      volumes: [{name: data, nfs: {server: files, path: \/}}]/'
+refused '^edited.yaml:29: .*volumes\[data\] holds the files, and is shared' edited.yaml
+edited 's/value: writer/value: reader/'
+refused 'no pod is a writer' edited.yaml
+edited 's/replicas: 3/replicas: three/'
+refused '^edited.yaml:15: StatefulSet store: spec.replicas' edited.yaml
+edited 's/replicas: 3/replicas: {{ .Values.replicas }}/'
+refused 'helm template NAME CHART \| replisim check -' edited.yaml
+refused '^absent.yaml: No such file' absent.yaml
+refused '^standard input: ' - </dev/null
+
+# ---- --config: a file ranks below the variables, and a key above them; both become part of the scenario ----
+
+printf '[cluster]\r\nreplication_enabled = false\r\nreplication_pull_workers = 7\r\n' >arc.toml
+quick arc.yaml --data 10MB --config arc.toml --out with-file
+has with-file/node-drain.lua 'replication_pull_workers = "7"' 'replication_enabled = true'
+quick arc.yaml --data 10MB --config replication_enabled=false
+has out.txt 'replication is off'
+printf '[storage]\nbackend = "s3"\n' >arc.toml
+refused 'storage.backend is not local' arc.yaml --config arc.toml
+
+# ---- Files as people save them give the same scenario ----
+
+# same_scenario ARGUMENT...
+same_scenario()
+{
+    quick --data 10MB --out saved "$@"
+    grep -v '^--' saved/node-drain.lua | cmp -s - expected.lua || fail "$title: another scenario"
+}
+
+quick arc.yaml --data 10MB --out plain/
+grep -v '^--' plain/node-drain.lua >expected.lua
+{ printf '\357\273\277' && sed 's/$/\r/' arc.yaml; } >'windows file.yaml'
+same_scenario 'windows file.yaml'
+iconv -f UTF-8 -t UTF-16 arc.yaml >powershell.yaml
+same_scenario - <powershell.yaml
+mkdir split
+sed -n '1,9p' arc.yaml >split/a.yml
+sed -n '11,$p' arc.yaml >split/b.yaml
+same_scenario split
+refused 'is part of the input' split --out split/
+
+# ---- Outputs ----
+
+has plain/index.html '<html'
+has plain/check.json '"verdict"'
+! grep -rq hunter2 plain || fail "a secret is in $(grep -rl hunter2 plain)"
+
+# A run that ends in an error is not a pass.
+run check arc.yaml --only rolling-restart --seeds 1 --no-fixes --timeout 1ms --json
+expect 3 '' 'a run that timed out'
+has out.txt '"verdict": "error"'
+
+# Progress appears only on a terminal.
+quick arc.yaml --data 10MB
+[ ! -s err.txt ] || fail "output on standard error: $(cat err.txt)"
+
+# An interrupt leaves nothing behind. A background job ignores SIGINT until it has installed its handler.
+"$program" check arc.yaml --seeds 1000 --jobs 1 --out cut --junit cut.xml >out.txt 2>err.txt &
+parent=$!
+while kill -INT "$parent" 2>/dev/null; do
+    sleep 0.5
+done
+wait "$parent" && code=0 || code=$?
+expect 130 '' 'an interrupted check'
+for leftover in cut*; do
+    [ ! -e "$leftover" ] || fail "an interrupted check left $leftover"
+done
+
+finish
