@@ -1,4 +1,14 @@
 -- Groups the symptoms of a check into findings, and searches for a tested fix for each.
+--
+-- The search takes the most costly symptom, and screens changes on one seed that shows it. The smallest change that
+-- passes is confirmed on fresh seeds and in the other operations. All symptoms that it removes are one finding, and the
+-- search continues from the patched objects, so applying the fixes in order gives what was tested.
+local candidate = require "sim.search.preflight.candidate"
+local changes = require "sim.search.preflight.changes"
+local patch = require "sim.search.preflight.patch"
+local trial = require "sim.search.preflight.trial"
+local words = require "reports.lag.words"
+
 local search = {}
 
 ---@class preflight.Cause
@@ -14,14 +24,13 @@ local search = {}
 ---@class preflight.Fix
 ---@field text string what to change, as imperative sentences
 ---@field changes string[] the names of its rows in changes.lua
----@field patches preflight.PatchFile[] findings that share a fix share this table
+---@field patches preflight.PatchFile[]
 ---@field apply string shell commands, one on each line, that apply the files in the directory of --out
----@field caution? string what to do where Kubernetes refuses the change in place
----@field seeds integer the number of fresh seeds that were run in each operation of the finding
----@field failed_seeds integer how many of them still show the finding
----@field evidence string a sentence that says what was run, such as "With it, 0 of 10 fresh seeds fail."
+---@field caution? string what else to do, as where Kubernetes refuses the change in place
+---@field seeds integer the number of fresh seeds that were run for the first symptom
+---@field failed_seeds integer how many of them still show it
+---@field evidence string says what was run, such as "With it, 0 of 10 fresh seeds fail."
 ---@field service? table the member `service` of a run after the fix: the operation and seed of the first symptom
----@field same_as? integer the rank of an earlier finding that has the same fix
 
 ---@class preflight.NoFix
 ---@field text string says what was tried, and whether the limit on work ended the search
@@ -29,20 +38,333 @@ local search = {}
 ---@field is_cut_short boolean
 
 ---@class preflight.Finding
----@field id string stable, for --baseline: the kind and the workload, such as "incomplete/arc-reader"
----@field kind string that of its symptoms
----@field symptoms table[] the failing symptoms, worst first; each gains `operation`, the name of its operation
----@field sentence string the worst symptom's sentence, and the other operations that show it
+---@field id string that of its first symptom
+---@field kind preflight.SymptomKind that of its first symptom
+---@field symptoms preflight.Symptom[] the most costly first
+---@field sentence string that of its first symptom
 ---@field cause? preflight.Cause absent if no fix was found and the manifests show no cause
 ---@field fix? preflight.Fix
----@field no_fix? preflight.NoFix present if `fix` is not
+---@field no_fix? preflight.NoFix absent if there is a fix, or if none was searched for
 
---- Returns the findings, the most costly first.
----@param _context table
----@param _outcomes table[]
+---@class preflight.Search: preflight.Work
+---@field base preflight.Candidate the user's objects with the fixes so far
+---@field open preflight.Symptom[] the symptoms that `base` still has, the most costly first
+---@field witness table<preflight.Symptom, integer> a seed with which `base` shows each of them
+---@field outcomes table<string, preflight.Outcome> by name
+
+local COSTS = { cannot_start = 1, no_room = 2, lost = 3, stuck = 4, unregistered = 5,
+  incomplete = 6, no_reader = 7, no_leader = 8 }
+-- The search ends when it has used both, for each ten seeds. Unlike a time limit, this gives one answer on any host.
+local RUNS_MAX, EVENTS_MAX = 280, 300e6
+local BATCH, PAIRS_MAX = 4, 12
+local OTHER_SEEDS = 2 -- the seeds of each other operation that confirm a fix, or one for each pod that it can hit
+
+-- Each row is a kind of symptom, a violated property, and the defect of Arc in docs/reference.md that explains both.
+local DEFECTS = {
+  { "lost", "last-copy", "a stop does not wait until another node has the last files" },
+  { "unregistered", "nothing-forgotten",
+    "files that a killed process left whole on its disk are never registered" },
+  { "unregistered", "registers-all",
+    "a registration is proposed once; failures are counted and forgotten" },
+  { "incomplete", "rows-stay",
+    "queries read all that lies in the folder, so a merged file and its sources count twice" },
+  { "lost stuck no_leader", "consensus-safe",
+    "a node on an empty volume votes, and can elect a leader that lacks committed files" },
+  { "stuck no_leader", "keeps-majority", "a leader that stops gracefully keeps its vote for ever" },
+}
+
+local function filter(list, is_wanted)
+  local kept = {}
+  for _, element in ipairs(list) do kept[#kept + 1] = is_wanted(element) and element or nil end
+  return kept
+end
+
+-- Sorts by the lists of numbers that `keys` returns. Ties keep their order.
+local function sort_by(list, keys)
+  local ranks = {}
+  for index, element in ipairs(list) do
+    ranks[element] = keys(element)
+    table.insert(ranks[element], index)
+  end
+  table.sort(list, function(left, right)
+    for index, key in ipairs(ranks[left]) do
+      if key ~= ranks[right][index] then return key < ranks[right][index] end
+    end
+    return false
+  end)
+  return list
+end
+
+local function is_spent(state)
+  local scale = math.max(1, #state.base.context.seeds / 10)
+  return state.runs >= RUNS_MAX * scale and state.events >= EVENTS_MAX * scale
+end
+
+local function witness_job(state, tried, symptom)
+  return { candidate = tried, operation = symptom.operation, seeds = { state.witness[symptom] } }
+end
+
+-- Returns false if the candidate leaves the symptom's scenario as it was, or keeps it from running.
+local function is_affected(base, tried, symptom)
+  local text = (tried.operations[symptom.operation] or {}).text
+  return not symptom.seed or text and text ~= base.operations[symptom.operation].text
+end
+
+-- ---- Confirming a candidate ---------------------------------------------------------------------
+
+-- Returns false if the job shows a symptom that its candidate causes. A symptom that the base also shows on fresh seeds
+-- is merely rare. A less costly one is only noted if pods could not start before, or if its kind is already reported
+-- and its operation already fails.
+local function is_harmless(state, job, lead)
+  local failures, has_error = trial.failures(state, job)
+  local known = {}
+  for _, symptom in ipairs(state.open) do
+    known[symptom.id], known[symptom.kind], known[symptom.operation] = true, true, true
+  end
+  for id, symptom in pairs(failures) do
+    local is_minor = symptom.seed and COSTS[symptom.kind] > COSTS[lead.kind]
+      and (not lead.seed or known[symptom.kind] and known[symptom.operation])
+    if not known[id] and is_minor then
+      job.candidate.uncovered = job.candidate.uncovered or symptom
+    elseif not known[id] and not (#symptom.failed_seeds < #job.seeds
+      and trial.failing_seed(state, state.base, symptom, trial.fresh_seeds(state.base, symptom)))
+    then
+      job.candidate.side_effect = symptom
+      return false
+    end
+  end
+  return not has_error
+end
+
+-- Returns true if the candidate removes the symptom on its old and on fresh seeds, and causes no other.
+local function confirm(state, tried, symptom)
+  local context, fresh = state.base.context, trial.fresh_seeds(tried, symptom)
+  if trial.failures(state, witness_job(state, tried, symptom))[symptom.id]
+    or trial.failing_seed(state, tried, symptom, { symptom.seed, symptom.failed_seeds[2] })
+    or trial.failing_seed(state, tried, symptom, fresh) then
+    return false
+  end
+  local jobs = { { candidate = tried, operation = symptom.operation, seeds = fresh } }
+  for name, operation in pairs(tried.operations) do
+    local is_same = operation.text == (state.base.operations[name] or {}).text
+    local seeds = table.move(context.seeds, 1, math.max(OTHER_SEEDS, operation.variants), 1, {})
+    jobs[#jobs + 1] = { candidate = tried, operation = name, seeds = is_same and {} or seeds }
+  end
+  for _, job in ipairs(jobs) do
+    if not is_harmless(state, job, symptom) then return false end
+  end
+  return true
+end
+
+-- Returns the same changes for the workloads that have this kind of symptom, for each workload alone, and for all.
+local function scopes_of(state, tried, symptom)
+  local scopes, variants = { {} }, {}
+  for _, other in ipairs(state.open) do
+    if other.kind == symptom.kind and other.workload then scopes[1][other.workload] = true end
+  end
+  for _, proposal in ipairs(tried.steps[1].proposals) do
+    table.insert(scopes, { [proposal.workload] = true })
+  end
+  for _, scope in ipairs(scopes) do
+    local variant = state.base ---@type preflight.Candidate?
+    for _, step in ipairs(tried.steps) do
+      variant = variant and candidate.with(variant, step.change, scope)
+    end
+    variants[#variants + 1] = variant
+  end
+  variants[#variants + 1] = tried
+  return variants
+end
+
+-- ---- Searching ----------------------------------------------------------------------------------
+
+local function extent(symptom) return symptom.seconds or symptom.files or 1 end
+
+-- Screens the candidates in batches, and returns the first that is confirmed.
+local function first_confirmed(state, candidates, symptom)
+  local jobs = {}
+  for index, tried in ipairs(candidates) do jobs[index] = witness_job(state, tried, symptom) end
+  for index, tried in ipairs(candidates) do
+    if symptom.seed and is_spent(state) then return nil end
+    trial.run(state, index % BATCH == 1 and table.move(jobs, index, index + BATCH - 1, 1, {}) or {})
+    local left = trial.failures(state, jobs[index])[symptom.id]
+    tried.is_tried, tried.is_promising = true, not left or 2 * extent(left) < extent(symptom)
+    for _, variant in ipairs(left and {} or scopes_of(state, tried, symptom)) do
+      if confirm(state, variant, symptom) then return variant end
+      tried.side_effect = tried.side_effect or variant.side_effect
+    end
+  end
+  return nil
+end
+
+-- Returns the candidates with one more change that can help this kind of symptom, and that change the operation.
+local function extensions(base, symptom, kind)
+  local found = {}
+  for _, change in ipairs(changes) do
+    local tried = change.helps:find(kind, 1, true) and candidate.with(base, change)
+    if tried and is_affected(base, tried, symptom) then found[#found + 1] = tried end
+  end
+  return found
+end
+
+-- Returns each pair once. Those with a change that helped on its own come first, and then the smallest.
+local function pairs_of(singles, symptom)
+  local found, is_done, rank = {}, {}, {}
+  sort_by(singles, function(single) return { single.is_promising and 0 or 1 } end)
+  for _, single in ipairs(singles) do
+    local first = single.steps[1].change
+    is_done[first] = true
+    for _, pair in ipairs(extensions(single, symptom, (single.side_effect or symptom).kind)) do
+      local second = pair.steps[2].change
+      if not is_done[second] then
+        found[#found + 1] = pair
+        rank[pair] = { single.is_promising and 0 or 1, first.size + second.size }
+      end
+    end
+  end
+  return sort_by(found, function(pair) return rank[pair] end)
+end
+
+local function describe_failure(state, symptom, singles, both)
+  local function count(list) return #filter(list, function(tried) return tried.is_tried end) end
+  local is_cut_short = count(singles) < #singles or count(both) < #both
+  local texts = { #singles == 0 and "None of the changes that replisim knows applies here."
+    or count(singles) > 0 and ("It remains after each of %s and %s."):format(
+      words.counted(count(singles), "single change"), words.counted(count(both), "pair")) or nil }
+  texts[#texts + 1] = is_cut_short and ("The search reached its limit on work; --only %s \z
+    gives it more."):format(symptom.operation) or nil
+  local near = filter(singles, function(single) return single.side_effect end)[1]
+  texts[#texts + 1] = near and ("One change removes it but causes another finding. %s %s")
+    :format(table.concat(candidate.sentences(near, "text"), " "), near.side_effect.sentence)
+  local _, workload = patch.find(state.base.context.model.workloads, "name", symptom.workload)
+  if symptom.seed and workload and workload.kind == "Deployment" then
+    texts[#texts + 1] = ("Try %s as a StatefulSet with a volume claim, which no patch can make \z
+      of a Deployment."):format(workload.name)
+  end
+  return { text = table.concat(texts, " "), is_cut_short = is_cut_short }
+end
+
+-- Returns the candidate that fixes the symptom, or nil and what was tried.
+local function search_fix(state, symptom)
+  if state.base.context.target and symptom.operation ~= "upgrade" then
+    return nil, { is_cut_short = false, text = "This concerns the old manifests, and only the new \z
+      ones are patched. Check those without --to." }
+  end
+  local singles = extensions(state.base, symptom, symptom.kind)
+  local fixed = first_confirmed(state, singles, symptom)
+  if fixed then return fixed end
+  local both = table.move(pairs_of(singles, symptom), 1, PAIRS_MAX, 1, {})
+  fixed = first_confirmed(state, both, symptom)
+  return fixed, not fixed and describe_failure(state, symptom, singles, both) or nil
+end
+
+-- ---- Findings -----------------------------------------------------------------------------------
+
+local function new_finding(symptoms)
+  local first = symptoms[1]
+  return { id = first.id, kind = first.kind, symptoms = symptoms, sentence = first.sentence }
+end
+
+-- Returns the set of the open symptoms that the candidate removes, and finds a new seed for those that it only moves.
+local function removed_by(state, fixed, lead)
+  local jobs, is_gone = {}, { [lead] = true }
+  for _, symptom in ipairs(state.open) do
+    if is_affected(state.base, fixed, symptom) then
+      jobs[#jobs + 1], jobs[symptom] = witness_job(state, fixed, symptom), #jobs + 1
+    end
+  end
+  trial.run(state, jobs)
+  for _, symptom in ipairs(state.open) do
+    local job = symptom ~= lead and jobs[jobs[symptom]]
+    if job and not trial.failures(state, job)[symptom.id] then
+      local seed = trial.failing_seed(state, fixed, symptom, trial.fresh_seeds(fixed, symptom))
+      is_gone[symptom], state.witness[symptom] = not seed, seed
+    end
+  end
+  return is_gone
+end
+
+-- Makes the confirmed candidate the new base, and returns the finding of all symptoms that it removes.
+local function adopt(state, fixed, lead, number)
+  local is_gone = removed_by(state, fixed, lead)
+  local finding = new_finding(filter(state.open, function(symptom) return is_gone[symptom] end))
+  local first = finding.symptoms[1]
+  local cause, fix = candidate.describe(fixed, number, first.workload)
+  local job = { candidate = fixed, operation = first.operation, seeds = { first.seed } }
+  local _, _, after = trial.failures(state, job)
+  fix.service = after[1] and after[1].service
+  fix.seeds, fix.failed_seeds = #trial.fresh_seeds(fixed, first), 0
+  fix.evidence = ("With it%s, %s.%s"):format(
+    number == 1 and "" or number == 2 and " and fix 1" or " and the fixes above",
+    first.seed and ("0 of %s show this"):format(words.counted(fix.seeds, "fresh seed"))
+      or "the manifests no longer show this",
+    fixed.uncovered and " It uncovers a lesser problem. " .. fixed.uncovered.sentence or "")
+  finding.cause, finding.fix = cause, fix
+  state.open = filter(state.open, function(symptom) return not is_gone[symptom] end)
+  state.base = candidate.new(fixed.context)
+  return finding
+end
+
+local function defect_of(state, symptom)
+  local context = state.base.context
+  for _, row in ipairs((context.target or context.model).is_arc and DEFECTS or {}) do
+    for _, violation in ipairs(state.outcomes[symptom.operation].violations) do
+      if row[1]:find(symptom.kind, 1, true) and row[2] == violation.property then return row[3] end
+    end
+  end
+  return nil
+end
+
+-- Adds a finding for each group of open symptoms that agree in kind, defect and how far the search got.
+local function add_unfixed(state, findings, no_fixes)
+  local groups = {}
+  for _, symptom in ipairs(state.open) do
+    local no_fix = no_fixes[symptom]
+    if no_fix then no_fix.defect = defect_of(state, symptom) end
+    local key = ("%s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
+      symptom.is_accepted, no_fix and no_fix.defect, no_fix and no_fix.is_cut_short)
+    if groups[key] then
+      table.insert(groups[key].symptoms, symptom)
+    else
+      groups[key] = new_finding { symptom }
+      groups[key].no_fix = no_fix
+      groups[key].cause = symptom.file
+        and { text = "The manifests show this.", file = symptom.file, line = symptom.line }
+      findings[#findings + 1] = groups[key]
+    end
+  end
+end
+
+--- Returns the findings: those with a fix, in the order in which to apply them, and then the others, each by cost.
+---@param context preflight.Context
+---@param outcomes preflight.Outcome[]
 ---@return preflight.Finding[]
-function search.find(_context, _outcomes)
-  return {}
+function search.find(context, outcomes)
+  local state = { results = {}, runs = 0, events = 0, title = "searching for fixes",
+    base = candidate.new(context), open = {}, witness = {}, outcomes = {} } ---@type preflight.Search
+  local findings, no_fixes = {}, {}
+  for _, outcome in ipairs(outcomes) do
+    state.outcomes[outcome.name] = outcome
+    for _, symptom in ipairs(filter(outcome.symptoms, function(each) return each.is_failure end)) do
+      state.open[#state.open + 1], state.witness[symptom] = symptom, symptom.failed_seeds[1]
+      symptom.variants = outcome.operation.variants
+    end
+  end
+  sort_by(state.open, function(symptom)
+    return { symptom.is_accepted and 1 or 0, COSTS[symptom.kind],
+      state.outcomes[symptom.operation].operation.is_planned and 0 or 1, -#symptom.failed_seeds }
+  end)
+  while not context.no_fixes do
+    local lead = filter(state.open, function(symptom)
+      return not (no_fixes[symptom] or symptom.is_accepted)
+    end)[1]
+    if not lead then break end
+    local fixed, no_fix = search_fix(state, lead)
+    no_fixes[lead] = no_fix
+    findings[#findings + 1] = fixed and adopt(state, fixed, lead, #findings + 1)
+  end
+  add_unfixed(state, findings, no_fixes)
+  return findings
 end
 
 return search

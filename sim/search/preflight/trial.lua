@@ -1,0 +1,104 @@
+-- Runs candidates, and decides whether they remove a symptom or cause another. No scenario runs twice with one seed.
+local judge = require "sim.search.preflight.judge"
+local native = require "sim.search.preflight.native"
+
+local trial = {}
+
+---@class preflight.Work what a search has run so far
+---@field results table<string, table<integer, table>> by the text of the scenario, then by seed
+---@field runs integer
+---@field events integer
+---@field title string labels the progress
+
+---@class preflight.Job
+---@field candidate preflight.Candidate
+---@field operation string
+---@field seeds integer[]
+
+---@class preflight.Symptom
+---@field variants? integer that of its operation, for trial.fresh_seeds
+
+local CHUNK = 4 -- the seeds that run together before a failure can end a series
+local FRESH_SEEDS_MAX = 40
+local LUCK = 0.02 -- the accepted probability that a useless change passes all fresh seeds
+
+--- Runs the jobs in one batch, so that all cores have work.
+---@param work preflight.Work
+---@param jobs preflight.Job[]
+function trial.run(work, jobs)
+  local tasks = {}
+  for _, job in ipairs(jobs) do
+    local text = (job.candidate.operations[job.operation] or {}).text
+    for _, seed in ipairs(text and job.seeds or {}) do
+      work.results[text] = work.results[text] or {}
+      if not work.results[text][seed] then
+        work.results[text][seed] = {}
+        tasks[#tasks + 1] = { name = job.operation, text = text, seed = seed }
+      end
+    end
+  end
+  for index, result in ipairs(#tasks > 0 and native.run(tasks, work.title) or {}) do
+    work.results[tasks[index].text][tasks[index].seed] = result
+    work.runs, work.events = work.runs + 1, work.events + (result.events or 0)
+  end
+end
+
+--- Returns the failing symptoms of a job by id, whether a run ended with an error, and the results.
+---@param work preflight.Work
+---@param job preflight.Job
+---@return table<string, preflight.Symptom>, boolean, table[]
+function trial.failures(work, job)
+  trial.run(work, { job })
+  local operation, results, failures = job.candidate.operations[job.operation], {}, {}
+  if not operation then return failures, false, results end
+  for index, seed in ipairs(operation.text and job.seeds or {}) do
+    results[index] = work.results[operation.text][seed]
+  end
+  local outcome = judge.judge(job.candidate.context, operation, results)
+  for _, symptom in ipairs(outcome.symptoms) do
+    symptom.variants = operation.variants
+    if symptom.is_failure then failures[symptom.id] = symptom end
+  end
+  return failures, outcome.verdict == "error", results
+end
+
+--- Returns seeds that the table has not used, and that hit the same pods as those that showed the symptom. The rarer
+--- the symptom, the more of them it takes to show that it is gone.
+---@param candidate preflight.Candidate
+---@param symptom preflight.Symptom
+---@return integer[]
+function trial.fresh_seeds(candidate, symptom)
+  local used, operation = candidate.context.seeds, candidate.operations[symptom.operation]
+  if not (symptom.seed and operation) then return {} end
+  -- With another number of replicas, the same seed hits another pod.
+  local modulus = operation.variants == symptom.variants and operation.variants or 1
+  local is_hit, chances, seeds, seed = {}, 0, {}, used[#used]
+  for _, failed in ipairs(symptom.failed_seeds) do is_hit[failed % modulus] = true end
+  for _, old in ipairs(used) do chances = chances + (is_hit[old % modulus] and 1 or 0) end
+  local rate = #symptom.failed_seeds / math.max(chances, #symptom.failed_seeds)
+  local needed = rate < 1 and math.min(math.log(LUCK, 1 - rate), FRESH_SEEDS_MAX) or 0
+  while #seeds < math.max(#used, needed) do
+    seed = (seed + 1) & math.maxinteger
+    seeds[#seeds + 1] = is_hit[seed % modulus] and seed or nil
+  end
+  return seeds
+end
+
+--- Returns a seed with which the candidate still shows the symptom or ends with an error, or nil if there is none.
+---@param work preflight.Work
+---@param candidate preflight.Candidate
+---@param symptom preflight.Symptom
+---@param seeds integer[]
+---@return integer?
+function trial.failing_seed(work, candidate, symptom, seeds)
+  for first = 1, #seeds, CHUNK do
+    local chunk = table.move(seeds, first, math.min(first + CHUNK - 1, #seeds), 1, {})
+    local failures, has_error =
+      trial.failures(work, { candidate = candidate, operation = symptom.operation, seeds = chunk })
+    local failure = failures[symptom.id]
+    if failure or has_error then return failure and failure.seed or chunk[1] end
+  end
+  return nil
+end
+
+return trial
