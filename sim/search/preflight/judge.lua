@@ -15,7 +15,7 @@ local judge = {}
 ---| "no_room" # the data does not fit a volume
 
 ---@class preflight.Symptom
----@field id string "OPERATION/KIND/WORKLOAD", or "OPERATION/KIND" without a workload
+---@field id string "OPERATION/KIND/WORKLOAD", or without the workload; cannot_start adds the problem
 ---@field operation string the operation's name
 ---@field kind preflight.SymptomKind
 ---@field is_failure boolean false if it is only reported: it is within its limit, or the operation forces it
@@ -60,8 +60,8 @@ local judge = {}
 ---@field symptoms preflight.Symptom[] failures first, and the gravest kind first
 
 local KIND_RANKS = {
-  cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5, incomplete = 6, no_reader = 7,
-  no_leader = 8,
+  cannot_start = 1, no_room = 2, lost = 3, stuck = 4, unregistered = 5, incomplete = 6,
+  no_reader = 7, no_leader = 8,
 }
 
 --- One run, with the failures that its scenario's `expect` found. The verdict of a check rests on those alone, so that
@@ -98,8 +98,8 @@ local function workload_of_role(run, role)
   end
 end
 
-local function duration_text(seconds, outage)
-  return (outage.at_end and "at least " or "") .. format.rough_seconds(seconds)
+local function duration_text(seconds, is_lasting)
+  return (is_lasting and "at least " or "") .. format.rough_seconds(seconds)
 end
 
 local function find_lost(run, add)
@@ -143,25 +143,28 @@ local function find_incomplete(run, add, limits)
     local seconds = math.min(total_s[name], outage.seconds)
     local is_failure = run.exceeds.incomplete
       and (seconds > limits.incomplete or name == workload_of_pod(run, outage.pod))
+    local last_state = pod.lane[#pod.lane].state
+    local is_lasting = outage.at_end and (last_state == "missing" or last_state == "doubled")
     local fault = is_doubled and "with the rows of up to %s doubled" or "without up to %s"
     local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
       and "" or (" (all pods together: %s)"):format(format.rough_seconds(outage.seconds))
     add("incomplete", is_failure, { pod = pod.name, files = files, seconds = seconds },
-      ("%s answers queries %s, for %s%s"):format(pod.name, fault:format(words.counted(files, "file")),
-        duration_text(pod.incomplete_s, outage), others))
+      ("%s answers queries " .. fault .. ", for %s%s"):format(pod.name,
+        words.counted(files, "file"), duration_text(pod.incomplete_s, is_lasting), others))
   end
 end
 
 local function find_outages(run, add)
   local reader, writer = workload_of_role(run, "reader"), workload_of_role(run, "writer")
   for _, row in ipairs({
-    { "no_reader", reader or writer, reader and "no reader answers queries" or "no pod answers queries" },
+    { "no_reader", reader or writer,
+      ("no %s answers queries"):format(reader and "reader" or "pod") },
     { "no_leader", writer, "the cluster has no leader to register new files" },
   }) do
     local outage = run.service[row[1]]
     if outage.seconds > 0 then
       add(row[1], run.exceeds[row[1]], { workload = row[2], seconds = outage.seconds },
-        ("%s for %s"):format(row[3], duration_text(outage.seconds, outage)))
+        ("%s for %s"):format(row[3], duration_text(outage.seconds, outage.at_end)))
     end
   end
 end
@@ -178,7 +181,8 @@ local function add_symptoms(operation, run, seed, symptoms)
   local function add(kind, is_failure, symptom, clause)
     symptom.workload = symptom.workload or workload_of_pod(run, symptom.pod)
     symptom.id = table.concat({ operation.name, kind, symptom.workload }, "/")
-    symptom.operation, symptom.kind, symptom.is_failure = operation.name, kind, is_failure or false
+    symptom.operation, symptom.kind = operation.name, kind
+    symptom.is_failure = is_failure or false
     symptom.seed, symptom.service, symptom.limit_s = seed, run.service, operation.limits[kind]
     symptom.sentence = ("%s, %s."):format(operation.opening, clause)
     local known = symptoms[symptom.id]
@@ -227,8 +231,9 @@ end
 ---@return preflight.Outcome
 function judge.judge(context, operation, results)
   local outcome = {
-    name = operation.name, title = operation.title, operation = operation, reason = operation.skipped,
-    seeds = {}, failed_seeds = {}, violations = {}, symptoms = { table.unpack(operation.symptoms) },
+    name = operation.name, title = operation.title, operation = operation,
+    reason = operation.skipped, symptoms = { table.unpack(operation.symptoms) },
+    seeds = {}, failed_seeds = {}, violations = {},
     lost_files = 0, unregistered_files = 0, incomplete_s = 0, no_reader_s = 0, no_leader_s = 0,
   }
   local symptoms, violations = {}, {}

@@ -13,7 +13,7 @@ local operations = {}
 ---@field opening string begins the sentences of its symptoms, as in "In a rolling restart"
 ---@field is_planned boolean an operator chose to do it, so it may lose no file
 ---@field limits table<string, number> seconds by kind of outage; an excused kind is absent
----@field at_most table<string, number> `limits`, and the limits on files
+---@field file_limits table<string, integer> by measure of --at-most
 ---@field variants integer seeds that are equal modulo this number hit the same pod
 ---@field symptoms preflight.Symptom[] those that the manifests alone show
 ---@field text? string the scenario; absent if nothing is to be run
@@ -48,11 +48,9 @@ end
 
 --- Returns a draft whose steps act on `target`, which the seed selects.
 local function for_one_target(targets, steps)
-  return {
-    variants = #targets,
-    steps = ("local targets = {\n  %s,\n}\nlocal target = targets[(c.seed - 1) %% #targets + 1]\n%s")
-      :format(table.concat(targets, ",\n  "), steps),
-  }
+  local choice = "local targets = {\n  %s,\n}\nlocal target = targets[(c.seed - 1) %% #targets + 1]"
+  return { variants = #targets,
+    steps = choice:format(table.concat(targets, ",\n  ")) .. "\n" .. steps }
 end
 
 --- Names as few Nodes as keep the pods of each workload apart. Different workloads share them.
@@ -118,13 +116,13 @@ target:scale(replicas, { wait = false })]]
 local function draft_scale(context)
   local targets = {}
   for _, workload in ipairs(context.model.workloads) do
-    local is_scalable = workload.role == "reader" or workload.role == "writer" and workload.replicas > 1
-    if is_scalable and count_pods(context.model) > 1
-      and workload.volume.kind ~= "persistentVolumeClaim" then
-      table.insert(targets, workload.role == "reader" and 1 or #targets + 1, scenario.set(workload))
+    local is_reader = workload.role == "reader"
+    if (is_reader or workload.role == "writer" and workload.replicas > 1)
+      and count_pods(context.model) > 1 and workload.volume.kind ~= "persistentVolumeClaim" then
+      table.insert(targets, is_reader and 1 or #targets + 1, scenario.set(workload))
     end
   end
-  if #targets == 0 then return nil, "no workload has readers or several writers to scale" end
+  if #targets == 0 then return nil, "there are neither readers nor several writers to scale" end
   return for_one_target(targets, SCALE)
 end
 
@@ -132,7 +130,8 @@ local function draft_delete_all()
   return { steps = "for _, node in ipairs(c:nodes{ up = true }) do node:delete_pod() end" }
 end
 
---- `forced` has the seconds of each outage that the operation itself causes in any cluster.
+--- `forced` has the seconds of each outage that the operation itself causes in any cluster. With `refills`, a pod may
+--- have to copy all files before it can answer.
 local OPERATIONS = {
   { name = "rolling-restart", title = "rolling restart", opening = "In a rolling restart",
     about = "All workloads replace their pods at the same time, as in `helm upgrade`.",
@@ -146,7 +145,7 @@ local OPERATIONS = {
   { name = "node-loss", title = "node loss", opening = "After the loss of a Node",
     about = "A Node fails with its local disks, and is replaced a minute later.",
     draft = draft_node_loss, refills = true },
-  { name = "partition", title = "network partition", opening = "When a pod is cut off for a minute",
+  { name = "partition", title = "partition", opening = "When a pod is cut off for a minute",
     about = "A pod cannot reach its peers for a minute, while clients and probes still reach it.",
     draft = draft_partition, forced = { incomplete = FAULT_S } },
   { name = "scale", title = "scale out and in", opening = "When a pod is added and removed again",
@@ -156,13 +155,15 @@ local OPERATIONS = {
     about = "All pods are deleted at once, with their grace periods.", draft = draft_delete_all,
     is_planned = true, forced = { no_reader = math.huge, no_leader = math.huge } },
   { name = "upgrade", title = "upgrade", opening = "In the change to the new manifests",
-    about = "The manifests of --to are applied.", draft = rollout.draft_upgrade, is_planned = true },
+    about = "The manifests of --to are applied.", draft = rollout.draft_upgrade,
+    is_planned = true },
 }
 
 operations.NAMES = {}
 for index, row in ipairs(OPERATIONS) do operations.NAMES[index] = row.name end
 
---- Returns the limits on outages. A default limit also allows for the absence of a pod that has no substitute.
+--- Returns the limits on outages. They also allow for the absence of a pod that has no substitute, unless the user asks
+--- for less than the default.
 local function limit_outages(context, row)
   local counts, limits = context.model.counts, {}
   local absence_s = FAULT_S + scenario.replacement_s(context)
@@ -174,8 +175,8 @@ local function limit_outages(context, row)
     no_leader = has_one_leader and absence_s,
   }
   for kind, default_s in pairs(DEFAULT_LIMITS_S) do
-    local given = context.limits[kind]
-    local limit_s = (given and given.amount or default_s + (alone_s[kind] or 0))
+    local limit_s = context.limits[kind] and context.limits[kind].amount or default_s
+    limit_s = limit_s + (limit_s >= default_s and alone_s[kind] or 0)
       + (row.forced and row.forced[kind] or 0)
     limits[kind] = limit_s < math.huge and limit_s or nil
   end
@@ -215,7 +216,7 @@ local function inspect_manifests(model, load, operation_name)
   for _, problem in ipairs(model.notes.severe) do
     -- A single pod needs neither clustering nor replication.
     if count_pods(model) > 1 or not problem.text:find("^%a+ is off") then
-      add("cannot_start", "/" .. (problem.variable or problem.text:match("[^.]*"):gsub("%W+", "-")), {
+      add("cannot_start", "/" .. problem.text:sub(1, 60):lower():gsub("%W+", "-"), {
         workload = problem.workload, file = problem.file, line = problem.line,
         variable = problem.variable, sentence = ("%s: %s"):format(problem.workload, problem.text),
       })
@@ -239,7 +240,8 @@ end
 local function new_operation(row, symptoms)
   return {
     name = row.name, title = row.title, about = row.about, opening = row.opening,
-    is_planned = row.is_planned or false, limits = {}, at_most = {}, variants = 1, symptoms = symptoms,
+    is_planned = row.is_planned or false, symptoms = symptoms,
+    limits = {}, file_limits = {}, variants = 1,
   }
 end
 
@@ -268,8 +270,8 @@ function operations.plan(context)
         is_upgrade and inspect_manifests(context.target, context.load, row.name) or {})
       local draft, why = row.draft(context)
       if is_upgrade and not draft then return nil, "--to: " .. why end
-      operation.limits, operation.at_most = limit_outages(context, row), limit_files(context, row)
-      for kind, limit_s in pairs(operation.limits) do operation.at_most[kind] = limit_s end
+      operation.limits = limit_outages(context, row)
+      operation.file_limits = limit_files(context, row)
       operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why
       operation.variants = draft and draft.variants or 1
       planned[#planned + 1] = operation

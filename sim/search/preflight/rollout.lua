@@ -12,14 +12,14 @@ local IMMUTABLE_DEFAULTS = {
   serviceName = "", selector = {}, podManagementPolicy = "OrderedReady", volumeClaimTemplates = {},
 }
 --- Pods that differ in these settings reject each other, which the simulated pods would not do.
-local CLUSTER_WIDE = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
+local SHARED = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
 
 --- Appends what an operator does to complete the rollouts that Kubernetes holds back.
 local function complete_rollouts(workloads, steps)
   for _, workload in ipairs(workloads) do
     local set = scenario.set(workload)
     if workload.is_on_delete then
-      steps[#steps + 1] = ("for ordinal = %d, 0, -1 do -- With OnDelete an operator deletes the pods.\n  \z
+      steps[#steps + 1] = ("for ordinal = %d, 0, -1 do -- An operator deletes the pods.\n  \z
         await(unready_pod)\n  %s:pod(ordinal):delete_pod()\nend"):format(workload.replicas - 1, set)
     elseif (scenario.fields(workload).updateStrategy or ""):find("partition = [1-9]") then
       steps[#steps + 1] = ("await(unready_pod) -- An operator then releases the remaining pods.\n\z
@@ -110,7 +110,7 @@ local function find_unsupported_change(old, new)
   if old.volume.kind ~= new.volume.kind or old.volume.directory ~= new.volume.directory then
     return "volume"
   end
-  for _, variable in ipairs(CLUSTER_WIDE) do
+  for _, variable in ipairs(SHARED) do
     if (old.settings[variable] or {}).value ~= (new.settings[variable] or {}).value then
       return variable
     end
@@ -142,7 +142,8 @@ function rollout.draft_upgrade(context)
     local new, set = new_workloads[old.name], scenario.set(old)
     local old_spec = model.objects[old.object].value.spec
     local new_spec = new and target.objects[new.object].value.spec
-    local refused = new and old.kind == new.kind and find_refused_field(old, new, old_spec, new_spec)
+    local refused = new and old.kind == new.kind
+      and find_refused_field(old, new, old_spec, new_spec)
     local unsupported = new and not refused and find_unsupported_change(old, new)
     if unsupported then
       return nil, ("a change of the %s of %s cannot be simulated"):format(unsupported, old.name)
@@ -167,7 +168,8 @@ function rollout.draft_upgrade(context)
     end
   end
   local keys, why = upgrade_cluster_keys(model, target)
-  return keys and { steps = complete_rollouts(rolled, steps), fields = fields, cluster_keys = keys }, why
+  if not keys then return nil, why end
+  return { steps = complete_rollouts(rolled, steps), fields = fields, cluster_keys = keys }
 end
 
 return rollout

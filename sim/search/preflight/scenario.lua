@@ -134,7 +134,7 @@ return {
 
     recover()
     c:metric("takes", c:now() - began)
-    c:sleep(20 + $TOLERANCE) -- New files must reach all pods, too.
+    c:sleep($TAIL) -- New files must reach all pods, too.
     recover()
   end,
 }
@@ -187,7 +187,9 @@ end
 ---@return string
 function scenario.call(callee, fields)
   local lines = {}
-  for key, value in pairs(fields) do lines[#lines + 1] = ("  %s = %s,\n"):format(key, value) end
+  for key, value in pairs(fields) do
+    table.insert(lines, key == "name" and 1 or #lines + 1, ("  %s = %s,\n"):format(key, value))
+  end
   return ("%s{\n%s}"):format(callee, table.concat(lines))
 end
 
@@ -206,11 +208,13 @@ function scenario.controller(workload, fields)
   return scenario.call(("%s = c:%s"):format(scenario.set(workload), workload.kind:lower()), fields)
 end
 
----@param workload preflight.Workload
----@return boolean
-function scenario.replicates(workload)
+local function replicates(workload)
   local setting = workload.settings.ARC_CLUSTER_REPLICATION_ENABLED
   return not (setting and setting.pair and setting.pair:find("= false$"))
+end
+
+local function decimal(number)
+  return (("%.9f"):format(number):gsub("%.?0+$", ""))
 end
 
 local function setup_text(model, draft)
@@ -219,7 +223,7 @@ local function setup_text(model, draft)
     local fields = draft.fields and draft.fields[workload] or scenario.fields(workload)
     fields.machines = draft.machines and scenario.list(draft.machines)
     lines[#lines + 1] = scenario.controller(workload, fields)
-    for _, pod in ipairs(scenario.replicates(workload) and {} or workload.pods) do
+    for _, pod in ipairs(replicates(workload) and {} or workload.pods) do
       if pod.id ~= "writer-1" then
         lines[#lines + 1] = ("-- Replication is off, so only the first writer has the data.\n\z
           for _, path in ipairs(c:node(%q):files()) do c:node(%q):remove(path) end")
@@ -264,15 +268,18 @@ function scenario.write(context, operation, draft)
   -- A file is late only after twice the time in which one pod can send it to all others.
   local copy_s = pod_count * math.max(load.file_bytes, load.ingest_bytes)
     / math.min(load.disk_bytes_per_s, load.network_bytes_per_s)
-  local limits = {}
-  for measure, amount in pairs(operation.at_most) do
-    limits[#limits + 1] = ("%s = %s"):format(measure, amount)
+  local tolerance_s, limits = math.max(LAG_TOLERANCE_S, math.ceil(2 * copy_s)), {}
+  for kind, limit_s in pairs(operation.limits) do
+    limits[#limits + 1] = ('%s = "%ss"'):format(kind, decimal(limit_s))
+  end
+  for measure, count in pairs(operation.file_limits) do
+    limits[#limits + 1] = ("%s = %d"):format(measure, count)
   end
   local values = {
     FUNCTIONS = FUNCTIONS, NAME = operation.name, ABOUT = scenario.quote(operation.about),
     CONFIGS = #model.configs == 0 and ""
       or ("local configs = {}\n%s\n"):format(table.concat(model.configs, "\n")),
-    EVERY = ("%.9f"):format(load.ingest_every_s):gsub("%.?0+$", ""), BYTES = load.ingest_bytes,
+    EVERY = decimal(load.ingest_every_s), BYTES = load.ingest_bytes,
     MERGE = load.has_merges and scenario.MERGE_INPUTS or 0,
     PATIENCE = LONGEST_RETRY_S + scenario.replacement_s(context)
       + math.ceil(scenario.MERGE_INPUTS * copy_s),
@@ -281,7 +288,7 @@ function scenario.write(context, operation, draft)
       :format(counts.writers, counts.readers, counts.compactors, load.file_count, load.file_bytes,
         table.concat(draft.cluster_keys or model.cluster_keys, ",\n")),
     DISK = load.disk_bytes_per_s, NETWORK = load.network_bytes_per_s,
-    TOLERANCE = math.max(LAG_TOLERANCE_S, math.ceil(2 * copy_s)),
+    TOLERANCE = tolerance_s, TAIL = 2 * tolerance_s + math.ceil(2 * load.ingest_every_s),
     LIMITS = table.concat(limits, ", "), SETUP = setup_text(model, draft), STEPS = draft.steps,
   }
   return (TEMPLATE:gsub("( *)%$(%u+)", function(indent, name)
