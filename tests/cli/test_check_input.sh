@@ -143,6 +143,20 @@ refused 'helm template NAME CHART \| replisim check -' edited.yaml
 refused '^absent.yaml: No such file' absent.yaml
 refused '^standard input: ' - </dev/null
 
+# ---- Pods that would not work as configured: each is a finding at its line ----
+
+while IFS='|' read -r line script text; do
+    edited "$script"
+    GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY='' "$program" check edited.yaml --only node-drain --seeds 1 \
+        --data 10MB --no-fixes >out.txt 2>err.txt && code=0 || code=$?
+    expect 1 "^::error file=edited.yaml,line=$line,.*$text" "$script"
+done <<'END'
+4|/SHARED_SECRET/d|without a shared secret
+5|s/REPLICATION_ENABLED: "true"/REPLICATION_ENABLED: "false"/|replication is off
+25|s/value: writer/value: primary/|cluster.role is not
+27|s,/ready,/readyz,|readinessProbe would always fail
+END
+
 # ---- --config: a file ranks below the variables, and a key above them; both become part of the scenario ----
 
 printf '[cluster]\r\nreplication_enabled = false\r\nreplication_pull_workers = 7\r\n' >arc.toml

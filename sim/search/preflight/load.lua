@@ -144,7 +144,7 @@ local function choose(given, model, target)
   local chosen = {
     data_bytes = data_bytes,
     file_bytes = file_bytes or usual_bytes,
-    file_count = data_bytes // (file_bytes or usual_bytes),
+    file_count = math.floor(data_bytes / (file_bytes or usual_bytes) + 0.5),
     ingest_every_s = FLUSH_EVERY_S,
     ingest_bytes = file_bytes or math.min(usual_bytes, FILE_BYTES_DEFAULT),
     disk_bytes_per_s = parse("--disk", "rate", given.disk or DISK_DEFAULT),
