@@ -130,7 +130,7 @@ end
 
 --- Adds a symptom for the worst pod of each workload. If the pods of no workload exceed the limit by themselves, the
 --- failure is that of the workload with the worst pod.
-local function find_incomplete(run, add, limits)
+local function find_incomplete(run, add, limit_s)
   local outage, worst, total_s = run.service.incomplete, {}, {}
   for _, pod in ipairs(run.service.pods) do
     local name = pod.controller
@@ -142,7 +142,7 @@ local function find_incomplete(run, add, limits)
     local files = (is_doubled and pod.doubled or pod.missing).files_max
     local seconds = math.min(total_s[name], outage.seconds)
     local is_failure = run.exceeds.incomplete
-      and (seconds > limits.incomplete or name == workload_of_pod(run, outage.pod))
+      and (seconds > limit_s or name == workload_of_pod(run, outage.pod))
     local last_state = pod.lane[#pod.lane].state
     local is_lasting = outage.at_end and (last_state == "missing" or last_state == "doubled")
     local fault = is_doubled and "with the rows of up to %s doubled" or "without up to %s"
@@ -169,8 +169,6 @@ local function find_outages(run, add)
   end
 end
 
-local FINDERS = { find_lost, find_unregistered, find_stuck, find_incomplete, find_outages }
-
 local function is_worse(symptom, known)
   if symptom.is_failure ~= known.is_failure then return symptom.is_failure end
   return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
@@ -191,13 +189,18 @@ local function add_symptoms(operation, run, seed, symptoms)
     table.insert(symptom.failed_seeds, seed)
     if not known or is_worse(symptom, known) then symptoms[symptom.id] = symptom end
   end
-  for _, find in ipairs(FINDERS) do find(run, add, operation.limits) end
+  find_lost(run, add)
+  find_unregistered(run, add)
+  find_stuck(run, add)
+  find_incomplete(run, add, operation.limits.incomplete)
+  find_outages(run, add)
 end
 
 local function add_metrics(outcome, run)
   local service, takes = run.service, run.result.metrics.takes
   if service.incomplete.seconds > outcome.incomplete_s then
-    outcome.incomplete_s, outcome.incomplete_pod = service.incomplete.seconds, service.incomplete.pod
+    outcome.incomplete_s = service.incomplete.seconds
+    outcome.incomplete_pod = service.incomplete.pod
   end
   outcome.lost_files = math.max(outcome.lost_files, run.result.lost.count)
   outcome.unregistered_files = math.max(outcome.unregistered_files, service.unregistered.count)

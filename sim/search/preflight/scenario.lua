@@ -168,9 +168,9 @@ end
 
 --- Returns the arguments of a workload's controller by key, as Lua expressions.
 ---@param workload preflight.Workload
----@return table<string, string>
+---@return table<string, string?>
 function scenario.fields(workload)
-  local fields = scenario.by_key(workload.pairs)
+  local fields = scenario.by_key(workload.pairs) ---@type table<string, string?>
   fields.config, fields.replicas = workload.config, tostring(workload.replicas)
   fields.name, fields.role = scenario.quote(workload.name), scenario.quote(workload.role)
   fields.nodes = workload.replicas > 0 and scenario.list(workload.node_ids) or nil

@@ -1,0 +1,148 @@
+#!/bin/sh
+# replisim check: each operation and each kind of symptom, and that `replisim run` reproduces the verdicts.
+# usage: test_check_operations.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+unset GITHUB_ACTIONS
+cp "$sources/docs/deploy/statefulset.yaml" sound.yaml
+
+cat >arc.yaml <<'END'
+kind: StatefulSet
+metadata: {name: store}
+spec:
+  replicas: 1
+  template:
+    spec:
+      containers:
+        - name: arc
+          image: arc:26.09.4
+          env:
+            - {name: ARC_CLUSTER_ENABLED, value: "true"}
+            - {name: ARC_CLUSTER_REPLICATION_ENABLED, value: "true"}
+            - {name: ARC_CLUSTER_SHARED_SECRET, value: made-up}
+            - {name: ARC_CLUSTER_ROLE, value: writer}
+          readinessProbe: {httpGet: {path: /ready, port: 8000}}
+          volumeMounts: [{name: data, mountPath: /app/data}]
+  volumeClaimTemplates: [{metadata: {name: data}, spec: {resources: {requests: {storage: 3Gi}}}}]
+END
+{
+    cat arc.yaml
+    echo ---
+    sed 's/name: store/name: cache/; s/value: writer/value: reader/' arc.yaml
+} >two.yaml
+
+# check CODE OPERATION ARGUMENT...: checks one operation with seed 1 and expects this exit code. Its scenario must
+# give the same one. The JSON is left in check.json.
+check()
+{
+    wanted=$1 operation=$2
+    shift 2
+    title="$operation of $*"
+    rm -rf out
+    run check --only "$operation" --seeds 1 --data 2500MiB --file-size 20MiB --no-fixes --json --out out "$@"
+    expect "$wanted" "" "$title"
+    cp out.txt check.json
+    if [ -f "out/$operation.lua" ] && ! grep -q '"name": "start"' check.json; then
+        run run "out/$operation.lua" --seed 1
+        expect "$wanted" "" "the scenario of $title"
+    fi
+}
+
+# edit FILE SCRIPT: writes edited.yaml.
+edit()
+{
+    sed "$2" "$1" >edited.yaml
+}
+
+# ---- A sound cluster passes, and outages that an operation forces are only reported ----
+
+for name in rolling-restart pod-crash node-drain node-loss scale partition; do
+    check 0 "$name" sound.yaml
+done
+check 0 delete-all sound.yaml
+has check.json 'After all pods are deleted, no reader answers queries for' '"is_failure": false'
+
+# ---- Symptoms ----
+
+# shellcheck disable=SC2016 # The dollar sign is an address of sed.
+edit sound.yaml '/volumeClaimTemplates/,$d'
+check 1 delete-all edited.yaml
+has check.json '"delete-all/lost/replisim"' 'GiB) are lost with replisim-'
+
+edit arc.yaml 's/replicas: 1/replicas: 3/'
+check 1 partition edited.yaml
+has check.json '"partition/unregistered/store"' 'that the cluster never registers' '"property": "registers-all"'
+
+edit sound.yaml 's|/readyz|/healthz|'
+check 1 scale edited.yaml
+has check.json '"scale/incomplete/replisim"' 'replisim-3 answers queries without up to'
+check 0 scale edited.yaml --at-most incomplete=5m
+
+edit sound.yaml 's/maxUnavailable: 1/maxUnavailable: 3/'
+check 1 node-drain edited.yaml
+has check.json '"node-drain/no_reader/replisim"'
+
+check 1 pod-crash sound.yaml --at-most no_leader=1us
+has check.json '"pod-crash/no_leader/replisim"'
+
+edit sound.yaml 's/maxUnavailable: 1/maxUnavailable: 0/'
+check 1 node-drain edited.yaml
+has check.json '"node-drain/stuck/replisim"' 'a disruption budget forbids evicting pod replisim-0'
+
+edit sound.yaml '/podManagementPolicy/d'
+check 1 delete-all edited.yaml
+has check.json 'pod replisim-0 stays Running but not ready, and there is no leader'
+
+# The operations still run if the manifests alone show a symptom.
+edit arc.yaml '/SHARED_SECRET/d; s/3Gi/1Gi/'
+check 1 pod-crash edited.yaml
+has check.json '"start/cannot_start/store/' '"start/no_room/store"' '"line": 16' '"verdict": "pass"'
+
+# ---- Limits and waits ----
+
+# The only pod may be away, unless the user asks for less than the default.
+check 0 rolling-restart arc.yaml
+check 0 rolling-restart arc.yaml --at-most no_reader=6s
+check 1 rolling-restart arc.yaml --at-most no_reader=1s
+run check arc.yaml --at-most stale.max=1s
+expect 2 "stale.max" "a measure that check does not judge"
+
+# A refill of 17 min is not stuck, although a wait gives up after 7 min without progress.
+edit two.yaml 's/3Gi/300Gi/'
+run check edited.yaml --only scale --seeds 1 --data 40GiB --file-size 256MiB --disk 40MB/s --ingest 1/5min \
+    --at-most incomplete=1h --no-fixes --out out
+expect 0 "" "a long refill"
+
+# Rollouts that Kubernetes holds back are completed: the leader, which has ordinal 0, is replaced.
+for strategy in '{type: OnDelete}' '{rollingUpdate: {partition: 2}}'; do
+    edit sound.yaml "s/^  replicas: 3/&\\n  updateStrategy: $strategy/"
+    check 1 rolling-restart edited.yaml --at-most no_leader=1us
+done
+
+# ---- --to ----
+
+edit sound.yaml 's/replicas: 3/replicas: 5/; /MAX_STALENESS/,+1d'
+check 0 upgrade sound.yaml --to edited.yaml
+has out/upgrade.lua 'replicas = 5' 'config = {  }'
+
+edit sound.yaml '/readinessProbe/,+2d'
+check 1 upgrade sound.yaml --to edited.yaml
+has check.json '"upgrade/incomplete/replisim"'
+
+edit sound.yaml 's/10Gi/20Gi/'
+check 1 upgrade sound.yaml --to edited.yaml
+has check.json 'Kubernetes refuses to change spec.volumeClaimTemplates of StatefulSet replisim'
+
+check 1 upgrade arc.yaml --to two.yaml
+has check.json '"upgrade/incomplete/cache"'
+check 0 upgrade two.yaml --to arc.yaml
+has check.json '"upgrade/no_reader/cache"'
+
+edit arc.yaml 's/name: store/name: other/'
+check 2 upgrade arc.yaml --to edited.yaml
+has err.txt 'cannot be simulated'
+
+finish
