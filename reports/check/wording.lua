@@ -16,6 +16,7 @@ local KINDS = {
   no_reader = "no reader", no_leader = "no leader", stuck = "no recovery",
   cannot_start = "pods that cannot start", no_room = "a volume that is too small",
 }
+local DECIMAL_UNITS = { { 1e12, "TB" }, { 1e9, "GB" }, { 1e6, "MB" } }
 local RESULTS = {
   pass = { text = "ok" },
   fail = { text = "FAIL", tone = "bad" },
@@ -30,8 +31,11 @@ local function with_remark(text, remark)
   return ("%s (%s)%s"):format(text:sub(1, at - 1), remark, text:sub(at))
 end
 
---- Returns a size as options take it: "500GiB" or "1.5MiB".
+--- Returns a size as options take it: "500GiB", "1.5MiB" or "125MB".
 local function size_value(bytes)
+  for _, unit in ipairs(bytes % (1 << 20) == 0 and {} or DECIMAL_UNITS) do
+    if bytes % unit[1] == 0 then return ("%d%s"):format(bytes // unit[1], unit[2]) end
+  end
   return (format.bytes(bytes):gsub("%.0+ ", " "):gsub("(%.%d)0 ", "%1 "):gsub(" ", ""))
 end
 
