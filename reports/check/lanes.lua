@@ -120,13 +120,15 @@ local function put_run(page, title, service, picture)
     return outage.seconds > 0 and format.rough_seconds(outage.seconds) or "none"
   end
   local pods = choose_pods(service)
-  local totals = ("incomplete results: %s; no reader: %s; no leader: %s%s"):format(
+  local lost = service.avoidable_loss.count + service.unregistered.count
+  local totals = ("%sincomplete results: %s; no reader: %s; no leader: %s%s"):format(
+    lost > 0 and ("files lost or never registered: %d; "):format(lost) or "",
     total(service.incomplete), total(service.no_reader), total(service.no_leader),
     #pods < #service.pods and ("; %d of %d pods are shown"):format(#pods, #service.pods) or "")
   page:put('<h3>%s <span class="soft">%s</span></h3>\n', title, totals)
   page:put('<div class="lanes" role="img" aria-label="The states of the pods over time">\n')
   for _, pod in ipairs(pods) do put_lane(page, pod.name, pod.lane, picture) end
-  put_lane(page, "(cluster)", leadership_lane(service), picture)
+  put_lane(page, "leadership", leadership_lane(service), picture)
   put_axis(page, picture.end_s)
   page:put("</div>\n")
 end
@@ -145,7 +147,7 @@ function lanes.put(page, before, after)
       page:put('<span><i class="%s"></i>%s</span> ', state[1], state[2])
     end
   end
-  page:put("</p>\n")
+  page:put('<span class="soft">blank: no pod, or the run has ended</span></p>\n')
 end
 
 return lanes

@@ -16,7 +16,14 @@ summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: a
 .rows pre { background: var(--ground); padding: .2rem .6rem; }
 td { min-width: 5rem; }
 @media screen and (max-width: 640px) {
-  .rows { display: block; } .rows dt { margin-top: .5rem; }
+  .rows { display: block; } .rows dt, .rows dd + dd { margin-top: .5rem; }
+  h3 .soft { display: block; } section h2 { font-size: 1rem; }
+  /* Each operation becomes a block, so that no failing cell is scrolled out of sight. */
+  thead { display: none; } tbody th, tbody td { border: 0; padding: 0; }
+  tbody tr { display: grid; grid-template-columns: repeat(3, 1fr); gap: 0 .5rem; padding: .5rem 0; }
+  tr + tr { border-top: 1px solid var(--line); } tbody th { grid-column: span 2; font-weight: 600; }
+  td:nth-child(4) { grid-column: span 2; }
+  td::before { display: block; color: var(--soft); font-size: .8rem; }
 }
 ]]
 
@@ -51,19 +58,28 @@ end
 ---@param check table the result of report.document
 ---@param output report.Output
 function check_page.write(check, output)
-  local page = html.page()
-  page:put("<style>\n%s</style>\n", markup.raw(STYLE .. lanes.STYLE))
+  local page, operations = html.page(), wording.table(check)
+  page:put("<style>\n%s@media screen and (max-width: 640px) {\n", markup.raw(STYLE .. lanes.STYLE))
+  for index = 3, #operations.columns do
+    page:put('td:nth-child(%d)::before { content: "%s"; }\n', index, operations.columns[index].text)
+  end
+  page:put("}\n</style>\n")
   page:put('<h1>replisim check<span class="verdict %s">%s</span></h1>\n', check.verdict,
     check.verdict)
   page:paragraph("answer", wording.subject(check))
   put_rows(page, wording.conditions(check))
-  grid.put(page, wording.table(check))
+  grid.put(page, operations)
   put_rows(page, wording.footnotes(check))
   for number, finding in ipairs(check.findings) do put_finding(page, check, finding, number) end
   local internal, violations = wording.internal(check)
   page:put("<h2>What was simulated</h2>\n")
+  local abouts = {}
+  for _, operation in ipairs(check.operations) do
+    abouts[#abouts + 1] = operation.about and operation.title .. ": " .. operation.about
+  end
   put_rows(page, {
     { "command", { check.command }, is_command = true },
+    { "operations", abouts },
     { "assumed", check.assumed },
     { "ignored", check.ignored },
   })

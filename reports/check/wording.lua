@@ -16,7 +16,6 @@ local KINDS = {
   no_reader = "no reader", no_leader = "no leader", stuck = "no recovery",
   cannot_start = "pods that cannot start", no_room = "a volume that is too small",
 }
-local DECIMAL_UNITS = { { 1e12, "TB" }, { 1e9, "GB" }, { 1e6, "MB" } }
 local RESULTS = {
   pass = { text = "ok" },
   fail = { text = "FAIL", tone = "bad" },
@@ -31,18 +30,9 @@ local function with_remark(text, remark)
   return ("%s (%s)%s"):format(text:sub(1, at - 1), remark, text:sub(at))
 end
 
---- Returns a size as options take it: "500GiB", "1.5MiB" or "125MB".
-local function size_value(bytes)
-  for _, unit in ipairs(bytes % (1 << 20) == 0 and {} or DECIMAL_UNITS) do
-    if bytes % unit[1] == 0 then return ("%d%s"):format(bytes // unit[1], unit[2]) end
-  end
-  return (format.bytes(bytes):gsub("%.0+ ", " "):gsub("(%.%d)0 ", "%1 "):gsub(" ", ""))
-end
-
-local function rate_value(every_s)
-  local count, unit = 60 / every_s, "min"
-  if count < 1 then count, unit = count * 60, "h" end
-  return ("%.6g/%s"):format(count, unit)
+--- Returns a size without trailing zeros: "500 GiB" or "1.5 MiB".
+local function size_text(bytes)
+  return (format.bytes(bytes):gsub("%.0+ ", " "):gsub("(%.%d)0 ", "%1 "))
 end
 
 local function describe_cluster(cluster)
@@ -59,22 +49,21 @@ end
 ---@return string
 function wording.subject(check)
   return ("%s: %s, %s in %s; %s"):format(check.release_title, describe_cluster(check),
-    size_value(check.load.data_bytes):gsub("%a+", " %0"), counted(check.load.file_count, "file"),
+    size_text(check.load.data_bytes), counted(check.load.file_count, "file"),
     counted(#check.seeds, "seed"))
 end
 
 --- Returns the options that were given, and those that have their defaults.
 local function load_options(load)
   local given, defaults = {}, {}
-  for _, option in ipairs({
-    { "data", size_value(load.data_bytes) },
-    { "file_size", size_value(load.file_bytes) },
-    { "ingest", rate_value(load.ingest_every_s) },
-    { "disk", size_value(load.disk_bytes_per_s) .. "/s" },
-    { "network", size_value(load.network_bytes_per_s) .. "/s" },
-  }) do
-    table.insert(load.defaults[option[1]] and defaults or given,
-      ("--%s %s"):format(option[1]:gsub("_", "-"), option[2]))
+  local derived = {
+    data = size_text(load.data_bytes), file_size = size_text(load.file_bytes),
+    ingest = ("%g/min"):format(60 / load.ingest_every_s),
+  }
+  for _, name in ipairs({ "data", "file_size", "ingest", "disk", "network" }) do
+    local value = format.shell_word(load.texts[name] or derived[name]:gsub(" ", ""))
+    local options = load.defaults[name] and defaults or given
+    options[#options + 1] = "--" .. name:gsub("_", "-") .. " " .. value
   end
   return given[1] and table.concat(given, " "), defaults[1] and table.concat(defaults, " ")
 end
@@ -171,7 +160,7 @@ function wording.table(check, pod_width)
   })
 end
 
---- Returns the rows below the table: operations without a verdict, and harm that does not fail the check.
+--- Returns the rows below the table: operations without a verdict, and symptoms that do not fail the check.
 ---@param check table
 ---@return check.Row[]
 function wording.footnotes(check)
@@ -184,11 +173,10 @@ function wording.footnotes(check)
       rows[#rows + 1] = { "reproduce", { operation.reproduce }, is_command = true }
     end
     for _, symptom in ipairs(operation.symptoms) do
-      local limit_s = limits[symptom.kind]
-      local is_within_limit = limit_s and (symptom.seconds or 0) <= limit_s
-      if not symptom.is_failure and not is_within_limit then
-        tolerated[#tolerated + 1] = symptom.sentence
-      end
+      -- An outage needs a note only where "ok" in the table seems to contradict the limits.
+      local is_notable = not symptom.seconds
+        or operation.verdict == "pass" and symptom.seconds > (limits[symptom.kind] or 0)
+      if is_notable and not symptom.is_failure then tolerated[#tolerated + 1] = symptom.sentence end
     end
     for _, id in ipairs(operation.resolved or {}) do resolved[#resolved + 1] = id end
   end
@@ -209,7 +197,7 @@ function wording.sentence(check, finding)
     #finding.failed_seeds .. " of " .. counted(#check.seeds, "seed"))
 end
 
---- Lists the further symptoms of a finding by kind: "Lost files in node drain, node loss; no leader in pod crash."
+--- Lists the further symptoms of a finding by kind: "Lost files (node drain, node loss); no leader (pod crash)."
 local function further_symptoms(check, finding)
   local is_further, titles, parts = {}, {}, {}
   for index, id in ipairs(finding.symptoms) do is_further[id] = index > 1 end
@@ -239,7 +227,8 @@ function wording.details(check, finding)
     { "cause", { place and with_remark(cause.text, place) or cause and cause.text } },
     { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
     { "no fix", { no_fix.text } },
-    { "defect", { no_fix.defect and no_fix.defect .. " (docs/reference.md)" } },
+    { "defect", { no_fix.defect
+      and ("In this release, %s (docs/reference.md)."):format(no_fix.defect) } },
     { "apply", fix.apply or {}, is_command = true },
     { "caution", { fix.caution } },
     { "reproduce", { finding.reproduce }, is_command = true },

@@ -13,12 +13,13 @@ local COLOURS = {
   pass = "green", fail = "red", error = "red", bad = "red", warn = "yellow", warning = "yellow",
 }
 
---- Joins words into lines of at most `width` characters. A longer word gets a line of its own.
+--- Joins words into lines of at most `width` characters. A longer word gets a line of its own, and
+--- so does each stage of a pipeline.
 local function fill(words, width)
   local lines = { words[1] }
   for index = 2, #words do
     local joined = lines[#lines] .. " " .. words[index]
-    local fits = grid.width(joined) <= width
+    local fits = grid.width(joined) <= width and words[index] ~= "|"
     lines[fits and #lines or #lines + 1] = fits and joined or words[index]
   end
   return lines
@@ -60,11 +61,12 @@ end
 local function print_rows(out, indent, rows)
   for _, row in ipairs(rows) do
     local lead = indent .. row[1] .. (" "):rep(LABEL_WIDTH - #row[1])
-    for index, text in ipairs(row[2]) do
+    for _, text in ipairs(row[2]) do
       -- The command that reproduces a finding stays on one line, so that it can be taken from a log with grep.
       local width = row[1] == "reproduce" and math.huge or WIDTH - #lead
       local lines = (row.is_command and wrap_command or wrap_text)(text, width)
-      print_hanging(out, index == 1 and lead or (" "):rep(#lead), lines, COLOURS[row[1]])
+      print_hanging(out, lead, lines, COLOURS[row[1]])
+      if row.is_command then lead = (" "):rep(#lead) end -- Commands are pasted together.
     end
   end
 end

@@ -123,12 +123,17 @@ end
 local function describe_notes(context, section)
   local texts, is_listed = {}, {}
   for _, model in ipairs({ context.model, context.target }) do
+    local heading, prefix = "", model == context.model and "" or "after the change: "
     for _, note in ipairs(model.notes[section]) do
       local subject = table.concat(note.workloads, ", ")
       local text = subject == "" and note.text or subject .. ": " .. note.text
-      if not is_listed[text] then
+      -- The importer lists ignored fields on indented lines below a heading.
+      if text:find("^of ") then
+        heading = text
+      else
+        text = text:find("^ ") and ("%s (%s)"):format(text:match("^ *(.*)"), heading) or text
+        texts[#texts + 1] = not is_listed[text] and prefix .. text or nil
         is_listed[text] = true
-        texts[#texts + 1] = model == context.model and text or "After the change, " .. text
       end
     end
   end
@@ -147,7 +152,7 @@ function report.json(source)
     folder = source.folder,
     target = context.target and pick(context.target, "release release_title counts"),
     load = pick(context.load, "data_bytes file_bytes file_count ingest_every_s ingest_bytes \z
-      disk_bytes_per_s network_bytes_per_s has_merges defaults"),
+      disk_bytes_per_s network_bytes_per_s has_merges defaults texts"),
     seeds = context.seeds,
     operations = map(source.outcomes, function(outcome)
       return describe_operation(source, outcome)
