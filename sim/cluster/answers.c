@@ -91,7 +91,9 @@ static void update_demand(struct sim_answers *answers, struct sim_rows *rows)
             rows;
         rows->slot = answers->slot_count;
     }
-    enum sim_rows_demand demand = rows->is_overdue ? SIM_ROWS_DUE : SIM_ROWS_FRESH;
+    /* Rows that are never registered have a measure of their own. Here they would hide all other missing rows. */
+    enum sim_rows_demand demand =
+        rows->is_overdue && rows->is_committed ? SIM_ROWS_DUE : SIM_ROWS_FRESH;
     if (rows->promised_ns == 0 || rows->is_deleted || rows->is_undone ||
         !is_on_any_disk(world, rows, 0)) {
         demand = SIM_ROWS_EXEMPT;
