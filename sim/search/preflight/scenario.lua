@@ -183,7 +183,7 @@ end
 
 --- Returns a call that has one field on each line.
 ---@param callee string
----@param fields table<string, string>
+---@param fields table<string, string?>
 ---@return string
 function scenario.call(callee, fields)
   local lines = {}
@@ -202,7 +202,7 @@ end
 
 --- Returns the statement that creates a workload's controller.
 ---@param workload preflight.Workload
----@param fields table<string, string>
+---@param fields table<string, string?>
 ---@return string
 function scenario.controller(workload, fields)
   return scenario.call(("%s = c:%s"):format(scenario.set(workload), workload.kind:lower()), fields)
@@ -254,7 +254,7 @@ end
 ---@class preflight.Draft
 ---@field steps string Lua statements
 ---@field machines? string[] the Nodes that the pods share; by default each pod has its own
----@field fields? table<preflight.Workload, table<string, string>> replaces scenario.fields
+---@field fields? table<preflight.Workload, table<string, string?>> replaces scenario.fields
 ---@field cluster_keys? string[] replaces that of the model
 ---@field variants? integer see preflight.Operation
 
