@@ -416,7 +416,8 @@ static const struct cli_option option_rows[] = {
     {"--at-most", "WHAT=LIMIT", .list = &given.limits, .take = take_limit,
      .suggestions = "incomplete= no_reader= no_leader=",
      .help = "how long users may see incomplete results, no_reader or no_leader, as in\n"
-             "no_leader=1m; may be given again"},
+             "no_leader=1m; may be given again. Defaults: 10s, 5s and 10s in a run, plus\n"
+             "the time that an operation forces, such as the restart of the only reader"},
     {"--baseline", "FILE", .file = &given.baseline,
      .help = "accepts the findings of an earlier --json, so that only new ones fail"},
     {"--no-fixes", .flag = &given.has_no_fixes,
