@@ -27,6 +27,11 @@ td { min-width: 5rem; }
 }
 ]]
 
+--- Escapes a text, and keeps a browser from breaking a line inside the name of an option.
+local function with_whole_options(text)
+  return markup.raw((markup.escape(text):gsub("%-%-%a[%a-]*", '<span class="name">%0</span>')))
+end
+
 ---@param page html.Page
 ---@param rows check.Row[]
 local function put_rows(page, rows)
@@ -35,7 +40,8 @@ local function put_rows(page, rows)
     if row[2][1] then
       page:put(row[1] == "warning" and '<dt class="warn">%s</dt>' or "<dt>%s</dt>", row[1])
       for _, text in ipairs(row.is_command and { table.concat(row[2], "\n") } or row[2]) do
-        page:put(row.is_command and "<dd><pre>%s</pre></dd>\n" or "<dd>%s</dd>\n", text)
+        page:put(row.is_command and "<dd><pre>%s</pre></dd>\n" or "<dd>%s</dd>\n",
+          with_whole_options(text))
       end
     end
   end
@@ -75,7 +81,8 @@ function check_page.write(check, output)
   page:put("<h2>What was simulated</h2>\n")
   local abouts = {}
   for _, operation in ipairs(check.operations) do
-    abouts[#abouts + 1] = operation.about and operation.title .. ": " .. operation.about
+    abouts[#abouts + 1] = operation.about
+      and operation.title .. ": " .. operation.about:gsub("`", "")
   end
   put_rows(page, {
     { "command", { check.command }, is_command = true },

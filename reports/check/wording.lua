@@ -203,15 +203,14 @@ local function further_symptoms(check, finding)
   for index, id in ipairs(finding.symptoms) do is_further[id] = index > 1 end
   for _, operation in ipairs(check.operations) do
     for _, symptom in ipairs(operation.symptoms) do
-      local list = titles[symptom.kind] or {}
-      if is_further[symptom.id] and list[#list] ~= operation.title then
-        list[#list + 1], titles[symptom.kind] = operation.title, list
+      local is_elsewhere = symptom.pod and symptom.workload and symptom.workload ~= finding.workload
+      local subject = KINDS[symptom.kind] .. (is_elsewhere and " in " .. symptom.workload or "")
+      if is_further[symptom.id] then
+        titles[subject] = (titles[subject] and titles[subject] .. ", " or "") .. operation.title
       end
     end
   end
-  for kind, list in pairs(titles) do
-    parts[#parts + 1] = ("%s (%s)"):format(KINDS[kind], table.concat(list, ", "))
-  end
+  for subject, list in pairs(titles) do parts[#parts + 1] = ("%s (%s)"):format(subject, list) end
   return parts[1] and table.concat(parts, "; "):gsub("^.", string.upper) .. "."
 end
 

@@ -31,12 +31,13 @@ local function wrap_text(text, width)
   return fill(words, width)
 end
 
---- Continues a long command with backslashes, which are never put inside quotes.
+--- Continues a long command with backslashes, but not inside quotes or after an option such as -o.
 local function wrap_command(command, width)
   if grid.width(command) <= width then return { command } end
   local words, is_quoted = {}, false
   for word in (command .. " "):gmatch("([^ ]*) ") do
-    words[is_quoted and #words or #words + 1] = is_quoted and words[#words] .. " " .. word or word
+    local is_joined = is_quoted or (words[#words] or ""):find("^%-%a$")
+    words[is_joined and #words or #words + 1] = is_joined and words[#words] .. " " .. word or word
     local _, quotes = word:gsub("'\\''", ""):gsub("'", "")
     is_quoted = is_quoted ~= (quotes % 2 == 1)
   end
