@@ -7,14 +7,14 @@ set -eu
 unset JOB_COMPLETION_INDEX REPLISIM_SHARDS GITHUB_ACTIONS
 
 # ---- Options ----
-for file in README.md docs/running.md docs/ci/Dockerfile docs/ci/parallel.sh \
+for file in README.md docs/running.md docs/check.md docs/ci/Dockerfile docs/ci/parallel.sh \
     docs/ci/kubernetes.sh docs/ci/sweep-job.yaml docs/ci/sweep-merge.yaml docs/ci/nightly.yaml docs/ci/scenarios.yml \
     .github/workflows/nightly.yml; do
     [ -f "$sources/$file" ] || fail "$file is not there"
     # shellcheck disable=SC2016 # "$program" as it stands in scripts
     # Lines that go on behind a backslash are one; a command ends at the first separator.
     sed -e ':more' -e '/\\$/{N;s/\\\n *//;b more' -e '}' "$sources/$file" |
-        grep -oE '(replisim|"\$program"|\$program) (run|sweep|merge|shrink|explain|diff|report) [^|;&`)>]*' |
+        grep -oE '(replisim|"\$program"|\$program) (check|run|sweep|merge|shrink|explain|diff|report) [^|;&`)>]*' |
         while read -r _ command rest; do
             for word in $rest; do
                 case $word in

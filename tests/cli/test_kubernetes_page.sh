@@ -3,24 +3,14 @@
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
 cp "$sources/tests/data/kubernetes/rolling_update.events.json" events.json
 cp "$sources/tests/data/kubernetes/rolling_update.pods.json" pods.json
 cp "$sources/docs/deploy/statefulset.yaml" .
 PATH=$(dirname "$program"):$PATH
 
-# shellcheck disable=SC2016 # backticks of Markdown
-sed -n '/^```console$/,/^```$/p' "$sources/docs/kubernetes.md" | grep -v '^```' >shown.txt
-[ "$(grep -c '^\$ ' shown.txt)" -ge 7 ] || fail "the page has lost its commands"
-while IFS= read -r line; do
-    case $line in
-    '$ '*)
-        command=${line#??}
-        sh -c "$command" >out.txt 2>&1 </dev/null || [ $? -eq 1 ] || fail "$command: $(cat out.txt)"
-        ;;
-    '' | ...) ;;
-    *) grep -qF -- "${line% ...}" out.txt || fail "$command does not print '$line': $(cat out.txt)" ;;
-    esac
-done <shown.txt
+prints_as_shown "$sources/docs/kubernetes.md" 7
 
 # Pods that the StatefulSet still wants count as down until the end, not as retired. With no peer left running, they
 # first use their whole grace period.

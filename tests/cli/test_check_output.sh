@@ -1,0 +1,139 @@
+#!/bin/sh
+# The outputs of replisim check: the terminal, JSON, JUnit, Markdown, annotations, the page and the baseline. Also runs the
+# commands of docs/check.md and docs/ci/check.yml, with mocks of kubectl, helm, docker and gh.
+# usage: test_check_output.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_text.sh
+. "$2/tests/cli/lib_text.sh"
+unset GITHUB_ACTIONS GITHUB_STEP_SUMMARY NO_COLOR
+mkdir bin tmp
+ln -s "$program" bin/replisim
+export PATH="$scratch/bin:$PATH" TMPDIR="$scratch/tmp"
+cp "$sources/tests/data/check/ordered-ready.yaml" db.yaml
+sed 's/^  serviceName: .*/&\n  podManagementPolicy: Parallel/' db.yaml >sound.yaml
+quick='--data 4MiB --file-size 1MiB --seeds 1 --only delete-all'
+escape=$(printf '\033')
+
+# mock NAME BODY
+mock()
+{
+    printf '#!/bin/sh\n%s\n' "$2" >"bin/$1"
+    chmod +x "bin/$1"
+}
+
+check()
+{
+    # shellcheck disable=SC2086 # several options
+    run check $quick "$@"
+}
+
+# paste_command LABEL: runs the command that out.txt shows after the label, with its continuation lines.
+paste_command()
+{
+    sed -n "/^ *$1  /{s/^ *$1  //;:more;/\\\\\$/{N;b more};p;q}" out.txt >pasted.sh
+    code=0
+    sh pasted.sh >pasted.txt 2>&1 </dev/null || code=$?
+}
+
+# shellcheck disable=SC2016 # for the mock
+mock kubectl 'if [ "$1" = kustomize ]; then cat sound.yaml; else printf "[%s]" "$@" >>kubectl.txt; fi'
+
+title='documented commands'
+prints_as_shown "$sources/docs/check.md" 6
+
+title='standard input, long names, no --out'
+long=a-release-with-a-very-long-name-of-a-chart-enterprise-reader
+sed "s/\\bdb\\b/$long/g" db.yaml >long.yaml
+check - <long.yaml
+expect 1 '' "$title"
+has out.txt '(standard input:' 'defaults   --ingest 12/min' "$long-0"
+lacks out.txt "$escape"
+paste_command reproduce
+[ "$code" -eq 1 ] || fail "$title: reproduce has exit code $code"
+has pasted.txt 'FAIL  delete-all  seed 1'
+sed "s/\\bdb\\b/$long/g" sound.yaml >long.yaml
+run check long.yaml --data 4MiB --file-size 1MiB --seeds 1 --only partition --out o
+grep -q '^partition .* s, \.\.\..*-reader-0 ' out.txt || fail "$title: the pod in the table: $(cat out.txt)"
+! grep '.\{101\}' out.txt || fail "$title: a line is wider than 100 columns"
+
+title='a passing check'
+rm -r tmp/*
+check sound.yaml --json
+expect 0 '' "$title"
+has out.txt '"verdict": "pass"' '"release": "current"' '"name": "delete-all"' '"lost_files": 0' '"findings": []'
+[ -z "$(ls tmp)" ] || fail "$title left $(ls tmp)"
+
+title='a terminal'
+TERM=xterm script -qec "replisim check sound.yaml $quick" /dev/null >out.txt </dev/null
+has out.txt "${escape}[32mPASS"
+
+title='hostile names'
+# shellcheck disable=SC2016 # a shell must not expand it
+odd='<b>@me "it'\''s" `x` $(touch hacked) | 100%, a:b'
+file=$(printf '%s\033[2J\n::error::\377.yaml' "$odd")
+sed 's/^      terminationGracePeriodSeconds.*/&\n      "<i>@you ##[error]": 1/' db.yaml >"$file"
+GITHUB_ACTIONS=true GITHUB_STEP_SUMMARY=summary.md check "$file" --out "$odd" --junit junit.xml
+expect 1 '^::error file=<b>@me .* 100%25%2C a%3Ab.*,line=[0-9]+,title=replisim check%3A delete-all/stuck/db::' "$title"
+[ "$(wc -l <err.txt)" -eq 1 ] || fail "$title: more than one annotation: $(cat err.txt)"
+! grep '^ *::' out.txt || fail "$title: a line is a command of GitHub"
+for output in out.txt junit.xml summary.md "$odd/index.html" "$odd/check.json"; do
+    lacks "$output" "$escape" '##['
+    iconv -f UTF-8 -t UTF-8 "$output" >/dev/null || fail "$title: $output is not UTF-8"
+done
+has junit.xml 'tests="1" failures="1"' 'type="stuck"' '&lt;b&gt;@me' 'Set podManagementPolicy: Parallel'
+! command -v xmllint >/dev/null || xmllint --noout junit.xml || fail "$title: invalid XML"
+has "$odd/index.html" '&lt;b&gt;@me' '&lt;i&gt;@you' 'Before the fix' 'After the fix' '<i class="leaderless"'
+lacks "$odd/index.html" '<b>' '<i>' '<script'
+has summary.md '### replisim check: FAIL' '| delete all pods | **FAIL** |' '  podManagementPolicy: Parallel'
+# shellcheck disable=SC2016 # backticks of Markdown
+sed -e '/^```/,/^```$/d' -e 's/`` [^`]*`[^`]*`[^`]* ``//g' -e 's/`[^`]*`//g' summary.md >prose.md
+lacks prose.md '<b>' '<i>' '@'
+paste_command apply
+has kubectl.txt "[$odd/fix-1-statefulset-db.yaml]"
+paste_command reproduce
+has pasted.txt 'FAIL  delete-all  seed 1'
+[ ! -e hacked ] || fail "$title: a shell ran a name"
+
+title='a baseline'
+cp "$odd/check.json" known.json
+GITHUB_ACTIONS=true check db.yaml --baseline known.json --junit junit.xml
+expect 0 '^::notice .*delete-all/stuck/db::' "$title"
+has out.txt 'delete all pods  accepted'
+has junit.xml 'failures="0"' 'accepted: After all pods are deleted'
+for change in 's#/stuck/db#/no_leader/db#' 's#/stuck/db#/stuck/other#' 's#delete-all/#node-drain/#'; do
+    sed "$change" known.json >other.json
+    check db.yaml --baseline other.json --no-fixes
+    expect 1 '' "$title with $change"
+done
+check sound.yaml --baseline known.json
+has out.txt 'resolved   delete-all/stuck/db.'
+for damaged in '' '{"version": 1, "find' '[]' '{"version": 1}' '{"version": 2, "findings": []}' \
+    '{"version": 1, "findings": [null]}' '{"version": 1, "findings": [{"symptoms": [7]}]}'; do
+    echo "$damaged" >damaged.json
+    check db.yaml --baseline damaged.json
+    expect 2 'damaged.json' "$title of $damaged"
+    [ "$(cat out.txt err.txt | wc -l)" -eq 1 ] || fail "$title of $damaged: $(cat out.txt err.txt)"
+done
+
+title='the workflow'
+sed -n '/^        run: |$/,/^      - /s/^          //p' "$sources/docs/ci/check.yml" >step.sh
+# shellcheck disable=SC2016 # for the mocks
+mock helm 'cat "$5"' && mock docker 'shift 9; replisim "$@"' && mock gh 'echo "$*" >gh.txt'
+
+# step CODE VALUES BASELINE
+step()
+{
+    code=0
+    IMAGE=image CHART=chart VALUES=$2 BASELINE=$3 OPTIONS=$quick PULL=7 GITHUB_STEP_SUMMARY=summary.md \
+        sh -e step.sh >out.txt 2>err.txt || code=$?
+    expect "$1" '' "$title with $2 and $3"
+}
+step 1 db.yaml absent.json
+has check.md '### replisim check: FAIL'
+has gh.txt 'pr comment 7'
+step 0 db.yaml known.json
+has check.md '**1. Accepted:**'
+step 1 absent.yaml known.json
+finish
