@@ -203,8 +203,9 @@ local function further_symptoms(check, finding)
   for index, id in ipairs(finding.symptoms) do is_further[id] = index > 1 end
   for _, operation in ipairs(check.operations) do
     for _, symptom in ipairs(operation.symptoms) do
-      local is_elsewhere = symptom.pod and symptom.workload and symptom.workload ~= finding.workload
-      local subject = KINDS[symptom.kind] .. (is_elsewhere and " in " .. symptom.workload or "")
+      local is_of_cluster = symptom.kind == "no_reader" or symptom.kind == "no_leader"
+      local other = not is_of_cluster and symptom.workload ~= finding.workload and symptom.workload
+      local subject = KINDS[symptom.kind] .. (other and " in " .. other or "")
       if is_further[symptom.id] then
         titles[subject] = (titles[subject] and titles[subject] .. ", " or "") .. operation.title
       end

@@ -34,12 +34,13 @@ end
 --- Continues a long command with backslashes, but not inside quotes or after an option such as -o.
 local function wrap_command(command, width)
   if grid.width(command) <= width then return { command } end
-  local words, is_quoted = {}, false
+  local words, quote = {}, nil
   for word in (command .. " "):gmatch("([^ ]*) ") do
-    local is_joined = is_quoted or (words[#words] or ""):find("^%-%a$")
+    local is_joined = quote or (words[#words] or ""):find("^%-%a$")
     words[is_joined and #words or #words + 1] = is_joined and words[#words] .. " " .. word or word
-    local _, quotes = word:gsub("'\\''", ""):gsub("'", "")
-    is_quoted = is_quoted ~= (quotes % 2 == 1)
+    for mark in word:gsub("'\\''", ""):gmatch("['\"]") do
+      if not quote then quote = mark elseif mark == quote then quote = nil end
+    end
   end
   local lines = fill(words, width - 4)
   for index, line in ipairs(lines) do
