@@ -220,6 +220,11 @@ static void apply_limit(struct sim_result *result, const struct sim_limit *limit
     }
 }
 
+static double number_at(const json_t *object, const char *key)
+{
+    return json_number_value(json_object_get(object, key));
+}
+
 /* Returns the entry of `service.pods` with this name, or NULL. */
 static const json_t *find_pod(const json_t *service, const char *name)
 {
@@ -232,32 +237,51 @@ static const json_t *find_pod(const json_t *service, const char *name)
     return json_array_get(pods, row);
 }
 
-/* Describes a member of `service` for users. The caller frees the text. */
-static char *describe_service(enum sim_measure measure, const json_t *member, const json_t *pod,
-                              double value)
+/* Formats a number of files, or a duration as format.rough_seconds does in Lua. */
+static void format_amount(enum sim_unit unit, double value, char text_out[48])
+{
+    if (unit == SIM_UNIT_COUNT) {
+        (void)snprintf(text_out, 48, "%.0f file%s", value, value == 1 ? "" : "s");
+    } else if (value < 119.5) {
+        (void)snprintf(text_out, 48, "%.*f s", value < 0.95, fmax(value, 0.1));
+    } else if (value < 119.5 * 60) {
+        (void)snprintf(text_out, 48, "%.0f min", value / 60);
+    } else {
+        (void)snprintf(text_out, 48, "%g h", round(value / 360) / 10);
+    }
+}
+
+static char *describe_incomplete(const json_t *pod, const char *total)
+{
+    const json_t *missing = json_object_get(pod, "missing");
+    const json_t *doubled = json_object_get(pod, "doubled");
+    const bool is_doubled = number_at(doubled, "seconds") > number_at(missing, "seconds");
+    char files[48], own[48];
+    format_amount(SIM_UNIT_COUNT, number_at(is_doubled ? doubled : missing, "files_max"), files);
+    format_amount(SIM_UNIT_SECONDS, number_at(pod, "incomplete_s"), own);
+    const bool is_all = strcmp(own, total) == 0;
+    return sim_format("%s answers queries %s up to %s%s, for %s%s%s",
+                      sim_json_get_text(pod, "name"), is_doubled ? "with the rows of" : "without",
+                      files, is_doubled ? " doubled" : "", own,
+                      is_all ? "" : ", and all pods together for ", is_all ? "" : total);
+}
+
+/* Describes a measure of `service` in the words of `replisim check`. The caller frees the text. */
+static char *describe_service(enum sim_measure measure, const json_t *pod, double value)
 {
     const char *name = pod == NULL ? "a node" : sim_json_get_text(pod, "name");
     char amount[48];
-    if (sim_measure_unit(measure) == SIM_UNIT_COUNT) {
-        (void)snprintf(amount, sizeof amount, "%.0f file%s", value, value == 1 ? " was" : "s were");
-    } else {
-        (void)snprintf(amount, sizeof amount, value < 100 ? "%.3g s" : "%.0f s", value);
-    }
+    format_amount(sim_measure_unit(measure), value, amount);
     switch (measure) {
-    case SIM_MEASURE_INCOMPLETE:
-        return sim_format("results were incomplete for %s: %s answered queries with up to %" PRIu64
-                          " files missing and %" PRIu64 " doubled",
-                          amount, name,
-                          sim_json_get_count(json_object_get(pod, "missing"), "files_max"),
-                          sim_json_get_count(json_object_get(pod, "doubled"), "files_max"));
-    case SIM_MEASURE_NO_READER: return sim_format("no reader answered queries for %s", amount);
-    case SIM_MEASURE_NO_LEADER: return sim_format("the cluster had no leader for %s", amount);
+    case SIM_MEASURE_INCOMPLETE: return describe_incomplete(pod, amount);
+    case SIM_MEASURE_NO_READER: return sim_format("no reader answers queries for %s", amount);
+    case SIM_MEASURE_NO_LEADER:
+        return sim_format("the cluster has no leader to register new files for %s", amount);
     case SIM_MEASURE_UNREGISTERED:
-        return sim_format("%s acknowledged and never registered, first %s on %s", amount,
-                          sim_json_get_text(member, "path"), name);
+        return sim_format("%s acknowledges %s that the cluster never registers", name, amount);
     default:
-        return sim_format("%s lost that had time to be copied, first %s on %s", amount,
-                          sim_json_get_text(member, "path"), name);
+        return sim_format("%s %s lost with %s, although there was time to make a copy", amount,
+                          value == 1 ? "is" : "are", name);
     }
 }
 
@@ -266,7 +290,7 @@ static void apply_service_limit(struct sim_result *result, const struct sim_limi
     const char *name = sim_measure_name(limit->measure);
     const json_t *member = json_object_get(result->service, name);
     const bool is_count = sim_measure_unit(limit->measure) == SIM_UNIT_COUNT;
-    const double value = json_number_value(json_object_get(member, is_count ? "count" : "seconds"));
+    const double value = number_at(member, is_count ? "count" : "seconds");
     char text[128];
     if (member == NULL) {
         (void)snprintf(text, sizeof text,
@@ -275,13 +299,11 @@ static void apply_service_limit(struct sim_result *result, const struct sim_limi
         sim_warnings_add(&result->warnings, text, true);
     } else if (value > limit->amount) {
         const json_t *pod = find_pod(result->service, sim_json_get_text(member, "pod"));
-        char *what = describe_service(limit->measure, member, pod, value);
+        char *what = describe_service(limit->measure, pod, value);
         char *detail = sim_format("%s (at most %s=%s allowed)", what, name, limit->text);
         (void)snprintf(text, sizeof text, LIMIT_PLACE "%s", name);
         add_judgement(result, text, sim_json_get_text(pod, "node"),
-                      is_count ? result->virtual_seconds
-                               : json_number_value(json_object_get(member, "first_s")),
-                      detail);
+                      is_count ? result->virtual_seconds : number_at(member, "first_s"), detail);
         free(what);
         free(detail);
     }
