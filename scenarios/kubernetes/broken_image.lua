@@ -19,7 +19,7 @@ return {
   about = "A pod that was in a crash loop until a forced rollback gets the files that it missed, and drops those that "
     .. "were deleted.",
   params = { noticed = "5m", every = "10s" },
-  cluster = { writers = 3, readers = 0 },
+  cluster = { writers = 3, readers = 0, config = { shutdown_timeout = "5s" } },
   closing = "short",
   expect = { lost = 0 },
   breaks = {

@@ -22,7 +22,7 @@ return {
   about = "An update is staged by a partition, one pod at a time, and each pod has all files before the next one's "
     .. "turn.",
   params = { every = "2s", soak = "20s" },
-  cluster = { writers = 3, readers = 0 },
+  cluster = { writers = 3, readers = 0, config = { shutdown_timeout = "55s" } },
   closing = "short",
   expect = { lost = 0 },
   breaks = {

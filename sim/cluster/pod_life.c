@@ -584,13 +584,14 @@ static void on_grace_over(void *context, uint64_t argument)
 /* The rest of a stop mostly takes milliseconds, and a few seconds where others do not answer. */
 #define REST_MAX_NS (5 * RP_NS_PER_S)
 
-/* What an operator does: `shutdown_timeout` leaves room within the grace, unless it was set. */
+/* A real node does not know its grace period, and neither does one that has a controller. Without a controller the
+ * scenario stands for an operator who fits `shutdown_timeout` to each stop, unless the key is set. */
 static void begin_stop(struct sim_pod *pod)
 {
     rp_time_ns grace_ns = pod->grace_ns;
     rp_time_ns limit_ns = grace_ns - (grace_ns / 2 < REST_MAX_NS ? grace_ns / 2 : REST_MAX_NS);
     rp_time_ns set_ns = sim_pod_config(pod)->shutdown_timeout_ns;
-    if (set_ns == RP_SHUTDOWN_TIMEOUT_NS) {
+    if (pod->keeper == NULL && set_ns == RP_SHUTDOWN_TIMEOUT_NS) {
         rp_node_limit_handover(pod->node, limit_ns);
     }
     rp_ignore(rp_node_stop(pod->node, on_node_stopped, pod));

@@ -90,6 +90,19 @@ return function(t, rule)
     t.same(t.told(set, "Killing Exited"), "0 Killing web-0, 30 Exited web-0")
   end, PAIR)
 
+  for grace, exit_s in pairs{ [10] = 10, [100] = 25 } do
+    rule(("a node does not know its grace of %d s"):format(grace), "docs/kubernetes.md", function(c)
+      local set, node = one(c, { role = "writer", terminationGracePeriodSeconds = grace, volumeClaimTemplates = {} })
+      c:node("reader-1"):pause(200)
+      node:flush{}
+      local began = c:now()
+      node:delete_pod()
+      c:wait(function() return not node:up() end)
+      local took_s = c:now() - began
+      c:check(took_s >= exit_s and took_s < exit_s + 9, ("%s stopped after %g s"):format(set.name, took_s))
+    end, PAIR)
+  end
+
   rule("a deletion may name a grace of its own", LIFE .. "#pod-termination-forced", function(c)
     local set, node = one(c, { terminationGracePeriodSeconds = 5 })
     node:pause(100)
