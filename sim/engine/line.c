@@ -82,12 +82,7 @@ static void dequeue_transfer(struct sim_load *load)
     struct sim_flow *flow = load->flow;
     load->flow = NULL;
     if (flow->first != load) {
-        struct sim_load *before = flow->first;
-        while (before->next != load) {
-            before = before->next;
-        }
-        before->next = load->next;
-        flow->last = flow->last == load ? before : flow->last;
+        RP_QUEUE_REMOVE(flow->first, flow->last, load);
         return;
     }
     advance_flows_to_now(flow->line);
@@ -122,6 +117,7 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
     flow->line = line;
     if (flow->first != NULL) {
         flow->last->next = load;
+        load->previous = flow->last;
         flow->last = load;
         return;
     }

@@ -14,7 +14,8 @@
 
 /* A load: bytes in transit on a shared link. The caller owns the memory. */
 struct sim_load {
-    struct sim_load *next; /* the next load of the same flow */
+    /* The loads of the same flow. `previous` is not valid in the first. */
+    struct sim_load *next, *previous;
     struct sim_flow *flow; /* NULL if the load is not queued on a link */
     size_t size_bytes;
     rp_time_ns
