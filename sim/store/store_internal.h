@@ -24,6 +24,7 @@ struct store_record {
     uint32_t number;               /* its place in the `objects` of every table */
     uint32_t holder_count;         /* tables that have an object under it */
     struct store_object *last_put; /* owned reference, or NULL: what sim_store_put made last */
+    bool is_plain;                 /* every release stores the path `name` under this name */
     uint8_t text[];
 };
 

@@ -95,8 +95,9 @@ static struct store_record *find_name(const struct sim_store *store, struct rp_v
 
 struct store_record *store_find(const struct sim_store *store, struct rp_view path)
 {
-    if (store->names == NULL) {
-        return find_name(store, path);
+    struct store_record *known = rp_table_get(&store->table.index->by_name, path);
+    if (store->names == NULL || (known != NULL && known->is_plain)) {
+        return store_table_get(&store->table, known) == NULL ? NULL : known;
     }
     struct rp_buffer scratch;
     struct rp_view name;
@@ -121,6 +122,9 @@ int store_record_of(struct sim_store *store, struct rp_view path, struct store_r
     if (sim_store_object_name(store, path, &scratch, &name)) {
         *record_out = store_index_add(store->table.index, name);
         error = *record_out == NULL ? RP_ERR_NOMEM : 0;
+    }
+    if (error == 0 && store->names != NULL && !(*record_out)->is_plain) {
+        (*record_out)->is_plain = is_plain(name);
     }
     rp_buffer_clear(&scratch);
     return error;
