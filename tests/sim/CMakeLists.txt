@@ -45,6 +45,7 @@ replisim_add_test(sim.leave SOURCES consensus/test_leave.c consensus/consensus_h
 replisim_add_test(sim.libraft_guards SOURCES consensus/test_libraft_guards.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.longer_log SOURCES consensus/test_longer_log.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.history SOURCES cluster/test_history.c LINK replisim_script LABELS sim TIMEOUT 120)
+replisim_add_test(sim.service SOURCES cluster/test_service.c LINK replisim_script LABELS sim slow TIMEOUT 120)
 replisim_add_test(sim.loss SOURCES cluster/test_loss.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.members SOURCES consensus/test_members.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.old_term SOURCES consensus/test_old_term.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
