@@ -47,7 +47,7 @@ def run_arguments(scenario: str, *settings: str) -> list[str]:
 
 
 def check(title: str, value: float, limit: float) -> bool:
-    print(f"{title}: {value:.2f}, at most {limit}{'' if value <= limit else '  FAILED'}", flush=True)
+    print(f"{title}: {value:.3f}, at most {limit}{'' if value <= limit else '  FAILED'}", flush=True)
     return value <= limit
 
 
@@ -64,7 +64,10 @@ def check_growth(program: str) -> bool:
     idle_rate = (long.field("events") - short.field("events")) / 3600
 
     def busy_events(size: str) -> float:
-        cost = run("flushes=false", f"bytes={size}")
+        # Two more kinds of work follow the clock, not the copies: the daily scrub, and the polls of a catch-up that
+        # waits for room in the queue.
+        cost = measure([program, *run_arguments("production_size", "flushes=false", f"bytes={size}"),
+                        "--config", "scrub_interval=0", "--config", "replication_queue_size=20000"])
         return (cost.field("events") - idle_rate * cost.field("virtual_seconds")) / copy_count(cost)
 
     before, large, after = run(), run("files=100000"), run()
@@ -78,22 +81,26 @@ def check_growth(program: str) -> bool:
     ])
 
 
-def compare(title: str, program: str, baseline: str, arguments: list[str]) -> bool:
-    """Fails if the program is clearly slower than the baseline."""
-    rounds = [(measure([program, *arguments]), measure([baseline, *arguments])) for _ in range(ROUNDS)]
-    new, old = rounds[0]
-    print(f"{title}: {new.cpu_s:.1f} s and {new.memory_mib:.0f} MiB; the baseline {old.cpu_s:.1f} s and "
-          f"{old.memory_mib:.0f} MiB; memory ratio {new.memory_mib / old.memory_mib:.2f}")
-    return check("  CPU time to the baseline's", statistics.median(a.cpu_s / b.cpu_s for a, b in rounds), 1.15)
+def compare(title: str, programs: list[str], baseline: str, arguments: list[str]) -> bool:
+    """Runs the programs in turns with the baseline. Fails if one is clearly slower."""
+    rounds = [[measure([each, *arguments]) for each in [baseline, *programs]] for _ in range(ROUNDS)]
+    print(f"{title}: the baseline takes {rounds[0][0].cpu_s:.1f} s and {rounds[0][0].memory_mib:.0f} MiB")
+    is_good = True
+    for column, program in enumerate(programs, 1):
+        memory_ratio = rounds[0][column].memory_mib / rounds[0][0].memory_mib
+        cpu_ratio = statistics.median(costs[column].cpu_s / costs[0].cpu_s for costs in rounds)
+        is_good = check(f"  {program}: memory {memory_ratio:.2f}, CPU time", cpu_ratio, 1.15) and is_good
+    return is_good
 
 
 def compare_all(program: str, packaged: str, baseline: str) -> bool:
+    both = list(dict.fromkeys([program, packaged]))
     sweep = ["sweep", "--jobs", "1", "--seeds"]
     return all([
-        compare("10,000 files of 20 MiB", program, baseline, run_arguments("production_size")),
-        compare("100,000 files of 4 KiB", program, baseline, run_arguments("many_files")),
-        compare("storm, 20 seeds", packaged, baseline, [*sweep, "1..20", "scenarios/nemesis/storm.lua"]),
-        compare("the library", packaged, baseline, [*sweep, "1..1", "scenarios"]),
+        compare("10,000 files of 20 MiB", both, baseline, run_arguments("production_size")),
+        compare("100,000 files of 4 KiB", both, baseline, run_arguments("many_files")),
+        compare("storm, 20 seeds", [packaged], baseline, [*sweep, "1..20", "scenarios/nemesis/storm.lua"]),
+        compare("the library", [packaged], baseline, [*sweep, "1..1", "scenarios"]),
     ])
 
 
