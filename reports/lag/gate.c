@@ -24,12 +24,18 @@ static bool parse_percentage(const char *text, double *factor_out)
     return strcmp(end, "%") == 0 && isfinite(*factor_out);
 }
 
+#define SERVICE_REFUSAL "reports do not have this measure; limit it with run or sweep"
+
 static bool parse_absolute_limit(const char *text, struct many_regression_gate *gate_out,
                                  char why_out[SIM_LIMIT_NOTE_BYTES])
 {
     struct sim_limit limit = {.amount = 0};
     bool is_read = sim_limit_parse(text, &limit, why_out);
     *gate_out = (struct many_regression_gate){.measure = limit.measure, .amount = limit.amount};
+    if (is_read && limit.measure >= SIM_MEASURE_SERVICE_FIRST) {
+        snprintf(why_out, SIM_LIMIT_NOTE_BYTES, "%s", SERVICE_REFUSAL);
+        return false;
+    }
     return is_read;
 }
 
@@ -39,6 +45,9 @@ bool many_gate_parse(const char *text, struct many_regression_gate *gate_out,
     char why[SIM_LIMIT_NOTE_BYTES];
     *gate_out = (struct many_regression_gate){.factor = 0};
     const char *value = sim_limit_parse_name(text, &gate_out->measure, why);
+    if (value != NULL && gate_out->measure >= SIM_MEASURE_SERVICE_FIRST) {
+        return report_invalid_option("--gate", text, SERVICE_REFUSAL, note_out);
+    }
     bool takes_percentage = value != NULL && sim_measure_unit(gate_out->measure) != SIM_UNIT_COUNT;
     if ((takes_percentage && parse_percentage(value, &gate_out->factor)) ||
         parse_absolute_limit(text, gate_out, why)) {

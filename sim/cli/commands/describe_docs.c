@@ -73,8 +73,15 @@ bool cli_describe_figure(const char *name)
     for (enum sim_measure measure = 0; measure < SIM_MEASURE_COUNT; measure++) {
         if (strcmp(sim_measure_name(measure), name) == 0) {
             const enum sim_unit unit = sim_measure_unit(measure);
-            cli_describe_heading(name, "figure of replisim report");
+            const bool is_service = measure >= SIM_MEASURE_SERVICE_FIRST;
+            cli_describe_heading(name, is_service ? "measure of Kubernetes pods"
+                                                  : "figure of replisim report");
             print_wrapped(sim_measure_about(measure));
+            if (is_service) {
+                printf("\n  limit for each run   replisim run SCENARIO --at-most %s=%s\n", name,
+                       limits[unit]);
+                return true;
+            }
             printf("\n  must not get worse   replisim report new.db --against old.db --gate %s=%s\n"
                    "  limit for each run   replisim report new.db --at-most %s=%s\n",
                    name, unit == SIM_UNIT_COUNT ? "0" : "5%", name, limits[unit]);
