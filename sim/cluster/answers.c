@@ -21,8 +21,8 @@ struct sim_answers {
     size_t slot_count, slot_max;
     struct change *changes; /* since the last update */
     size_t change_count, change_max;
-    struct deadline
-        *deadlines; /* the ends of tolerances, in order; those before `next` have passed */
+    /* The ends of tolerances, in order. Those before `next` have passed. */
+    struct deadline *deadlines;
     size_t next, deadline_count, deadline_max;
     struct sim_rows **stranded; /* rows whose tolerance starts again when their pod does */
     size_t stranded_count, stranded_max;
@@ -30,7 +30,7 @@ struct sim_answers {
 
 static bool has_rows_on_disk(const struct sim_pod *pod, const struct sim_rows *rows)
 {
-    for (size_t row = 0; row < rows->holder_count; row += 1) {
+    for (size_t row = rows->holder_count; row-- > 0;) { /* The newest is the most likely. */
         const struct sim_version *holder = rows->holders[row];
         if (sim_store_verify(pod->store, holder->path, holder->key, holder->length_bytes)) {
             return true;
@@ -162,7 +162,11 @@ void sim_answers_changed(struct sim_answers *answers, struct sim_pod *pod, struc
 rp_time_ns sim_answers_update(struct sim_answers *answers, rp_time_ns now_ns)
 {
     for (size_t row = 0; row < answers->change_count; row += 1) {
-        apply_change(answers, &answers->changes[row]);
+        const struct change *change = &answers->changes[row];
+        if (row == 0 || change->pod != change[-1].pod ||
+            change->path.bytes != change[-1].path.bytes) {
+            apply_change(answers, change);
+        }
     }
     answers->change_count = 0;
     for (size_t row = answers->stranded_count; row-- > 0;) {
@@ -190,6 +194,8 @@ rp_time_ns sim_answers_update(struct sim_answers *answers, rp_time_ns now_ns)
 const struct sim_pod_answers *sim_answers_of(struct sim_answers *answers, struct sim_pod *pod)
 {
     if (!is_scanned(pod)) {
+        const struct rp_manifest *manifest = rp_node_manifest(pod->node);
+        pod->answers.follows_manifest = manifest != NULL && rp_manifest_knows_merges(manifest);
         pod->answers.life = pod->life;
         pod->answers.missing_count = pod->answers.doubled_count = 0;
         for (size_t row = 0; row < answers->slot_count; row += 1) {

@@ -10,7 +10,8 @@
 
 /* The counts of one pod. */
 struct sim_pod_answers {
-    uint64_t life; /* the process that was scanned; 0 if a scan is needed */
+    uint64_t life;         /* the process that was scanned; 0 if a scan is needed */
+    bool follows_manifest; /* the node's manifest decides which files a query reads (reads.h) */
     uint64_t missing_count, doubled_count;
     uint8_t
         *read_counts; /* by `sim_rows.slot`: from how many files a query reads the rows, up to 2 */

@@ -28,8 +28,8 @@ static enum sim_serving serving_of(const struct sim_pod *pod)
     return is_serving ? SIM_SERVING_YES : SIM_SERVING_NO;
 }
 
-/* Reports whether the node answers queries, after anything that may change that. A frozen node does not. */
-static void note_state(struct sim_pod *pod)
+/* Reports whether the node answers queries. A frozen node does not. */
+static void note_serving(struct sim_pod *pod)
 {
     static const char *const TEXTS[] = {
         [SIM_SERVING_IF_READY] = "", [SIM_SERVING_NO] = "no", [SIM_SERVING_YES] = "yes"};
@@ -47,14 +47,26 @@ static void note_state(struct sim_pod *pod)
         says = SIM_NODE_READY;
     }
     sim_staleness_says(pod->world->run->staleness, pod->number, says, sim_world_now(pod->world));
+}
+
+/* Call this after anything that may change the state of the process. */
+static void note_state(struct sim_pod *pod)
+{
+    note_serving(pod);
     sim_service_changed(pod->world);
 }
 
+/* Every sync of the controllers calls this, and mostly changes nothing. */
 void sim_pod_set_in_service(struct sim_pod *pod, bool is_in_service)
 {
+    const bool was_in_service = pod->is_in_service;
+    const enum sim_serving serving = pod->serving;
     pod->is_in_service = is_in_service;
     if (pod->state != SIM_POD_DOWN) {
-        note_state(pod);
+        note_serving(pod);
+    }
+    if (is_in_service != was_in_service || pod->serving != serving) {
+        sim_service_changed(pod->world);
     }
 }
 

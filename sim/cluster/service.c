@@ -47,6 +47,8 @@ struct sim_service {
     struct sim_service_pod **pods;
     size_t pod_count, pod_max;
     bool has_readers;
+    bool is_leader_known; /* only files have changed since `leader` was determined */
+    const char *leader;
     struct outage incomplete, no_reader, no_leader;
     struct lane leaders;
 };
@@ -166,7 +168,9 @@ static void sample(struct sim_service *service, rp_time_ns true_ns)
     for (size_t index = 0; index < service->pod_count; index += 1) {
         wrong_count += record_pod(service->pods[index], now_ns);
     }
-    const char *leader = leader_name(world);
+    const char *leader = service->is_leader_known ? service->leader : leader_name(world);
+    service->leader = leader;
+    service->is_leader_known = true;
     record_outage(&service->incomplete, wrong_count, now_ns);
     record_outage(&service->no_reader, !has_reader, now_ns);
     record_outage(&service->no_leader, leader == NULL, now_ns);
@@ -186,6 +190,7 @@ void sim_service_changed(struct sim_world *world)
 {
     if (world->service != NULL) {
         world->service->sample_at_ns = sim_world_true_now(world);
+        world->service->is_leader_known = false;
     }
 }
 
@@ -193,7 +198,7 @@ void sim_service_path_changed(struct sim_world *world, struct sim_pod *pod, stru
 {
     if (world->service != NULL) {
         sim_answers_changed(world->service->answers, pod, path);
-        sim_service_changed(world);
+        world->service->sample_at_ns = sim_world_true_now(world);
     }
 }
 
@@ -201,7 +206,7 @@ void sim_service_promised(struct sim_world *world, struct sim_rows *rows)
 {
     if (world->service != NULL) {
         sim_answers_promised(world->service->answers, rows);
-        sim_service_changed(world);
+        world->service->sample_at_ns = sim_world_true_now(world);
     }
 }
 
@@ -212,8 +217,8 @@ void sim_service_observe(struct sim_pod *pod, const struct rp_observation *seen)
     case RP_SEE_FILE_DELETED:
     case RP_SEE_FILE_WAITS:
     case RP_SEE_PUBLISHED:
-    case RP_SEE_PRESENT: /* These can change which files `current` reads (reads.h). */
-        if (pod->answers.life == pod->life) {
+    case RP_SEE_PRESENT:
+        if (pod->answers.follows_manifest && pod->answers.life == pod->life) {
             sim_service_path_changed(pod->world, pod, seen->path);
         }
         break;
