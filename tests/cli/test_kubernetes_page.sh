@@ -13,9 +13,9 @@ PATH=$(dirname "$program"):$PATH
 prints_as_shown "$sources/docs/kubernetes.md" 7
 
 # Pods that the StatefulSet still wants count as down until the end, not as retired. With no peer left running, they
-# first use their whole grace period.
+# first use their whole shutdown_timeout.
 run run full_stop.lua --json
-grep -Eq '"reader-2":\{[^}]*"down":(559|560)\.' out.txt || fail "time down: $(grep -o '"reader-2":{[^}]*}' out.txt)"
+grep -Eq '"reader-2":\{[^}]*"down":(574|575)\.' out.txt || fail "time down: $(grep -o '"reader-2":{[^}]*}' out.txt)"
 
 for story in "$sources"/scenarios/kubernetes/[a-z]*.lua; do
     grep -q "\`$(basename "$story" .lua)\`" "$sources/docs/kubernetes.md" || fail "the page does not name $story"
