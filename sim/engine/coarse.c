@@ -6,6 +6,7 @@
 #define FINE_COUNT_MIN UINT64_C(3)     /* fewer fine pieces take no more events than a coarse one */
 #define FINE_COUNT_MAX UINT64_C(16384) /* 4 GiB, which keeps the arithmetic of lines in range */
 #define DEMAND_FULL    UINT64_C(1024)
+#define WEIGHT_UNIT_NS UINT64_C(4000)
 #define WARM_UP_COUNT  UINT64_C(4)
 #define SAMPLE_COUNT   UINT64_C(64)
 
@@ -36,6 +37,12 @@ void sim_coarse_add_line(struct sim_coarse *piece, enum sim_stage stage, struct 
 static rp_time_ns fine_time(const struct sim_coarse_share *share)
 {
     return sim_line_transfer_ns(share->fine_size, share->line->bytes_per_s);
+}
+
+/* A disk serves its transfers in turn, a fine piece each, so their shares of its time follow the cost of their pieces. */
+static uint64_t weight_of(const struct sim_coarse_share *share)
+{
+    return share->stage == SIM_STAGE_NETWORK ? 1 : fine_time(share) / WEIGHT_UNIT_NS + 1;
 }
 
 /* Draws from a range of durations with 21 random bits, so that one random word serves all three stages. */
@@ -176,7 +183,8 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, st
     uint64_t fine_count = smaller(piece->fine_count, FINE_COUNT_MAX);
     for (uint32_t row = 0; row < piece->share_count; row += 1) {
         const struct sim_coarse_share *share = &piece->shares[row];
-        const rp_time_ns shared_ns = fine_time(share) * (share->line->flow_count + 1);
+        const rp_time_ns shared_ns =
+            fine_time(share) + fine_time(share) / weight_of(share) * share->line->weight;
         fine_count = smaller(fine_count, piece->duration_max_ns / larger(shared_ns, 1));
     }
     if (fine_count < FINE_COUNT_MIN) {
@@ -203,8 +211,10 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, st
     piece->waiting_count = piece->share_count;
     for (uint32_t row = 0; row < piece->share_count; row += 1) {
         struct sim_coarse_share *share = &piece->shares[row];
-        share->load = (struct sim_load){
-            .turn_ns = fine_time(share), .passed = on_line_passed, .context = piece};
+        share->load = (struct sim_load){.weight = weight_of(share),
+                                        .turn_ns = fine_time(share),
+                                        .passed = on_line_passed,
+                                        .context = piece};
         sim_line_add(share->line, share->flow, &share->load, piece->fine_count * share->fine_size);
     }
     piece->deadline = sim_event_queue_add(

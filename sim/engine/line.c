@@ -8,7 +8,7 @@ rp_time_ns sim_line_transfer_ns(uint64_t size_bytes, uint64_t bytes_per_s)
     return bytes_per_s == 0 ? 0 : size_bytes * RP_NS_PER_S / bytes_per_s;
 }
 
-/* Gives every active flow an equal share of the time since the last call. The remainder of that division carries over
+/* Gives every active flow its share of the time since the last call. The remainder of that division carries over
  * to the next call. */
 static void advance_flows_to_now(struct sim_line *line)
 {
@@ -20,18 +20,19 @@ static void advance_flows_to_now(struct sim_line *line)
     if (now_ns < line->now_ns) {
         return; /* interleaved work occupies the link */
     }
-    uint64_t part_ns = (now_ns - line->now_ns) / line->flow_count;
+    uint64_t part_ns = (now_ns - line->now_ns) / line->weight;
     uint64_t left_ns = line->first->end_ns - line->served_ns;
     part_ns = part_ns < left_ns ? part_ns : left_ns;
     line->served_ns += part_ns;
-    line->now_ns += part_ns * line->flow_count;
+    line->now_ns += part_ns * line->weight;
 }
 
 /* Returns how much of the flow's first load had not been transmitted when the link was last advanced. */
 static uint64_t bytes_left(const struct sim_flow *flow)
 {
     const struct sim_line *line = flow->line;
-    return ((flow->end_ns - line->served_ns) * line->bytes_per_s + RP_NS_PER_S - 1) / RP_NS_PER_S;
+    const rp_time_ns left_ns = (flow->end_ns - line->served_ns) * flow->first->weight;
+    return (left_ns * line->bytes_per_s + RP_NS_PER_S - 1) / RP_NS_PER_S;
 }
 
 static void deactivate_flow(struct sim_flow *flow)
@@ -39,6 +40,7 @@ static void deactivate_flow(struct sim_flow *flow)
     struct sim_line *line = flow->line;
     RP_QUEUE_REMOVE(line->first, line->last, flow);
     line->flow_count -= 1;
+    line->weight -= flow->first->weight;
     line->round_ns -= flow->first->turn_ns;
 }
 
@@ -47,13 +49,15 @@ static void activate_flow(struct sim_flow *flow)
 {
     struct sim_line *line = flow->line;
     flow->end_ns =
-        line->served_ns + sim_line_transfer_ns(flow->first->size_bytes, line->bytes_per_s);
+        line->served_ns +
+        sim_line_transfer_ns(flow->first->size_bytes, line->bytes_per_s) / flow->first->weight;
     struct sim_flow *before = line->last;
     while (before != NULL && before->end_ns > flow->end_ns) {
         before = before->previous;
     }
     RP_QUEUE_INSERT(line->first, line->last, before, flow);
     line->flow_count += 1;
+    line->weight += flow->first->weight;
     line->round_ns += flow->first->turn_ns;
 }
 
@@ -63,7 +67,7 @@ static void schedule_next_completion(struct sim_line *line)
 {
     rp_time_ns due_ns = RP_TIME_NEVER;
     if (line->first != NULL) {
-        due_ns = line->now_ns + (line->first->end_ns - line->served_ns) * line->flow_count;
+        due_ns = line->now_ns + (line->first->end_ns - line->served_ns) * line->weight;
     }
     if (line->event != 0 && line->event_ns == due_ns) {
         return;
@@ -114,6 +118,7 @@ void sim_line_add(struct sim_line *line, struct sim_flow *flow, struct sim_load 
     load->next = NULL;
     load->flow = flow;
     load->size_bytes = size_bytes;
+    load->weight = load->weight == 0 ? 1 : load->weight;
     flow->line = line;
     if (flow->first != NULL) {
         flow->last->next = load;
@@ -165,7 +170,8 @@ void sim_line_set_rate(struct sim_line *line, uint64_t bytes_per_s)
 {
     advance_flows_to_now(line);
     for (struct sim_flow *flow = line->first; flow != NULL; flow = flow->next) {
-        flow->end_ns = line->served_ns + sim_line_transfer_ns(bytes_left(flow), bytes_per_s);
+        flow->end_ns = line->served_ns +
+                       sim_line_transfer_ns(bytes_left(flow), bytes_per_s) / flow->first->weight;
     }
     line->bytes_per_s = bytes_per_s;
     schedule_next_completion(line);

@@ -3,8 +3,8 @@
  * flow with queued data gets an equal share, so a small sender is not held up by a large one. The loads (blocks of
  * bytes) of one flow are transmitted in order, and the total never exceeds the link's rate.
  *
- * The model is exact processor sharing. `served_ns` is the transmission time, at the full rate, that each busy flow has
- * received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's `end_ns`.
+ * The model is exact processor sharing. `served_ns` is the transmission time, at the full rate, that each busy flow of
+ * weight 1 has received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's `end_ns`.
  * When the number of flows changes, only the growth rate of `served_ns` changes, so no flow needs an update. Each load
  * costs one event. */
 #ifndef REPLISIM_SIM_ENGINE_LINE_H
@@ -18,8 +18,8 @@ struct sim_load {
     struct sim_load *next, *previous;
     struct sim_flow *flow; /* NULL if the load is not queued on a link */
     size_t size_bytes;
-    rp_time_ns
-        turn_ns; /* for a coarse piece, the time that each of its fine pieces takes on this link */
+    uint64_t weight;    /* its share of the link, relative to other loads; 0 counts as 1 */
+    rp_time_ns turn_ns; /* for a coarse piece, the time of each fine piece on this link */
     /* called once transmitted; must not add or remove loads on this link */
     void (*passed)(void *context);
     void *context;
@@ -40,9 +40,9 @@ struct sim_line {
     rp_time_ns now_ns;             /* when served_ns was last updated */
     uint64_t served_ns;
     uint32_t flow_count; /* the number of flows with queued data */
+    uint64_t weight;     /* the sum over the loads that are being transmitted */
     rp_time_ns round_ns; /* the sum of `turn_ns` over the loads that are being transmitted */
-    uint64_t
-        demand; /* the part of this link, in 1024ths, that the coarse pieces under way could use */
+    uint64_t demand;     /* what the coarse pieces under way could use of it, in 1024ths */
     struct sim_flow *first, *last;
     sim_event event; /* fires when the earliest transfer is complete */
     rp_time_ns event_ns;

@@ -24,6 +24,7 @@ local CASES = {
   fast_network = { network = { latency = "50us..100us" } },
   far_apart = { network = { latency = "8ms..12ms" } },
   cloud_disks = { storage = { read = "250MB/s", write = "125MB/s", latency = "500us..1500us" } },
+  slow_reads = { storage = { read = "100MB/s" }, new_bytes = "16MiB", every = "2s" },
   kept_volume = { volume = "keep", files = 400 },
   slow_link = {
     files = 8,
