@@ -24,5 +24,15 @@ return {
     c:settle("1m")
     c:check(reader:stats().obsolete > before.obsolete, "no fetch was overtaken: nothing is shown")
     c:check(reader:stats().body_bytes - before.body_bytes == 1024, "bytes of the old version were taken")
+
+    -- A node keeps the entry of a file that it has verified. After its own rewrite, only the manifest has the old one.
+    path = server:flush{}[1]
+    c:settle("1m")
+    c:attacker{ on_path = { server, other } }:drop{ type = "ForwardApply", for_ = "1s" }
+    server:rewrite(path, { bytes = "1KiB" })
+    server:disk{ stuck = "30s" }
+    reader:remove(path)
+    reader:scrub()
+    c:wait(function() return reader:has(path) and reader:holds_all() end, "5m", "the new version arrives")
   end,
 }
