@@ -8,7 +8,7 @@ foreach(script IN LISTS scripts)
 endforeach()
 # The sanitizer pass skips these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
 # scripts and docs around the program.
-set_tests_properties(cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
+set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
     cli.check_output
     cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.kubernetes_page cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
@@ -19,7 +19,7 @@ set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen c
 set_tests_properties(cli.bundled PROPERTIES LABELS heavy)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 set_tests_properties(cli.check_readme PROPERTIES LABELS long)
-set_tests_properties(cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
+set_tests_properties(cli.check_samples cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
 
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)

@@ -8,7 +8,7 @@ local candidate = {}
 
 ---@class preflight.Step one change, applied to some workloads
 ---@field change preflight.Change
----@field proposals preflight.Proposal[] each also has `workload`, `value` (the patched object), `file` and `line`
+---@field proposals preflight.Proposal[]
 
 ---@class preflight.Candidate
 ---@field context preflight.Context with the patched model, or with --to the patched target

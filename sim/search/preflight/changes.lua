@@ -22,10 +22,15 @@ local patch = require "sim.search.preflight.patch"
 ---@field command? string a shell command to run before the patch
 ---@field caution? string
 ---@field must_recreate? boolean Kubernetes refuses the patch in place
+---@field workload? string candidate.lua sets this field and the following ones
+---@field value? table the object to patch
+---@field file? string the position of `at`
+---@field line? integer
 
 ---@class preflight.Change
 ---@field name string
 ---@field size integer how much it costs its user; the search recommends the smallest
+---@field is_for_all? boolean the workloads must agree in it, so it is never applied to only some
 ---@field helps string the kinds of symptom that it can remove
 ---@field propose fun(site: preflight.Site): preflight.Proposal? returns nil if the change does not apply
 
@@ -81,7 +86,10 @@ local function assignment(site, variable, value)
       local rewritten, found = text:gsub("(" .. name .. "=[\"']?)[%w.:,_-]+", "%1" .. value)
       text, count = rewritten, count + found
     end
-    if count > 0 and not (text:upper():find("SECRET=") or text:upper():find("KEY=")) then
+    for _, word in ipairs { "SECRET", "KEY", "TOKEN", "PASSWORD" } do
+      count = text:upper():find(word) and 0 or count
+    end
+    if count > 0 then
       fields[list] = {}
       for word in (text .. "\0"):gmatch("(.-)\0") do table.insert(fields[list], word) end
     end
@@ -275,7 +283,7 @@ local function volume_size(site)
     end
     found.spec, found.must_recreate = { volumeClaimTemplates = claims }, true
     found.caution = "Existing claims keep their size, so expand each of them too."
-  elseif volume.kind == "persistentVolumeClaim" then
+  elseif entry and entry.persistentVolumeClaim then
     for number, object in ipairs(site.model.objects) do
       if object.value.kind == "PersistentVolumeClaim"
         and object.value.metadata.name == entry.persistentVolumeClaim.claimName then
@@ -359,21 +367,23 @@ local function newer_release(site)
   local directory, name, tag = site.workload.image:match("^(.-)([^/:@]+):([^/@]*)[^/]*$")
   if not tag then return end
   local image = directory .. name .. ":" .. tag:gsub("%d+%.%d+%.%d+", NEWEST_ARC)
-  return { cause = "The release of Arc that @ runs has a defect that a later one does not have.",
+  return { cause = "This release of Arc has a defect that a later one does not have.",
     at = site.at .. ".image", text = ("Upgrade @ to Arc %s."):format(NEWEST_ARC),
     spec = container_patch(site, { image = image }) }
 end
 
 -- ---- The table ----------------------------------------------------------------------------------
 
+local FOR_ALL = true
 local ANY = "lost unregistered stuck incomplete no_reader no_leader"
 local changes = {} ---@type preflight.Change[] by ascending size; of equal sizes the search prefers the earlier
 
-local function row(size, name, helps, propose)
-  changes[#changes + 1] = { size = size, name = name, helps = helps, propose = propose }
+local function row(size, name, helps, propose, is_for_all)
+  changes[#changes + 1] =
+    { size = size, name = name, helps = helps, propose = propose, is_for_all = is_for_all }
 end
 
-row(1, "shared-secret", "cannot_start", shared_secret)
+row(1, "shared-secret", "cannot_start", shared_secret, FOR_ALL)
 row(1, "clustering", "cannot_start " .. ANY, switch_on("ENABLED", "Clustering is off in @."))
 row(1, "replication", "cannot_start " .. ANY,
   switch_on("REPLICATION_ENABLED", "Replication is off in @, so its pods copy no files."))
@@ -392,7 +402,7 @@ row(2, "raft-bootstrap", "cannot_start " .. ANY, function(site)
   proposal.caution = "Apply this only after the cluster has formed."
   return proposal
 end)
-row(2, "seeds", "cannot_start unregistered stuck no_leader", seeds)
+row(2, "seeds", "cannot_start unregistered stuck no_leader", seeds, FOR_ALL)
 row(2, "grace-period", "lost unregistered no_leader", grace(45))
 row(2, "query-gate", "incomplete", function(site)
   if is_on(site, "QUERY_GATE_ON_CATCHUP") or not site.model.is_arc then return end
@@ -401,7 +411,11 @@ row(2, "query-gate", "incomplete", function(site)
 end)
 row(2, "max-staleness", "incomplete", function(site)
   if site.model.is_arc then return end
-  return set(site, "MAX_STALENESS", 10, "A pod of @ stays ready too long while it is behind.")
+  return set(site, "MAX_STALENESS", "1m", "A pod of @ stays ready too long while it is behind.")
+end)
+row(2, "longer-max-staleness", "no_reader", function(site)
+  return setting(site, "MAX_STALENESS") and set(site, "MAX_STALENESS", "5m",
+    "max_staleness is so short in @ that one late file makes all its pods unready.") or nil
 end)
 row(2, "reconciliation-interval", "stuck incomplete",
   tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
@@ -426,9 +440,9 @@ row(6, "long-min-ready", "lost no_reader", min_ready())
 row(7, "readers", "lost no_reader", replicas("reader", 2, "@ has a single pod."))
 row(7, "voters", "lost stuck no_leader", function(site)
   if site.model.release == "arc-26.09" then return end -- Its readers do not vote.
-  return replicas("reader", 3, "With so few pods of @, a majority needs every voter.")(site)
+  return replicas("reader", 3, "@ has fewer than three pods, so a majority needs each.")(site)
 end)
-row(7, "writers", ANY, replicas("writer", 3, "With so few pods, @ cannot spare one."))
-row(9, "newer-release", ANY, newer_release)
+row(7, "writers", ANY, replicas("writer", 3, "@ has fewer than three pods, and can spare none."))
+row(9, "newer-release", ANY, newer_release, FOR_ALL)
 
 return changes

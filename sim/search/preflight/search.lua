@@ -40,7 +40,7 @@ local search = {}
 ---@class preflight.Finding
 ---@field id string that of its first symptom
 ---@field kind preflight.SymptomKind that of its first symptom
----@field symptoms preflight.Symptom[] the most costly first
+---@field symptoms preflight.Symptom[] the one for which the fix was searched comes first
 ---@field sentence string that of its first symptom
 ---@field cause? preflight.Cause absent if no fix was found and the manifests show no cause
 ---@field fix? preflight.Fix
@@ -51,13 +51,15 @@ local search = {}
 ---@field open preflight.Symptom[] the symptoms that `base` still has, the most costly first
 ---@field witness table<preflight.Symptom, integer> a seed with which `base` shows each of them
 ---@field outcomes table<string, preflight.Outcome> by name
+---@field has_paired table<string, boolean> by kind of symptom
 
-local COSTS = { cannot_start = 1, no_room = 2, lost = 3, stuck = 4, unregistered = 5,
+local COSTS = { cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5,
   incomplete = 6, no_reader = 7, no_leader = 8 }
 -- The search ends when it has used both, for each ten seeds. Unlike a time limit, this gives one answer on any host.
-local RUNS_MAX, EVENTS_MAX = 280, 300e6
-local BATCH, PAIRS_MAX = 4, 12
-local OTHER_SEEDS = 2 -- the seeds of each other operation that confirm a fix, or one for each pod that it can hit
+local RUNS_MAX, EVENTS_MAX = 230, 150e6
+local RARE = 0.5 -- see `rate` in trial.lua
+local BATCH, PAIRS_MAX = 4, 10
+local OTHER_SEEDS = 2 -- the fewest seeds that confirm a fix for another operation or symptom
 
 -- Each row is a kind of symptom, a violated property, and the defect of Arc in docs/reference.md that explains both.
 local DEFECTS = {
@@ -66,7 +68,7 @@ local DEFECTS = {
     "files that a killed process left whole on its disk are never registered" },
   { "unregistered", "registers-all",
     "a registration is proposed once; failures are counted and forgotten" },
-  { "incomplete", "rows-stay",
+  { "doubled", "rows-stay",
     "queries read all that lies in the folder, so a merged file and its sources count twice" },
   { "lost stuck no_leader", "consensus-safe",
     "a node on an empty volume votes, and can elect a leader that lacks committed files" },
@@ -165,7 +167,7 @@ local function scopes_of(state, tried, symptom)
   for _, proposal in ipairs(tried.steps[1].proposals) do
     table.insert(scopes, { [proposal.workload] = true })
   end
-  for _, scope in ipairs(scopes) do
+  for _, scope in ipairs(tried.steps[1].change.is_for_all and {} or scopes) do
     local variant = state.base ---@type preflight.Candidate?
     for _, step in ipairs(tried.steps) do
       variant = variant and candidate.with(variant, step.change, scope)
@@ -217,7 +219,7 @@ local function pairs_of(singles, symptom)
     for _, pair in ipairs(extensions(single, symptom, (single.side_effect or symptom).kind)) do
       local second = pair.steps[2].change
       if not is_done[second] then
-        found[#found + 1] = pair
+        found[#found + 1], pair.is_promising = pair, single.is_promising
         rank[pair] = { single.is_promising and 0 or 1, first.size + second.size }
       end
     end
@@ -226,11 +228,14 @@ local function pairs_of(singles, symptom)
 end
 
 local function describe_failure(state, symptom, singles, both)
-  local function count(list) return #filter(list, function(tried) return tried.is_tried end) end
-  local is_cut_short = count(singles) < #singles or count(both) < #both
+  local names, pair_count = {}, #filter(both, function(pair) return pair.is_tried end)
+  for _, single in ipairs(singles) do
+    names[#names + 1] = single.is_tried and single.steps[1].change.name or nil
+  end
+  local is_cut_short = #names < #singles or pair_count < #both
   local texts = { #singles == 0 and "None of the changes that replisim knows applies here."
-    or count(singles) > 0 and ("It remains after each of %s and %s."):format(
-      words.counted(count(singles), "single change"), words.counted(count(both), "pair")) or nil }
+    or #names > 0 and ("None of these changes fixes it%s: %s."):format(pair_count == 0 and ""
+      or ", alone or in " .. words.counted(pair_count, "pair"), table.concat(names, ", ")) or nil }
   texts[#texts + 1] = is_cut_short and ("The search reached its limit on work; --only %s \z
     gives it more."):format(symptom.operation) or nil
   local near = filter(singles, function(single) return single.side_effect end)[1]
@@ -253,7 +258,11 @@ local function search_fix(state, symptom)
   local singles = extensions(state.base, symptom, symptom.kind)
   local fixed = first_confirmed(state, singles, symptom)
   if fixed then return fixed end
-  local both = table.move(pairs_of(singles, symptom), 1, PAIRS_MAX, 1, {})
+  -- Changes that do not help on their own are paired only for the first symptom of a kind.
+  local both = filter(pairs_of(singles, symptom), function(pair)
+    return pair.is_promising or not state.has_paired[symptom.kind]
+  end)
+  both, state.has_paired[symptom.kind] = table.move(both, 1, PAIRS_MAX, 1, {}), true
   fixed = first_confirmed(state, both, symptom)
   return fixed, not fixed and describe_failure(state, symptom, singles, both) or nil
 end
@@ -276,8 +285,11 @@ local function removed_by(state, fixed, lead)
   trial.run(state, jobs)
   for _, symptom in ipairs(state.open) do
     local job = symptom ~= lead and jobs[jobs[symptom]]
-    if job and not trial.failures(state, job)[symptom.id] then
-      local seed = trial.failing_seed(state, fixed, symptom, trial.fresh_seeds(fixed, symptom))
+    -- A rare symptom takes many runs, so it waits for its turn unless it has the same kind.
+    if job and (symptom.rate >= RARE or symptom.kind == lead.kind)
+      and not trial.failures(state, job)[symptom.id] then
+      local seeds = trial.fresh_seeds(fixed, symptom, OTHER_SEEDS)
+      local seed = trial.failing_seed(state, fixed, symptom, seeds)
       is_gone[symptom], state.witness[symptom] = not seed, seed
     end
   end
@@ -285,10 +297,10 @@ local function removed_by(state, fixed, lead)
 end
 
 -- Makes the confirmed candidate the new base, and returns the finding of all symptoms that it removes.
-local function adopt(state, fixed, lead, number)
-  local is_gone = removed_by(state, fixed, lead)
-  local finding = new_finding(filter(state.open, function(symptom) return is_gone[symptom] end))
-  local first = finding.symptoms[1]
+local function adopt(state, fixed, first, number)
+  local is_gone = removed_by(state, fixed, first)
+  local others = filter(state.open, function(other) return is_gone[other] and other ~= first end)
+  local finding = new_finding { first, table.unpack(others) }
   local cause, fix = candidate.describe(fixed, number, first.workload)
   local job = { candidate = fixed, operation = first.operation, seeds = { first.seed } }
   local _, _, after = trial.failures(state, job)
@@ -305,14 +317,28 @@ local function adopt(state, fixed, lead, number)
   return finding
 end
 
+-- Returns the defect of Arc that explains the symptom, if the violated properties identify one.
 local function defect_of(state, symptom)
   local context = state.base.context
+  local kind = symptom.sentence:find(" doubled, ") and "doubled" or symptom.kind
   for _, row in ipairs((context.target or context.model).is_arc and DEFECTS or {}) do
-    for _, violation in ipairs(state.outcomes[symptom.operation].violations) do
-      if row[1]:find(symptom.kind, 1, true) and row[2] == violation.property then return row[3] end
+    if row[1]:find(kind, 1, true)
+      and patch.find(state.outcomes[symptom.operation].violations, "property", row[2]) then
+      return row[3]
     end
   end
   return nil
+end
+
+-- Mistakes in the manifests come before defects of the release, and clear failures before those that are rare or
+-- barely exceed their limit. Lost data is never put last.
+local function rank(state, symptom)
+  local is_defect = symptom.kind ~= "lost" and defect_of(state, symptom)
+  local is_slight = symptom.kind ~= "lost" and symptom.rate < RARE
+    or symptom.seconds and symptom.seconds < 2 * (symptom.limit_s or 0)
+  local is_planned = state.outcomes[symptom.operation].operation.is_planned
+  return { symptom.is_accepted and 1 or 0, is_defect and 1 or 0, is_slight and 1 or 0,
+    COSTS[symptom.kind], is_planned and 0 or 1, -#symptom.failed_seeds }
 end
 
 -- Adds a finding for each group of open symptoms that agree in kind, defect and how far the search got.
@@ -329,7 +355,7 @@ local function add_unfixed(state, findings, no_fixes)
       groups[key] = new_finding { symptom }
       groups[key].no_fix = no_fix
       groups[key].cause = symptom.file
-        and { text = "The manifests show this.", file = symptom.file, line = symptom.line }
+        and { text = "It is in the manifests.", file = symptom.file, line = symptom.line }
       findings[#findings + 1] = groups[key]
     end
   end
@@ -340,20 +366,18 @@ end
 ---@param outcomes preflight.Outcome[]
 ---@return preflight.Finding[]
 function search.find(context, outcomes)
+  ---@type preflight.Search
   local state = { results = {}, runs = 0, events = 0, title = "searching for fixes",
-    base = candidate.new(context), open = {}, witness = {}, outcomes = {} } ---@type preflight.Search
+    base = candidate.new(context), open = {}, witness = {}, outcomes = {}, has_paired = {} }
   local findings, no_fixes = {}, {}
   for _, outcome in ipairs(outcomes) do
     state.outcomes[outcome.name] = outcome
     for _, symptom in ipairs(filter(outcome.symptoms, function(each) return each.is_failure end)) do
       state.open[#state.open + 1], state.witness[symptom] = symptom, symptom.failed_seeds[1]
-      symptom.variants = outcome.operation.variants
+      trial.measure_rate(symptom, outcome)
     end
   end
-  sort_by(state.open, function(symptom)
-    return { symptom.is_accepted and 1 or 0, COSTS[symptom.kind],
-      state.outcomes[symptom.operation].operation.is_planned and 0 or 1, -#symptom.failed_seeds }
-  end)
+  sort_by(state.open, function(symptom) return rank(state, symptom) end)
   while not context.no_fixes do
     local lead = filter(state.open, function(symptom)
       return not (no_fixes[symptom] or symptom.is_accepted)

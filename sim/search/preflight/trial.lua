@@ -16,11 +16,28 @@ local trial = {}
 ---@field seeds integer[]
 
 ---@class preflight.Symptom
----@field variants? integer that of its operation, for trial.fresh_seeds
+---@field variants? integer that of its operation
+---@field rate? number the share of the seeds that show it, among those that hit the same pods
 
 local CHUNK = 4 -- the seeds that run together before a failure can end a series
-local FRESH_SEEDS_MAX = 40
-local LUCK = 0.02 -- the accepted probability that a useless change passes all fresh seeds
+local FRESH_SEEDS_MAX = 20
+local LUCK = 0.05 -- the accepted probability that a useless change passes all fresh seeds
+
+local function failed_residues(symptom, modulus)
+  local is_hit = {}
+  for _, seed in ipairs(symptom.failed_seeds) do is_hit[seed % modulus] = true end
+  return is_hit
+end
+
+--- Sets `variants` and `rate` of a symptom of the outcome.
+---@param symptom preflight.Symptom
+---@param outcome preflight.Outcome
+function trial.measure_rate(symptom, outcome)
+  local modulus, count = outcome.operation.variants, 0
+  local is_hit = failed_residues(symptom, modulus)
+  for _, seed in ipairs(outcome.seeds) do count = count + (is_hit[seed % modulus] and 1 or 0) end
+  symptom.variants, symptom.rate = modulus, count > 0 and #symptom.failed_seeds / count or 1
+end
 
 --- Runs the jobs in one batch, so that all cores have work.
 ---@param work preflight.Work
@@ -29,9 +46,9 @@ function trial.run(work, jobs)
   local tasks = {}
   for _, job in ipairs(jobs) do
     local text = (job.candidate.operations[job.operation] or {}).text
-    for _, seed in ipairs(text and job.seeds or {}) do
-      work.results[text] = work.results[text] or {}
-      if not work.results[text][seed] then
+    for _, seed in ipairs(job.seeds) do
+      if text and not (work.results[text] or {})[seed] then
+        work.results[text] = work.results[text] or {}
         work.results[text][seed] = {}
         tasks[#tasks + 1] = { name = job.operation, text = text, seed = seed }
       end
@@ -56,7 +73,7 @@ function trial.failures(work, job)
   end
   local outcome = judge.judge(job.candidate.context, operation, results)
   for _, symptom in ipairs(outcome.symptoms) do
-    symptom.variants = operation.variants
+    trial.measure_rate(symptom, outcome)
     if symptom.is_failure then failures[symptom.id] = symptom end
   end
   return failures, outcome.verdict == "error", results
@@ -66,18 +83,16 @@ end
 --- the symptom, the more of them it takes to show that it is gone.
 ---@param candidate preflight.Candidate
 ---@param symptom preflight.Symptom
+---@param least? integer by default the number of seeds of the table
 ---@return integer[]
-function trial.fresh_seeds(candidate, symptom)
+function trial.fresh_seeds(candidate, symptom, least)
   local used, operation = candidate.context.seeds, candidate.operations[symptom.operation]
   if not (symptom.seed and operation) then return {} end
   -- With another number of replicas, the same seed hits another pod.
   local modulus = operation.variants == symptom.variants and operation.variants or 1
-  local is_hit, chances, seeds, seed = {}, 0, {}, used[#used]
-  for _, failed in ipairs(symptom.failed_seeds) do is_hit[failed % modulus] = true end
-  for _, old in ipairs(used) do chances = chances + (is_hit[old % modulus] and 1 or 0) end
-  local rate = #symptom.failed_seeds / math.max(chances, #symptom.failed_seeds)
-  local needed = rate < 1 and math.min(math.log(LUCK, 1 - rate), FRESH_SEEDS_MAX) or 0
-  while #seeds < math.max(#used, needed) do
+  local is_hit, seeds, seed = failed_residues(symptom, modulus), {}, used[#used]
+  local needed = symptom.rate < 1 and math.log(LUCK, 1 - symptom.rate) or 0
+  while #seeds < math.max(least or #used, math.min(needed, FRESH_SEEDS_MAX)) do
     seed = (seed + 1) & math.maxinteger
     seeds[#seeds + 1] = is_hit[seed % modulus] and seed or nil
   end

@@ -46,7 +46,7 @@ spec:
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).db:9200"}
             - {name: ARC_CLUSTER_SEEDS, value: "db-0.db:9100,db-1.db:9100,db-2.db:9100"}
             - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
-            - {name: ARC_CLUSTER_MAX_STALENESS, value: "15s"}
+            - {name: ARC_CLUSTER_MAX_STALENESS, value: "5m"}
           livenessProbe:
             httpGet: {path: /healthz, port: 9300}
           readinessProbe:

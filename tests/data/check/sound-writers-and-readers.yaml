@@ -62,7 +62,7 @@ spec:
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).db-writer:9200"}
             - {name: ARC_CLUSTER_SEEDS, value: "db-writer-0.db-writer:9100,db-writer-1.db-writer:9100,db-writer-2.db-writer:9100"}
             - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
-            - {name: ARC_CLUSTER_MAX_STALENESS, value: "15s"}
+            - {name: ARC_CLUSTER_MAX_STALENESS, value: "5m"}
           livenessProbe:
             httpGet: {path: /healthz, port: 9300}
           readinessProbe:
@@ -106,7 +106,7 @@ spec:
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).db-reader:9200"}
             - {name: ARC_CLUSTER_SEEDS, value: "db-writer-0.db-writer:9100,db-writer-1.db-writer:9100,db-writer-2.db-writer:9100"}
             - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
-            - {name: ARC_CLUSTER_MAX_STALENESS, value: "15s"}
+            - {name: ARC_CLUSTER_MAX_STALENESS, value: "5m"}
           livenessProbe:
             httpGet: {path: /healthz, port: 9300}
           readinessProbe:

@@ -1,5 +1,5 @@
-# Mistake: max_staleness is not set, so a pod that is cut off keeps answering queries.
-# Fix: max-staleness
+# Mistake: there are only two pods, so a majority needs both.
+# Fix: writers
 apiVersion: v1
 kind: Service
 metadata: {name: db}
@@ -22,7 +22,7 @@ kind: StatefulSet
 metadata: {name: db}
 spec:
   serviceName: db
-  replicas: 3
+  replicas: 2
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: db}
@@ -44,8 +44,9 @@ spec:
               valueFrom: {secretKeyRef: {name: db, key: secret}}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).db:9100"}
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).db:9200"}
-            - {name: ARC_CLUSTER_SEEDS, value: "db-0.db:9100,db-1.db:9100,db-2.db:9100"}
+            - {name: ARC_CLUSTER_SEEDS, value: "db-0.db:9100,db-1.db:9100"}
             - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
+            - {name: ARC_CLUSTER_MAX_STALENESS, value: "5m"}
           livenessProbe:
             httpGet: {path: /healthz, port: 9300}
           readinessProbe:

@@ -1,5 +1,5 @@
-# Mistake: the fetch time-out was meant as 60 s, but its unit is milliseconds.
-# Fix: fetch-timeout
+# Mistake: there is no disruption budget, so consecutive drains take away the majority.
+# Fix: disruption-budget
 apiVersion: v1
 kind: Service
 metadata: {name: db}
@@ -8,14 +8,6 @@ spec:
   publishNotReadyAddresses: true
   selector: {app: db}
   ports: [{name: peers, port: 9100}]
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: {name: db}
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app: db}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -46,8 +38,7 @@ spec:
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).db:9200"}
             - {name: ARC_CLUSTER_SEEDS, value: "db-0.db:9100,db-1.db:9100,db-2.db:9100"}
             - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
-            - {name: ARC_CLUSTER_MAX_STALENESS, value: "15s"}
-            - {name: ARC_CLUSTER_REPLICATION_FETCH_TIMEOUT_MS, value: "60"}
+            - {name: ARC_CLUSTER_MAX_STALENESS, value: "5m"}
           livenessProbe:
             httpGet: {path: /healthz, port: 9300}
           readinessProbe:

@@ -1,0 +1,55 @@
+#!/bin/sh
+# replisim check finds the cause of a finding, and writes a patch for it. test_check_samples.sh has the full set.
+# usage: test_check_fixes.sh PROGRAM SOURCES BUILD
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_fixes.sh
+. "$2/tests/cli/lib_fixes.sh"
+set -- --data 100MiB --seeds 2
+
+# The cause has the line of the field, and the patch has only what changes.
+expect_first_fix budget-blocks-drain "$@" --only node-drain
+line=$(grep -n 'minAvailable' "$samples/budget-blocks-drain.yaml" | cut -d: -f1)
+[ "$(json budget-blocks-drain/check.json 'report["findings"][0]["cause"]["line"]')" = "$line" ] ||
+    fail "the cause is not at line $line"
+diff - budget-blocks-drain/fix-1-poddisruptionbudget-db.yaml <<'END' || fail "the patch of the budget"
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: db
+spec:
+  maxUnavailable: 1
+  minAvailable: null
+END
+
+# One fix serves all symptoms that it removes, and says what to do where Kubernetes refuses it in place.
+expect_first_fix empty-dir "$@" --only delete-all
+[ "$(json empty-dir/check.json '[len(each["symptoms"]) > 1 for each in report["findings"]]')" = "[True]" ] ||
+    fail "the symptoms of an emptyDir are not one finding"
+grep -q -- '--cascade=orphan' empty-dir/check.json || fail "a new claim is patched in place"
+
+# Two mistakes that hide each other need a pair of changes.
+sed '/publishNotReadyAddresses/d' "$samples/ordered-ready.yaml" >both.yaml
+run check both.yaml "$@" --only delete-all --out both
+[ "$(json both/check.json 'sorted(report["findings"][0]["fix"]["changes"])')" = \
+    "['pod-management', 'published-addresses']" ] || fail "no pair is found: $(cat out.txt)"
+
+# An assignment in the arguments overrides `env`, so the patch rewrites it.
+sed 's|--data, /data|&, --config, replication_enabled=false|' "$samples/sound-five-writers.yaml" >off.yaml
+run check off.yaml "$@" --only scale --out off
+grep -q '"replication_enabled=true"' off/fix-1-statefulset-db.yaml || fail "args are not patched: $(cat out.txt)"
+
+# With --to, the new manifests are patched.
+sed 's|/readyz|/healthz|' "$samples/no-budget.yaml" >new.yaml
+run check "$samples/no-budget.yaml" --data 4GiB --file-size 100MiB --seeds 2 --only upgrade --out to --to new.yaml
+[ "$(json to/check.json 'report["findings"][0]["cause"]["file"]')" = new.yaml ] ||
+    fail "the cause is not in the new manifests: $(cat out.txt)"
+
+# Each defect that a finding can name is a row of docs/reference.md.
+sed -n '/^local DEFECTS/,/^}/s/.*"\([^"]*\)" },$/| \1/p' "$sources/sim/search/preflight/search.lua" >defects.txt
+[ -s defects.txt ] || fail "search.lua lists no defects"
+while read -r defect; do
+    grep -qF "$defect" "$sources/docs/reference.md" || fail "docs/reference.md lacks $defect"
+done <defects.txt
+finish
