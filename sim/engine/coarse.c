@@ -215,7 +215,9 @@ bool sim_coarse_start(struct sim_coarse_list *list, struct sim_coarse *piece, st
                                         .turn_ns = fine_time(share),
                                         .passed = on_line_passed,
                                         .context = piece};
-        sim_line_add(share->line, share->flow, &share->load, piece->fine_count * share->fine_size);
+        const bool waits = piece->follows_first && share->line == &piece->pace;
+        sim_line_add(share->line, share->flow, &share->load,
+                     (piece->fine_count + waits) * share->fine_size);
     }
     piece->deadline = sim_event_queue_add(
         list->queue, sim_event_queue_now(list->queue) + 2 * piece->duration_max_ns, SIM_EVENT_STORE,

@@ -49,7 +49,9 @@ struct sim_coarse {
     struct sim_range latency_ns[SIM_STAGE_COUNT]; /* of a fine piece in each stage */
     rp_time_ns
         ack_ns; /* from the receiver's taking a piece until the window has room for another */
-    rp_time_ns duration_max_ns;    /* the receiver sees progress about this often, or more often */
+    rp_time_ns duration_max_ns; /* the receiver sees progress about this often, or more often */
+    bool
+        follows_first; /* the copy's first, fine piece is still on its way, and this one waits for its turn */
     struct sim_coarse **reference; /* if not NULL, points to this piece while it is under way */
     /* Reports how many fine pieces have passed, which may be none after an interruption. It must only schedule work. */
     void (*done)(void *context, uint64_t fine_count);

@@ -2,8 +2,8 @@
 #include "sim/base/memory.h"
 #include "sim/store/store_internal.h"
 
-/* A file moves in at least this many coarse pieces, so that a crash finds a partial copy. */
-#define PIECES_PER_FILE 4
+/* A file moves in at least this many coarse pieces, which bounds the progress that a broken connection loses. */
+#define PIECES_PER_FILE 3
 
 uint64_t sim_coarse_bytes_of_file(uint64_t file_bytes)
 {
@@ -56,11 +56,15 @@ bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn dest
 {
     struct sim_store *store = op->store;
     const struct sim_disks_spec *disks = &store->disks->spec;
-    if (disks->coarse == NULL || !store->is_attached || length_bytes <= SIM_FINE_BYTES) {
+    /* A copy begins with a fine piece, so that the receiver has a partial file as early as it would in reality. */
+    const bool is_first = destination != 0 && op->offset_bytes == 0;
+    if (disks->coarse == NULL || !store->is_attached || length_bytes <= SIM_FINE_BYTES ||
+        is_first) {
         return false;
     }
     struct sim_coarse *piece = sim_allocate(disks->alloc, sizeof *piece);
     piece->fine_count = length_bytes / SIM_FINE_BYTES;
+    piece->follows_first = destination != 0 && op->offset_bytes == SIM_FINE_BYTES;
     piece->done = on_passed;
     piece->context = op;
     sim_store_add_stage(store, op->kind == STORE_READ ? SIM_STAGE_READ : SIM_STAGE_WRITE, piece);
