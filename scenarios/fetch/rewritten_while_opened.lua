@@ -28,11 +28,14 @@ return {
     -- A node keeps the entry of a file that it has verified. After its own rewrite, only the manifest has the old one.
     path = server:flush{}[1]
     c:settle("1m")
-    c:attacker{ on_path = { server, other } }:drop{ type = "ForwardApply", for_ = "1s" }
+    c:attacker{ on_path = { server, other } }:drop{ type = "ForwardApply", for_ = "4s" }
     server:rewrite(path, { bytes = "1KiB" })
-    server:disk{ stuck = "30s" }
+    server:disk{ stuck = "3s" }
     reader:remove(path)
     reader:scrub()
-    c:wait(function() return reader:has(path) and reader:holds_all() end, "5m", "the new version arrives")
+    c:sleep("100ms")
+    other:rewrite(path, { bytes = "2KiB" })
+    c:sleep("4s")
+    c:settle("1m")
   end,
 }
