@@ -14,13 +14,13 @@ summary { cursor: pointer; color: var(--soft); margin: .5rem 0; overflow-wrap: a
 .rows { display: grid; grid-template-columns: 6rem minmax(0, 1fr); gap: .4rem .5rem; }
 .rows dt { color: var(--soft); } .rows dd { grid-column: 2; margin: 0; overflow-wrap: anywhere; }
 .rows pre { background: var(--ground); padding: .2rem .6rem; }
-td { min-width: 5rem; }
+td { min-width: 5rem; } td:nth-child(3) { white-space: nowrap; }
 @media screen and (max-width: 640px) {
   .rows { display: block; } .rows dt, .rows dd + dd { margin-top: .5rem; }
   h3 .soft { display: block; } section h2 { font-size: 1rem; }
   /* Each operation becomes a block, so that no failing cell is scrolled out of sight. */
   thead { display: none; } tbody th, tbody td { border: 0; padding: 0; }
-  tbody tr { display: grid; grid-template-columns: repeat(3, 1fr); gap: 0 .5rem; padding: .5rem 0; }
+  tbody tr { display: grid; grid-template-columns: 9rem 1fr 1fr; gap: 0 .5rem; padding: .5rem 0; }
   tr + tr { border-top: 1px solid var(--line); } tbody th { grid-column: span 2; font-weight: 600; }
   td:nth-child(4) { grid-column: span 2; }
   td::before { display: block; color: var(--soft); font-size: .8rem; }
