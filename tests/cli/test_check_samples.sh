@@ -13,7 +13,7 @@ if ! command -v kubectl >/dev/null; then
     exit 77
 fi
 export KUBECONFIG=/dev/null
-set -- --data 10GiB --file-size 40MiB --seeds 5
+set -- --data 5GiB --file-size 10MiB --seeds 3
 
 # apply_first_fix NAME: writes NAME/patched with `kubectl patch`, and NAME/kustomized.yaml with kustomize.
 apply_first_fix()

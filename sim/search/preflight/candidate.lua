@@ -16,6 +16,7 @@ local candidate = {}
 ---@field steps preflight.Step[]
 ---@field is_tried? boolean the search sets this field and the following ones
 ---@field is_promising? boolean it removed the symptom on one seed, or halved it
+---@field may_fail? boolean it may leave the symptom in a few seeds
 ---@field side_effect? preflight.Symptom the reason why it was rejected
 ---@field uncovered? preflight.Symptom a less costly symptom that appears with it
 

@@ -51,6 +51,7 @@ local search = {}
 ---@field open preflight.Symptom[] the symptoms that `base` still has, the most costly first
 ---@field witness table<preflight.Symptom, integer> a seed with which `base` shows each of them
 ---@field outcomes table<string, preflight.Outcome> by name
+---@field partly_fixed table<string, boolean> by the id of a symptom
 ---@field has_paired table<string, boolean> by kind of symptom
 
 local COSTS = { cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5,
@@ -58,6 +59,7 @@ local COSTS = { cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck
 -- The search ends when it has used both, for each ten seeds. Unlike a time limit, this gives one answer on any host.
 local RUNS_MAX, EVENTS_MAX = 230, 150e6
 local RARE = 0.5 -- see `rate` in trial.lua
+local LEFT_MAX = 1 / 3 -- the share of its failures that a partial fix may leave
 local BATCH, PAIRS_MAX = 4, 10
 local OTHER_SEEDS = 2 -- the fewest seeds that confirm a fix for another operation or symptom
 
@@ -126,6 +128,7 @@ local function is_harmless(state, job, lead)
   for id, symptom in pairs(failures) do
     local is_minor = symptom.seed and COSTS[symptom.kind] > COSTS[lead.kind]
       and (not lead.seed or known[symptom.kind] and known[symptom.operation])
+    known[id] = known[id] or state.partly_fixed[id]
     if not known[id] and is_minor then
       job.candidate.uncovered = job.candidate.uncovered or symptom
     elseif not known[id] and not (#symptom.failed_seeds < #job.seeds
@@ -141,12 +144,15 @@ end
 -- Returns true if the candidate removes the symptom on its old and on fresh seeds, and causes no other.
 local function confirm(state, tried, symptom)
   local context, fresh = state.base.context, trial.fresh_seeds(tried, symptom)
-  if trial.failures(state, witness_job(state, tried, symptom))[symptom.id]
-    or trial.failing_seed(state, tried, symptom, { symptom.seed, symptom.failed_seeds[2] })
+  local jobs = { { candidate = tried, operation = symptom.operation, seeds = fresh } }
+  if trial.failures(state, witness_job(state, tried, symptom))[symptom.id] then return false end
+  if tried.may_fail then
+    local left = trial.failures(state, jobs[1])[symptom.id]
+    if left and #left.failed_seeds > symptom.rate * #fresh * LEFT_MAX then return false end
+  elseif trial.failing_seed(state, tried, symptom, { symptom.seed, symptom.failed_seeds[2] })
     or trial.failing_seed(state, tried, symptom, fresh) then
     return false
   end
-  local jobs = { { candidate = tried, operation = symptom.operation, seeds = fresh } }
   for name, operation in pairs(tried.operations) do
     local is_same = operation.text == (state.base.operations[name] or {}).text
     local seeds = table.move(context.seeds, 1, math.max(OTHER_SEEDS, operation.variants), 1, {})
@@ -192,6 +198,7 @@ local function first_confirmed(state, candidates, symptom)
     local left = trial.failures(state, jobs[index])[symptom.id]
     tried.is_tried, tried.is_promising = true, not left or 2 * extent(left) < extent(symptom)
     for _, variant in ipairs(left and {} or scopes_of(state, tried, symptom)) do
+      variant.may_fail = tried.may_fail
       if confirm(state, variant, symptom) then return variant end
       tried.side_effect = tried.side_effect or variant.side_effect
     end
@@ -257,6 +264,13 @@ local function search_fix(state, symptom)
   end
   local singles = extensions(state.base, symptom, symptom.kind)
   local fixed = first_confirmed(state, singles, symptom)
+  -- One symptom can have a frequent and a rare cause. A change that removes the first is preferred to a pair, in which
+  -- the second change may pass by luck.
+  local partial = filter(singles, function(single)
+    single.may_fail = single.is_promising and not single.side_effect and symptom.rate >= RARE
+    return single.may_fail
+  end)
+  fixed = fixed or first_confirmed(state, partial, symptom)
   if fixed then return fixed end
   -- Changes that do not help on their own are paired only for the first symptom of a kind.
   local both = filter(pairs_of(singles, symptom), function(pair)
@@ -305,14 +319,17 @@ local function adopt(state, fixed, first, number)
   local job = { candidate = fixed, operation = first.operation, seeds = { first.seed } }
   local _, _, after = trial.failures(state, job)
   fix.service = after[1] and after[1].service
-  fix.seeds, fix.failed_seeds = #trial.fresh_seeds(fixed, first), 0
+  job.seeds = trial.fresh_seeds(fixed, first)
+  local left = trial.failures(state, job)[first.id]
+  fix.seeds, fix.failed_seeds = #job.seeds, left and #left.failed_seeds or 0
   fix.evidence = ("With it%s, %s.%s"):format(
     number == 1 and "" or number == 2 and " and fix 1" or " and the fixes above",
-    first.seed and ("0 of %s show this"):format(words.counted(fix.seeds, "fresh seed"))
-      or "the manifests no longer show this",
+    not first.seed and "the manifests no longer show this" or ("%d of %s %s this"):format(
+      fix.failed_seeds, words.counted(fix.seeds, "fresh seed"), left and "still show" or "show"),
     fixed.uncovered and " It uncovers a lesser problem. " .. fixed.uncovered.sentence or "")
   finding.cause, finding.fix = cause, fix
   state.open = filter(state.open, function(symptom) return not is_gone[symptom] end)
+  state.partly_fixed[first.id] = left ~= nil
   state.base = candidate.new(fixed.context)
   return finding
 end
@@ -368,7 +385,8 @@ end
 function search.find(context, outcomes)
   ---@type preflight.Search
   local state = { results = {}, runs = 0, events = 0, title = "searching for fixes",
-    base = candidate.new(context), open = {}, witness = {}, outcomes = {}, has_paired = {} }
+    base = candidate.new(context), open = {}, witness = {}, outcomes = {}, has_paired = {},
+    partly_fixed = {} }
   local findings, no_fixes = {}, {}
   for _, outcome in ipairs(outcomes) do
     state.outcomes[outcome.name] = outcome
