@@ -317,19 +317,20 @@ local function adopt(state, fixed, first, number)
   local finding = new_finding { first, table.unpack(others) }
   local cause, fix = candidate.describe(fixed, number, first.workload)
   local job = { candidate = fixed, operation = first.operation, seeds = { first.seed } }
-  local _, _, after = trial.failures(state, job)
+  local still, _, after = trial.failures(state, job)
   fix.service = after[1] and after[1].service
   job.seeds = trial.fresh_seeds(fixed, first)
   local left = trial.failures(state, job)[first.id]
   fix.seeds, fix.failed_seeds = #job.seeds, left and #left.failed_seeds or 0
-  fix.evidence = ("With it%s, %s.%s"):format(
+  fix.evidence = ("With it%s, %s%s.%s"):format(
     number == 1 and "" or number == 2 and " and fix 1" or " and the fixes above",
     not first.seed and "the manifests no longer show this" or ("%d of %s %s this"):format(
       fix.failed_seeds, words.counted(fix.seeds, "fresh seed"), left and "still show" or "show"),
+    still[first.id] and ("; seed %d, the worst, still does"):format(first.seed) or "",
     fixed.uncovered and " It uncovers a lesser problem. " .. fixed.uncovered.sentence or "")
   finding.cause, finding.fix = cause, fix
   state.open = filter(state.open, function(symptom) return not is_gone[symptom] end)
-  state.partly_fixed[first.id] = left ~= nil
+  state.partly_fixed[first.id] = (left or still[first.id]) ~= nil
   state.base = candidate.new(fixed.context)
   return finding
 end
