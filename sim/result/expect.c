@@ -257,12 +257,13 @@ static char *describe_incomplete(const json_t *pod, const char *total)
     const json_t *doubled = json_object_get(pod, "doubled");
     const bool is_doubled = number_at(doubled, "seconds") > number_at(missing, "seconds");
     char files[48], own[48];
-    format_amount(SIM_UNIT_COUNT, number_at(is_doubled ? doubled : missing, "files_max"), files);
+    const double file_count = number_at(is_doubled ? doubled : missing, "files_max");
+    format_amount(SIM_UNIT_COUNT, file_count, files);
     format_amount(SIM_UNIT_SECONDS, number_at(pod, "incomplete_s"), own);
     const bool is_all = strcmp(own, total) == 0;
-    return sim_format("%s answers queries %s up to %s%s, for %s%s%s",
-                      sim_json_get_text(pod, "name"), is_doubled ? "with the rows of" : "without",
-                      files, is_doubled ? " doubled" : "", own,
+    return sim_format("%s answers queries with the rows of %s%s %s, for %s%s%s",
+                      sim_json_get_text(pod, "name"), file_count > 1 ? "up to " : "", files,
+                      is_doubled ? "doubled" : "missing", own,
                       is_all ? "" : ", and all pods together for ", is_all ? "" : total);
 }
 
