@@ -62,9 +62,11 @@ local function leadership_lane(service)
     lane[#lane + 1] = { from_s = at_s, to_s = to_s, state = state, pod = pod }
     at_s = to_s
   end
+  local titles = {}
+  for _, pod in ipairs(service.pods) do titles[pod.name] = pod.title end
   for _, term in ipairs(service.leaders) do
     add(term.from_s, "leaderless")
-    add(term.to_s, "leads", term.pod)
+    add(term.to_s, "leads", titles[term.pod])
   end
   add(end_of(service), "leaderless")
   return lane
@@ -127,7 +129,7 @@ local function put_run(page, title, service, picture)
     #pods < #service.pods and ("; %d of %d pods are shown"):format(#pods, #service.pods) or "")
   page:put('<h3>%s <span class="soft">%s</span></h3>\n', title, totals)
   page:put('<div class="lanes" role="img" aria-label="The states of the pods over time">\n')
-  for _, pod in ipairs(pods) do put_lane(page, pod.name, pod.lane, picture) end
+  for _, pod in ipairs(pods) do put_lane(page, pod.title, pod.lane, picture) end
   put_lane(page, "leadership", leadership_lane(service), picture)
   put_axis(page, picture.end_s)
   page:put("</div>\n")

@@ -77,6 +77,7 @@ function check_page.write(check, output)
   grid.put(page, operations)
   put_rows(page, wording.footnotes(check))
   for number, finding in ipairs(check.findings) do put_finding(page, check, finding, number) end
+  put_rows(page, wording.try_fixes(check))
   local internal, violations = wording.internal(check)
   page:put("<h2>What was simulated</h2>\n")
   local abouts = {}

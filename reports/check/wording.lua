@@ -15,6 +15,7 @@ local KINDS = {
   lost = "lost files", unregistered = "unregistered files", incomplete = "incomplete results",
   no_reader = "no reader", no_leader = "no leader", stuck = "no recovery",
   cannot_start = "pods that cannot start", no_room = "a volume that is too small",
+  refused = "a change that Kubernetes refuses",
 }
 local RESULTS = {
   pass = { text = "ok" },
@@ -215,12 +216,20 @@ local function further_symptoms(check, finding)
   return parts[1] and table.concat(parts, "; "):gsub("^.", string.upper) .. "."
 end
 
+--- Returns the versions of Arc that run in the operation of a finding.
+local function releases_of(check, finding)
+  local old = check.release_title
+  local new = finding.operation == "upgrade" and check.target.release_title or old
+  return check.is_arc and old ~= new and ("both %s and %s"):format(old, new) or new
+end
+
 --- Returns the cause of a finding, its fix, and the commands.
 ---@param check table
 ---@param finding table
 ---@return check.Row[]
 function wording.details(check, finding)
   local cause, fix, no_fix = finding.cause, finding.fix or {}, finding.no_fix or {}
+  local advice = finding.advice or {}
   local place = cause and cause.file and ("%s:%d"):format(cause.file, cause.line or 1)
   return {
     { "also", { further_symptoms(check, finding) } },
@@ -228,10 +237,24 @@ function wording.details(check, finding)
     { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
     { "no fix", { no_fix.text } },
     { "defect", { no_fix.defect
-      and ("In this release, %s (docs/reference.md)."):format(no_fix.defect) } },
-    { "apply", fix.apply or {}, is_command = true },
+      and ("In %s, %s (docs/reference.md)."):format(releases_of(check, finding), no_fix.defect) } },
+    { "advice", { advice.text } },
+    { "apply", fix.apply or { advice.command }, is_command = true },
     { "caution", { fix.caution } },
     { "reproduce", { finding.reproduce }, is_command = true },
+  }
+end
+
+--- Returns the rows that say how to try all fixes without a cluster.
+---@param check table
+---@return check.Row[]
+function wording.try_fixes(check)
+  if not check.try_fixes then return {} end
+  local verb = check.try_fixes:find(" %-$") and "Pipe your manifests into" or "Run"
+  return {
+    { "try", { verb .. " this command, and check what it prints: the manifests with all fixes. \z
+      With Helm, make the same changes in your values." } },
+    { "", { check.try_fixes }, is_command = true },
   }
 end
 

@@ -13,6 +13,7 @@ expect_first_fix budget-blocks-drain "$@" --only node-drain
 line=$(grep -n 'minAvailable' "$samples/budget-blocks-drain.yaml" | cut -d: -f1)
 [ "$(json budget-blocks-drain/check.json 'report["findings"][0]["cause"]["line"]')" = "$line" ] ||
     fail "the cause is not at line $line"
+grep -q 'of db allows no eviction' budget-blocks-drain/check.json || fail "the cause does not say what the budget allows"
 diff - budget-blocks-drain/fix-1-poddisruptionbudget-db.yaml <<'END' || fail "the patch of the budget"
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -45,7 +45,7 @@ check()
     run check --only "$operation" --seeds 1 --data 2500MiB --file-size 20MiB --no-fixes --json --out out "$@"
     expect "$wanted" "" "$title"
     cp out.txt check.json
-    if [ -f "out/$operation.lua" ] && ! grep -q '"name": "start"' check.json; then
+    if [ -f "out/$operation.lua" ] && ! grep -Eq '"name": "start"|"kind": "refused"' check.json; then
         run run "out/$operation.lua" --seed 1
         expect "$wanted" "" "the scenario of $title"
     fi
@@ -78,7 +78,7 @@ has check.json '"partition/unregistered/store"' 'that the cluster never register
 
 edit sound.yaml 's|/readyz|/healthz|'
 check 1 scale edited.yaml
-has check.json '"scale/incomplete/replisim"' 'replisim-3 answers queries without up to'
+has check.json '"scale/incomplete/replisim"' 'replisim-3 answers queries with the rows of up to'
 check 0 scale edited.yaml --at-most incomplete=5m
 
 edit sound.yaml 's/maxUnavailable: 1/maxUnavailable: 3/'
@@ -134,7 +134,9 @@ has check.json '"upgrade/incomplete/replisim"'
 
 edit sound.yaml 's/10Gi/20Gi/'
 check 1 upgrade sound.yaml --to edited.yaml
-has check.json 'Kubernetes refuses to change spec.volumeClaimTemplates of StatefulSet replisim'
+has check.json 'Kubernetes refuses to change spec.volumeClaimTemplates of StatefulSet replisim' \
+    '"upgrade/refused/replisim"' 'kubectl delete statefulset replisim --cascade=orphan' \
+    "\"line\": $(grep -n '^  volumeClaimTemplates' edited.yaml | cut -d: -f1)"
 
 check 1 upgrade arc.yaml --to two.yaml
 has check.json '"upgrade/incomplete/cache"'
@@ -144,5 +146,64 @@ has check.json '"upgrade/no_reader/cache"'
 edit arc.yaml 's/name: store/name: other/'
 check 2 upgrade arc.yaml --to edited.yaml
 has err.txt 'cannot be simulated'
+
+run check arc.yaml --only pod-crash --to two.yaml
+expect 2 'add it to --only' "--to without the operation upgrade"
+
+# Old and new pods would reject each other.
+for variable in ARC_CLUSTER_CLUSTER_NAME ARC_CLUSTER_TLS_ENABLED; do
+    edit arc.yaml "s/^          env:/&\n            - {name: $variable, value: \"true\"}/"
+    check 2 upgrade arc.yaml --to edited.yaml
+    has err.txt "$variable of store"
+done
+
+edit arc.yaml 's/made-up/made-anew/'
+check 2 upgrade arc.yaml --to edited.yaml
+has err.txt 'edited.yaml:1: a change of the shared secret of store'
+lacks err.txt made-
+
+# with_secret NAME [VALUE]: prints manifests that take the shared secret from a Secret, which they include if it has a value.
+with_secret()
+{
+    sed "s/value: made-up/valueFrom: {secretKeyRef: {name: $1, key: secret}}/" arc.yaml
+    [ $# -eq 1 ] || printf '%s\n' --- "{kind: Secret, metadata: {name: $1}, stringData: {secret: $2}}"
+}
+
+while IFS='|' read -r wanted_code old new; do
+    # shellcheck disable=SC2086 # a name and a value
+    with_secret $old >old.yaml && with_secret $new >new.yaml
+    check "$wanted_code" upgrade old.yaml --to new.yaml
+    lacks err.txt made-
+    lacks check.json made-
+done <<'END'
+2|one|two
+2|one made-up|one made-anew
+2|one made-up|two
+0|one made-up|two made-up
+0|one|one made-up
+END
+
+# ---- Words ----
+
+# The pods of a Deployment have no names that a user would know.
+{
+    cat arc.yaml
+    echo ---
+    sed 's/name: store/name: cache/; s/value: writer/value: reader/; s/StatefulSet/Deployment/
+        s/^  volumeClaimTemplates.*/      volumes: [{name: data, emptyDir: {}}]/' arc.yaml
+} >deployment.yaml
+check 1 scale deployment.yaml
+has check.json 'again, a new pod of cache answers queries' '"incomplete_pod": "a new pod of cache"'
+lacks out/index.html cache-reader
+
+edit arc.yaml 's/26.09.4/26.06.3/; s/replicas: 1/replicas: 3/'
+run check edited.yaml --only partition --seeds 1 --data 10MiB --json
+has out.txt 'Arc 26.06.3 may behave differently from what is simulated' 'These changes were tried, and none fixes it'
+
+# An accepted finding in the manifests does not make a check pass that has run nothing.
+edit arc.yaml '/SHARED_SECRET/d'
+check 1 partition edited.yaml
+run check edited.yaml --only partition --baseline check.json
+expect 2 'no operation applies' "a baseline without any run"
 
 finish

@@ -38,10 +38,12 @@ paste_command()
 }
 
 # shellcheck disable=SC2016 # for the mock
-mock kubectl 'if [ "$1" = kustomize ]; then cat sound.yaml; else printf "[%s]" "$@" >>kubectl.txt; fi'
+mock kubectl 'if [ "$1" = kustomize ]; then cp -R "$2/." kustomized; cat sound.yaml; else printf "[%s]" "$@" >>kubectl.txt; fi'
 
 title='documented commands'
-prints_as_shown "$sources/docs/check.md" 6
+prints_as_shown "$sources/docs/check.md" 5
+has kustomized/kustomization.yaml 'resources: [1.yaml]' '- path: fix-1-statefulset-db.yaml'
+cmp db.yaml kustomized/1.yaml || fail "$title: try-fixes.sh does not read the manifests"
 
 title='standard input, long names, no --out'
 long=a-release-with-a-very-long-name-of-a-chart-enterprise-reader
@@ -64,6 +66,28 @@ check sound.yaml --json
 expect 0 '' "$title"
 has out.txt '"verdict": "pass"' '"release": "current"' '"name": "delete-all"' '"lost_files": 0' '"findings": []'
 [ -z "$(ls tmp)" ] || fail "$title left $(ls tmp)"
+
+title='a run that times out'
+slow='sound.yaml --data 10GiB --file-size 1MiB --seeds 1 --only delete-all --timeout 0.001'
+# shellcheck disable=SC2086 # several options
+run check $slow --junit junit.xml
+expect 3 '' "$title"
+has out.txt 'ERROR  replisim' 'delete all pods  ERROR' 'reproduce  replisim run'
+lacks out.txt PASS ' ok '
+has junit.xml 'errors="1"' '<error message='
+# shellcheck disable=SC2086 # several options
+run check $slow --json
+expect 3 '' "$title, as JSON"
+has out.txt '"verdict": "error"'
+lacks out.txt '"pass"'
+
+title='no page'
+mkdir alone
+cp "$program" alone/replisim
+# shellcheck disable=SC2086 # several options
+alone/replisim check sound.yaml $quick --out without >out.txt 2>err.txt || fail "$title: $(cat err.txt)"
+has err.txt 'no index.html'
+lacks out.txt index.html
 
 title='a terminal'
 TERM=xterm script -qec "replisim check sound.yaml $quick" /dev/null >out.txt </dev/null
@@ -94,6 +118,7 @@ paste_command apply
 has kubectl.txt "[$odd/fix-1-statefulset-db.yaml]"
 paste_command reproduce
 has pasted.txt 'FAIL  delete-all  seed 1'
+sh "$odd/try-fixes.sh" "$file" >patched.yaml || fail "$title: try-fixes.sh fails"
 [ ! -e hacked ] || fail "$title: a shell ran a name"
 
 title='a baseline'

@@ -15,9 +15,10 @@ mkdir bin
 ln -s "$program" bin/replisim
 cp "$sources/tests/data/check/arc-reader-empty-dir.yaml" sample.yaml
 printf '#!/bin/sh\ncat sample.yaml\n' >bin/helm
-printf '#!/bin/sh\nkustomize build .\n' >bin/kubectl
+# shellcheck disable=SC2016 # for the mock
+printf '#!/bin/sh\nkustomize build "$2"\n' >bin/kubectl
 chmod +x bin/helm bin/kubectl
 PATH=$scratch/bin:$PATH
 
-prints_as_shown "$sources/README.md" 4
+prints_as_shown "$sources/README.md" 2
 finish

@@ -292,11 +292,13 @@ static bool write_file(const struct atomic_folder *folder, const char *name, con
     return cli_file_commit(&output);
 }
 
-static bool write_page(const struct atomic_folder *folder, json_t *document)
+/* Without its share folder the program only warns, and writes no page. */
+static bool write_page(const struct atomic_folder *folder, json_t *document, bool *has_page_out)
 {
     char note[REPORT_NOTE_BYTES] = "";
     const int error = report_render("reports.check.page", "write", json_incref(document),
                                     folder->temporary, cli_data_path("reports/plots"), note);
+    *has_page_out = error == 0;
     if (error == REPORT_ERR_READ) {
         (void)cli_error(
             "warning: %s: no index.html: %s; the program needs the share folder that it was "
@@ -307,7 +309,7 @@ static bool write_page(const struct atomic_folder *folder, json_t *document)
            cli_refuse("%s: the page could not be written: %s", given.out, note);
 }
 
-static bool write_folder(const json_t *response)
+static bool write_folder(const json_t *response, bool *has_page_out)
 {
     const json_t *files = json_object_get(response, "files");
     const char *json =
@@ -315,7 +317,7 @@ static bool write_folder(const json_t *response)
     struct atomic_folder folder;
     bool is_written = cli_folder_open(&folder, given.out) &&
                       write_file(&folder, "check.json", cli_keep(sim_format("%s\n", json))) &&
-                      write_page(&folder, json_object_get(response, "document"));
+                      write_page(&folder, json_object_get(response, "document"), has_page_out);
     for (size_t index = 0; is_written && index < json_array_size(files); index += 1) {
         const json_t *file = json_array_get(files, index);
         is_written =
@@ -324,8 +326,8 @@ static bool write_folder(const json_t *response)
     is_written = is_written && cli_folder_commit(&folder);
     atomic_folder_drop(&folder);
     if (is_written) {
-        process_temporary_forget(
-            given.out); /* The directory of make_folder outlives the process. */
+        /* The directory of make_folder outlives the process. */
+        process_temporary_forget(given.out);
     }
     return is_written;
 }
@@ -348,7 +350,9 @@ static int write_outputs(const json_t *response)
     const int code = strcmp(verdict, "pass") == 0   ? CLI_EXIT_PASS
                      : strcmp(verdict, "fail") == 0 ? CLI_EXIT_FAIL
                                                     : CLI_EXIT_BROKEN;
-    bool is_written = given.out == NULL || write_folder(response);
+    bool has_page = false;
+    bool is_written = given.out == NULL || write_folder(response, &has_page);
+    (void)json_object_set_new(document, "has_page", json_boolean(is_written && has_page));
     is_written = (given.junit == NULL || write_junit(document)) && is_written;
     if (!given.is_json) {
         (void)cli_view(stdout, given.is_markdown ? "check.markdown" : "check.findings",

@@ -103,7 +103,6 @@ end
 
 --- Returns the rows that say what to do next.
 local function next_steps(check)
-  local first = check.findings[1]
   if check.verdict == "error" then
     return { { "next", { "Reproduce the error with the command above." } } }
   elseif check.verdict == "pass" then
@@ -111,16 +110,15 @@ local function next_steps(check)
       or "Check each change in CI (docs/check.md)."
     return { { "next", { advice } } }
   end
-  local advice = first and first.fix and "Apply fix 1, and check again. " or ""
   local file = format.shell_word((check.folder or "OUT") .. "/check.json")
   return {
-    { "next", { advice .. "To accept the findings as they are, check again with:" } },
+    { "next", { "To accept the findings as they are, check again with:" } },
     { "", { "--baseline " .. file }, is_command = true },
   }
 end
 
 ---@param out terminal.Output
----@param check table the result of report.document
+---@param check table the result of report.document, with `has_page`
 function view.findings(out, check)
   for number, finding in ipairs(check.findings) do
     local lead = number .. ". "
@@ -140,7 +138,8 @@ function view.findings(out, check)
     { "internal", { internal } },
   })
   if check.is_verbose then print_rows(out, "  ", violations) end
-  print_rows(out, "", { { "page", { check.folder and check.folder .. "/index.html" } } })
+  print_rows(out, "", { { "page", { check.has_page and check.folder .. "/index.html" or nil } } })
+  print_rows(out, "", wording.try_fixes(check))
   print_rows(out, "", next_steps(check))
 end
 

@@ -77,11 +77,12 @@ static json_t *settings_json(const struct import_workload_setup *setup)
         const bool is_public =
             !setting->is_secret &&
             (is_simulated || import_is_in_word_list(setting->variable, PUBLIC_SETTINGS));
-        const char *value = is_public ? setup_setting_value(setup, setting->variable, NULL) : NULL;
+        const char *value = setup_setting_value(setup, setting->variable, NULL);
         (void)json_object_set_new(
             settings, setting->variable,
-            json_pack("{ss? so ss? sb sb}", "key", setting->key, "value", sim_json_text(value),
-                      "pair", is_simulated ? import_setting_as_lua_pair(setup->job, setting) : NULL,
+            json_pack("{ss? so ss? sb sb}", "key", setting->key,
+                      is_public ? "value" : "private_value", sim_json_text(value), "pair",
+                      is_simulated ? import_setting_as_lua_pair(setup->job, setting) : NULL,
                       "is_variable", setting->is_variable, "is_in_command",
                       setting->is_in_command || setting->is_option));
     }
@@ -138,7 +139,6 @@ static json_t *workload_json(const struct manifest_controller *controller)
         {"pairs", texts_json(&controller->pairs)},
         {"config", sim_json_text(setup->lua_config)},
         {"is_on_delete", json_boolean(controller->is_on_delete)},
-        {"is_held", json_boolean(controller->is_held)},
         {"replacement_s", json_integer(controller->replacement_s)},
         {"volume", volume_json(controller)},
         {"headless_service", service != NULL ? sim_json_count(service->object_number) : NULL},
@@ -185,7 +185,6 @@ static json_t *finish_model(struct manifests *manifests, json_t *objects)
         }
         const struct sim_json_member members[] = {
             {"objects", json_incref(objects)},
-            {"input_name", sim_json_text(job->input_name)},
             {"application", sim_json_text(import_application_name(
                                 job, manifests->controllers.items[0]->base.name))},
             {"counts",

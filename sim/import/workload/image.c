@@ -40,13 +40,29 @@ bool import_has_database_image(const json_t *pod)
     return false;
 }
 
+/* Warns of a version that has no model of its own. `note` comes from rp_release_resolve, and may be empty. */
+static void warn_of_inexact_release(struct import_workload_setup *setup, const char *note)
+{
+    if (note[0] == '\0') {
+        return;
+    }
+    /* The note uses replisim's names of releases, which a user of `check` does not know. */
+    if (setup->job->options->is_strict && setup->release == RP_RELEASE_ARC) {
+        note = import_format(setup->job,
+                             "Arc %s may behave differently from what is simulated: a development "
+                             "version shortly before 26.09.1.",
+                             setup->version);
+    }
+    import_note(setup->job, IMPORT_WARNING, "%s", note);
+}
+
 static void apply_release_option(struct import_workload_setup *setup, bool has_arc_settings)
 {
     char note[RP_RELEASE_NOTE_BYTES];
     if (!rp_release_resolve(rp_view_text(setup->version), &setup->release, note)) {
         (void)import_fail(setup->job, setup->place, "--release: not a release");
-    } else if (note[0] != '\0') {
-        import_note(setup->job, IMPORT_WARNING, "%s", note);
+    } else {
+        warn_of_inexact_release(setup, note);
     }
     if (setup->program != IMPORT_OTHER_PROGRAM || setup->container == NULL) {
         return;
@@ -97,9 +113,7 @@ static void read_arc_tag(struct import_workload_setup *setup, const char *image,
                        : "names no version of Arc",
             option);
     } else if (is_version) {
-        if (note[0] != '\0') {
-            import_note(setup->job, IMPORT_WARNING, "%s", note);
-        }
+        warn_of_inexact_release(setup, note);
     } else if (note[0] != '\0') {
         (void)import_fail(setup->job, setup->place, "%s: image %s: %s", setup->workload->name,
                           image, note);

@@ -159,8 +159,11 @@ local function seeds(site)
     local service = site.model.objects[other.object].value.spec.serviceName
     local port = (setting({ workload = other }, "COORDINATOR_ADDR") or ""):match(":%d+$") or ":9100"
     for _, pod in ipairs(service and other.pods or {}) do
-      if #addresses < 5 and (pod.role == "writer" or not site.model.is_arc) then
-        addresses[#addresses + 1] = pod.name .. "." .. service .. port
+      local host = pod.name .. "." .. service
+      -- The list may become part of a shell command in the container.
+      if #addresses < 5 and (pod.role == "writer" or not site.model.is_arc)
+        and host:find("^[%w.-]+$") then
+        addresses[#addresses + 1] = host .. port
       end
     end
   end
@@ -296,13 +299,26 @@ end
 
 -- ---- Controllers and related objects ------------------------------------------------------------
 
+-- Returns how many evictions a budget allows while all its pods are ready.
+local function allowed_evictions(model, index)
+  local spec, pods = model.objects[index].value.spec, 0
+  for _, workload in ipairs(model.workloads) do
+    pods = pods + (workload.budgets[1] == index and workload.replicas or 0)
+  end
+  local number, percent = tostring(spec.maxUnavailable or spec.minAvailable):match("^(%d*)(%%?)")
+  local count = math.ceil((tonumber(number) or 0) * (percent == "" and 100 or pods) / 100)
+  return spec.maxUnavailable and count or pods - count
+end
+
 local function budget(site)
   local workload, index = site.workload, site.workload.budgets[1]
   if index then
     local old = site.model.objects[index].value.spec
-    return old.maxUnavailable ~= 1 and { object = index,
+    local allowed = allowed_evictions(site.model, index)
+    return old.maxUnavailable ~= 1 and allowed ~= 1 and { object = index,
       at = old.minAvailable and "spec.minAvailable" or "spec.maxUnavailable",
-      cause = "The PodDisruptionBudget of @ does not allow exactly one eviction at a time.",
+      cause = "The PodDisruptionBudget of @ allows "
+        .. (allowed < 1 and "no eviction." or allowed .. " evictions at a time."),
       text = "Set maxUnavailable: 1 in the PodDisruptionBudget of @.",
       spec = { maxUnavailable = 1, minAvailable = old.minAvailable and NULL } } or nil
   end

@@ -1,5 +1,6 @@
 -- Judges the runs of an operation by what users notice.
 local format = require "sim.base.lua.format"
+local patch = require "sim.search.preflight.patch"
 local words = require "reports.lag.words"
 
 local judge = {}
@@ -13,6 +14,7 @@ local judge = {}
 ---| "stuck" # a rollout, a drain or the cluster never recovered
 ---| "cannot_start" # pods would not start as configured
 ---| "no_room" # the data does not fit a volume
+---| "refused" # Kubernetes refuses a change of --to
 
 ---@class preflight.Symptom
 ---@field id string "OPERATION/KIND/WORKLOAD", or without the workload; cannot_start adds the problem
@@ -30,6 +32,9 @@ local judge = {}
 ---@field sentence string for users, with a full stop and without the number of seeds
 ---@field file? string with `line`, the place in the manifests, if they alone show the symptom
 ---@field line? integer
+---@field cause? string what is wrong at that place, if the sentence does not say so
+---@field advice? string what to do if no patch can help
+---@field command? string the shell command that `advice` describes
 ---@field variable? string the environment variable that keeps the pods from starting
 ---@field is_accepted? boolean --baseline lists this failure
 
@@ -60,7 +65,7 @@ local judge = {}
 ---@field symptoms preflight.Symptom[] failures first, and the gravest kind first
 
 local KIND_RANKS = {
-  cannot_start = 1, no_room = 2, lost = 3, stuck = 4, unregistered = 5, incomplete = 6,
+  refused = 0, cannot_start = 1, no_room = 2, lost = 3, stuck = 4, unregistered = 5, incomplete = 6,
   no_reader = 7, no_leader = 8,
 }
 
@@ -71,9 +76,23 @@ local KIND_RANKS = {
 ---@field service table
 ---@field exceeds table<string, boolean> by measure
 ---@field obstacle? string why the scenario gave up
+---@field pods table<string, table> the elements of `service.pods` by name
 
-local function read_run(result)
-  local run = { result = result, service = result.service, exceeds = {} }
+--- Returns what users call a pod. A Deployment gives its pods random names, so the simulated ones mean nothing.
+local function title_of(context, pod)
+  local _, old = patch.find(context.model.workloads, "name", pod.controller)
+  local _, new = patch.find((context.target or context.model).workloads, "name", pod.controller)
+  if (old or new).kind ~= "Deployment" then return pod.name end
+  local is_old = old and patch.find(old.pods, "id", pod.node)
+  return (is_old and "a pod of " or "a new pod of ") .. pod.controller
+end
+
+--- Returns the run of a result, and sets `title` in each pod of its `service`.
+local function read_run(context, result)
+  local run = { result = result, service = result.service, exceeds = {}, pods = {} }
+  for _, pod in ipairs(result.service.pods) do
+    run.pods[pod.name], pod.title = pod, title_of(context, pod)
+  end
   for _, violation in ipairs(result.violations) do
     local measure = violation.place:match("^expect/at%-most%-(.*)")
       or violation.place:match("^expect/(lost)%-")
@@ -86,16 +105,13 @@ local function read_run(result)
   return run
 end
 
-local function workload_of_pod(run, name)
-  for _, pod in ipairs(run.service.pods) do
-    if pod.name == name then return pod.controller end
-  end
-end
+local function workload_of_pod(run, name) return (run.pods[name] or {}).controller end
+
+local function title_of_pod(run, name) return run.pods[name] and run.pods[name].title or name end
 
 local function workload_of_role(run, role)
-  for _, pod in ipairs(run.service.pods) do
-    if pod.role == role then return pod.controller end
-  end
+  local _, pod = patch.find(run.service.pods, "role", role)
+  return pod and pod.controller
 end
 
 local function duration_text(seconds, is_lasting)
@@ -108,7 +124,7 @@ local function find_lost(run, add)
   local pod = avoidable.pod or lost.files[1].pod
   add("lost", run.exceeds.lost or run.exceeds.avoidable_loss, { pod = pod, files = lost.count },
     ("%s (%s) %s lost%s%s"):format(words.counted(lost.count, "file"), format.bytes(lost.bytes),
-      lost.count == 1 and "is" or "are", pod and " with " .. pod or "",
+      lost.count == 1 and "is" or "are", pod and " with " .. title_of_pod(run, pod) or "",
       avoidable.count == 0 and ", before there was time to make a copy" or ""))
 end
 
@@ -117,15 +133,16 @@ local function find_unregistered(run, add)
   if files.count == 0 then return end
   add("unregistered", run.exceeds.unregistered, { pod = files.pod, files = files.count },
     ("%s acknowledges %s that the cluster never registers, so no other pod gets the rows")
-      :format(files.pod or "a writer", words.counted(files.count, "file")))
+      :format(title_of_pod(run, files.pod) or "a writer", words.counted(files.count, "file")))
 end
 
 local function find_stuck(run, add)
   if not run.obstacle then return end
-  local refused = run.obstacle:match("^Kubernetes refuses .* (%S+)$")
-  local pod = run.obstacle:match("pod ([^%s,]+)")
-  add("stuck", true, { pod = workload_of_pod(run, pod) and pod, workload = refused },
-    refused and run.obstacle or "the operation never completes: " .. run.obstacle)
+  local pod, obstacle = run.pods[run.obstacle:match("pod ([^%s,]+)")], run.obstacle
+  if pod and pod.title ~= pod.name then
+    obstacle = obstacle:gsub("pod [^%s,]+", function() return pod.title end, 1)
+  end
+  add("stuck", true, { pod = pod and pod.name }, "the operation never completes: " .. obstacle)
 end
 
 --- Adds a symptom for the worst pod of each workload. If the pods of no workload exceed the limit by themselves, the
@@ -145,12 +162,12 @@ local function find_incomplete(run, add, limit_s)
       and (seconds > limit_s or name == workload_of_pod(run, outage.pod))
     local last_state = pod.lane[#pod.lane].state
     local is_lasting = outage.at_end and (last_state == "missing" or last_state == "doubled")
-    local fault = is_doubled and "with the rows of up to %s doubled" or "without up to %s"
     local others = format.rough_seconds(outage.seconds) == format.rough_seconds(pod.incomplete_s)
       and "" or (" (all pods together: %s)"):format(format.rough_seconds(outage.seconds))
     add("incomplete", is_failure, { pod = pod.name, files = files, seconds = seconds },
-      ("%s answers queries " .. fault .. ", for %s%s"):format(pod.name,
-        words.counted(files, "file"), duration_text(pod.incomplete_s, is_lasting), others))
+      ("%s answers queries with the rows of %s%s %s, for %s%s"):format(pod.title,
+        files > 1 and "up to " or "", words.counted(files, "file"),
+        is_doubled and "doubled" or "missing", duration_text(pod.incomplete_s, is_lasting), others))
   end
 end
 
@@ -174,9 +191,12 @@ local function is_worse(symptom, known)
   return (symptom.seconds or symptom.files or 0) > (known.seconds or known.files or 0)
 end
 
---- Adds the symptoms of a run to `symptoms`, which keeps the worst occurrence of each id.
+--- Adds the symptoms of a run to `symptoms`, which keeps the worst occurrence of each id. Returns "fail" if one of them
+--- is a failure, and otherwise "pass".
 local function add_symptoms(operation, run, seed, symptoms)
+  local verdict = "pass"
   local function add(kind, is_failure, symptom, clause)
+    if is_failure then verdict = "fail" end
     symptom.workload = symptom.workload or workload_of_pod(run, symptom.pod)
     symptom.id = table.concat({ operation.name, kind, symptom.workload }, "/")
     symptom.operation, symptom.kind = operation.name, kind
@@ -194,13 +214,14 @@ local function add_symptoms(operation, run, seed, symptoms)
   find_stuck(run, add)
   find_incomplete(run, add, operation.limits.incomplete)
   find_outages(run, add)
+  return verdict
 end
 
 local function add_metrics(outcome, run)
   local service, takes = run.service, run.result.metrics.takes
   if service.incomplete.seconds > outcome.incomplete_s then
     outcome.incomplete_s = service.incomplete.seconds
-    outcome.incomplete_pod = service.incomplete.pod
+    outcome.incomplete_pod = title_of_pod(run, service.incomplete.pod)
   end
   outcome.lost_files = math.max(outcome.lost_files, run.result.lost.count)
   outcome.unregistered_files = math.max(outcome.unregistered_files, service.unregistered.count)
@@ -243,14 +264,14 @@ function judge.judge(context, operation, results)
   for index, result in ipairs(results) do
     local seed = result.seed or context.seeds[index]
     outcome.seeds[index] = seed
-    if result.verdict ~= "error" and result.service then
-      local run = read_run(result)
+    local run = result.verdict ~= "error" and result.service and read_run(context, result)
+    -- A verdict that no symptom explains is an error, since a baseline could otherwise hide it.
+    if run and add_symptoms(operation, run, seed, symptoms) == result.verdict then
       if result.verdict == "fail" then table.insert(outcome.failed_seeds, seed) end
-      add_symptoms(operation, run, seed, symptoms)
       add_metrics(outcome, run)
       add_violations(result, seed, violations)
     elseif not outcome.error_seed then
-      outcome.error_seed, outcome.reason = seed, result.error or "the run has no result"
+      outcome.error_seed, outcome.reason = seed, result.error or "the run could not be judged"
     end
   end
   for _, symptom in pairs(symptoms) do table.insert(outcome.symptoms, symptom) end

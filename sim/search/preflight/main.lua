@@ -1,6 +1,7 @@
 -- Runs `replisim check`: runs the operations, searches for fixes, and returns the outputs.
 local baseline = require "sim.search.preflight.baseline"
 local judge = require "sim.search.preflight.judge"
+local kustomize = require "sim.search.preflight.kustomize"
 local load = require "sim.search.preflight.load"
 local native = require "sim.search.preflight.native"
 local operations = require "sim.search.preflight.operations"
@@ -64,6 +65,9 @@ local function parse_only(request)
       return false, "--only upgrade needs the new manifests: --to NEW..."
     end
   end
+  if request.target and not table.concat(names, ","):find("upgrade") then
+    return false, "--to: only the operation upgrade checks the new manifests; add it to --only"
+  end
   return names
 end
 
@@ -103,14 +107,15 @@ local function run_operations(context, plan)
   return outcomes
 end
 
---- Returns a message if every operation was skipped, since a check that ran nothing must not pass.
+--- Returns a message if the check ran nothing and has no new finding, since it must not pass then.
 local function explain_empty_check(outcomes)
   local reasons = {}
-  for index, outcome in ipairs(outcomes) do
-    if outcome.verdict ~= "skipped" then return nil end
-    reasons[index] = ("\n  %s: %s"):format(outcome.name, outcome.reason)
+  for _, outcome in ipairs(outcomes) do
+    if #outcome.seeds > 0 then return nil end
+    reasons[#reasons + 1] = outcome.reason and ("\n  %s: %s"):format(outcome.name, outcome.reason)
   end
-  return "no operation applies to these manifests" .. table.concat(reasons)
+  return report.verdict(outcomes) ~= "fail"
+    and "no operation applies to these manifests" .. table.concat(reasons) or nil
 end
 
 local function has_failure_or_error(outcomes)
@@ -121,16 +126,17 @@ local function has_failure_or_error(outcomes)
 end
 
 local function list_files(plan, findings)
-  local files = {}
+  local files, patches = {}, {}
   for _, operation in ipairs(plan) do
     local name = operation.name .. ".lua"
     files[#files + 1] = operation.text and { name = name, text = operation.text }
   end
   for _, finding in ipairs(findings) do
     for _, patch in ipairs(finding.fix and finding.fix.patches or {}) do
-      files[#files + 1] = { name = patch.name, text = patch.text }
+      files[#files + 1], patches[#patches + 1] = { name = patch.name, text = patch.text }, patch
     end
   end
+  files[#files + 1] = patches[1] and { name = kustomize.NAME, text = kustomize.script(patches) }
   return files
 end
 
@@ -145,9 +151,9 @@ function main.check(request)
   if not (context and plan) then return { refusal = cause } end
 
   local outcomes = run_operations(context, plan)
+  baseline.accept(known, outcomes)
   cause = explain_empty_check(outcomes)
   if cause then return { refusal = cause } end
-  baseline.accept(known, outcomes)
   -- The commands that reproduce and fix a finding need files, even without --out.
   if not context.out and (request.is_verbose or has_failure_or_error(outcomes)) then
     context.out = native.make_folder()

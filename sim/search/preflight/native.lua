@@ -23,6 +23,7 @@ local problems = require "sim.search.preflight.problems"
 ---@class preflight.Setting
 ---@field key? string the name in `replisim describe`; nil if the setting is not simulated
 ---@field value? string nil if it is unknown, comes from a Secret, or may be a credential
+---@field private_value? string a known value that `value` withholds; it may be compared, but never printed
 ---@field pair? string the Lua fragment "key = value", if the setting is simulated
 ---@field is_variable boolean an environment variable sets it, which overrides any file
 ---@field is_in_command boolean the container's command or `--config KEY=VALUE` sets it, which overrides `env`
@@ -56,7 +57,6 @@ local problems = require "sim.search.preflight.problems"
 ---@field pairs string[] the other arguments of c:statefulset or c:deployment, each "key = value" in Lua
 ---@field config? string the Lua expression for the argument `config`; it refers to the local table `configs`
 ---@field is_on_delete boolean
----@field is_held boolean `paused` or `partition` keeps a rollout from replacing any pod
 ---@field replacement_s integer how long replacing one pod may take, according to its fields
 ---@field volume preflight.Volume
 ---@field headless_service? integer an index in `Model.objects`
@@ -65,7 +65,6 @@ local problems = require "sim.search.preflight.problems"
 
 ---@class preflight.Model
 ---@field objects preflight.Object[] the controllers, Services, budgets, claims, ConfigMaps and Secrets of the input
----@field input_name string names the files in messages
 ---@field application string such as "arc" for the workloads arc-writer and arc-reader
 ---@field release string such as "arc-26.09"
 ---@field release_title string such as "Arc 26.09.4"

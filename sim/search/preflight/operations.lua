@@ -270,6 +270,9 @@ function operations.plan(context)
         is_upgrade and inspect_manifests(context.target, context.load, row.name) or {})
       local draft, why = row.draft(context)
       if is_upgrade and not draft then return nil, "--to: " .. why end
+      for _, symptom in ipairs(draft and draft.symptoms or {}) do
+        table.insert(operation.symptoms, symptom)
+      end
       operation.limits = limit_outages(context, row)
       operation.file_limits = limit_files(context, row)
       operation.text, operation.skipped = draft and scenario.write(context, operation, draft), why

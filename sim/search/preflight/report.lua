@@ -1,6 +1,7 @@
 -- Turns the report of a check into the document that --json prints and that every view reads (docs/results.md).
 local native = ...
 local format = require "sim.base.lua.format"
+local kustomize = require "sim.search.preflight.kustomize"
 
 local report = {}
 
@@ -113,10 +114,25 @@ local function describe_finding(source, finding)
     is_accepted = are_accepted(finding.symptoms),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     cause = finding.cause and pick(finding.cause, "text file line"),
+    advice = worst.advice and { text = worst.advice, command = worst.command },
     fix = finding.fix and describe_fix(source, finding.fix),
     no_fix = finding.no_fix and pick(finding.no_fix, "text defect is_cut_short"),
     reproduce = run_command(source, worst.operation, worst.seed),
   })
+end
+
+--- Returns the command that prints the manifests with all fixes, or nil if there is no fix.
+local function try_command(source)
+  local script, first = path_in_folder(source, kustomize.NAME), (source.findings or {})[1]
+  if not (script and first and first.fix) then return nil end
+  local command, is_listed = "sh " .. format.shell_word(script), {}
+  for _, object in ipairs((source.context.target or source.context.model).objects) do
+    if not is_listed[object.file] then
+      local word = object.file == "standard input" and "-" or format.shell_word(object.file)
+      command, is_listed[object.file] = command .. " " .. word, true
+    end
+  end
+  return command
 end
 
 --- Returns the notes of the manifests, and those of --to that differ.
@@ -160,6 +176,7 @@ function report.json(source)
     findings = map(source.findings or {}, function(finding)
       return describe_finding(source, finding)
     end),
+    try_fixes = try_command(source),
     warnings = describe_notes(context, "warning"),
     assumed = describe_notes(context, "assumed"),
     ignored = describe_notes(context, "ignored"),

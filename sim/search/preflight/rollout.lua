@@ -1,4 +1,7 @@
 -- Drafts the operations that roll out new revisions: the rolling restart, and the change to the manifests of --to.
+local format = require "sim.base.lua.format"
+local native = require "sim.search.preflight.native"
+local patch = require "sim.search.preflight.patch"
 local scenario = require "sim.search.preflight.scenario"
 
 local rollout = {}
@@ -13,6 +16,7 @@ local IMMUTABLE_DEFAULTS = {
 }
 --- Pods that differ in these settings reject each other, which the simulated pods would not do.
 local SHARED = { "ARC_CLUSTER_CLUSTER_NAME", "ARC_CLUSTER_TLS_ENABLED", "ARC_CLUSTER_ENABLED" }
+local SECRET = "ARC_CLUSTER_SHARED_SECRET"
 
 --- Appends what an operator does to complete the rollouts that Kubernetes holds back.
 local function complete_rollouts(workloads, steps)
@@ -101,19 +105,78 @@ local function find_refused_field(old, new, old_spec, new_spec)
   end
 end
 
-local function find_unsupported_change(old, new)
+--- Returns the symptom of a change that the API server refuses.
+local function describe_refusal(target, workload, field)
+  local object, kind, word = target.objects[workload.object], workload.kind, format.shell_word
+  local path = "spec." .. field
+  local namespace = workload.namespace ~= "" and " --namespace " .. word(workload.namespace) or ""
+  local rest = field == "volumeClaimTemplates"
+      and " Existing claims keep their size, so expand each of them too."
+    or field == "selector" and " Delete the old pods that the new selector does not match." or ""
+  return {
+    id = "upgrade/refused/" .. workload.name, operation = "upgrade", kind = "refused",
+    is_failure = true, failed_seeds = {}, workload = workload.name,
+    file = object.file, line = native.line_of(object, path),
+    sentence = ("Kubernetes refuses to change %s of %s %s. The simulation leaves it as it is, \z
+      so its rollout is not checked."):format(path, kind, workload.name),
+    cause = ("The field %s is immutable, and differs from the old manifests."):format(field),
+    advice = ("Undo that change, or delete the %s without its pods before you apply the new \z
+      manifests.%s"):format(kind, rest),
+    command = ("kubectl delete %s %s%s --cascade=orphan"):format(kind:lower(), word(workload.name),
+      namespace),
+  }
+end
+
+--- Returns the value of a setting if the input shows it. The value may be a credential.
+local function value_of(workload, variable)
+  local setting = workload.settings[variable] or {}
+  return setting.value or setting.private_value
+end
+
+--- Returns what identifies the origin of the shared secret: its entry in `env`, or else the Secrets of `envFrom`.
+local function secret_source(model, workload)
+  local pod = model.objects[workload.object].value.spec.template.spec
+  local container, names = pod.containers[workload.container_index], {}
+  local _, entry = patch.find(container.env, "name", SECRET)
+  if entry then
+    local _, referred = patch.find(container.env, "name", tostring(entry.value):match("%$%((.-)%)"))
+    local from = (referred or entry).valueFrom or {}
+    local reference = from.secretKeyRef or from.configMapKeyRef or {}
+    return { value = entry.value, name = reference.name, key = reference.key }
+  end
+  for _, source in ipairs(container.envFrom or {}) do
+    names[#names + 1] = (source.secretRef or {}).name
+  end
+  return names
+end
+
+--- Returns true if the values differ or, where the input lacks one of them, their origins.
+local function is_secret_changed(context, old, new)
+  local before, after = value_of(old, SECRET), value_of(new, SECRET)
+  if before and after then return before ~= after end
+  -- Pods that cannot start for lack of a secret are a finding, and its fix adds one.
+  for _, model in ipairs({ context.model, context.target }) do
+    for _, problem in ipairs(model.notes.severe) do
+      if problem.text:find("without a shared secret") then return false end
+    end
+  end
+  return not are_equal(secret_source(context.model, old), secret_source(context.target, new))
+end
+
+--- Returns the name of what differs between two revisions of a workload, if that cannot be simulated.
+local function find_unsupported_change(context, old, new, is_refused)
   if old.kind ~= new.kind then return "kind" end
   if old.namespace ~= new.namespace and old.namespace ~= "" and new.namespace ~= "" then
     return "namespace"
   end
+  for _, variable in ipairs(SHARED) do
+    if value_of(old, variable) ~= value_of(new, variable) then return variable end
+  end
+  if is_secret_changed(context, old, new) then return "shared secret" end
+  if is_refused then return nil end
   if old.role ~= new.role then return "role" end
   if old.volume.kind ~= new.volume.kind or old.volume.directory ~= new.volume.directory then
     return "volume"
-  end
-  for _, variable in ipairs(SHARED) do
-    if (old.settings[variable] or {}).value ~= (new.settings[variable] or {}).value then
-      return variable
-    end
   end
 end
 
@@ -137,22 +200,25 @@ end
 function rollout.draft_upgrade(context)
   local model, target = context.model, assert(context.target)
   local old_workloads, new_workloads = by_name(model.workloads), by_name(target.workloads)
-  local steps, rolled, fields = {}, {}, {}
+  local steps, rolled, fields, refusals = {}, {}, {}, {}
   for _, old in ipairs(model.workloads) do
     local new, set = new_workloads[old.name], scenario.set(old)
     local old_spec = model.objects[old.object].value.spec
     local new_spec = new and target.objects[new.object].value.spec
     local refused = new and old.kind == new.kind
       and find_refused_field(old, new, old_spec, new_spec)
-    local unsupported = new and not refused and find_unsupported_change(old, new)
+    local unsupported = new and find_unsupported_change(context, old, new, refused)
     if unsupported then
-      return nil, ("a change of the %s of %s cannot be simulated"):format(unsupported, old.name)
+      local object = target.objects[new.object]
+      return nil, ("%s:%d: a change of the %s of %s cannot be simulated%s"):format(object.file,
+        object.line, unsupported, old.name, unsupported ~= "shared secret" and ""
+          or ", and old and new pods may reject each other. If only its Secret has another name \z
+            or key, add both Secrets to the input")
     end
     local changes
     fields[old], changes = split_fields(old, not refused and new or old)
     if refused then
-      steps[#steps + 1] = ("c:check(false, %s)"):format(scenario.quote(
-        ("Kubernetes refuses to change spec.%s of %s %s"):format(refused, old.kind, old.name)))
+      refusals[#refusals + 1] = describe_refusal(target, new, refused)
     elseif new and not (are_equal(old_spec.template, new_spec.template)
       and old.release == new.release and whole_config(old) == whole_config(new)) then
       steps[#steps + 1], rolled[#rolled + 1] = scenario.call(set .. ":rollout", changes), new
@@ -169,7 +235,8 @@ function rollout.draft_upgrade(context)
   end
   local keys, why = upgrade_cluster_keys(model, target)
   if not keys then return nil, why end
-  return { steps = complete_rollouts(rolled, steps), fields = fields, cluster_keys = keys }
+  return { steps = complete_rollouts(rolled, steps), fields = fields, cluster_keys = keys,
+    symptoms = refusals }
 end
 
 return rollout

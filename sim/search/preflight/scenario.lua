@@ -257,6 +257,7 @@ end
 ---@field fields? table<preflight.Workload, table<string, string?>> replaces scenario.fields
 ---@field cluster_keys? string[] replaces that of the model
 ---@field variants? integer see preflight.Operation
+---@field symptoms? preflight.Symptom[] those that need no run
 
 ---@param context preflight.Context
 ---@param operation preflight.Operation

@@ -54,7 +54,7 @@ local search = {}
 ---@field partly_fixed table<string, boolean> by the id of a symptom
 ---@field has_paired table<string, boolean> by kind of symptom
 
-local COSTS = { cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5,
+local COSTS = { refused = 0, cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5,
   incomplete = 6, no_reader = 7, no_leader = 8 }
 -- The search ends when it has used both, for each ten seeds. Unlike a time limit, this gives one answer on any host.
 local RUNS_MAX, EVENTS_MAX = 230, 150e6
@@ -241,13 +241,14 @@ local function describe_failure(state, symptom, singles, both)
   end
   local is_cut_short = #names < #singles or pair_count < #both
   local texts = { #singles == 0 and "None of the changes that replisim knows applies here."
-    or #names > 0 and ("None of these changes fixes it%s: %s."):format(pair_count == 0 and ""
-      or ", alone or in " .. words.counted(pair_count, "pair"), table.concat(names, ", ")) or nil }
+    or #names > 0 and ("These changes were tried, and none fixes it: %s.%s"):format(
+      table.concat(names, ", "), pair_count == 0 and "" or (" Combining two changes does not help \z
+      either (%s tried)."):format(words.counted(pair_count, "pair"))) or nil }
   texts[#texts + 1] = is_cut_short and ("The search reached its limit on work; --only %s \z
     gives it more."):format(symptom.operation) or nil
   local near = filter(singles, function(single) return single.side_effect end)[1]
-  texts[#texts + 1] = near and ("One change removes it but causes another finding. %s %s")
-    :format(table.concat(candidate.sentences(near, "text"), " "), near.side_effect.sentence)
+  texts[#texts + 1] = near and ("The change %s removes it, but was rejected because it causes \z
+    another finding: %s"):format(near.steps[1].change.name, near.side_effect.sentence)
   local _, workload = patch.find(state.base.context.model.workloads, "name", symptom.workload)
   if symptom.seed and workload and workload.kind == "Deployment" then
     texts[#texts + 1] = ("Try %s as a StatefulSet with a volume claim, which no patch can make \z
@@ -327,7 +328,7 @@ local function adopt(state, fixed, first, number)
     not first.seed and "the manifests no longer show this" or ("%d of %s %s this"):format(
       fix.failed_seeds, words.counted(fix.seeds, "fresh seed"), left and "still show" or "show"),
     still[first.id] and ("; seed %d, the worst, still does"):format(first.seed) or "",
-    fixed.uncovered and " It uncovers a lesser problem. " .. fixed.uncovered.sentence or "")
+    fixed.uncovered and " It uncovers a lesser problem: " .. fixed.uncovered.sentence or "")
   finding.cause, finding.fix = cause, fix
   state.open = filter(state.open, function(symptom) return not is_gone[symptom] end)
   state.partly_fixed[first.id] = (left or still[first.id]) ~= nil
@@ -373,7 +374,8 @@ local function add_unfixed(state, findings, no_fixes)
       groups[key] = new_finding { symptom }
       groups[key].no_fix = no_fix
       groups[key].cause = symptom.file
-        and { text = "It is in the manifests.", file = symptom.file, line = symptom.line }
+        and { text = symptom.cause or "It is in the manifests.", file = symptom.file,
+          line = symptom.line }
       findings[#findings + 1] = groups[key]
     end
   end
@@ -399,7 +401,7 @@ function search.find(context, outcomes)
   sort_by(state.open, function(symptom) return rank(state, symptom) end)
   while not context.no_fixes do
     local lead = filter(state.open, function(symptom)
-      return not (no_fixes[symptom] or symptom.is_accepted)
+      return not (no_fixes[symptom] or symptom.is_accepted or symptom.advice)
     end)[1]
     if not lead then break end
     local fixed, no_fix = search_fix(state, lead)
