@@ -71,7 +71,6 @@ bool store_coarse_start(struct store_op *op, uint64_t length_bytes, rp_conn dest
     if (disks->complete_route(store->spec.owner, destination, piece) &&
         sim_coarse_start(disks->coarse, piece, &store->rng)) {
         op->coarse = piece;
-        op->request->port_handle = (uint64_t)(uintptr_t)op;
         return true;
     }
     rp_release(disks->alloc, piece);

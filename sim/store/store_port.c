@@ -91,6 +91,10 @@ static struct store_op *op_new(struct sim_store *store, enum store_op_kind kind,
     op->path = rp_view_place(&text, path);
     op->second = rp_view_place(&text, second);
     RP_QUEUE_APPEND(store->first, store->last, op);
+    /* This is the last time before `done` that the request is certain to exist: a killed node is freed first. */
+    if (request != NULL && store->is_attached) {
+        request->port_handle = (uint64_t)(uintptr_t)op;
+    }
     return op;
 }
 
@@ -177,9 +181,6 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
     finish_ns = later(finish_ns, store->last_finish_ns);
     store->last_finish_ns = finish_ns;
     op->finish_ns = store->spec.sync_ns.high == 0 ? finish_ns : durable_at(op, finish_ns);
-    if (op->request != NULL) {
-        op->request->port_handle = (uint64_t)(uintptr_t)op;
-    }
     op_schedule(op, op->finish_ns);
 }
 
@@ -204,7 +205,6 @@ void store_op_continue(struct store_op *op, uint64_t passed_bytes)
     }
     op->passed_bytes = passed_bytes;
     if (passed_bytes != 0 && store->is_attached) {
-        op->request->port_handle = (uint64_t)(uintptr_t)op;
         op_schedule(op, store_now(store));
     } else if (op->kind == STORE_READ) {
         op_start(op, store_read_ns(store, op->length_bytes));
