@@ -81,6 +81,10 @@ expect 3 '' "$title, as JSON"
 has out.txt '"verdict": "error"'
 lacks out.txt '"pass"'
 
+title='a defect of the release'
+run check "$sources/tests/data/check/arc-reader-empty-dir.yaml" --data 10MiB --seeds 1 --only partition
+has out.txt 'defect     In Arc 26.09.4, a registration'
+
 title='no page'
 mkdir alone
 cp "$program" alone/replisim
