@@ -35,6 +35,17 @@ struct import_note {
     import_texts subjects;
 };
 
+/* The details of a severe note, for `replisim check`. Only `remedy` and `text` are always set. */
+struct import_problem {
+    const char *remedy; /* one sentence that says what to change */
+    const char
+        *field; /* the path of the mistake: from the container, unless it begins with "spec." */
+    const char *value;    /* the value that the field should have */
+    size_t object_number; /* the object that has the field, if that is not the workload */
+    bool is_doubtful;     /* the input does not prove the mistake, so the note is only a warning */
+    const char *workload, *text; /* those of the note */
+};
+
 struct import_file_location {
     const char *file;
     size_t line; /* 0 stands for the file as a whole */
@@ -53,6 +64,7 @@ struct import_job {
     json_t *sources;   /* the ConfigMaps and Secrets; see workload/container.c */
     struct rp_table names, notes_by_text;
     SIM_ARRAY(struct import_note *) notes[IMPORT_SECTION_COUNT];
+    SIM_ARRAY(struct import_problem) problems;
     struct sim_builder scenario, summary;
 };
 

@@ -21,7 +21,7 @@ begin()
 {
     title=$1
     name=metrics replicas=3 image=basekicklabs/arc:26.09.4 data=/app/data
-    base=$(variables ENABLED=true ROLE=writer SHARED_SECRET=hunter2)
+    base=$(variables ENABLED=true ROLE=writer SHARED_SECRET=hunter2 ARC_LICENSE_KEY=hunter2)
     env=$(variables REPLICATION_ENABLED=true)
     container='' mounts='' volumes='' spec=''
     : >in.yaml
@@ -384,6 +384,48 @@ flags "an init container" 'an init container mounts' \
     's/^      containers:/      initContainers: [{name: i, volumeMounts: [{name: store}]}]\n&/'
 flags "a scratch volume" 'only for this amount of data' \
     '/volumeClaimTemplates/d; s/volumes: \[/&{name: store, emptyDir: {}}/'
+
+# Each edit of a sound manifest gets a warning; `check` fails on it only if the input proves the mistake.
+begin "references"
+spec='serviceName: peers
+  selector: {matchLabels: {app: metrics}}'
+container='readinessProbe: {httpGet: {path: /ready, port: http}}'
+# shellcheck disable=SC2016
+env="$env {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}},
+            $(variables 'ADVERTISE_ADDR=$(POD).peers:9100' 'RAFT_ADVERTISE_ADDR=$(POD).peers:9200')"
+object Service peers 'spec: {clusterIP: None, selector: {app: metrics}}'
+object Service metrics 'spec: {selector: {app: metrics}}'
+imports
+lacks s.lua c:warn
+while IFS='|' read -r is_proven warning edit; do
+    title=$edit
+    sed "$edit" in.yaml >edited.yaml
+    run check edited.yaml --data 20MiB --seeds 1 --only scale --no-fixes --json --out checked
+    has out.txt "$warning"
+    lacks out.txt hunter2
+    if [ "$is_proven" = yes ]; then has out.txt /cannot_start/ '"advice"'; else lacks out.txt cannot_start; fi
+done <<'END'
+yes|is not expanded|s/(POD)/{POD}/
+yes|RAFT_ADVERTISE_ADDR has a variable|s/(POD).peers:92/(NAME).peers:92/
+no|is not expanded|s/(POD)/{POD}/; s/^ *image:.*/&\n          command: [start.sh]/
+yes|is the same for all pods|s/$(POD).peers/peers/
+yes|is not the pod's DNS name|s/).peers:/).metrics:/
+no|is not the pod's DNS name|s/).peers:/).example.com:/
+no|is not headless|s/clusterIP: None, //
+yes|no port named web|s/port: http/port: web/
+no|no port named web|s/port: http/port: web/; s/readinessProbe/livenessProbe/
+yes|would always fail|s/port: http/port: 8080/
+no|may fail|s/port: http/port: 8080/; s/^      containers:/&\n        - {name: proxy}/
+yes|serves only HTTP,|s/port: http/&, scheme: HTTPS/
+yes|serves only HTTPS|s/env: \[/&{name: ARC_SERVER_TLS_ENABLED, value: "true"}, /
+yes|refuses the StatefulSet|s/{labels: {app: metrics/&2/
+yes|Service metrics selects none|/name: metrics}, spec/s/app: metrics/app: metrix/
+no|Service metrics selects none|/name: metrics}, spec/s/app: metrics/&, role: leader/
+yes|names no volume|s/name: store, mountPath/name: stor, mountPath/
+yes|storage.local_path (/srv/files)|s,env: \[,&{name: ARC_STORAGE_LOCAL_PATH\, value: /srv/files}\, ,
+no|holds none of the files|s,/app/data,/wal,; s,env: \[,&{name: ARC_WAL_DIRECTORY\, value: /wal}\, ,
+no|Without a license|s/ARC_LICENSE_KEY/OTHER/
+END
 
 begin "a writer that the importer adds takes the load"
 base=$(variables ENABLED=true ROLE=reader SHARED_SECRET=hunter2)

@@ -109,6 +109,9 @@ void manifest_read_pod(struct manifest_controller *controller);
 /* Reads the disruption budgets and the Services that select the controller's pods. */
 void manifest_read_pdbs_and_services(const struct manifests *manifests,
                                      struct manifest_controller *controller);
+/* Reports selectors, volumeMounts and advertised addresses that do not lead where they should. */
+void manifest_check_references(const struct manifests *manifests,
+                               const struct manifest_controller *controller);
 void manifest_report_ignored_fields(const struct manifests *manifests, enum import_section section);
 /* Returns true if a selector with matchLabels and matchExpressions selects the controller's pods. */
 bool manifest_selector_matches(const json_t *selector,

@@ -265,8 +265,10 @@ static void assign_node_ids(struct manifest_controller *controller, size_t *coun
     /* All pods have one template, so a node id that does not contain the pod's name is not unique. */
     if (ids->count > 1 && !setup->is_standalone &&
         setup_setting_value(setup, "ARC_CLUSTER_NODE_ID", NULL) != NULL) {
-        setup_add_summary_note(
-            setup, IMPORT_SEVERE,
+        setup_add_problem(
+            setup,
+            IMPORT_REMEDY(
+                "Set ARC_CLUSTER_NODE_ID from the pod's metadata.name, with valueFrom.fieldRef."),
             "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would take "
             "them for one node. The simulation gives each its own id.");
     }
@@ -294,6 +296,7 @@ bool manifest_finish_cluster_model(struct manifests *manifests)
     manifest_report_ignored_fields(manifests, IMPORT_IGNORED);
     manifest_report_ignored_fields(manifests, IMPORT_DETAIL);
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
+        manifest_check_references(manifests, manifests->controllers.items[index]);
         assign_node_ids(manifests->controllers.items[index], cluster->node_counts);
         *IMPORT_APPEND(job, cluster->setups) = manifests->controllers.items[index]->setup;
     }

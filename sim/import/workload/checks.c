@@ -7,7 +7,6 @@
 
 #define WOULD_EXIT  "Arc would not start"
 #define STAYS_ALONE "Arc would not join a cluster"
-#define ANYWAY      " The simulation assumes that this is fixed."
 
 #define LEADER_LEASE_MS 500
 
@@ -90,6 +89,14 @@ static void warn_if(const struct import_workload_setup *setup, bool has_problem,
     }
 }
 
+static void problem_if(const struct import_workload_setup *setup, bool has_problem,
+                       const char *text, const char *remedy)
+{
+    if (has_problem) {
+        setup_add_problem(setup, IMPORT_REMEDY(remedy), "%s", text);
+    }
+}
+
 static void check_arc_would_start(const struct import_workload_setup *setup)
 {
     const bool is_clustered = !setup->is_standalone;
@@ -98,33 +105,41 @@ static void check_arc_would_start(const struct import_workload_setup *setup)
     for (size_t row = 0; row < IMPORT_ROWS(REQUIREMENTS); row += 1) {
         if (setup_flag_is_on(setup, REQUIREMENTS[row].if_on) &&
             setup_is_definitely_unset(setup, REQUIREMENTS[row].needs)) {
-            setup_add_summary_note(setup, IMPORT_SEVERE,
-                                   "%s without %s: %s is on, and %s is missing." ANYWAY,
-                                   REQUIREMENTS[row].effect, REQUIREMENTS[row].what,
-                                   REQUIREMENTS[row].if_on, REQUIREMENTS[row].needs);
+            setup_add_problem(
+                setup, IMPORT_REMEDY(import_format(setup->job, "Set %s.", REQUIREMENTS[row].needs)),
+                "%s without %s: %s is on, and %s is missing." IMPORT_ANYWAY,
+                REQUIREMENTS[row].effect, REQUIREMENTS[row].what, REQUIREMENTS[row].if_on,
+                REQUIREMENTS[row].needs);
         }
     }
-    warn_if(
+    problem_if(
         setup,
         !is_valid_arc_memory_limit(setup_setting_value(setup, "ARC_DATABASE_MEMORY_LIMIT", "1")),
-        IMPORT_SEVERE,
-        WOULD_EXIT ", because database.memory_limit is not a size such as 4GB." ANYWAY);
-    warn_if(setup, is_system_path(setup->job, setup_data_directory(setup)), IMPORT_SEVERE,
-            WOULD_EXIT ", because storage.local_path is in a system directory." ANYWAY);
-    warn_if(setup,
-            checks_roles && setup->role == IMPORT_WRITER &&
-                !import_is_in_word_list(role, "writer standalone"),
-            IMPORT_SEVERE,
-            WOULD_EXIT
-            ", because cluster.role is not writer, reader, compactor or standalone." ANYWAY);
-    warn_if(setup,
-            checks_roles && setup->role > IMPORT_WRITER &&
-                setup_flag_is_on(setup, "ARC_CLUSTER_RAFT_BOOTSTRAP"),
-            IMPORT_SEVERE,
-            WOULD_EXIT ", because raft_bootstrap is set for a role that does not vote." ANYWAY);
-    warn_if(setup, is_clustered && has_bad_raft_timeouts(setup), IMPORT_SEVERE,
-            STAYS_ALONE
-            ", because raft_heartbeat_timeout is below 500 or above raft_election_timeout.");
+
+        WOULD_EXIT ", because database.memory_limit is not a size such as 4GB." IMPORT_ANYWAY,
+        "Write database.memory_limit with one of Arc's units, such as 4GB.");
+    problem_if(setup, is_system_path(setup->job, setup_data_directory(setup)),
+               WOULD_EXIT ", because storage.local_path is in a system directory." IMPORT_ANYWAY,
+               "Set storage.local_path to a directory on the data volume.");
+    problem_if(
+        setup,
+        checks_roles && setup->role == IMPORT_WRITER &&
+            !import_is_in_word_list(role, "writer standalone"),
+
+        WOULD_EXIT
+        ", because cluster.role is not writer, reader, compactor or standalone." IMPORT_ANYWAY,
+        "Set cluster.role to one of these, in lower case.");
+    problem_if(setup,
+               checks_roles && setup->role > IMPORT_WRITER &&
+                   setup_flag_is_on(setup, "ARC_CLUSTER_RAFT_BOOTSTRAP"),
+
+               WOULD_EXIT
+               ", because raft_bootstrap is set for a role that does not vote." IMPORT_ANYWAY,
+               "Set raft_bootstrap only for a writer.");
+    problem_if(setup, is_clustered && has_bad_raft_timeouts(setup),
+               STAYS_ALONE
+               ", because raft_heartbeat_timeout is below 500 or above raft_election_timeout.",
+               "Set raft_heartbeat_timeout to a value from 500 to raft_election_timeout.");
 }
 
 static void check_volumes(const struct import_workload_setup *setup)
@@ -134,11 +149,24 @@ static void check_volumes(const struct import_workload_setup *setup)
     const char *raft_path = setup_setting_value(setup, "ARC_CLUSTER_RAFT_DATA_DIR", "./data/raft");
     const json_t *raft_mount =
         setup_find_volume_mount(setup, setup_absolute_path(setup, raft_path));
-    warn_if(setup, mount == NULL, IMPORT_WARNING,
-            "no volume is mounted at storage.local_path (default: /app/data/arc), so the files are "
-            "deleted with the pod.");
-    warn_if(setup, json_is_true(json_object_get(mount, "readOnly")), IMPORT_SEVERE,
-            "the volume of the files is mounted read-only, so Arc cannot store any." ANYWAY);
+    if (json_is_true(json_object_get(mount, "readOnly"))) {
+        setup_add_problem(
+            setup,
+            IMPORT_REMEDY("Remove readOnly from the volumeMount.",
+                          .field = setup_mount_field(setup, mount, "readOnly")),
+            "the volume of the files is mounted read-only, so Arc cannot store any." IMPORT_ANYWAY);
+    }
+    if (mount == NULL) {
+        const struct import_setting *path = setup_find_setting(setup, "ARC_STORAGE_LOCAL_PATH");
+        setup_add_summary_note(
+            setup, IMPORT_WARNING,
+            "no volume is mounted at storage.local_path (%s%s), so the files are deleted with the "
+            "pod.",
+            path == NULL ? "default: " : "",
+            path != NULL && path->is_secret
+                ? "from a Secret"
+                : import_intern_printable(setup->job, setup_data_directory(setup)));
+    }
     warn_if(setup, json_object_get(mount, "subPathExpr") != NULL, IMPORT_WARNING,
             "the volume of the files has a subPathExpr. The simulation assumes that a new pod gets "
             "the same directory.");
@@ -172,15 +200,15 @@ static void check_membership_settings(const struct import_workload_setup *setup)
             "is unique and survives the pod.");
     warn_if(setup, lacks_raft_host && !lacks_address, IMPORT_WARNING,
             "ARC_CLUSTER_RAFT_ADVERTISE_ADDR is unset, so Arc advertises a Raft address without a "
-            "host, which the leader cannot reach." ANYWAY);
+            "host, which the leader cannot reach." IMPORT_ANYWAY);
     warn_if(setup, lacks_address, IMPORT_ASSUMED,
             "peers can reach the pods, although ARC_CLUSTER_ADVERTISE_ADDR is unset");
     warn_if(setup,
             setup_is_definitely_unset(setup, "ARC_LICENSE_KEY") &&
                 setup_is_definitely_unset(setup, "ARC_LICENSE_FILE_PATH"),
-            IMPORT_ASSUMED,
-            "Arc has a license for clustering, although ARC_LICENSE_KEY is unset; without one it "
-            "runs standalone");
+            IMPORT_WARNING,
+            "neither ARC_LICENSE_KEY nor ARC_LICENSE_FILE_PATH is set. Without a license Arc forms "
+            "no cluster, and each pod runs standalone. The simulation assumes a license.");
 }
 
 void setup_check_configuration(const struct import_workload_setup *setup)
@@ -189,14 +217,17 @@ void setup_check_configuration(const struct import_workload_setup *setup)
     if (setup->program == IMPORT_ARC) {
         check_arc_would_start(setup);
     }
-    warn_if(setup, setup->is_standalone, IMPORT_SEVERE,
-            "clustering is off (ARC_CLUSTER_ENABLED), so each pod runs standalone and has only its "
-            "own files. To count lost files, the pods are simulated as a cluster without "
-            "replication.");
-    warn_if(setup,
-            !setup->is_standalone && setup_flag_is_off(setup, "ARC_CLUSTER_REPLICATION_ENABLED"),
-            IMPORT_SEVERE,
-            "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.");
+    problem_if(
+        setup, setup->is_standalone,
+        "clustering is off (ARC_CLUSTER_ENABLED), so each pod runs standalone and has only its "
+        "own files. To count lost files, the pods are simulated as a cluster without "
+        "replication.",
+        "Set ARC_CLUSTER_ENABLED=true.");
+    problem_if(setup,
+               !setup->is_standalone && setup_flag_is_off(setup, "ARC_CLUSTER_REPLICATION_ENABLED"),
+
+               "replication is off (ARC_CLUSTER_REPLICATION_ENABLED), so the pods copy no files.",
+               "Set ARC_CLUSTER_REPLICATION_ENABLED=true.");
     if (setup_knows_data_directory(setup)) {
         check_volumes(setup);
     }

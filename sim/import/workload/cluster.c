@@ -183,10 +183,14 @@ static bool is_seed(const char *seeds, const struct import_workload_setup *setup
         is_listed = is_listed || has_first_dns_label(seeds, node->name) ||
                     address_names_service(seeds, setup);
         if (has_first_dns_label(seeds, node->name) && has_wrong_service_or_port(seeds, setup)) {
-            import_note(setup->job, IMPORT_SEVERE,
-                        "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a "
+            const struct import_problem problem = {
+                .remedy = "Write each seed address as POD.SERVICE:PORT, with the StatefulSet's "
+                          "serviceName and the port of coordinator_addr.",
+                .text = "ARC_CLUSTER_SEEDS names a pod with the wrong Service or port, so a "
                         "pod that restarts cannot join through it. The simulation assumes "
-                        "that this is fixed.");
+                        "that this is fixed."};
+            *IMPORT_APPEND(setup->job, setup->job->problems) = problem;
+            import_note(setup->job, IMPORT_SEVERE, "%s", problem.text);
             return true;
         }
     }

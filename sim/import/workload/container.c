@@ -232,9 +232,9 @@ static const char *config_source_value(const struct import_workload_setup *setup
                            : json_string_value(json_object_get(reference->entries, key));
     if (text == NULL && is_required &&
         !json_is_true(import_json_at_path(reference->spec, "optional"))) {
-        setup_add_summary_note(setup, IMPORT_SEVERE,
-                               "the pods would not start, because %s has no key %s.",
-                               reference->name, import_intern_printable(setup->job, key));
+        setup_add_problem(setup, IMPORT_REMEDY("Add the key, or correct the reference to it."),
+                          "the pods would not start, because %s has no key %s.", reference->name,
+                          import_intern_printable(setup->job, key));
     }
     return text == NULL ? NULL : import_format(setup->job, "%s%s", reference->mark, text);
 }
@@ -402,6 +402,17 @@ json_t *setup_find_volume_mount(const struct import_workload_setup *setup, const
     return deepest;
 }
 
+const char *setup_mount_field(const struct import_workload_setup *setup, const json_t *mount,
+                              const char *key)
+{
+    const json_t *mounts = import_json_at_path(setup->container, "volumeMounts");
+    size_t index = 0;
+    while (index < json_array_size(mounts) && json_array_get(mounts, index) != mount) {
+        index += 1;
+    }
+    return import_format(setup->job, "volumeMounts.%zu.%s", index + 1, key);
+}
+
 static json_t *pod_volume(const struct import_workload_setup *setup, const json_t *mount)
 {
     return import_json_find_element(import_json_at_path(setup->pod, "spec.volumes"), "name",
@@ -476,8 +487,7 @@ static int data_volume_likelihood(const struct import_workload_setup *setup, con
                : 0;
 }
 
-/* Returns the mount that is the most likely to hold the node's files, or NULL. */
-static json_t *guess_data_mount(const struct import_workload_setup *setup, const json_t *claims)
+json_t *setup_guess_data_mount(const struct import_workload_setup *setup, const json_t *claims)
 {
     const json_t *mounts = import_json_at_path(setup->container, "volumeMounts");
     json_t *best = NULL;
@@ -497,7 +507,7 @@ json_t *setup_find_data_volume(const struct import_workload_setup *setup, const 
 {
     *mount_out = setup_knows_data_directory(setup)
                      ? setup_find_volume_mount(setup, setup_data_directory(setup))
-                     : guess_data_mount(setup, claims);
+                     : setup_guess_data_mount(setup, claims);
     json_t *claim =
         import_json_find_element(claims, "metadata.name", import_json_string(*mount_out, "name"));
     return *mount_out == NULL ? NULL : claim != NULL ? claim : pod_volume(setup, *mount_out);

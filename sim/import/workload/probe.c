@@ -44,6 +44,88 @@ static const char *probe_request_path(struct import_job *job, const json_t *prob
                               job, "", import_copy_prefix(job, path, strcspn(path, "? \n\"';|&)")));
 }
 
+/* Returns the port in a setting such as "8000" or ":9100", or 0 if it is unknown or secret. */
+static long configured_port(const struct import_workload_setup *setup, const char *variable,
+                            long unset)
+{
+    const char *text = setup_setting_value(setup, variable, NULL);
+    if (text == NULL || setup_find_setting(setup, variable)->is_secret) {
+        return setup_is_definitely_unset(setup, variable) ? unset : 0;
+    }
+    return strtol(strchr(text, ':') == NULL ? text : strrchr(text, ':') + 1, NULL, 10);
+}
+
+/* Returns true if the probe may reach something other than the node: a sidecar, or another host. */
+static bool may_reach_other_server(const struct import_workload_setup *setup, const json_t *handler)
+{
+    return json_array_size(import_json_at_path(setup->pod, "spec.containers")) > 1 ||
+           import_json_find_element(import_json_at_path(setup->pod, "spec.initContainers"),
+                                    "restartPolicy", "Always") != NULL ||
+           json_is_true(import_json_at_path(setup->pod, "spec.hostNetwork")) ||
+           import_json_has_path(handler, "host");
+}
+
+static void check_probe_scheme(const struct import_workload_setup *setup, const char *name,
+                               const json_t *handler)
+{
+    static const char variable[] = "ARC_SERVER_TLS_ENABLED";
+    const bool has_tls = setup_flag_is_on(setup, variable);
+    const char *scheme = has_tls ? "HTTPS" : "HTTP";
+    if (import_json_string_equals(handler, "scheme", "HTTPS") != has_tls &&
+        (has_tls || setup_flag_is_off(setup, variable) ||
+         setup_is_definitely_unset(setup, variable))) {
+        setup_add_problem(
+            setup,
+            IMPORT_REMEDY(import_format(setup->job, "Set scheme: %s in the %s.", scheme, name),
+                          .field = import_format(setup->job, "%s.httpGet.scheme", name),
+                          .value = scheme, .is_doubtful = setup_may_differ(setup)),
+            "the %s has the wrong scheme: Arc serves only %s, because server.tls_enabled is "
+            "%s." IMPORT_ANYWAY,
+            name, scheme, has_tls ? "on" : "off");
+    }
+}
+
+static void check_probe_address(const struct import_workload_setup *setup, const char *name,
+                                const json_t *probe)
+{
+    struct import_job *job = setup->job;
+    const bool is_http = import_json_has_path(probe, "httpGet"),
+               is_arc = setup->program == IMPORT_ARC;
+    const char *kind = is_http ? "httpGet" : "tcpSocket";
+    const json_t *handler = import_json_at_path(probe, kind),
+                 *given = import_json_at_path(handler, "port");
+    const json_t *named = import_json_find_element(import_json_at_path(setup->container, "ports"),
+                                                   "name", import_json_string(handler, "port"));
+    const json_int_t port = json_integer_value(
+        json_is_string(given) ? import_json_at_path(named, "containerPort") : given);
+    const long own_port = is_arc ? configured_port(setup, "ARC_SERVER_PORT", 8000)
+                                 : configured_port(setup, "ARC_CLUSTER_CONTROL_ADDR", 0);
+    const long peer_port = configured_port(setup, "ARC_CLUSTER_COORDINATOR_ADDR", 9100),
+               raft_port = configured_port(setup, "ARC_CLUSTER_RAFT_BIND_ADDR", 9200);
+    const bool may_be_peer_port =
+        !is_http && (port == peer_port || port == raft_port || peer_port == 0 || raft_port == 0);
+    struct import_problem problem = {
+        .remedy = import_format(job, "Give the %s the number of the node's HTTP port.", name),
+        .field = import_format(job, "%s.%s.port", name, kind),
+        .value = own_port == 0 ? NULL : import_format(job, "%ld", own_port)};
+    if (json_is_string(given) && named == NULL) {
+        /* The kubelet discards the result of such a probe, so a livenessProbe kills nothing. */
+        problem.is_doubtful = strcmp(name, "livenessProbe") == 0;
+        setup_add_problem(
+            setup, problem,
+            "the %s never succeeds, because the container declares no port named %s." IMPORT_ANYWAY,
+            name, import_json_printable(job, handler, "port"));
+    } else if (port != 0 && own_port != 0 && port != own_port && !may_be_peer_port) {
+        problem.is_doubtful = setup_may_differ(setup) || may_reach_other_server(setup, handler);
+        setup_add_problem(setup, problem,
+                          "the %s does not use %s HTTP port, %ld, so it %s." IMPORT_ANYWAY, name,
+                          is_arc ? "Arc's" : "the node's", own_port,
+                          problem.is_doubtful ? "may fail" : "would always fail");
+    } else if (is_arc && is_http && port == own_port) {
+        check_probe_scheme(setup, name, handler);
+    }
+}
+
 /* Maps an Arc probe to a simulated path. The result is never /readyz, because no Arc route waits for catch-up. */
 static const char *simulated_arc_probe_path(const struct import_workload_setup *setup,
                                             const char *name, const json_t *probe, const char *path)
@@ -52,23 +134,6 @@ static const char *simulated_arc_probe_path(const struct import_workload_setup *
         setup_add_summary_note(setup, IMPORT_ASSUMED,
                                "the %s succeeds while the process runs, like /health", name);
         return "/health";
-    }
-    const json_t *given = import_json_at_path(probe, "httpGet.port");
-    const json_t *named =
-        import_json_find_element(import_json_at_path(setup->container, "ports"), "name",
-                                 import_json_string(probe, "httpGet.port"));
-    const json_int_t port = json_integer_value(
-        json_is_string(given) ? import_json_at_path(named, "containerPort") : given);
-    const long own_port =
-        setup_is_definitely_unset(setup, "ARC_SERVER_PORT")
-            ? 8000
-            : strtol(setup_setting_value(setup, "ARC_SERVER_PORT", "0"), NULL, 10);
-    if (port != 0 && own_port != 0 && port != own_port && !setup->has_unread_source) {
-        setup_add_summary_note(
-            setup, IMPORT_WARNING,
-            "the %s does not use Arc's HTTP port. The simulation assumes that it "
-            "reaches Arc.",
-            name);
     }
     for (size_t row = 0; path != NULL && row < IMPORT_ROWS(ARC_ROUTES); row += 1) {
         if (fnmatch(ARC_ROUTES[row].pattern, path, 0) != 0) {
@@ -81,11 +146,12 @@ static const char *simulated_arc_probe_path(const struct import_workload_setup *
         return ARC_ROUTES[row].path;
     }
     const char *meant = strcmp(name, "readinessProbe") == 0 ? "/ready" : "/health";
-    setup_add_summary_note(
-        setup, IMPORT_SEVERE,
-        "the %s would always fail, because Arc does not serve what it requests. It "
-        "is simulated as %s.",
-        name, meant);
+    setup_add_problem(setup,
+                      IMPORT_REMEDY(import_format(setup->job, "Let the %s request %s with httpGet.",
+                                                  name, meant)),
+                      "the %s would always fail, because Arc does not serve what it requests. It "
+                      "is simulated as %s.",
+                      name, meant);
     return meant;
 }
 
@@ -96,6 +162,7 @@ const char *setup_probe_path(const struct import_workload_setup *setup, const ch
     if (setup->pod == NULL) {
         return setup->release == RP_RELEASE_CURRENT ? "/readyz" : "/ready";
     }
+    check_probe_address(setup, probe_name, probe);
     if (setup->program == IMPORT_ARC) {
         return simulated_arc_probe_path(setup, probe_name, probe, path);
     }

@@ -40,6 +40,33 @@ void setup_add_summary_note(const struct import_workload_setup *setup, enum impo
     import_note_with_subject(setup->job, section, setup->workload->name, text);
 }
 
+void setup_add_problem(const struct import_workload_setup *setup, struct import_problem problem,
+                       const char *format, ...)
+{
+    char text[NOTE_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    problem.workload = setup->workload->name;
+    problem.text = import_format(setup->job, "%s", text);
+    *IMPORT_APPEND(setup->job, setup->job->problems) = problem;
+    setup_add_summary_note(setup, problem.is_doubtful ? IMPORT_WARNING : IMPORT_SEVERE, "%s", text);
+}
+
+bool setup_may_differ(const struct import_workload_setup *setup)
+{
+    static const char *const rewriters[] = {"envsubst", "eval ", "sed ", "source ", ". /", ".sh"};
+    const char *command = setup_command_line(setup);
+    const char *image = import_json_string(setup->container, "image");
+    bool may_differ =
+        setup->has_unread_source || import_program_of_image(image) == IMPORT_OTHER_PROGRAM;
+    for (size_t index = 0; index < IMPORT_ROWS(rewriters); index += 1) {
+        may_differ |= strstr(command, rewriters[index]) != NULL;
+    }
+    return may_differ;
+}
+
 /* ---- Settings -------------------------------------------------------------------------------- */
 
 struct import_setting *setup_find_setting(const struct import_workload_setup *setup,
@@ -257,10 +284,9 @@ static void read_toml(struct import_workload_setup *setup, const char *path,
     sim_must_succeed(rp_toml_init(&toml, sim_libc_alloc(), rp_view_text(text)));
     while (has_entry && import_check_memory(job, setup->place)) {
         if (rp_toml_next_entry(&toml, &entry, &has_entry, note) != 0) {
-            setup_add_summary_note(
-                setup, IMPORT_SEVERE,
-                "Arc would not start, because %s is not valid TOML: line %u: %s.", path,
-                (unsigned)toml.line, import_intern_printable(job, note));
+            setup_add_problem(setup, IMPORT_REMEDY("Correct that line of the file."),
+                              "Arc would not start, because %s is not valid TOML: line %u: %s.",
+                              path, (unsigned)toml.line, import_intern_printable(job, note));
             break;
         }
         /* Skip top-level keys: `cluster_enabled` would map to the same variable as `enabled` in [cluster]. */

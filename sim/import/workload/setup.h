@@ -14,6 +14,10 @@
 #define IMPORT_MARK_UNKNOWN "\002" /* a non-empty text that only the cluster knows */
 #define IMPORT_MARK_SECRET  "\003" /* flags a value that comes from a Secret and must not be shown */
 
+#define IMPORT_ANYWAY " The simulation assumes that this is fixed."
+/* The first argument is the remedy; any others are designated members of struct import_problem. */
+#define IMPORT_REMEDY(...) ((struct import_problem){.remedy = __VA_ARGS__})
+
 enum import_program { IMPORT_OTHER_PROGRAM, IMPORT_ARC, IMPORT_REPLISIM };
 
 /* The effective value of one configuration key. */
@@ -72,6 +76,11 @@ bool import_has_arc_variable(json_t *data);
 const char *setup_command_line(const struct import_workload_setup *setup);
 /* Returns the entry of `volumeMounts` that holds an absolute path, or NULL. */
 json_t *setup_find_volume_mount(const struct import_workload_setup *setup, const char *path);
+/* Returns the path of a key in an entry of the container's `volumeMounts`, such as "volumeMounts.1.name". */
+const char *setup_mount_field(const struct import_workload_setup *setup, const json_t *mount,
+                              const char *key);
+/* Returns the mount that is the most likely to hold the node's files, or NULL. */
+json_t *setup_guess_data_mount(const struct import_workload_setup *setup, const json_t *claims);
 /* Returns the text of a mounted file, which may be IMPORT_MARK_UNKNOWN, or NULL if no mount provides the file. */
 const char *setup_read_mounted_file(const struct import_workload_setup *setup, const char *path);
 /* Returns the entry of `volumes` or of `claims` (volumeClaimTemplates; may be NULL) that holds the node's files, and its
@@ -98,6 +107,11 @@ struct import_workload_setup *setup_read_workload(struct import_job *job,
 /* Adds a note that begins with the name of the workload. */
 void setup_add_summary_note(const struct import_workload_setup *setup, enum import_section section,
                             const char *format, ...) IMPORT_PRINTF(3);
+/* Adds a severe note with its details, or a warning if the problem is doubtful. */
+void setup_add_problem(const struct import_workload_setup *setup, struct import_problem problem,
+                       const char *format, ...) IMPORT_PRINTF(3);
+/* Returns true if a missing source, an unknown image or the command may change the settings that the input shows. */
+bool setup_may_differ(const struct import_workload_setup *setup);
 /* Both lookups return NULL if the key is unset. For setup_nonempty_setting, an empty value counts as unset too. */
 struct import_setting *setup_find_setting(const struct import_workload_setup *setup,
                                           const char *variable);

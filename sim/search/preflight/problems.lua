@@ -8,6 +8,9 @@ local problems = {}
 ---@field file string
 ---@field line integer
 ---@field variable? string the environment variable of the last setting that the text names
+---@field remedy string one sentence that says what to change
+---@field field? string the path of the mistake: from the container, unless it begins with "spec."
+---@field value? string the value that the field should have
 
 local function index_of_name(list, name)
   for index, item in ipairs(type(list) == "table" and list or {}) do
@@ -41,16 +44,31 @@ local function find_variable(model, workload, variables, container_path)
   end
 end
 
---- Returns the problem at the variable or probe that its text names, or else at the container.
+local function details_of(model, workload, text)
+  for _, details in ipairs(model.problems) do
+    if details.text == text and (details.workload or workload.name) == workload.name then
+      return details
+    end
+  end
+  return {}
+end
+
+--- Returns the problem at its field, or at the variable or probe that its text names, or else at the container.
 local function locate_problem(model, workload, text, line_of)
   local variables = variables_in(text, workload)
   local container_path = "spec.template.spec.containers." .. workload.container_index
   local object, path = find_variable(model, workload, variables, container_path)
+  local details = details_of(model, workload, text)
+  if details.field then
+    object = model.objects[details.object]
+    path = details.field:find("^spec%.") and details.field or container_path .. "." .. details.field
+  end
   object = object or model.objects[workload.object]
   path = path or container_path .. "." .. (text:match("%l+Probe") or "name")
   return {
     text = text, workload = workload.name, variable = variables[#variables],
     file = object.file, line = line_of(object, path),
+    remedy = details.remedy, field = details.field, value = details.value,
   }
 end
 
