@@ -47,6 +47,25 @@ run check "$samples/no-budget.yaml" --data 4GiB --file-size 100MiB --seeds 2 --o
 [ "$(json to/check.json 'report["findings"][0]["cause"]["file"]')" = new.yaml ] ||
     fail "the cause is not in the new manifests: $(cat out.txt)"
 
+# A mistake that the manifests show has its line as the cause, and either a patch or advice.
+sed 's/^.*ARC_CLUSTER_ENABLED.*/&\n            - {name: ARC_CLUSTER_SHARED_SECRET, value: made-up}/' \
+    "$samples/arc-no-secret.yaml" >sound.yaml
+while IFS='|' read -r edit marker answer; do
+    sed "/serviceName: arc-reader/,\$ { $edit; }" sound.yaml >wrong.yaml
+    run check wrong.yaml --data 20MiB --seeds 1 --only scale --out wrong
+    expect 1 '' "$edit"
+    line=$(grep -n "$marker" wrong.yaml | tail -1 | cut -d: -f1)
+    [ "$(json wrong/check.json '[(each["cause"]["line"], "no_fix" in each) for each in report["findings"]]')" = \
+        "[($line, False)]" ] || fail "$edit: $(cat out.txt)"
+    grep -qF "$answer" wrong/check.json || fail "$edit: $(cat out.txt)"
+done <<'END'
+s/name: data, mountPath/name: dta, mountPath/|name: dta|the name of its claim, data
+s,mountPath: /app/data,mountPath: /data,|mountPath|Mount the claim data of arc-reader at /app/data
+s/mountPath:/readOnly: true, &/|readOnly|Remove readOnly
+s/ready, port: 8000/ready, port: web/|port: web|Set port: 8000
+s/"$(POD_NAME)"/one/|NODE_ID|valueFrom.fieldRef
+END
+
 # Each defect that a finding can name is a row of docs/reference.md.
 sed -n '/^local DEFECTS/,/^}/s/.*"\([^"]*\)" },$/| \1/p' "$sources/sim/search/preflight/search.lua" >defects.txt
 [ -s defects.txt ] || fail "search.lua lists no defects"

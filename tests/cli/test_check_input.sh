@@ -152,7 +152,7 @@ while IFS='|' read -r line script text; do
     expect 1 "^::error file=edited.yaml,line=$line,.*$text" "$script"
 done <<'END'
 4|/SHARED_SECRET/d|without a shared secret
-5|s/REPLICATION_ENABLED: "true"/REPLICATION_ENABLED: "false"/|replication is off
+5|s/REPLICATION_ENABLED: "true"/REPLICATION_ENABLED: "false"/|Replication is off
 25|s/value: writer/value: primary/|cluster.role is not
 27|s,/ready,/readyz,|readinessProbe would always fail
 END
@@ -163,7 +163,7 @@ printf '[cluster]\r\nreplication_enabled = false\r\nreplication_pull_workers = 7
 quick arc.yaml --data 10MB --config arc.toml --out with-file
 has with-file/node-drain.lua 'replication_pull_workers = "7"' 'replication_enabled = true'
 quick arc.yaml --data 10MB --config replication_enabled=false
-has out.txt 'replication is off'
+has out.txt 'Replication is off'
 printf '[storage]\nbackend = "s3"\n' >arc.toml
 refused 'storage.backend is not local' arc.yaml --config arc.toml
 

@@ -170,6 +170,21 @@ static json_t *notes_json(const struct import_job *job)
     return sections;
 }
 
+static json_t *problems_json(const struct import_job *job)
+{
+    json_t *list = json_array();
+    for (size_t index = 0; index < job->problems.count; index += 1) {
+        const struct import_problem *problem = &job->problems.items[index];
+        (void)json_array_append_new(
+            list,
+            json_pack("{so so ss* ss* ss* so*}", "text", sim_json_text(problem->text), "remedy",
+                      sim_json_text(problem->remedy), "workload", problem->workload, "field",
+                      problem->field, "value", problem->value, "object",
+                      problem->object_number > 0 ? sim_json_count(problem->object_number) : NULL));
+    }
+    return list;
+}
+
 /* Ends the job. Takes over `objects`, which may be NULL. */
 static json_t *finish_model(struct manifests *manifests, json_t *objects)
 {
@@ -193,6 +208,7 @@ static json_t *finish_model(struct manifests *manifests, json_t *objects)
             {"configs", texts_json(&manifests->cluster.configs)},
             {"cluster_keys", texts_json(&manifests->cluster.keys)},
             {"notes", notes_json(job)},
+            {"problems", problems_json(job)},
             {"workloads", workloads},
             {0},
         };

@@ -172,6 +172,15 @@ local function seeds(site)
     "The seed addresses of @ do not lead to every pod that can admit a restarted one.")
 end
 
+-- Returns the workload's first problem whose field matches the pattern, and the pattern's captures.
+local function problem_at(site, pattern)
+  for _, problem in ipairs(site.model.notes.severe) do
+    if problem.workload == site.workload.name and (problem.field or ""):find(pattern) then
+      return problem, problem.field:match(pattern)
+    end
+  end
+end
+
 -- ---- Probes and termination ---------------------------------------------------------------------
 
 local function probe(site, name, path, cause)
@@ -188,6 +197,20 @@ local function probe(site, name, path, cause)
   end
   return { cause = cause, at = site.at .. "." .. name, spec = container_patch(site, fields),
     text = ("Let the %s of @ request %s."):format(name, path) }
+end
+
+local function probe_address(site)
+  local fields, texts, first = {}, {}, nil
+  for _, name in ipairs { "startupProbe", "readinessProbe", "livenessProbe" } do
+    local problem, handler, key = problem_at(site, "^" .. name .. "%.(%a+)%.(%a+)$")
+    if problem and problem.value then
+      first = first or problem
+      fields[name] = { [handler] = { [key] = tonumber(problem.value) or problem.value } }
+      texts[#texts + 1] = ("Set %s: %s in the %s of @."):format(key, problem.value, name)
+    end
+  end
+  return first and { cause = first.text, at = site.at .. "." .. first.field,
+    text = table.concat(texts, " "), spec = container_patch(site, fields) }
 end
 
 local function readiness_probe(site)
@@ -245,7 +268,36 @@ end
 
 -- ---- Volumes ------------------------------------------------------------------------------------
 
+-- Corrects a volumeMount that is read-only, has a wrong name, or does not contain the files.
+local function volume_mount(site)
+  local problem, index, key = problem_at(site, "^volumeMounts%.(%d+)%.(%a+)$")
+  if not problem then
+    problem, index, key = problem_at(site, "^" .. site.at .. "%.volumeMounts%.(%d+)%.(name)$")
+  end
+  if not problem then return end
+  local mounts, text, fields = site.container.volumeMounts, nil, nil
+  local old, claims = mounts[tonumber(index)], site.spec.volumeClaimTemplates or {}
+  local claim = #claims == 1 and (claims[1].metadata or {}).name
+  if key == "readOnly" then
+    text = "Remove readOnly from the volumeMount of @."
+    fields = { volumeMounts = { { mountPath = old.mountPath, readOnly = NULL } } }
+  elseif key == "name" and claim and not patch.find(mounts, "name", claim) then
+    text = ("Give the volumeMount of @ the name of its claim, %s."):format(claim)
+    fields = { volumeMounts = { { mountPath = old.mountPath, name = claim } } }
+  elseif key == "mountPath" and (site.workload.volume.directory or ""):find("^/app/data/") then
+    text = ("Mount the claim %s of @ at /app/data."):format(old.name)
+    fields = { volumeMounts = { { mountPath = old.mountPath, ["$patch"] = "delete" },
+      patch.merge(old, { mountPath = "/app/data" }) } }
+  elseif key == "mountPath" and tostring(old.mountPath):find("^/[%w/._-]+$") then
+    text = ("Set ARC_STORAGE_LOCAL_PATH=%s/arc in @."):format(old.mountPath)
+    fields = assignment(site, "ARC_STORAGE_LOCAL_PATH", old.mountPath .. "/arc")
+  end
+  return text and { cause = problem.text, text = text, spec = container_patch(site, fields),
+    at = ("%s.volumeMounts.%s.%s"):format(site.at, index, key) }
+end
+
 local function volume_claim(site)
+  if volume_mount(site) then return end
   local volume, size = site.workload.volume, claim_size(site)
   local name, index = volume.name or "files", patch.find(site.pod.volumes, "name", volume.name)
   -- Arc keeps its Raft log in /app/data too.
@@ -408,6 +460,8 @@ row(1, "catch-up", "lost stuck incomplete", switch_on("REPLICATION_CATCHUP_ENABL
 row(1, "readiness-probe", "cannot_start " .. ANY, readiness_probe)
 row(1, "liveness-probe", "cannot_start stuck no_reader no_leader", health_probe("livenessProbe"))
 row(1, "startup-probe", "cannot_start stuck no_reader no_leader", health_probe("startupProbe"))
+row(1, "probe-address", "cannot_start", probe_address)
+row(1, "volume-mount", "cannot_start " .. ANY, volume_mount)
 row(1, "published-addresses", "unregistered stuck no_reader no_leader", publish_addresses)
 row(1, "update-strategy", ANY, update_strategy)
 row(2, "disruption-budget", "lost stuck no_reader no_leader", budget)

@@ -33,7 +33,7 @@ local judge = {}
 ---@field file? string with `line`, the place in the manifests, if they alone show the symptom
 ---@field line? integer
 ---@field cause? string what is wrong at that place, if the sentence does not say so
----@field advice? string what to do if no patch can help
+---@field advice? string what to do if the finding has no patch
 ---@field command? string the shell command that `advice` describes
 ---@field variable? string the environment variable that keeps the pods from starting
 ---@field is_accepted? boolean --baseline lists this failure

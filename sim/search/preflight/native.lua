@@ -73,6 +73,7 @@ local problems = require "sim.search.preflight.problems"
 ---@field configs string[] Lua assignments to the local table `configs`
 ---@field cluster_keys string[] the keys of a scenario's `cluster` besides the counts, each "key = value" in Lua
 ---@field notes preflight.Notes
+---@field problems table[] the details of severe notes, which problems.lua reads
 ---@field workloads preflight.Workload[]
 
 ---@class preflight.Task

@@ -114,7 +114,8 @@ local function describe_finding(source, finding)
     is_accepted = are_accepted(finding.symptoms),
     symptoms = map(finding.symptoms, function(symptom) return symptom.id end),
     cause = finding.cause and pick(finding.cause, "text file line"),
-    advice = worst.advice and { text = worst.advice, command = worst.command },
+    advice = not finding.fix and worst.advice and { text = worst.advice, command = worst.command }
+      or nil,
     fix = finding.fix and describe_fix(source, finding.fix),
     no_fix = finding.no_fix and pick(finding.no_fix, "text defect is_cut_short"),
     reproduce = run_command(source, worst.operation, worst.seed),

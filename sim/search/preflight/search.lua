@@ -329,7 +329,9 @@ local function adopt(state, fixed, first, number)
       fix.failed_seeds, words.counted(fix.seeds, "fresh seed"), left and "still show" or "show"),
     still[first.id] and ("; seed %d, the worst, still does"):format(first.seed) or "",
     fixed.uncovered and " It uncovers a lesser problem: " .. fixed.uncovered.sentence or "")
-  finding.cause, finding.fix = cause, fix
+  finding.cause = first.cause and { text = first.cause, file = first.file, line = first.line }
+    or cause
+  finding.fix = fix
   state.open = filter(state.open, function(symptom) return not is_gone[symptom] end)
   state.partly_fixed[first.id] = (left or still[first.id]) ~= nil
   state.base = candidate.new(fixed.context)
@@ -372,7 +374,7 @@ local function add_unfixed(state, findings, no_fixes)
       table.insert(groups[key].symptoms, symptom)
     else
       groups[key] = new_finding { symptom }
-      groups[key].no_fix = no_fix
+      groups[key].no_fix = not symptom.advice and no_fix or nil
       groups[key].cause = symptom.file
         and { text = symptom.cause or "It is in the manifests.", file = symptom.file,
           line = symptom.line }
@@ -401,7 +403,7 @@ function search.find(context, outcomes)
   sort_by(state.open, function(symptom) return rank(state, symptom) end)
   while not context.no_fixes do
     local lead = filter(state.open, function(symptom)
-      return not (no_fixes[symptom] or symptom.is_accepted or symptom.advice)
+      return not (no_fixes[symptom] or symptom.is_accepted or symptom.kind == "refused")
     end)[1]
     if not lead then break end
     local fixed, no_fix = search_fix(state, lead)
