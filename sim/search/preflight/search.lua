@@ -56,8 +56,9 @@ local search = {}
 
 local COSTS = { refused = 0, cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5,
   incomplete = 6, no_reader = 7, no_leader = 8 }
--- The search ends when it has used both, for each ten seeds. Unlike a time limit, this gives one answer on any host.
-local RUNS_MAX, EVENTS_MAX = 230, 150e6
+-- The limits on work for ten seeds. Unlike a time limit, they give the same answer on any host. More than FILES_BASE
+-- files make each run longer, so the limit on events grows with them.
+local RUNS_MAX, EVENTS_MAX, FILES_BASE = 350, 150e6, 5120
 local RARE = 0.5 -- see `rate` in trial.lua
 local LEFT_MAX = 1 / 3 -- the share of its failures that a partial fix may leave
 local BATCH, PAIRS_MAX = 4, 10
@@ -100,8 +101,10 @@ local function sort_by(list, keys)
 end
 
 local function is_spent(state)
-  local scale = math.max(1, #state.base.context.seeds / 10)
-  return state.runs >= RUNS_MAX * scale and state.events >= EVENTS_MAX * scale
+  local context = state.base.context
+  local scale = math.max(1, #context.seeds / 10)
+  return state.runs >= RUNS_MAX * scale
+    or state.events >= EVENTS_MAX * scale * math.max(1, context.load.file_count / FILES_BASE)
 end
 
 local function witness_job(state, tried, symptom)
@@ -199,6 +202,10 @@ local function first_confirmed(state, candidates, symptom)
     tried.is_tried, tried.is_promising = true, not left or 2 * extent(left) < extent(symptom)
     for _, variant in ipairs(left and {} or scopes_of(state, tried, symptom)) do
       variant.may_fail = tried.may_fail
+      if symptom.seed and is_spent(state) then
+        tried.is_tried = false
+        return nil
+      end
       if confirm(state, variant, symptom) then return variant end
       tried.side_effect = tried.side_effect or variant.side_effect
     end
