@@ -1,4 +1,4 @@
-# Three writers and two readers, without a known mistake.
+# One writer and two readers, without a known mistake.
 apiVersion: v1
 kind: Service
 metadata: {name: db-writer}
@@ -38,7 +38,7 @@ kind: StatefulSet
 metadata: {name: db-writer}
 spec:
   serviceName: db-writer
-  replicas: 3
+  replicas: 1
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: db-writer}
@@ -60,7 +60,7 @@ spec:
               valueFrom: {secretKeyRef: {name: db, key: secret}}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).db-writer:9100"}
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).db-writer:9200"}
-            - {name: ARC_CLUSTER_SEEDS, value: "db-writer-0.db-writer:9100,db-writer-1.db-writer:9100,db-writer-2.db-writer:9100"}
+            - {name: ARC_CLUSTER_SEEDS, value: "db-writer-0.db-writer:9100,db-reader-0.db-reader:9100,db-reader-1.db-reader:9100"}
             - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
             - {name: ARC_CLUSTER_MAX_STALENESS, value: "5m"}
           livenessProbe:
@@ -104,7 +104,7 @@ spec:
               valueFrom: {secretKeyRef: {name: db, key: secret}}
             - {name: ARC_CLUSTER_ADVERTISE_ADDR, value: "$(POD_NAME).db-reader:9100"}
             - {name: ARC_CLUSTER_RAFT_ADVERTISE_ADDR, value: "$(POD_NAME).db-reader:9200"}
-            - {name: ARC_CLUSTER_SEEDS, value: "db-writer-0.db-writer:9100,db-writer-1.db-writer:9100,db-writer-2.db-writer:9100"}
+            - {name: ARC_CLUSTER_SEEDS, value: "db-writer-0.db-writer:9100,db-reader-0.db-reader:9100,db-reader-1.db-reader:9100"}
             - {name: ARC_CLUSTER_CONTROL_ADDR, value: ":9300"}
             - {name: ARC_CLUSTER_MAX_STALENESS, value: "5m"}
           livenessProbe:
