@@ -64,8 +64,9 @@ local judge = {}
 ---@field resolved? string[] the ids in --baseline that no longer fail
 ---@field symptoms preflight.Symptom[] failures first, and the gravest kind first
 
-local KIND_RANKS = {
-  refused = 0, cannot_start = 1, no_room = 2, lost = 3, stuck = 4, unregistered = 5, incomplete = 6,
+--- The most costly kind of symptom has the lowest number.
+judge.COSTS = {
+  refused = 0, cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5, incomplete = 6,
   no_reader = 7, no_leader = 8,
 }
 
@@ -244,7 +245,7 @@ end
 
 local function is_graver(left, right)
   if left.is_failure ~= right.is_failure then return left.is_failure end
-  if left.kind ~= right.kind then return KIND_RANKS[left.kind] < KIND_RANKS[right.kind] end
+  if left.kind ~= right.kind then return judge.COSTS[left.kind] < judge.COSTS[right.kind] end
   if is_worse(left, right) or is_worse(right, left) then return is_worse(left, right) end
   return left.id .. left.sentence < right.id .. right.sentence
 end

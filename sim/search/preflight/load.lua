@@ -103,10 +103,6 @@ local function default_file_bytes(data_bytes, room_bytes)
   return math.min(math.max(bytes // unit, 1) * unit, data_bytes, FILE_BYTES_MAX)
 end
 
-local function pod_count(model)
-  return model and model.counts.writers + model.counts.readers + model.counts.compactors or 0
-end
-
 local function check_limits(chosen, pods)
   local data, size = format.bytes(chosen.data_bytes), format.bytes(chosen.file_bytes)
   local copy_bytes_per_s = math.min(chosen.disk_bytes_per_s, chosen.network_bytes_per_s)
@@ -160,7 +156,7 @@ local function choose(given, model, target)
     chosen.defaults[name] = given[name] == nil
     chosen.texts[name] = given[name] or chosen.texts[name]
   end
-  check_limits(chosen, math.max(pod_count(model), pod_count(target)))
+  check_limits(chosen, math.max(model.pod_count, (target or model).pod_count))
   return chosen
 end
 

@@ -70,6 +70,7 @@ local problems = require "sim.search.preflight.problems"
 ---@field release_title string such as "Arc 26.09.4"
 ---@field is_arc boolean
 ---@field counts {writers: integer, readers: integer, compactors: integer}
+---@field pod_count integer their sum
 ---@field configs string[] Lua assignments to the local table `configs`
 ---@field cluster_keys string[] the keys of a scenario's `cluster` besides the counts, each "key = value" in Lua
 ---@field notes preflight.Notes
@@ -118,6 +119,7 @@ function native.complete_model(document)
   local model, titles = { is_arc = false }, {}
   for key, value in pairs(document) do model[key] = value end
   model.objects = document.objects
+  model.pod_count = model.counts.writers + model.counts.readers + model.counts.compactors
   for _, workload in ipairs(model.workloads) do
     local title = release_title(workload)
     if not titles[title] then titles[title], titles[#titles + 1] = true, title end

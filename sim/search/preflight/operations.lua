@@ -24,10 +24,6 @@ local DEFAULT_LIMITS_S = { incomplete = 10, no_reader = 5, no_leader = 10 }
 local FAULT_S = 60
 local NODE_COUNT_MIN = 3
 
-local function count_pods(model)
-  return model.counts.writers + model.counts.readers + model.counts.compactors
-end
-
 --- Returns an expression for the first pod of each workload and role, beginning with the first writer, which leads
 --- and has founded the cluster. Then come the last pods of the kinds that have several.
 local function choose_targets(model)
@@ -101,7 +97,7 @@ local function draft_node_loss(context)
 end
 
 local function draft_partition(context)
-  if count_pods(context.model) == 1 then return nil, "there is only one pod" end
+  if context.model.pod_count == 1 then return nil, "there is only one pod" end
   return for_one_target(choose_targets(context.model),
     ("c.net:isolate(target)\nc:sleep(%d)\nc.net:heal()"):format(FAULT_S))
 end
@@ -118,7 +114,7 @@ local function draft_scale(context)
   for _, workload in ipairs(context.model.workloads) do
     local is_reader = workload.role == "reader"
     if (is_reader or workload.role == "writer" and workload.replicas > 1)
-      and count_pods(context.model) > 1 and workload.volume.kind ~= "persistentVolumeClaim" then
+      and context.model.pod_count > 1 and workload.volume.kind ~= "persistentVolumeClaim" then
       table.insert(targets, is_reader and 1 or #targets + 1, scenario.set(workload))
     end
   end
@@ -168,7 +164,7 @@ local function limit_outages(context, row)
   local counts, limits = context.model.counts, {}
   local absence_s = FAULT_S + scenario.replacement_s(context)
   local has_one_reader = (counts.readers > 0 and counts.readers or counts.writers) == 1
-  local has_one_leader = count_pods(context.model) == 1
+  local has_one_leader = context.model.pod_count == 1
     or counts.writers == 1 and context.model.release ~= "current"
   local alone_s = {
     no_reader = has_one_reader and (row.refills and math.huge or absence_s),
@@ -215,7 +211,7 @@ local function inspect_manifests(model, load, operation_name)
   end
   for _, problem in ipairs(model.notes.severe) do
     -- A single pod needs neither clustering nor replication.
-    if count_pods(model) > 1 or not problem.text:find("^%a+ is off") then
+    if model.pod_count > 1 or not problem.text:find("^%a+ is off") then
       add("cannot_start", "/" .. problem.text:sub(1, 60):lower():gsub("%W+", "-"), {
         workload = problem.workload, file = problem.file, line = problem.line,
         variable = problem.variable, advice = problem.remedy,

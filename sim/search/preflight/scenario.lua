@@ -265,9 +265,8 @@ end
 ---@return string
 function scenario.write(context, operation, draft)
   local model, load, counts = context.model, context.load, context.model.counts
-  local pod_count = counts.writers + counts.readers + counts.compactors
   -- A file is late only after twice the time in which one pod can send it to all others.
-  local copy_s = pod_count * math.max(load.file_bytes, load.ingest_bytes)
+  local copy_s = model.pod_count * math.max(load.file_bytes, load.ingest_bytes)
     / math.min(load.disk_bytes_per_s, load.network_bytes_per_s)
   local tolerance_s, limits = math.max(LAG_TOLERANCE_S, math.ceil(2 * copy_s)), {}
   for kind, limit_s in pairs(operation.limits) do

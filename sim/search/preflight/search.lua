@@ -5,6 +5,7 @@
 -- search continues from the patched objects, so applying the fixes in order gives what was tested.
 local candidate = require "sim.search.preflight.candidate"
 local changes = require "sim.search.preflight.changes"
+local judge = require "sim.search.preflight.judge"
 local patch = require "sim.search.preflight.patch"
 local trial = require "sim.search.preflight.trial"
 local words = require "reports.lag.words"
@@ -54,8 +55,7 @@ local search = {}
 ---@field partly_fixed table<string, boolean> by the id of a symptom
 ---@field has_paired table<string, boolean> by kind of symptom
 
-local COSTS = { refused = 0, cannot_start = 1, no_room = 2, lost = 3, unregistered = 4, stuck = 5,
-  incomplete = 6, no_reader = 7, no_leader = 8 }
+local COSTS = judge.COSTS
 -- The limits on work for ten seeds. Unlike a time limit, they give the same answer on any host. More than FILES_BASE
 -- files make each run longer, so the limit on events grows with them.
 local RUNS_MAX, EVENTS_MAX, FILES_BASE = 350, 150e6, 5120
