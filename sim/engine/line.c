@@ -105,6 +105,7 @@ static void on_transfer_complete(void *context, uint64_t argument)
     advance_flows_to_now(line);
     while (line->first != NULL && line->first->end_ns == line->served_ns) {
         struct sim_load *load = line->first->first;
+        RP_ASSERT(load->flow == line->first);
         dequeue_transfer(load);
         load->passed(load->context);
     }
