@@ -247,8 +247,9 @@ rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_b
         arrive_ns =
             net_later(from->egress_free_ns, net_later(to->ingress_free_ns, now_ns) + wire_ns);
         to->ingress_free_ns = arrive_ns;
-        arrive_ns += net_later(sim_line_interleave(from->coarse_out, wire_ns),
-                               sim_line_interleave(to->coarse_in, wire_ns));
+        /* Both calls schedule events, so their order must not be left to the compiler. */
+        const rp_time_ns out_wait_ns = sim_line_interleave(from->coarse_out, wire_ns);
+        arrive_ns += net_later(out_wait_ns, sim_line_interleave(to->coarse_in, wire_ns));
     }
     arrive_ns += net_latency(net, link) + (is_stream ? link->trouble->faults.late_ns : 0);
     sim_chance loss = link->trouble->faults.has_loss ? link->trouble->faults.loss : net->spec.loss;
