@@ -7,17 +7,16 @@ set -eu
 # shellcheck source=tests/cli/lib_text.sh
 . "$2/tests/cli/lib_text.sh"
 unset GITHUB_ACTIONS
-if ! command -v kustomize >/dev/null; then
-    echo "SKIPPED: no kustomize"
+if ! command -v kubectl >/dev/null; then
+    echo "SKIPPED: no kubectl"
     exit 77
 fi
+export KUBECONFIG=/dev/null # kubectl only reads files here.
 mkdir bin
 ln -s "$program" bin/replisim
 cp "$sources/tests/data/check/arc-reader-empty-dir.yaml" sample.yaml
 printf '#!/bin/sh\ncat sample.yaml\n' >bin/helm
-# shellcheck disable=SC2016 # for the mock
-printf '#!/bin/sh\nkustomize build "$2"\n' >bin/kubectl
-chmod +x bin/helm bin/kubectl
+chmod +x bin/helm
 PATH=$scratch/bin:$PATH
 
 prints_as_shown "$sources/README.md" 2
