@@ -36,7 +36,7 @@ static inline bool sim_version_is_merge(const struct sim_version *version)
     return version->source_count > 0 && !rp_view_equal(version->sources[0]->path, version->path);
 }
 
-/* What queries must return of some rows (answers.h). */
+/* The state that decides whether queries must return a set of rows (answers.h). */
 enum sim_rows_demand {
     SIM_ROWS_EXEMPT, /* nothing: the rows are not promised yet, or are deleted or lost */
     SIM_ROWS_FRESH,  /* the rows at most once */

@@ -1,11 +1,11 @@
-/* A `sim_line` is a network link with limited bandwidth, or a disk, whose "bytes" are nanoseconds of work.
- * Its flows (connections) share the bandwidth as in TCP: each
- * flow with queued data gets an equal share, so a small sender is not held up by a large one. The loads (blocks of
- * bytes) of one flow are transmitted in order, and the total never exceeds the link's rate.
+/* A `sim_line` is a network link with limited bandwidth, or a disk, whose "bytes" are nanoseconds of work. Each flow
+ * (connection) with queued data gets a share in proportion to its weight. On a network all weights are equal, as in TCP,
+ * so a small sender is not held up by a large one. The loads (blocks of bytes) of one flow are transmitted in order, and
+ * the total never exceeds the link's rate.
  *
  * The model is exact processor sharing. `served_ns` is the transmission time, at the full rate, that each busy flow of
- * weight 1 has received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's `end_ns`.
- * When the number of flows changes, only the growth rate of `served_ns` changes, so no flow needs an update. Each load
+ * weight 1 has received since the link was created. A flow's first load is complete when `served_ns` reaches the flow's
+ * `end_ns`. When the flows change, only the growth rate of `served_ns` changes, so no flow needs an update. Each load
  * costs one event. */
 #ifndef REPLISIM_SIM_ENGINE_LINE_H
 #define REPLISIM_SIM_ENGINE_LINE_H

@@ -258,7 +258,7 @@ local function min_ready(wanted_s)
   return function(site)
     local seconds = wanted_s or refill_s(site)
     if site.workload.replicas < 2 or (site.spec.minReadySeconds or 0) >= seconds then return end
-    local deadline_s = site.workload.kind == "Deployment" -- It must exceed minReadySeconds.
+    local deadline_s = site.workload.kind == "Deployment" -- The deadline must exceed minReadySeconds.
       and seconds + (site.spec.progressDeadlineSeconds or 600) or nil
     return { cause = "A rollout of @ replaces the next pod before the previous one has caught up.",
       at = "spec.minReadySeconds", text = ("Set minReadySeconds: %d in @."):format(seconds),
@@ -509,7 +509,7 @@ row(6, "long-grace-period", "lost", grace())
 row(6, "long-min-ready", "lost no_reader", min_ready())
 row(7, "readers", "lost no_reader", replicas("reader", 2, "@ has a single pod."))
 row(7, "voters", "lost stuck no_leader", function(site)
-  if site.model.release == "arc-26.09" then return end -- Its readers do not vote.
+  if site.model.release == "arc-26.09" then return end -- That release's readers do not vote.
   return replicas("reader", 3, "@ has fewer than three pods, so a majority needs each.")(site)
 end)
 row(7, "writers", ANY, replicas("writer", 3, "@ has fewer than three pods, and can spare none."))

@@ -250,7 +250,7 @@ function scenario.replacement_s(context)
   return longest_s
 end
 
---- What an operation adds to the common scenario.
+--- The parts that an operation adds to the common scenario.
 ---@class preflight.Draft
 ---@field steps string Lua statements
 ---@field machines? string[] the Nodes that the pods share; by default each pod has its own
