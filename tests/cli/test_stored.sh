@@ -56,6 +56,19 @@ for list in decisions.json result.json; do
     grep -q '"applied":true' out.txt || fail "$list: nothing was done"
 done
 
+# ---- An explored sweep whose failed run replayed a list of decisions ----
+tar -xzf explored.tar.gz
+reproduce='run trouble.lua --seed 3 --decisions explored.db.decisions/stored-trouble-3.json'
+run sweep trouble.lua --explore --seeds 1..5 --db explored.db --resume --force
+expect 1 '' "explored: resume"
+grep -q '4 runs were in the database before' out.txt || fail "explored: runs were repeated: $(cat out.txt)"
+grep -q "repeat: replisim $reproduce" out.txt || fail "explored: the list is not named: $(cat out.txt)"
+run report explored.db --json --out explored-report
+grep -q '"seeds":5,' out.txt || fail "explored: report: $(cat out.txt err.txt)"
+# shellcheck disable=SC2086 # The command is split into words on purpose.
+run $reproduce
+expect 1 '' "explored: reproduce"
+
 # ---- The database of version 3: resumed, merged and reported with all its rows ----
 cp sweep-3.db old-3.db
 run sweep trouble.lua --seeds 1..4 --db sweep-3.db --resume --force

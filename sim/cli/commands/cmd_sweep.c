@@ -1,12 +1,9 @@
 /* replisim sweep: scenarios x seeds. Reads the command line and the files, opens what is to be written,
  * and leaves the runs to sim/search/sweep. */
-#include <errno.h>
 #include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "protocol/base/quantity.h"
 #include "sim/base/csv.h"
@@ -15,7 +12,6 @@
 #include "sim/cli/common/version.h"
 #include "sim/cli/views/sweep_view.h"
 #include "sim/cli/views/view.h"
-#include "sim/search/decision_file.h"
 #include "sim/search/sweep_inputs.h"
 
 #define SEED_LAST_DEFAULT  100
@@ -36,8 +32,7 @@ static struct {
     const char *db_path, *junit_path, *label;
     const char *curve_path;
     struct atomic_file curve_file;
-    struct sweep_seen *seen;       /* owned; for the curve */
-    struct sweep_explore *explore; /* owned; NULL: the plan in its order */
+    struct sweep_seen *seen; /* owned; for the curve */
     double began_s;
     uint64_t curve_runs;
     bool is_explored, has_seeds, is_seed_alone;
@@ -262,16 +257,6 @@ static void tick(void *context, const struct sweep_state *state)
     cli_progress_show(&given.progress, state);
 }
 
-static bool read_list(const char *path, struct sim_decision **rows_out, size_t *count_out)
-{
-    struct search_decisions decisions;
-    struct sim_builder error = {0};
-    bool is_read = search_decisions_read(&decisions, path, &error) || cli_fail_with(&error);
-    *rows_out = decisions.rows;
-    *count_out = decisions.count;
-    return is_read;
-}
-
 static bool drive(struct sweep_db *db, struct sweep_driven *driven)
 {
     char note[SWEEP_NOTE_BYTES];
@@ -289,6 +274,7 @@ static bool drive(struct sweep_db *db, struct sweep_driven *driven)
         .timeout_s = given.timeout_s,
         .budget_s = given.budget_s,
         .memory_bytes = given.memory_mib << 20,
+        .explore = given.is_explored ? sweep_explore_new(&given.plan) : NULL,
         .is_fail_fast = given.is_fail_fast,
         .is_resumed = given.is_resumed,
         .db = db,
@@ -297,26 +283,12 @@ static bool drive(struct sweep_db *db, struct sweep_driven *driven)
         .ran = ran,
         .tick = tick,
     };
-    /* Changed decisions are kept beside the database. */
-    const char *folder = cli_keep(
-        sim_format("%s.decisions", given.db_path == NULL ? "replisim-explore" : given.db_path));
-    const struct sweep_lists lists = {folder, read_list};
-    if (given.is_explored) {
-        if (mkdir(folder, 0777) != 0 && errno != EEXIST) {
-            *driven = (struct sweep_driven){.stop = SWEEP_STOP_BROKEN};
-            return cli_refuse("%s: %s", folder, strerror(errno));
-        }
-        spec.explore = given.explore = sweep_explore_new(&given.plan);
-        spec.lists = &lists;
-    }
     given.progress = (struct cli_progress){.is_quiet = given.is_quiet, .budget_s = given.budget_s};
     cli_watch_begin(0);
     given.began_s = cli_watch_now();
     int status = sweep_drive(&spec, driven, note);
     cli_progress_clear(&given.progress);
-    if (given.is_explored) {
-        (void)rmdir(folder); /* empty: every list passed */
-    }
+    sweep_explore_free(spec.explore);
     return status == SWEEP_OK || cli_refuse("%s", note[0] == '\0' ? "out of memory" : note);
 }
 
@@ -347,7 +319,7 @@ static void tell(const struct sweep_summary *summary, const struct sweep_driven 
         .is_quiet = given.is_quiet,
         .is_reach_listed = given.is_reach_demanded,
         .is_seed_alone = given.is_seed_alone,
-        .explore = given.explore,
+        .is_explored = given.is_explored,
         .verdict = verdict,
     };
     json_t *document = cli_sweep_document(summary, driven, &words);
@@ -482,7 +454,7 @@ static const struct cli_option option_rows[] = {
      .help = "a run fails when WHAT is above LIMIT, as in stale.max=10s; may be given\n"
              "again. `replisim run --help` lists the names"},
     {"--explore", .flag = &given.is_explored,
-     .help = "prefers scenarios and random faults that lately led to new states\n"
+     .help = "prefers scenarios that recently led to new states\n"
              "(docs/running.md); needs --budget or --seeds"},
     CLI_HEADING("when to stop:"),
     {"--budget", "TIME", .take = take_budget,

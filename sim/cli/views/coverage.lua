@@ -43,8 +43,6 @@ function coverage.explored(out, sweep)
   out.raw("  states       %d abstract ones", sweep.novelty.states)
   out.raw("  faults met   %s of %d protocol states",
     #met > 0 and table.concat(met, ", ") or "none", state_count)
-  out.raw("  explored     %d runs, %d of them with changed decisions, which found %d states that "
-    .. "no run before them had", table.unpack(sweep.explored))
 end
 
 --- Prints the protocol states in which each fault kind never occurred. Kinds that were never active share one line.

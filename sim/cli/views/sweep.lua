@@ -157,14 +157,14 @@ function view.summary(out, sweep, group_limit)
     print_runs(out, sweep)
     print_times(out, sweep)
     lag.of_sweep(out, sweep.lag)
-    if sweep.explored then coverage.explored(out, sweep) end
+    if sweep.is_explored then coverage.explored(out, sweep) end
   end
   if sweep.is_reach_listed then coverage.reach(out, sweep) end
   local groups, rest = head(sweep.groups, group_limit or GROUPS_SHOWN)
   for _, group in ipairs(groups) do print_failure_group(out, group) end
   if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db have all", rest) end
   print_losses(out, sweep.lost)
-  if not sweep.explored then print_not_reached(out, sweep) end -- An exploration has no fixed list of seeds.
+  if not sweep.is_explored then print_not_reached(out, sweep) end -- An exploration has no fixed list of seeds.
   if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end
 end
 

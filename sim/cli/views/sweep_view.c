@@ -175,16 +175,10 @@ json_t *cli_sweep_document(const struct sweep_summary *summary, const struct swe
         {"floor_count", sim_json_count(floor_count)},
         {"is_quiet", json_boolean(words->is_quiet)},
         {"is_reach_listed", json_boolean(words->is_reach_listed)},
+        {"is_explored", json_boolean(words->is_explored)},
         {"is_seed_alone", json_boolean(words->is_seed_alone)},
         {0},
     };
-    if (words->explore != NULL) {
-        const struct sweep_explore_sum sum = sweep_explore_sum(words->explore);
-        json_object_set_new(document, "explored",
-                            json_pack("[ooo]", sim_json_count(sum.runs),
-                                      sim_json_count(sum.changed_runs),
-                                      sim_json_count(sum.changed_states)));
-    }
     return sim_json_set(document, members);
 }
 

@@ -20,11 +20,11 @@ void cli_progress_clear(struct cli_progress *progress);
 
 struct cli_sweep_words {
     uint32_t jobs;
-    bool is_quiet;                       /* groups and what was not reached only */
-    bool is_reach_listed;                /* all rows below their floor, and states by fault */
-    bool is_seed_alone;                  /* --seeds N, which some take for N seeds */
-    const struct sweep_explore *explore; /* borrowed; NULL: the plan in its order */
-    int verdict;                         /* an exit code */
+    bool is_quiet;        /* groups and what was not reached only */
+    bool is_reach_listed; /* all rows below their floor, and states by fault */
+    bool is_seed_alone;   /* --seeds N, which some take for N seeds */
+    bool is_explored;     /* --explore */
+    int verdict;          /* an exit code */
 };
 /* Returns the last line of --json; `code` is the exit code. The caller releases it. */
 json_t *cli_sweep_json(const struct sweep_summary *summary, const struct sweep_driven *driven,

@@ -1,35 +1,22 @@
 #include "sim/search/sweep/runner.h"
 
-#include <ctype.h>
-#include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#include "sim/base/builder.h"
 #include "sim/base/memory.h"
 
 /* A world that was told to stop does so at its next event; one that has not by then never will. */
 #define GRACE_S 2.0
 #define TICK_S  0.1
 
-/* The run of one worker. A slot that is all zero is free. */
-struct slot {
-    struct sweep_task task;
-    struct sweep_pick pick;
-    char *list_path;                /* owned; the file of the pick's decisions, or NULL */
-    struct sim_decision *decisions; /* owned; the task has their count */
-};
-
 struct drive {
     const struct sweep_drive_spec *spec; /* borrowed */
     struct process_pool *pool;           /* owned */
-    struct slot *slots;                  /* owned; one for each worker */
+    struct sweep_task *tasks;            /* owned; one for each worker, all zero while it is free */
     struct sweep_seen *seen;             /* owned; states of this sitting's runs */
     struct sweep_cursor cursor;
     bool has_next; /* `next` is a run that is to be started */
-    struct sweep_pick next;
+    struct sweep_item next;
     struct sweep_driven *driven; /* borrowed */
     double began_s;
     int status;
@@ -54,7 +41,7 @@ static void find_next(struct drive *drive)
         }
         return;
     }
-    struct sweep_item *item = &drive->next.item;
+    struct sweep_item *item = &drive->next;
     while (!drive->has_next && !spec->is_interrupted() &&
            sweep_plan_next(spec->plan, &drive->cursor, item)) {
         const char *path = spec->plan->scenarios[item->scenario].path;
@@ -63,65 +50,27 @@ static void find_next(struct drive *drive)
     }
 }
 
-/* Writes the decisions of the pick to a file, and reads them back for the worker. */
-static bool take_decisions(const struct sweep_lists *lists, struct slot *slot)
-{
-    struct sweep_task *task = &slot->task;
-    char name[128];
-    (void)snprintf(name, sizeof name, "%s", task->scenario);
-    for (char *at = name; *at != '\0'; at++) {
-        *at = (char)(isalnum((unsigned char)*at) ? *at : '-');
-    }
-    slot->list_path = sim_format("%s/%s-%" PRIu64 ".json", lists->folder, name, task->script.seed);
-    task->script.decisions_path = slot->list_path;
-    task->is_replayed = json_dump_file(slot->pick.decisions, slot->list_path, JSON_COMPACT) == 0 &&
-                        lists->read(slot->list_path, &slot->decisions, &task->decision_count);
-    task->decisions = slot->decisions;
-    return task->is_replayed;
-}
-
-static void clear_slot(struct slot *slot, bool is_list_kept)
-{
-    if (slot->list_path != NULL && !is_list_kept) {
-        (void)unlink(slot->list_path);
-    }
-    for (size_t row = 0; row < slot->task.decision_count; row += 1) {
-        sim_decision_clear(&slot->decisions[row]);
-    }
-    free(slot->decisions);
-    free(slot->list_path);
-    sweep_pick_clear(&slot->pick);
-    memset(slot, 0, sizeof *slot);
-}
-
 static int start_next(struct drive *drive)
 {
     const struct sweep_drive_spec *spec = drive->spec;
-    const struct sweep_item item = drive->next.item;
-    struct slot *slot = drive->slots;
-    while (slot->task.scenario != NULL) {
-        slot += 1;
+    const struct sweep_item item = drive->next;
+    struct sweep_task *task = drive->tasks;
+    while (task->scenario != NULL) {
+        task += 1;
     }
-    RP_ASSERT(slot < drive->slots + spec->jobs);
-    slot->task = (struct sweep_task){
+    RP_ASSERT(task < drive->tasks + spec->jobs);
+    *task = (struct sweep_task){
         .script = spec->script,
         .scenario = spec->plan->scenarios[item.scenario].name,
         .timeout_s = spec->timeout_s,
         .memory_bytes = spec->memory_bytes,
         .seen = drive->seen,
     };
-    slot->task.script.path = spec->plan->scenarios[item.scenario].path;
-    slot->task.script.text = spec->sources[item.scenario].text;
-    slot->task.script.seed = item.seed;
-    slot->pick = drive->next;
-    drive->next.decisions = NULL;
+    task->script.path = spec->plan->scenarios[item.scenario].path;
+    task->script.text = spec->sources[item.scenario].text;
+    task->script.seed = item.seed;
     drive->has_next = false;
-    if (slot->pick.decisions != NULL && !take_decisions(spec->lists, slot)) {
-        (void)snprintf(drive->note, SWEEP_NOTE_BYTES, "%.400s: cannot be written and read",
-                       slot->list_path);
-        return SWEEP_ERR_WRITE;
-    }
-    return process_pool_start(drive->pool, slot, drive->note) == 0 ? SWEEP_OK : SWEEP_ERR_SYSTEM;
+    return process_pool_start(drive->pool, task, drive->note) == 0 ? SWEEP_OK : SWEEP_ERR_SYSTEM;
 }
 
 /* ---- What became of it ------------------------------------------------------------------------------ */
@@ -129,22 +78,21 @@ static int start_next(struct drive *drive)
 static int work(void *context, void *job, int result_file)
 {
     const struct drive *drive = context;
-    const struct slot *slot = job;
-    return sweep_worker_run(&slot->task, drive->spec->clockwork, result_file);
+    return sweep_worker_run(job, drive->spec->clockwork, result_file);
 }
 
 static bool ended(void *context, const struct process_ended *ended)
 {
     struct drive *drive = context;
     const struct sweep_drive_spec *spec = drive->spec;
-    struct slot *slot = ended->job;
+    struct sweep_task *task = ended->job;
     struct sweep_gathered gathered;
-    sweep_gather(ended, &slot->task, &gathered);
+    sweep_gather(ended, task, &gathered);
     if (sweep_seen_take(drive->seen, gathered.extra)) {
         gathered.run.extra_line = NULL;
     }
     if (spec->explore != NULL) {
-        sweep_explore_ran(spec->explore, &slot->pick, &gathered.run);
+        sweep_explore_ran(spec->explore, &gathered.run);
     }
     drive->status = sweep_db_add(spec->db, &gathered.run, drive->note);
     if (drive->status == SWEEP_OK) {
@@ -155,7 +103,7 @@ static bool ended(void *context, const struct process_ended *ended)
             drive->driven->stop = SWEEP_STOP_FAIL_FAST;
         }
     }
-    clear_slot(slot, gathered.run.end != SWEEP_END_PASS);
+    memset(task, 0, sizeof *task);
     sweep_gathered_clear(&gathered);
     return drive->status == SWEEP_OK && drive->driven->stop == SWEEP_STOP_COMPLETE;
 }
@@ -203,7 +151,7 @@ static bool remember(void *context, const struct sweep_run *run)
 {
     struct drive *drive = context;
     drive->driven->state.found += 1;
-    sweep_explore_ran(drive->spec->explore, NULL, run);
+    sweep_explore_ran(drive->spec->explore, run);
     sweep_seen_add(drive->seen, run, NULL);
     return true;
 }
@@ -225,7 +173,7 @@ int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven
     note_out[0] = '\0';
     drive.began_s = spec->clockwork->now();
     driven_out->state.planned = spec->explore != NULL ? UINT64_MAX : sweep_plan_count(spec->plan);
-    drive.slots = sim_calloc(spec->jobs, sizeof *drive.slots);
+    drive.tasks = sim_calloc(spec->jobs, sizeof *drive.tasks);
     drive.seen = sweep_seen_new();
     drive.pool = process_pool_new(&pool);
     if (spec->explore != NULL && spec->is_resumed) {
@@ -237,11 +185,7 @@ int sweep_drive(const struct sweep_drive_spec *spec, struct sweep_driven *driven
     }
     driven_out->state.elapsed_s = spec->clockwork->now() - drive.began_s;
     process_pool_free(drive.pool);
-    sweep_pick_clear(&drive.next);
-    for (uint32_t index = 0; index < spec->jobs; index += 1) {
-        clear_slot(&drive.slots[index], false);
-    }
-    free(drive.slots);
+    free(drive.tasks);
     sweep_seen_free(drive.seen);
     return drive.status;
 }

@@ -15,7 +15,6 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/world.h"
 #include "sim/lag/copies.h"
-#include "sim/nemesis/nemesis.h"
 #include "sim/result/novelty.h"
 #include "sim/run/run.h"
 
@@ -47,11 +46,7 @@ struct hooks {
 static void world_begins(void *context, struct sim_world *world)
 {
     struct hooks *hooks = context;
-    const struct sweep_task *task = hooks->task;
-    if (task->is_replayed) {
-        sim_nemesis_replay(world, task->decisions, task->decision_count);
-    }
-    if (!task->is_reduced) {
+    if (!hooks->task->is_reduced) {
         hooks->novelty = sim_novelty_new(sim_libc_alloc());
         sim_novelty_listen(hooks->novelty, sim_world_trace(world));
     }

@@ -3,7 +3,6 @@
 #define REPLISIM_SIM_SEARCH_SWEEP_WORKER_H
 
 #include "sim/base/process/pool.h"
-#include "sim/result/decision.h"
 #include "sim/script/script.h"
 #include "sim/search/sweep/coverage.h"
 #include "sim/search/sweep/run.h"
@@ -16,9 +15,6 @@ struct sweep_task {
     uint64_t memory_bytes;         /* 0: no limit; for what the parent tells of a run that met it */
     bool is_reduced;               /* no second line */
     const struct sweep_seen *seen; /* states that need not be told; NULL: all are */
-    bool is_replayed;              /* random trouble does `decisions`, and draws nothing */
-    const struct sim_decision *decisions;
-    size_t decision_count;
 };
 
 /* Real time, which belongs to the program: its signal handlers can reach one world. */

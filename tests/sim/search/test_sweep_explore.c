@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "sim/search/sweep/explore.h"
-#include "sim/search/sweep/mutate.h"
 #include "tests/lib/view.h"
 #include "tests/lib/test.h"
 
@@ -19,78 +18,20 @@ static struct sweep_plan make_plan(uint64_t seed_last)
                                .shard_count = 1};
 }
 
-/* ---- Changed lists ------------------------------------------------------------------------------ */
-
-static json_t *make_list(size_t count)
-{
-    json_t *list = json_array();
-    for (size_t row = 0; row < count; row += 1) {
-        json_array_append_new(
-            list, json_pack("{si ss ss s[s] s{si} sI sI sb ss}", "index", (int)row, "kind",
-                            row % 2 == 0 ? "kill" : "pause", "variant", "pod", "nodes",
-                            row % 3 == 0 ? "reader-1" : "writer-1", "values", "ms", 5, "at_ns",
-                            (json_int_t)(1 + row) * 1000000000, "for_ns", (json_int_t)5000000000,
-                            "applied", row % 4 != 3, "lua", "c:at()"));
-    }
-    return list;
-}
-
-/* Only what was applied can be replayed; its line of Lua no longer holds when it is changed. */
-TEST(applied_ones_are_kept_without_their_lua)
-{
-    json_t *list = make_list(8);
-    json_t *applied = sweep_mutate_applied(list);
-    ck_assert_uint_eq(json_array_size(applied), 6);
-    ck_assert_ptr_null(json_object_get(json_array_get(applied, 0), "lua"));
-    ck_assert_ptr_nonnull(json_object_get(json_array_get(list, 0), "lua"));
-    json_decref(applied);
-    json_decref(list);
-}
-
-/* Whatever is drawn, a list is in order, on whole milliseconds, numbered, no longer than allowed, and names a
- * node once in a decision; the parents stay as they were. */
-TEST(changed_lists_are_sound, .end = 200)
-{
-    struct sweep_random random = {(uint64_t)_i};
-    json_t *list = make_list(_i % 7 == 0 ? 300 : 1 + (size_t)_i % 12);
-    json_t *other = _i % 5 == 0 ? json_array() : make_list(9);
-    json_t *before = json_deep_copy(list);
-    json_t *changed = sweep_mutate(list, other, &random);
-    json_int_t at_ns = 0;
-    ck_assert_ptr_nonnull(changed);
-    ck_assert_uint_le(json_array_size(changed), SWEEP_MUTATE_DECISIONS_MAX);
-    for (size_t row = 0; row < json_array_size(changed); row += 1) {
-        const json_t *decision = json_array_get(changed, row);
-        json_int_t this_ns = json_integer_value(json_object_get(decision, "at_ns"));
-        ck_assert_int_ge(this_ns, at_ns);
-        ck_assert_int_gt(this_ns, 0);
-        ck_assert_int_eq(this_ns % 1000000, 0);
-        ck_assert_int_eq(json_integer_value(json_object_get(decision, "for_ns")) % 1000000, 0);
-        ck_assert_int_eq(json_integer_value(json_object_get(decision, "index")), (json_int_t)row);
-        ck_assert_uint_eq(json_array_size(json_object_get(decision, "nodes")), 1);
-        at_ns = this_ns;
-    }
-    ck_assert(json_equal(list, before));
-    json_decref(before);
-    json_decref(changed);
-    json_decref(other);
-    json_decref(list);
-}
-
 /* ---- What is picked ----------------------------------------------------------------------------- */
 
-/* A world where the rich scenario always finds something new, and its changed runs twice as much. */
+/* A world where the rich scenario always finds something new. */
 struct story {
     struct sweep_explore *explore;
     uint64_t next_state;
-    size_t rich, dull, changed;
+    size_t rich, dull;
     uint64_t digest;
 };
 
-static void feed(struct story *story, const struct sweep_pick *pick)
+static void feed(struct story *story, const struct sweep_item *pick)
 {
-    bool is_rich = pick->item.scenario == 1;
-    size_t fresh_count = !is_rich ? 0 : pick->decisions != NULL ? 20 : 10;
+    bool is_rich = pick->scenario == 1;
+    size_t fresh_count = is_rich ? 10 : 0;
     json_t *states = json_array();
     for (size_t row = 0; row < fresh_count + 3; row += 1) {
         char text[17];
@@ -100,19 +41,17 @@ static void feed(struct story *story, const struct sweep_pick *pick)
     }
     json_t *extra =
         json_pack("{s:o, s:[[s,s,i]]}", "states", states, "cells", "kill", "pull.begun", 2);
-    json_t *result =
-        json_pack("{s:i, s:o}", "events", 1000, "decisions", is_rich ? make_list(5) : json_array());
-    const struct sweep_run run = {.path = SCENARIOS[pick->item.scenario].path,
-                                  .scenario = SCENARIOS[pick->item.scenario].name,
-                                  .seed = pick->item.seed,
+    json_t *result = json_pack("{s:i}", "events", 1000);
+    const struct sweep_run run = {.path = SCENARIOS[pick->scenario].path,
+                                  .scenario = SCENARIOS[pick->scenario].name,
+                                  .seed = pick->seed,
                                   .result = result,
                                   .line = "",
                                   .extra = extra};
-    sweep_explore_ran(story->explore, pick, &run);
+    sweep_explore_ran(story->explore, &run);
     story->rich += is_rich;
     story->dull += !is_rich;
-    story->changed += pick->decisions != NULL;
-    story->digest = story->digest * 31 + pick->item.seed * 2 + is_rich;
+    story->digest = story->digest * 31 + pick->seed * 2 + is_rich;
     json_decref(extra);
     json_decref(result);
 }
@@ -120,19 +59,18 @@ static void feed(struct story *story, const struct sweep_pick *pick)
 static size_t tell(struct story *story, const struct sweep_plan *plan, size_t count)
 {
     size_t picked = 0;
-    struct sweep_pick pick;
+    struct sweep_item pick;
     memset(story, 0, sizeof *story);
     story->explore = sweep_explore_new(plan);
     while (picked < count && sweep_explore_next(story->explore, NULL, NULL, &pick)) {
-        ck_assert_uint_ne(pick.item.scenario, 2);
+        ck_assert_uint_ne(pick.scenario, 2);
         feed(story, &pick);
-        sweep_pick_clear(&pick);
         picked += 1;
     }
     return picked;
 }
 
-/* What gives more is run more, changed decisions of it above all; the other is not forgotten, and the same
+/* What gives more is run more; the other is not forgotten, and the same
  * results lead to the same picks. */
 TEST(what_gives_new_states_is_run_again)
 {
@@ -141,15 +79,6 @@ TEST(what_gives_new_states_is_run_again)
     ck_assert_uint_eq(tell(&story, &plan, 400), 400);
     ck_assert_uint_gt(story.rich, 300);
     ck_assert_uint_gt(story.dull, 10);
-    ck_assert_uint_gt(story.changed, 200);
-    struct sweep_explore_sum sum = sweep_explore_sum(story.explore);
-    ck_assert_uint_eq(sum.runs, 400);
-    ck_assert_uint_eq(sum.changed_runs, story.changed);
-    ck_assert_uint_eq(sum.changed_states, story.changed * 20);
-    const struct sweep_seen *seen = sweep_explore_seen(story.explore);
-    ck_assert_uint_eq(sweep_seen_states(seen), story.next_state + 3);
-    ck_assert_uint_eq(sweep_seen_cells(seen), 1);
-    ck_assert_uint_eq(sweep_seen_cell(seen, SIM_NOVELTY_KILL, SIM_REACH_PULL_BEGUN), 800);
     (void)tell(&again, &plan, 400);
     ck_assert_uint_eq(again.digest, story.digest);
     sweep_explore_free(story.explore);
@@ -178,12 +107,11 @@ TEST(what_is_done_is_not_picked)
 {
     const struct sweep_plan plan = make_plan(12);
     struct sweep_explore *explore;
-    struct sweep_pick pick;
+    struct sweep_item pick;
     size_t picked = 0;
     explore = sweep_explore_new(&plan);
     while (sweep_explore_next(explore, is_low, NULL, &pick)) {
-        ck_assert_uint_gt(pick.item.seed, 10);
-        sweep_pick_clear(&pick);
+        ck_assert_uint_gt(pick.seed, 10);
         picked += 1;
     }
     ck_assert_uint_eq(picked, 4);
