@@ -5,7 +5,7 @@ replisim_library(replisim_sim
     FOLDERS engine lag result store consensus net cluster workload attack check check/* kubernetes nemesis run
         live/conform live/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
-replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim PkgConfig::LUA m)
+replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim replisim_lua)
 replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_sim PRIVATE PkgConfig::YAML)
 
 # These libraries start processes, read clocks and write files.

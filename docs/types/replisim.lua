@@ -27,23 +27,23 @@
 ---@field writers? replisim.Count
 ---@field readers? replisim.Count
 ---@field compactors? replisim.Count
----@field consensus? "raft"|"ideal"|replisim.Scenario.cluster.consensus|fun(params: table): any
+---@field consensus? "raft"|"ideal"|replisim.Scenario.cluster.consensus|fun(params: table, drawn: table): any
 ---@field voters? replisim.Count
----@field config? replisim.Config|fun(params: table): any
+---@field config? replisim.Config|fun(params: table, drawn: table): any
 ---@field release? string
----@field releases? table<string, string>|fun(params: table): any
----@field configs? table<string, replisim.Config>|fun(params: table): any
----@field zones? table<string, string>|fun(params: table): any
+---@field releases? table<string, string>|fun(params: table, drawn: table): any
+---@field configs? table<string, replisim.Config>|fun(params: table, drawn: table): any
+---@field zones? table<string, string>|fun(params: table, drawn: table): any
 ---@field tls? boolean
----@field license? replisim.Scenario.cluster.license|fun(params: table): any
+---@field license? replisim.Scenario.cluster.license|fun(params: table, drawn: table): any
 ---@field leader? string
----@field files? replisim.Scenario.cluster.files|fun(params: table): any
+---@field files? replisim.Scenario.cluster.files|fun(params: table, drawn: table): any
 ---@field restart? replisim.Duration
----@field capacities? table<string, replisim.Size>|fun(params: table): any
----@field seeds? any[]|fun(params: table): any
----@field bootstrap? any[]|fun(params: table): any
+---@field capacities? table<string, replisim.Size>|fun(params: table, drawn: table): any
+---@field seeds? any[]|fun(params: table, drawn: table): any
+---@field bootstrap? any[]|fun(params: table, drawn: table): any
 ---@field advertise? "address"|"name"
----@field env? replisim.Config|fun(params: table): any
+---@field env? replisim.Config|fun(params: table, drawn: table): any
 
 ---@class (exact) replisim.Scenario.network
 ---@field latency? replisim.Duration
@@ -73,12 +73,13 @@
 ---@field about? string
 ---@field phase? replisim.Count
 ---@field params? table<string, number|string|boolean>
----@field cluster? replisim.Scenario.cluster|fun(params: table): any
----@field network? replisim.Scenario.network|fun(params: table): any
----@field storage? replisim.Scenario.storage|fun(params: table): any
----@field closing? "full"|"short"|fun(params: table): any
----@field limit? replisim.Duration|fun(params: table): any
----@field expect? replisim.Scenario.expect|fun(params: table): any
+---@field draw? table|fun(params: table, rng: replisim.Rng): table
+---@field cluster? replisim.Scenario.cluster|fun(params: table, drawn: table): any
+---@field network? replisim.Scenario.network|fun(params: table, drawn: table): any
+---@field storage? replisim.Scenario.storage|fun(params: table, drawn: table): any
+---@field closing? "full"|"short"|fun(params: table, drawn: table): any
+---@field limit? replisim.Duration|fun(params: table, drawn: table): any
+---@field expect? replisim.Scenario.expect|fun(params: table, drawn: table): any
 ---@field breaks? table<string, string>
 ---@field run fun(c: replisim.Cluster)
 
@@ -158,22 +159,22 @@
 ---@field writers? replisim.Count
 ---@field readers? replisim.Count
 ---@field compactors? replisim.Count
----@field consensus? "raft"|"ideal"|replisim.Cluster.cluster.consensus|fun(params: table): any
+---@field consensus? "raft"|"ideal"|replisim.Cluster.cluster.consensus|fun(params: table, drawn: table): any
 ---@field voters? replisim.Count
----@field config? replisim.Config|fun(params: table): any
+---@field config? replisim.Config|fun(params: table, drawn: table): any
 ---@field release? string
----@field releases? table<string, string>|fun(params: table): any
----@field configs? table<string, replisim.Config>|fun(params: table): any
----@field zones? table<string, string>|fun(params: table): any
+---@field releases? table<string, string>|fun(params: table, drawn: table): any
+---@field configs? table<string, replisim.Config>|fun(params: table, drawn: table): any
+---@field zones? table<string, string>|fun(params: table, drawn: table): any
 ---@field tls? boolean
----@field license? replisim.Cluster.cluster.license|fun(params: table): any
+---@field license? replisim.Cluster.cluster.license|fun(params: table, drawn: table): any
 ---@field leader? string
 ---@field share_secret? boolean
----@field capacities? table<string, replisim.Size>|fun(params: table): any
----@field seeds? any[]|fun(params: table): any
----@field bootstrap? any[]|fun(params: table): any
+---@field capacities? table<string, replisim.Size>|fun(params: table, drawn: table): any
+---@field seeds? any[]|fun(params: table, drawn: table): any
+---@field bootstrap? any[]|fun(params: table, drawn: table): any
 ---@field advertise? "address"|"name"
----@field env? replisim.Config|fun(params: table): any
+---@field env? replisim.Config|fun(params: table, drawn: table): any
 
 ---@class (exact) replisim.Cluster.nemesis
 ---@field faults? string[]
@@ -333,6 +334,7 @@
 
 ---@class (exact) replisim.Cluster
 ---@field params table
+---@field drawn table
 ---@field seed integer
 ---@field net replisim.Net
 ---@field rng replisim.Rng

@@ -1,5 +1,6 @@
 #include "sim/script/api.h"
 
+#include "sim/base/json_value.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"
@@ -210,11 +211,12 @@ static json_t *options_json(const struct script_option *option, unsigned variant
                            : is_implied               ? NULL
                                                       : lua_type_annotation(option->type);
         json_array_append_new(
-            options, json_pack("{ss ss* ss* so so sb sb sb}", "key", option->key, "type", type,
+            options, json_pack("{ss ss* ss* so so sb sb sb so*}", "key", option->key, "type", type,
                                "summary", option->summary, "words", words, "options",
                                options_json(option->options, SCRIPT_OWN_CLUSTER), "required",
                                option->is_required || option->if_missing != NULL, "may_be_false",
-                               option->may_be_false, "may_be_function", option->may_be_function));
+                               option->may_be_false, "may_be_function", option->may_be_function,
+                               "max", option->max == 0 ? NULL : sim_json_count(option->max)));
     }
     return options;
 }

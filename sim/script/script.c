@@ -13,6 +13,7 @@
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/record/script_record.h"
+#include "sim/script/tables.h"
 
 #define INSTANT_SLEEPS_MAX 200000u
 
@@ -97,6 +98,7 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
 {
     struct script *script = script_new(options->path, options->seed, log);
     script->text = options->text;
+    script->push_tables = script_push_tables;
     script_story_new(script, &(struct script_clock){script, world_now, world_schedule, world_end,
                                                     SIZE_MAX, INSTANT_SLEEPS_MAX});
     if (record != NULL) {
@@ -269,6 +271,7 @@ int script_read_about(const char *path, struct script_about *about_out)
     struct script *script = script_new(path, 1, NULL);
     struct script_declaration declaration = {.name = NULL};
     memset(about_out, 0, sizeof *about_out);
+    script->push_tables = script_push_tables;
     bool is_ok = script_declare_head(script, &declaration);
     if (is_ok) {
         about_out->name = declaration.name;

@@ -6,6 +6,7 @@
 
 #include "protocol/base/error.h"
 #include "sim/script/api.h"
+#include "sim/script/tables.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/record/script_record_text.h"
@@ -257,6 +258,7 @@ static int set_up_drill_lua_api(lua_State *lua)
 {
     lua_setfield(lua, LUA_REGISTRYINDEX, DRILL_KEY);
     script_bind_api(lua, rebind_call_for_drill);
+    script_declare_drawn(lua, 1, 2);
     luaL_getmetatable(lua, SCRIPT_NODE_TYPE);
     script_set_text(lua, "__tostring", NULL); /* __tostring needs a pod, and drills have none. */
     push_drill_object(lua, SCRIPT_OBJECT_CLUSTER);
@@ -266,6 +268,8 @@ static int set_up_drill_lua_api(lua_State *lua)
     (void)lua_getupvalue(lua, -1, 1);
     lua_pushvalue(lua, 2);
     lua_setfield(lua, -2, "params");
+    (void)lua_getfield(lua, LUA_REGISTRYINDEX, SCRIPT_DRAWN_KEY);
+    lua_setfield(lua, -2, "drawn");
     push_drill_object(lua, SCRIPT_OBJECT_RNG);
     lua_setfield(lua, -2, "rng");
     push_drill_object(lua, SCRIPT_OBJECT_NET);
@@ -361,6 +365,7 @@ int script_drill_read(const char *path, uint64_t seed, FILE *log, struct script_
     struct drill_clock clock = {sim_event_queue_new(sim_libc_alloc()), false};
     struct script_declaration declaration = {.name = NULL};
     memset(drill_out, 0, sizeof *drill_out);
+    script->push_tables = script_push_tables;
     script_story_new(script, &(struct script_clock){&clock, clock_now, clock_schedule, clock_end,
                                                     TASK_COUNT_MAX, UINT64_MAX});
     const bool is_ok =

@@ -102,4 +102,47 @@ scenario 'phase = 1' 'for _ = 1, 2 do c:check(select(2, pcall(require, "_c")):fi
 run run s.lua
 expect 0 '' "require after a failed one"
 
+# ---- draw ----
+drawn='draw = function(_, rng) return { readers = rng:int(1, 9) } end,
+  cluster = function() return { readers = 2, zones = function(_, drawn) return { ["reader-1"] = "z" .. drawn.readers } end } end'
+for seed in 1 2 3 4; do
+    scenario "$drawn" 'c:check(c:node("reader-1").zone == "z" .. c.drawn.readers) print("drawn", c.drawn.readers, "next", c.rng:int(1, 1000))'
+    run run s.lua --seed $seed
+    expect 0 'drawn' "sections and run see what was drawn"
+    grep -o 'drawn.[0-9]' err.txt >>drawn.txt
+    next=$(grep -o 'next.*' err.txt)
+    scenario 'phase = 1' 'print("next", c.rng:int(1, 1000))'
+    run run s.lua --seed $seed
+    expect 0 "$next\$" "draw does not move c.rng"
+done
+[ "$(sort -u drawn.txt | wc -l)" -gt 1 ] || fail "all seeds draw the same"
+scenario 'draw = function() end'
+run run s.lua
+expect 2 '^s\.lua: draw: expected a table, got nil \(line 3\)$' "draw without a result"
+scenario 'draw = function(_, rng) return { n = rng:int(5, 9) } end, about = require("replisim.tables").releases[1]' \
+    'c:sleep(1) c:check(c.drawn.n < 5, "drawn")'
+run shrink s.lua --jobs 1 --out small.lua
+run run small.lua
+expect 1 'scenario-check' "a shrunk scenario keeps draw and the tables"
+
+# ---- replisim.tables ----
+scenario 'cluster = { readers = 1 }' 'local tables, n = require "replisim.tables", c:node("reader-1")
+    for _, key in ipairs(tables.config) do
+      c:check(#key.edges > 1 or key.type == "string", key.name .. " has no edges")
+      for _, value in ipairs(key.settable and { key.default, table.unpack(key.edges) } or {}) do
+        local _, why = pcall(c.cluster, c, { name = "x", config = { [key.name] = value }, tls = 7 })
+        c:check(why:find("cluster.tls"), why)
+      end
+      print(key.name, key.default, table.concat(key.releases, ","))
+    end
+    for _, call in ipairs(tables.calls) do
+      if call.method == "disk" then print(call.options[1].key, call.options[1].type) end
+    end
+    c:check(n and #tables.faults > 40 and #tables.nemesis > 20)'
+run run s.lua
+expect 0 'scrub_interval.86400.current$' "each key accepts its edge values"
+expect 0 'full.boolean$' "options of calls"
+"$program" list config | while read -r key _; do grep -q "$key" err.txt || echo "$key"; done >missing.txt
+[ ! -s missing.txt ] || fail "keys that the tables lack: $(cat missing.txt)"
+
 finish

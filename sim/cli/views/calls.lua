@@ -9,6 +9,7 @@ local calls = {}
 ---@field words string[]
 ---@field options api.Option[]
 ---@field summary string?
+---@field max integer? the greatest count that is accepted
 ---@field required boolean
 ---@field may_be_false boolean
 ---@field may_be_function boolean
@@ -29,7 +30,8 @@ local calls = {}
 
 -- Each row is a Lua API object: its variable name in the manual, its class name, and then its fields.
 local OBJECTS = {
-  { "c", "Cluster", "params table", "seed integer", "net replisim.Net", "rng replisim.Rng" },
+  { "c", "Cluster", "params table", "drawn table", "seed integer", "net replisim.Net",
+    "rng replisim.Rng" },
   { "n", "Node", "id string", "goes_by string", "role string", "addr string", "zone string",
     "release string" },
   { "c.net", "Net" },
@@ -57,7 +59,7 @@ local function type_of(option, nested)
   types[#types + 1] = #option.options > 0 and nested or nil
   types[#types + 1] = option.type
   types[#types + 1] = option.may_be_false and option.type ~= "boolean" and "false" or nil
-  types[#types + 1] = option.may_be_function and "fun(params: table): any" or nil
+  types[#types + 1] = option.may_be_function and "fun(params: table, drawn: table): any" or nil
   return table.concat(types, "|")
 end
 

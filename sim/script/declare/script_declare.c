@@ -191,6 +191,23 @@ bool script_declare_head(struct script *script, struct script_declaration *decla
            call_reading(script, declare_head, declaration, 1);
 }
 
+void script_declare_drawn(lua_State *lua, int table, int params)
+{
+    if (!script_get(lua, table, "draw")) {
+        lua_pop(lua, 1);
+        lua_newtable(lua);
+    } else if (lua_isfunction(lua, -1)) {
+        const struct script_handle rng = {SCRIPT_OBJECT_RNG, NULL, &script_of(lua)->setup_rng};
+        lua_pushvalue(lua, params);
+        (void)script_push_object(lua, rng, sizeof rng);
+        lua_call(lua, 2, 1);
+    }
+    if (!lua_istable(lua, -1)) {
+        luaL_error(lua, "draw: expected a table, got %s", luaL_typename(lua, -1));
+    }
+    lua_setfield(lua, LUA_REGISTRYINDEX, SCRIPT_DRAWN_KEY);
+}
+
 /* ---- Network, storage, closing, limit, expect ----------------------------------------------------- */
 
 /* Pushes table[key]; a function is called with the parameters. Stack: 1 declaration, 2 table, 3 params. */
@@ -337,6 +354,8 @@ const struct script_option script_scenario_options[] = {
     {"phase", SCRIPT_COUNT, .is_manual = true},
     {"params", SCRIPT_TABLE, .is_manual = true,
      .annotation = "table<string, number|string|boolean>"},
+    {"draw", SCRIPT_ANY, .is_manual = true,
+     .annotation = "table|fun(params: table, rng: replisim.Rng): table"},
     {"cluster", SCRIPT_TABLE, SECTION, .options = script_cluster_options},
     {"network", SCRIPT_TABLE, SECTION, .options = network_options},
     {"storage", SCRIPT_TABLE, SECTION, .options = storage_options},
@@ -390,6 +409,7 @@ static int declare_world(lua_State *lua)
 {
     struct script_declaration *declaration = lua_touserdata(lua, 1);
     struct script *script = script_of(lua);
+    script_declare_drawn(lua, 2, 3);
     declare_cluster(lua, &script->spec.cluster);
     read_section(lua, "network", network_options, script);
     read_section(lua, "storage", storage_options, &script->spec.storage);

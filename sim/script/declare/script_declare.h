@@ -24,6 +24,9 @@ bool script_declare_head(struct script *script, struct script_declaration *decla
 /* All the rest, into script->spec, and `run` to the story. False: `script->error`. */
 bool script_declare_world(struct script *script, struct script_declaration *declaration);
 
+/* Evaluates the key `draw` of the scenario's table, and keeps the result under SCRIPT_DRAWN_KEY. Raises. */
+void script_declare_drawn(lua_State *lua, int table, int params);
+
 /* The keys of the table that a scenario returns, and those of a cluster in one of its two variants. */
 extern const struct script_option script_scenario_options[], script_cluster_options[];
 enum { SCRIPT_OWN_CLUSTER = 1, SCRIPT_FURTHER_CLUSTER = 2 };

@@ -124,8 +124,7 @@ static void push_called(lua_State *lua, int index, int params)
     struct sim_rng rng =
         script_of(lua)->math_rng; /* what it draws was, or will be, drawn by the run */
     lua_pushvalue(lua, index);
-    lua_pushvalue(lua, params);
-    lua_call(lua, 1, 1);
+    script_compute(lua, params);
     script_of(lua)->math_rng = rng;
 }
 

@@ -424,7 +424,9 @@ static int require_file(lua_State *lua)
     check_cycle(lua, module);
     const char *name = luaL_gsub(lua, module, ".", "/");
     name = lua_pushfstring(lua, "%s.lua", name);
-    if (!script_load(lua, script_of(lua), name)) {
+    if (strcmp(module, SCRIPT_TABLES_MODULE) == 0 && script_of(lua)->push_tables != NULL) {
+        lua_pushcfunction(lua, script_of(lua)->push_tables);
+    } else if (!script_load(lua, script_of(lua), name)) {
         return luaL_error(lua, "require '%s': %s", module, lua_tostring(lua, -1));
     }
     lua_pushvalue(lua, 1);
@@ -549,6 +551,7 @@ struct script *script_new(const char *path, uint64_t seed, FILE *log)
     sim_rng_init(&script->math_rng, seed, "script-math", rp_view_text(""), 0);
     sim_rng_init(&script->story_rng, seed, "script-rng", rp_view_text(""), 0);
     sim_rng_init(&script->draw_rng, seed, "script-draw", rp_view_text(""), 0);
+    sim_rng_init(&script->setup_rng, seed, "script-setup", rp_view_text(""), 0);
     script->lua = sim_must(lua_newstate(allocate, script));
     memcpy(lua_getextraspace(script->lua), &script, sizeof script);
     lua_sethook(script->lua, count_hook, LUA_MASKCOUNT, HOOK_INSTRUCTIONS);

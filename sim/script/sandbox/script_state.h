@@ -48,10 +48,12 @@ struct script {
     rp_time_ns restart_ns; /* what a process takes to end, and its successor to start */
     rp_time_ns redial_ns;  /* sim_net_set_redial */
     struct sim_rng math_rng, story_rng, draw_rng; /* math.random, c.rng, ranges */
-    struct sim_world_spec spec;                   /* owned */
-    struct rp_config scratch_config;              /* owned; of the latest call that gave one */
-    struct sim_world_spec further_spec;           /* owned; of the latest c:cluster */
-    lua_Integer named_count; /* tables and functions that `tostring` has numbered */
+    struct sim_rng setup_rng;                     /* for the scenario's `draw` function */
+    lua_CFunction push_tables;  /* makes the module SCRIPT_TABLES_MODULE; NULL: there is none */
+    struct sim_world_spec spec; /* owned */
+    struct rp_config scratch_config;    /* owned; of the latest call that gave one */
+    struct sim_world_spec further_spec; /* owned; of the latest c:cluster */
+    lua_Integer named_count;            /* tables and functions that `tostring` has numbered */
     bool has_hinted_at_identity;
     struct sim_world *world;    /* borrowed: the scenario's own cluster; NULL until the run */
     struct script_story *story; /* owned; NULL until the run */
@@ -138,6 +140,8 @@ static inline struct rp_view script_view(lua_State *lua, int index)
     return rp_view_make(text, length_bytes);
 }
 
-#define SCRIPT_NODE_TYPE "node" /* the name of the metatable of nodes */
+#define SCRIPT_TABLES_MODULE "replisim.tables"
+#define SCRIPT_DRAWN_KEY     "script.drawn" /* The registry keeps the result of `draw` here. */
+#define SCRIPT_NODE_TYPE     "node"         /* the name of the metatable of nodes */
 
 #endif

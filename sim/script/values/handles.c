@@ -106,6 +106,8 @@ void script_push_cluster(lua_State *lua, struct sim_world *world)
     lua_newtable(lua);
     lua_rotate(lua, -3, -1);
     lua_setfield(lua, -2, "params");
+    (void)lua_getfield(lua, LUA_REGISTRYINDEX, SCRIPT_DRAWN_KEY);
+    lua_setfield(lua, -2, "drawn");
     script_set_integer(lua, "seed", script_of(lua)->seed);
     script_push_object(lua, (struct script_handle){.object = SCRIPT_OBJECT_RNG}, size_bytes);
     lua_setfield(lua, -2, "rng");

@@ -27,18 +27,24 @@ static void raise_unknown_config_key(lua_State *lua, const char *prefix, const c
                meant[0] == '\0' ? "; see: replisim list config" : meant);
 }
 
-/* Refuses the keys that the simulator sets for each pod, and those that only a real process has. */
-static void reject_reserved_config_key(lua_State *lua, const char *prefix, struct rp_view key)
+const char *script_config_key_refusal(const char *name)
 {
     static const char *const derived[] = {
         "node_id", "seeds", "advertise_addr", "raft_advertise_addr", "raft_bootstrap", NULL};
     static const char *const real[] = {"control_addr", "storage.local_path", "shared_secret_file",
                                        "second_shared_secret_file", NULL};
+    if (real[script_find_word(real, name)] != NULL) {
+        return "only a real process has it";
+    }
+    return derived[script_find_word(derived, name)] != NULL
+               ? "it follows from the node's place in the cluster"
+               : NULL;
+}
+
+static void reject_reserved_config_key(lua_State *lua, const char *prefix, struct rp_view key)
+{
     const char *name = (const char *)key.bytes; /* Lua's strings end with a zero byte. */
-    const char *reason = real[script_find_word(real, name)] != NULL ? "only a real process has it"
-                         : derived[script_find_word(derived, name)] != NULL
-                             ? "it follows from the node's place in the cluster"
-                             : NULL;
+    const char *reason = script_config_key_refusal(name);
     if (reason != NULL && strlen(name) == key.length_bytes) {
         luaL_error(lua, "%s%s: cannot be set: %s", prefix, name, reason);
     }

@@ -57,11 +57,17 @@ bool script_get(lua_State *lua, int table, const char *key)
     return lua_rawget(lua, table) != LUA_TNIL;
 }
 
+void script_compute(lua_State *lua, int params)
+{
+    lua_pushvalue(lua, params);
+    (void)lua_getfield(lua, LUA_REGISTRYINDEX, SCRIPT_DRAWN_KEY);
+    lua_call(lua, 2, 1);
+}
+
 bool script_get_computed(lua_State *lua, int table, const char *key, int params)
 {
     if (script_get(lua, table, key) && lua_isfunction(lua, -1)) {
-        lua_pushvalue(lua, params);
-        lua_call(lua, 1, 1);
+        script_compute(lua, params);
     }
     return !lua_isnil(lua, -1);
 }

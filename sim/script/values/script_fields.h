@@ -16,7 +16,9 @@ size_t script_take_list(lua_State *lua, int index, const char *what, const char 
 void script_check_keys(lua_State *lua, int index, const char *what, const char *const *keys);
 /* Pushes table[key] (nil when `table` is no table) and says whether it is there. */
 bool script_get(lua_State *lua, int table, const char *key);
-/* Works like script_get, but replaces a function by its result for the parameters at `params`. */
+/* Replaces the function on top by its result for the parameters at `params` and the result of `draw`. */
+void script_compute(lua_State *lua, int params);
+/* Works like script_get, but applies script_compute to a function. */
 bool script_get_computed(lua_State *lua, int table, const char *key, int params);
 
 /* As a single one, or drawn from a range of them: at this use. */
@@ -76,6 +78,8 @@ bool script_keep_command_config(lua_State *lua, const char *set);
 bool script_push_command_config(lua_State *lua);
 /* Applies the stored keys to `config`. */
 void script_take_command_config(lua_State *lua, struct rp_config *config);
+/* Returns why a scenario cannot set this key, or NULL if it can. */
+const char *script_config_key_refusal(const char *name);
 /* Returns a configuration key without its optional prefix "cluster.". */
 struct rp_view script_plain_config_key(struct rp_view key);
 

@@ -6,6 +6,7 @@ local native = require "sim.search.shrink.native"
 local retell = require "sim.search.shrink.retell"
 
 local MODULES_MAX = 64
+local DRAW_AND_RUN = "draw = scenario.draw, run = scenario.run"
 local BLANK = "[ \t\n]"
 
 --- Returns the extent of the call if the string literal is the argument of `require`.
@@ -29,7 +30,7 @@ local function inline(path, folder, modules)
   for _, node in ipairs(tree.nodes) do
     local first, last
     if node.kind == "string" then first, last = find_require_call_span(tree.text, node) end
-    if first then
+    if first and lua_tree.source(tree, node):sub(2, -2) ~= "replisim.tables" then
       local name = lua_tree.source(tree, node):sub(2, -2)
       local reference = ('helpers["%s"]'):format(name)
       if not modules.seen[name] then
@@ -60,16 +61,18 @@ local function inline_nemesis_decisions(text, record)
   return edit.apply(text, { edit.replacement(statement, table.concat(decisions, "\n    ")) })
 end
 
---- Combines the scenario's `run` function with the recorded other fields (`head`). A file that does not end in a table
---- constructor is wrapped in a function.
+--- Combines the scenario's `draw` and `run` with the recorded other fields (`head`). A file that does not end in a
+--- table constructor is wrapped in a function.
 local function apply_recorded_header(text, head)
   local tree = lua_tree.parse(text)
   if not tree then return "" end
   local run = lua_tree.returned_field(tree, "run")
   if not run then
-    return ("local scenario = (function()\n%s\nend)()\n\n%s  run = scenario.run,\n}\n")
-      :format(text, head)
+    return ("local scenario = (function()\n%s\nend)()\n\n%s  %s,\n}\n")
+      :format(text, head, text:find("%f[%w_]draw%s*=") and DRAW_AND_RUN or "run = scenario.run")
   end
+  local draw = lua_tree.returned_field(tree, "draw")
+  if draw then head = ("%s\n  %s,"):format(head, lua_tree.source(tree, draw):gsub("[,;]$", "")) end
   local preamble = text:sub(1, tree.returned.parent.first - 1)
   return ("%s%s\n  %s,\n}\n"):format(preamble, head, (lua_tree.source(tree, run):gsub("[,;]$", "")))
 end

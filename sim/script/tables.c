@@ -1,0 +1,98 @@
+#include "sim/script/tables.h"
+
+#include "fault/catalog.h"
+#include "protocol/base/quantity.h"
+#include "sim/base/config_use.h"
+#include "sim/base/lua/host.h"
+#include "sim/result/decision.h"
+#include "sim/script/api.h"
+#include "sim/script/values/script_fields.h"
+
+static json_t *default_json(const struct rp_config_key *key)
+{
+    double number = 0;
+    if (key->kind == RP_CONFIG_TEXT) {
+        return json_string(key->default_text);
+    }
+    if (key->kind == RP_CONFIG_BOOL) {
+        return json_boolean(strcmp(key->default_text, "true") == 0);
+    }
+    sim_must_succeed(rp_quantity_number(rp_view_text(key->default_text), &number));
+    return key->kind == RP_CONFIG_NUMBER ? json_real(number) : json_integer((json_int_t)number);
+}
+
+/* Returns values that the key accepts, in ascending order. Zero stands for the default, or switches something off. */
+static json_t *integer_edges(json_int_t usual, json_int_t max)
+{
+    const json_int_t candidates[] = {0, 1, 2, usual / 10, usual * 10, max};
+    json_t *edges = json_array();
+    json_int_t last = -1;
+    for (size_t row = 0; row < sizeof candidates / sizeof candidates[0]; row += 1) {
+        if (candidates[row] > last && (max == 0 || candidates[row] <= max)) {
+            last = candidates[row];
+            json_array_append_new(edges, json_integer(last));
+        }
+    }
+    return edges;
+}
+
+static json_t *edges_json(size_t index, json_t *usual)
+{
+    const struct rp_config_key *key = rp_config_key_at(index);
+    switch (key->kind) {
+    case RP_CONFIG_BOOL: return json_pack("[bb]", false, true);
+    case RP_CONFIG_NUMBER: return json_pack("[fff]", 0.000001, 0.5, 0.999999);
+    case RP_CONFIG_INTEGER:
+        return integer_edges(json_integer_value(usual), (json_int_t)rp_config_key_max(index));
+    default:
+        return strcmp(key->name, "reconciliation.schedule") == 0
+                   ? json_pack("[ss]", "", "* * * * *")
+                   : json_array();
+    }
+}
+
+static json_t *config_key_json(size_t index)
+{
+    static const char *const types[] = {"boolean", "integer", "number", "string"};
+    const struct rp_config_key *key = rp_config_key_at(index);
+    json_t *usual = default_json(key), *releases = json_array();
+    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release += 1) {
+        if (!sim_config_is_ignored(key->name, release)) {
+            json_array_append_new(releases, json_string(rp_release_name(release)));
+        }
+    }
+    return json_pack("{ss ss ss so so so sb sb}", "name", key->name, "type", types[key->kind],
+                     "unit", key->unit, "default", usual, "edges", edges_json(index, usual),
+                     "releases", releases, "settable", script_config_key_refusal(key->name) == NULL,
+                     "per_node", rp_config_is_of_one_node(rp_view_text(key->name)));
+}
+
+/* Adds the list `key` to `tables`. `item` is an expression in `row`. */
+#define ADD_LIST(tables, key, count, item)                                                         \
+    do {                                                                                           \
+        json_t *list = json_array();                                                               \
+        for (unsigned row = 0; row < (count); row += 1) {                                          \
+            json_array_append_new(list, (item));                                                   \
+        }                                                                                          \
+        json_object_set_new((tables), (key), list);                                                \
+    } while (0)
+
+static int release_document(lua_State *lua)
+{
+    json_decref(*(json_t **)lua_touserdata(lua, 1));
+    return 0;
+}
+
+int script_push_tables(lua_State *lua)
+{
+    /* Lua owns the document, since the sandbox may run out of memory while it is copied. */
+    json_t **owner = script_push_block(lua, sizeof(json_t *), release_document);
+    json_t *tables = *owner = script_api_json();
+    ADD_LIST(tables, "config", rp_config_key_count(), config_key_json(row));
+    ADD_LIST(tables, "faults", fault_catalog_count(), json_string(fault_catalog_at(row)->name));
+    ADD_LIST(tables, "nemesis", SIM_TROUBLE_COUNT, json_string(sim_trouble_name(row)));
+    ADD_LIST(tables, "releases", RP_RELEASE_COUNT, json_string(rp_release_name(row)));
+    ADD_LIST(tables, "properties", SIM_PROPERTY_COUNT, json_string(sim_property_name(row)));
+    sim_lua_push_json(lua, tables);
+    return 1;
+}
