@@ -86,6 +86,11 @@
 ---@class (exact) replisim.Cluster.always
 ---@field every? replisim.Duration
 
+---@class (exact) replisim.Cluster.wait_event
+---@field node? replisim.NodeOrId
+---@field count? replisim.Count
+---@field timeout? replisim.Duration
+
 ---@class (exact) replisim.Cluster.warn
 ---@field first? boolean
 
@@ -356,6 +361,10 @@
 ---@field always fun(self: replisim.Cluster, name: string, fn: function, options?: replisim.Cluster.always)
 --- Requires a function to return true within a time.
 ---@field eventually fun(self: replisim.Cluster, name: string, fn: function, within: replisim.Duration)
+--- Waits for a protocol event, and returns its node, or nil on time-out.
+---@field wait_event fun(self: replisim.Cluster, event: string, options?: replisim.Cluster.wait_event): replisim.Node, string
+--- Lists the names of the protocol events.
+---@field protocol_events fun(self: replisim.Cluster): string[]
 --- Violates `scenario-check` if a value is false.
 ---@field check fun(self: replisim.Cluster, condition: any, message?: any)
 --- Records whether a state was ever reached.

@@ -74,6 +74,9 @@ void sim_world_see(struct sim_world *world, struct sim_pod *pod,
     }
     sim_trace_observation(world->trace, now_ns, label, labelled);
     sim_service_observe(pod, &seen);
+    if (run->protocol_watch.occurred != NULL) {
+        sim_protocol_events_see(pod, &seen);
+    }
     if (sim_pod_is_foreign(pod)) {
         world->check->observe(pod->checked, &seen);
         return;

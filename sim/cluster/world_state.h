@@ -13,6 +13,7 @@
 #include "sim/cluster/check_port.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/port_watch.h"
+#include "sim/cluster/protocol_event.h"
 #include "sim/cluster/service.h"
 #include "sim/cluster/truth.h"
 #include "sim/consensus/consensus_ideal.h"
@@ -218,6 +219,7 @@ struct sim_run {
     bool is_consensus_trusting; /* see sim_world_trust_consensus */
     struct sim_result result;
     struct sim_run_watch watch;
+    struct sim_protocol_watch protocol_watch;
     uint64_t flush_number;      /* the sequence number used in the names of flushed files */
     uint64_t flush_count;       /* flush workloads started so far */
     uint64_t compaction_number; /* the sequence number used in the names of compacted files */

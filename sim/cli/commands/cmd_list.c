@@ -8,6 +8,7 @@
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/cli/views/view.h"
+#include "sim/cluster/protocol_event.h"
 #include "sim/result/property.h"
 #include "sim/script/api.h"
 #include "sim/script/script.h"
@@ -135,6 +136,14 @@ static int list_config(void)
     return CLI_EXIT_PASS;
 }
 
+static int list_events(void)
+{
+    for (size_t event = 0; event < SIM_PROTOCOL_EVENT_COUNT; event++) {
+        printf("%-24s %s\n", sim_protocol_event_name(event), sim_protocol_event_about(event));
+    }
+    return CLI_EXIT_PASS;
+}
+
 static int list_calls(void)
 {
     if (arguments.count > 1 || (is_markdown && is_lua)) {
@@ -153,6 +162,7 @@ static const struct {
     {"scenarios", .list = list_scenarios},   {"faults", .terms = CLI_FAULTS},
     {"properties", .list = list_properties}, {"config", .list = list_config},
     {"releases", .terms = CLI_RELEASES},     {"codes", .terms = CLI_CODES},
+    {"events", .list = list_events},
 };
 
 #define TOPIC_COUNT (sizeof topics / sizeof topics[0])
@@ -218,6 +228,7 @@ static const struct cli_option option_rows[] = {
     {"config", .help = "configuration keys of a node, with their defaults"},
     {"releases", .help = "the releases that a node can run as"},
     {"codes", .help = "codes of a refused fetch"},
+    {"events", .help = "protocol events, which a scenario can wait for"},
     {"calls", .help = "the calls that a scenario can make"},
     {.prose = "Without a topic all of them are listed, except the calls.\n\n"
               "options:\n"},

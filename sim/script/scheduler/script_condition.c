@@ -6,7 +6,6 @@
 #include "sim/script/scheduler/script_story_internal.h"
 #include "sim/workload/settle.h"
 
-#define DEFAULT_TIMEOUT_NS (300 * RP_NS_PER_S)
 /* Recording a memo costs more than an evaluation, so a condition that had no use for one tries again only after this
  * many instants. All conditions try at the same instant, since an unrecorded evaluation outdates every memo. */
 #define MEMO_RETRY_INSTANTS 64
@@ -232,21 +231,24 @@ void script_conditions_after_instant(void *context)
         }
     }
     sweep_conditions(story);
+    if (story->events != NULL) { /* c:rotate stops nodes from within its condition. */
+        script_events_deliver(story);
+    }
 }
 
 void script_conditions_after_event(void *context)
 {
     struct script *script = context;
     struct script_story *story = script->story;
-    if (story->every_event_count == 0) {
-        return;
-    }
-    struct script_condition *condition = story->first;
+    struct script_condition *condition = story->every_event_count == 0 ? NULL : story->first;
     for (; condition != NULL && !story->is_dropped; condition = condition->next) {
         if (!condition->is_over && condition->kind == SCRIPT_CONDITION_ALWAYS &&
             condition->every_ns.high == 0) {
             look_at(script, condition);
         }
+    }
+    if (story->events != NULL) {
+        script_events_deliver(story);
     }
 }
 
@@ -315,7 +317,7 @@ static int return_true(lua_State *lua, int status, lua_KContext context)
 
 static uint64_t option_timeout(lua_State *lua, int index, const char *what)
 {
-    return lua_isnoneornil(lua, index) ? DEFAULT_TIMEOUT_NS
+    return lua_isnoneornil(lua, index) ? SCRIPT_WAIT_TIMEOUT_NS
                                        : script_draw_duration(lua, index, what);
 }
 

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "sim/cluster/protocol_event.h"
 #include "sim/script/record/script_record.h"
 #include "sim/workload/workload.h"
 
@@ -111,6 +112,23 @@ static void resume_event(void *context, uint64_t number)
     task->result_count = 0;
     task->call = NULL;
     run_task(task, argument_count);
+}
+
+static void do_nothing(void *context, uint64_t argument)
+{
+    (void)context;
+    (void)argument;
+}
+
+void script_task_resume_now(struct script_task *task)
+{
+    struct script_story *story = task->script->story;
+    RP_ASSERT(story->running == NULL);
+    if (!story->is_dropped) {
+        /* This event makes sure that conditions are evaluated again in this instant. */
+        story->clock.schedule(story->clock.context, 0, do_nothing, NULL, task->number);
+        resume_event(task, task->number);
+    }
 }
 
 /* A time that has passed stands for now. */
@@ -284,13 +302,14 @@ static bool write_progress(const struct script_task *task, char *text_out, size_
     return taken_count < wanted_count;
 }
 
-/* What c:every repeats has no end, and a message to capture may never come. */
+/* A function of c:every has no end, and a message to capture or a protocol event may never come. */
 static bool is_unfinished(const struct script_task *task)
 {
     char progress[64];
     bool is_beside = task->thread != NULL && !task->is_main && !task->is_endless;
-    bool is_capture = task->call != NULL && strcmp(task->call, "a:capture") == 0;
-    return is_beside && !is_capture && write_progress(task, progress, sizeof progress);
+    bool is_listening = task->call != NULL && (strcmp(task->call, "a:capture") == 0 ||
+                                               strcmp(task->call, "c:wait_event") == 0);
+    return is_beside && !is_listening && write_progress(task, progress, sizeof progress);
 }
 
 static void write_hint(const struct script_task *task, FILE *log)
@@ -334,6 +353,9 @@ void script_story_drop(struct script *script)
     script->story->is_dropped = true;
     script_record_end(script);
     script_conditions_end(script);
+    if (script->story->events != NULL) {
+        sim_protocol_events_watch(script->world, (struct sim_protocol_watch){0});
+    }
 }
 
 void script_story_new(struct script *script, const struct script_clock *clock)
@@ -346,6 +368,7 @@ void script_story_new(struct script *script, const struct script_clock *clock)
 void script_story_free(struct script_story *story)
 {
     script_conditions_free(story);
+    script_events_free(story->events);
     for (struct script_task *task = story->tasks; task != NULL;) {
         struct script_task *next = task->next;
         free(task);

@@ -1,11 +1,14 @@
-/* The story's state, shared by its coroutines (script_story.c) and its conditions (script_condition.c); nobody
- * else looks into it. */
+/* The scheduler's state, shared by its coroutines (script_story.c), its conditions (script_condition.c) and its
+ * protocol events (script_event.c). */
 #ifndef REPLISIM_SIM_SCRIPT_SCHEDULER_SCRIPT_STORY_INTERNAL_H
 #define REPLISIM_SIM_SCRIPT_SCHEDULER_SCRIPT_STORY_INTERNAL_H
 
 #include "sim/script/scheduler/script_story.h"
 
+#define SCRIPT_WAIT_TIMEOUT_NS (300 * RP_NS_PER_S) /* the default time-out of a wait */
+
 struct script_condition;
+struct script_events;
 
 struct script_story {
     struct script_clock clock;
@@ -18,8 +21,9 @@ struct script_story {
     uint64_t turn_count;
     struct script_condition *first; /* owned; in order of birth */
     struct script_condition **last;
-    size_t every_event_count; /* of ALWAYS conditions to be looked at after each event */
-    uint64_t instant_count;   /* instants after which conditions were evaluated */
+    struct script_events *events; /* owned; NULL until something listens for protocol events */
+    size_t every_event_count;     /* of ALWAYS conditions to be looked at after each event */
+    uint64_t instant_count;       /* instants after which conditions were evaluated */
     uint64_t task_number;
     int run_reference, cluster_reference;
     bool is_done, is_dropped; /* the story returned; the world let go of it */
@@ -35,5 +39,10 @@ bool script_story_has_eventually(const struct script_story *story);
 void script_conditions_at_return(struct script *script);
 void script_conditions_end(struct script *script);
 void script_conditions_free(struct script_story *story);
+
+/* Resumes a task that waits in script_yield, within the current event. No other task may be running. */
+void script_task_resume_now(struct script_task *task);
+void script_events_deliver(struct script_story *story);
+void script_events_free(struct script_events *events);
 
 #endif

@@ -205,6 +205,31 @@ static const struct story_row naturals[] = {
      "c:check(#p == 4 and c:now() > 300 and c:now() < 310, #p .. ' files at ' .. c:now())\n"
      "w:start() c:settle()",
      NULL, NULL},
+    {"a fault at a protocol event strikes before the node's next event",
+     "c:go(function() c:flush{} end) local n, path = c:wait_event('download-verified')\n"
+     "local count = c:events(n) n:kill() c:sleep(1)\n"
+     "c:check(c:events(n) == count and path == c:manifest()[1].path and not n:has(path)) n:start()",
+     NULL, NULL},
+    {"a wait sees a later protocol event of the same turn",
+     "r:restart() c:wait_event('barrier-end', {node = r}) local count = c:events(r)\n"
+     "c:check(c:wait_event('walk-begin', {timeout = 1}) == r and c:events(r) == count)",
+     NULL, NULL},
+    {"a wait ignores protocol events that preceded it",
+     "c:wait_event('any', {timeout = 0}) r:replace{identity = 'stable'}\n"
+     "c:check(c:wait_event('stop-begin', {timeout = 20}) == nil and c:now() == 20)",
+     NULL, NULL},
+    {"a rotation's stop is reported in its instant",
+     "c:at(1, function() c:rotate{nodes = {r}} end)\n"
+     "c:check(c:wait_event('stop-begin') == r and c:now() == 1) c:sleep(30)",
+     NULL, NULL},
+    {"a node loads its own snapshot, and installs the leader's",
+     "c:flush{} c:settle() c:truncate_log() c:sleep(1) r:kill() c:flush{files = 9} c:sleep(1)\n"
+     "c:truncate_log() r:start() c:check(c:wait_event('snapshot-loaded') == r)\n"
+     "c:check(c:wait_event('snapshot-installed') == r)",
+     NULL, NULL},
+    {"a wait for a protocol event may be cut off",
+     "c:go(function() c:wait_event('alias-taken', {timeout = 2}) c:check(false) end) c:sleep(1)",
+     NULL, NULL},
     {"files that are flushed at once end with their writer",
      "w:kill_at{event = c:events(w) + 200} local p = w:flush{files = 1000}\n"
      "c:check(#p < 1000 and c:now() < 60, #p .. ' files at ' .. c:now()) w:start() c:settle()",
@@ -324,6 +349,10 @@ static const struct story_row mistakes[] = {
     {"back in time", "c:sleep('-5s')", NULL, "c:sleep: '-5s' is not a duration"},
     {"missing nodes", "c.net:refuse()", NULL, "net:refuse: expected a node or its id, got "},
     {"no interval", "c:every(0, print)", NULL, "c:every: the interval is zero"},
+    {"a misspelt protocol event", "c:wait_event('barier-begin')", NULL,
+     "c:wait_event 'barier-begin' is unknown (did you mean 'barrier-begin'?)"},
+    {"the zeroth protocol event", "c:wait_event('ready', {count = 0})", NULL,
+     "c:wait_event: count: at least 1"},
     {"an event that is over", "r:kill_at{event = 1}", NULL,
      "n:kill_at: event 1 is over: the node has had "},
     {"a method that is not called", "c:check(r.ready, 'ready')", NULL,

@@ -11,6 +11,25 @@ end
 local function only(with, options) return with and options or {} end
 
 local function add(row)
+  row("c:wait_event", true, false, function(c, with)
+    local paths = c:flush{}
+    if with then c:wait_event("download-published", { node = "reader-1" }) end
+    return c:node("reader-1"):has(paths[1])
+  end)
+  row("c:wait_event count", true, false, function(c, with)
+    c:go(function() c:flush{ files = 2, every = "1s" } end)
+    c:wait_event("file-stored", only(with, { count = 2 }))
+    return c:now() >= 1
+  end)
+  row("c:wait_event timeout", 1.0, 300.0, function(c, with)
+    c:wait_event("stop-begin", only(with, { timeout = "1s" }))
+    return c:now()
+  end)
+  row("c:wait_event node", "reader-2", "writer-1", function(c, with)
+    c:flush{}
+    return c:wait_event("file-registered", only(with, { node = "reader-2" })).id
+  end)
+  row("c:protocol_events", "started", "none", function(c, with) return with and c:protocol_events()[1] or "none" end)
   row("c:add", 4, 3, function(c, with) if with then c:add{} end return #c:nodes() end)
   row("c:add role", "compactor", "reader", function(c, with) return c:add(only(with, { role = "compactor" })).role end)
   row("c:add id", "mine", "reader-3", function(c, with) return c:add(only(with, { id = "mine" })).id end)

@@ -66,6 +66,8 @@ return {
     r:kill_at{ event = c:events(r) + 60 }
     c:sleep("2s")
     r:start()
+    local started = c:wait_event("barrier-begin", { node = r, timeout = "1m..2m" })
+    if started then started:pause("1s") end
     r:replace{ identity = "stable", volume = "keep", grace = 1 }
     local added = c:add{ role = "reader", zone = "c" }
     c:wait(function() return added:ready() end, "5m", "the new node")
