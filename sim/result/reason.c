@@ -74,8 +74,7 @@ static const struct sim_violation *find_primary_violation(const struct sim_resul
     return cause;
 }
 
-/* Returns the explanation of why no leader can be elected, or NULL. */
-static const char *find_no_leader_reason(const struct sim_result *result)
+const char *sim_result_no_leader(const struct sim_result *result)
 {
     for (size_t i = 0; i < result->violation_count; i++) {
         const char *found = strstr(result->violations[i].detail, "; " NO_LEADER);
@@ -95,7 +94,7 @@ static const char *find_no_leader_reason(const struct sim_result *result)
  * there is nothing to report. */
 static bool append_lost_files_and_no_leader(const struct sim_result *result, char *text)
 {
-    const char *no_leader = find_no_leader_reason(result);
+    const char *no_leader = sim_result_no_leader(result);
     if (result->lost_count > 0) {
         append(text, "%" PRIu64 " file%s lost%s", result->lost_count,
                result->lost_count == 1 ? " was" : "s were", no_leader != NULL ? " and " : "");

@@ -150,7 +150,7 @@ LUA
 run explain two.lua -q
 expect 0 '' "two checks explained"
 grep -q '^necessary faults (1 of 2):' out.txt || fail "no fault of two is necessary: $(cat out.txt)"
-grep -A1 ':pause("20s")' out.txt | grep -q 'without it: the run fails in another way: .* reader-1 restarted too fast' ||
+grep -A1 ':pause("20s")' out.txt | grep -q 'without it: the run passes' ||
     fail "the pause is not named: $(cat out.txt)"
 run shrink two.lua --out two-small.lua -q
 expect 0 '' "two checks made small"

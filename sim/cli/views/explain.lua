@@ -34,23 +34,34 @@ local function print_failure(out, failure, first)
   end
 end
 
-local function print_faults(out, necessary, untried_count, fault_count)
-  if #necessary + untried_count == 0 then
-    out.raw("\nno fault was necessary: %s",
-      fault_count == 0 and "there was none" or "it fails in the same way without any")
-  end
-  if #necessary > 0 then out.raw("\nnecessary faults (%d of %d):", #necessary, fault_count) end
-  for _, tried in ipairs(necessary) do
+local function reduced_fault_count(explanation)
+  return #explanation.necessary + #explanation.contributing + explanation.untried_count
+end
+
+local function print_fault_list(out, heading, faults, fault_count)
+  if #faults > 0 then out.raw("\n%s (%d of %d):", heading, #faults, fault_count) end
+  for _, tried in ipairs(faults) do
     out.line("  %s", tried.fault)
     out.line("    without it: the run %s", tried.without)
   end
+end
+
+local function print_faults(out, explanation)
+  local untried_count, fault_count = explanation.untried_count, explanation.fault_count
+  if reduced_fault_count(explanation) == 0 then
+    out.raw("\nno fault was necessary: %s",
+      fault_count == 0 and "there was none" or "it fails in the same way without any")
+  end
+  print_fault_list(out, "necessary faults", explanation.necessary, fault_count)
+  print_fault_list(out, "contributing faults, whose removal alone does not make the run pass",
+    explanation.contributing, fault_count)
   if untried_count > 0 then
     out.raw("\nfaults not tried, so perhaps not necessary: %d of %d", untried_count, fault_count)
   end
 end
 
 local function print_reduced_run(out, explanation)
-  local reduced, count = explanation.reduced, #explanation.necessary + explanation.untried_count
+  local reduced, count = explanation.reduced, reduced_fault_count(explanation)
   if reduced then
     local faults = count == 0 and "without faults" or count == 1 and "with only this fault"
       or "with only these faults"
@@ -72,15 +83,16 @@ end
 ---@param explanation explain.Document
 function explain.text(out, explanation)
   local property, rule = explanation.failure.property, explanation.rule
+  if explanation.majority_lost then out.line("the majority of voters was lost %s", explanation.majority_lost) end
   print_failure(out, explanation.failure, explanation.first)
-  print_faults(out, explanation.necessary, explanation.untried_count, explanation.fault_count)
+  print_faults(out, explanation)
   print_reduced_run(out, explanation)
   if rule then
     out.raw("\nthe rule: %s\n  %s\n  %s", property, rule.about, rule.judged)
     out.raw("  docs/invariants.md; replisim describe %s", property)
   end
   if explanation.is_cut_short then
-    out.raw("\nthe search was cut short: perhaps fewer faults are necessary")
+    out.raw("\nthe search was cut short: perhaps fewer faults are enough")
   end
   out.write("\n")
   out.line("repeat: replisim run %s", explanation.arguments.text)
@@ -94,7 +106,7 @@ function explain.summary(out, explanation)
   explain.text(out, explanation)
   if explanation.out then
     out.line("page: %s/index.html", explanation.out)
-    local is_small = #explanation.necessary == explanation.fault_count
+    local is_small = reduced_fault_count(explanation) == explanation.fault_count
     command = is_small and "run" or "shrink"
     rest = is_small and "--trace run.json" or "--out small.lua"
   end

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "sim/cluster/recover.h"
 #include "sim/run/run.h"
 #include "sim/script/record/script_record_text.h"
 
@@ -112,6 +113,20 @@ static bool put_arguments(lua_State *lua, struct sim_builder *text)
 
 /* ---- Calls ------------------------------------------------------------------------------------ */
 
+/* Returns the kind under which a call is recorded, or SCRIPT_CALL_UNKNOWN if it is not recorded. */
+static enum script_call_kind recorded_kind(const struct script_call *call)
+{
+    if (strcmp(call->name, "n:query") == 0) {
+        return SCRIPT_CALL_WORK; /* The node pulls the files that a query missed. */
+    }
+    if (strcmp(script_call_method(call), "wait") == 0) {
+        return call->parameters[0].type == SCRIPT_FUNCTION ? SCRIPT_CALL_JUDGE : SCRIPT_CALL_WAIT;
+    }
+    const bool is_recorded = call->kind == SCRIPT_CALL_FAULT || call->kind == SCRIPT_CALL_WORK ||
+                             call->kind == SCRIPT_CALL_WAIT;
+    return is_recorded ? call->kind : SCRIPT_CALL_UNKNOWN;
+}
+
 static void write_call(lua_State *lua)
 {
     const struct script_call *call = script_running_call(lua);
@@ -119,14 +134,15 @@ static void write_call(lua_State *lua)
     struct script_record *record = script->record;
     struct sim_builder *text = &record->text;
     sim_builder_truncate(text, 0);
-    bool is_good = lua_gettop(lua) >= 1 && put_receiver(lua, text);
+    bool is_good = !script->is_condition && lua_gettop(lua) >= 1 && put_receiver(lua, text);
     sim_builder_format(text, ":%s", script_call_method(call));
     /* A function cannot be told; that somebody waited can. */
-    record->has_call = is_good && (call->kind == SCRIPT_CALL_JUDGE || put_arguments(lua, text));
+    const enum script_call_kind kind = recorded_kind(call);
+    record->has_call = is_good && (kind == SCRIPT_CALL_JUDGE || put_arguments(lua, text));
     record->number += 1;
     if (record->has_call) {
         write_line(script, "C\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64 "\t%s\t%s", record->number,
-                   now_of(script), script->task_number, script_call_text(call->kind), text->bytes);
+                   now_of(script), script->task_number, script_call_text(kind), text->bytes);
     }
 }
 
@@ -201,10 +217,7 @@ static int recorded_call(lua_State *lua)
 
 void script_record_wrap(lua_State *lua, const struct script_call *call)
 {
-    const bool is_wait =
-        call->kind == SCRIPT_CALL_WAIT || strcmp(script_call_method(call), "wait") == 0;
-    const bool acts = call->kind == SCRIPT_CALL_FAULT || call->kind == SCRIPT_CALL_WORK;
-    if (script_of(lua)->record != NULL && (acts || is_wait)) {
+    if (script_of(lua)->record != NULL && recorded_kind(call) != SCRIPT_CALL_UNKNOWN) {
         (void)lua_getupvalue(lua, -1, 1);
         lua_insert(lua, -2);
         lua_pushcclosure(lua, recorded_call, 2);
@@ -270,9 +283,13 @@ void script_record_end(struct script *script)
 static void on_violated(void *context, struct sim_world *world,
                         const struct sim_violation *violation)
 {
-    (void)world;
-    write_line(context, "V\t%" PRIu64 "\t%s\t%s", violation->time_ns, violation->property,
-               violation->place);
+    const struct script *script = context;
+    struct sim_builder why = {0};
+    /* The final checks stop nodes on purpose. */
+    const bool is_lost = !script->record->is_ended && sim_recover_leader_text(world, "", &why);
+    write_line(script, "V\t%" PRIu64 "\t%s\t%s\t%s", violation->time_ns, violation->property,
+               violation->place, is_lost ? why.bytes : "");
+    sim_builder_clear(&why);
 }
 
 /* Its line names the cluster `c`: in another one, that name is bound first. */

@@ -1,4 +1,5 @@
--- Explains a failure: runs the reduced scenario without each of its faults, and once more recording its events.
+-- Explains a failure. The search has found a few faults that suffice to cause it. This module repeats the whole run
+-- without each of them, and records the events of the reduced run.
 local edit = require "sim.search.shrink.edit"
 local evidence = require "sim.search.explain.evidence"
 local guards = require "sim.search.shrink.guards"
@@ -13,11 +14,17 @@ local explain = {}
 ---@field witness fun(): shrink.Report, explain.Evidence? runs the reduced scenario; a crash leaves no evidence
 ---@field is_interrupted fun(): boolean
 
+---@class explain.Tried
+---@field fault string
+---@field without string the outcome of the whole run without this fault
+
 ---@class explain.Explanation: shrink.Small
 ---@field rule? {about: string, judged: string} the property that failed
----@field necessary {fault: string, without: string}[] the faults that were tried, and the outcome without each
+---@field necessary explain.Tried[] the faults without which the whole run passes
+---@field contributing explain.Tried[] the other faults of the reduced run
+---@field majority_lost? string when the majority of voters was lost, and why
 ---@field untried_count integer the faults that an interrupt left no time for
----@field reduced? shrink.Report the run with only the necessary faults
+---@field reduced? shrink.Report the run with only the necessary and the contributing faults
 ---@field sections {heading: string, lines: string[]}[] the events of that run
 ---@field omitted_count integer the events of the reduced run that are not shown
 ---@field picture string
@@ -42,19 +49,29 @@ local function describe_trial_outcome(target, run)
   return ("fails in another way: %s at %s%s"):format(failure.property, failure.place, message)
 end
 
-local function rerun_without_each_fault(small, trials)
-  local tree, record, necessary = units.analyze(small.text), recording.read(small.record), {}
-  local faults = units.faults(tree)
-  for index, fault in ipairs(faults) do
-    local run = not trials.is_interrupted() and trials.run(edit.apply(small.text, { fault }))
+--- Returns the necessary and the contributing faults. The reduced run cannot decide this: a fault that it needs may have
+--- a substitute among those that the search removed.
+local function rerun_without_each_fault(small, record, trials)
+  local text, necessary, contributing = small.replay.text, {}, {}
+  local faults = units.faults(units.analyze(text))
+  for _, index in ipairs(small.replay.kept) do
+    local fault = faults[index]
+    local run = not trials.is_interrupted() and trials.run(edit.apply(text, { fault }))
     if trials.is_interrupted() then break end
-    local one_line = small.text:sub(fault.node.first, fault.node.last):gsub("[ \t\n]+", " ")
-    necessary[index] = {
-      fault = recording.with_paths(record, guards.unwrap(units.analyze(one_line))),
-      without = describe_trial_outcome(small.failure, run),
-    }
+    local one_line = text:sub(fault.node.first, fault.node.last):gsub("[ \t\n]+", " ")
+    local without = describe_trial_outcome(small.failure, run)
+    table.insert(without == "passes" and necessary or contributing, {
+      fault = recording.with_paths(record, guards.unwrap(units.analyze(one_line))), without = without,
+    })
   end
-  return necessary, #faults - #necessary
+  return necessary, contributing
+end
+
+--- Ignores a cluster that has no leader because it has no voters at all.
+local function describe_majority_loss(small, record)
+  local violation = recording.find_violation(record, small.failure)
+  if violation and violation.no_leader:find(" voters") then return "before this failure: " .. violation.no_leader end
+  return small.first.no_leader:find(" voters") and "by the end of the run: " .. small.first.no_leader or nil
 end
 
 --- Returns a JSON object with its members in this order (sim/base/lua/json.lua).
@@ -64,16 +81,21 @@ local function object(members)
   return setmetatable(values, keys)
 end
 
+local function faults_to_json(faults)
+  local list = {}
+  for _, tried in ipairs(faults) do
+    local without = tried.without == "passes" and "holds" or tried.without
+    if utf8.len(tried.fault) and utf8.len(without) then
+      list[#list + 1] = object { { "fault", tried.fault }, { "without", without } }
+    end
+  end
+  return list
+end
+
 --- Omits the faults and events whose text is not UTF-8, which JSON cannot hold.
 local function explanation_to_json(explanation)
   local failure, first, reduced = explanation.failure, explanation.first, explanation.reduced
-  local necessary, lines = {}, {}
-  for _, tried in ipairs(explanation.necessary) do
-    local without = tried.without == "passes" and "holds" or tried.without
-    if utf8.len(tried.fault) and utf8.len(without) then
-      necessary[#necessary + 1] = object { { "fault", tried.fault }, { "without", without } }
-    end
-  end
+  local lines = {}
   for _, section in ipairs(explanation.sections) do
     for _, line in ipairs(section.lines) do lines[#lines + 1] = utf8.len(line) and line end
   end
@@ -81,7 +103,9 @@ local function explanation_to_json(explanation)
     { "property", failure.property }, { "place", failure.place },
     { "node", first.node }, { "detail", first.detail }, { "time_s", first.time_s },
     { "crash", failure.is_crash }, { "decisions", explanation.fault_count },
-    { "necessary", necessary },
+    { "necessary", faults_to_json(explanation.necessary) },
+    { "contributing", faults_to_json(explanation.contributing) },
+    { "majority_lost", explanation.majority_lost or "" },
     { "reduced", reduced and object {
       { "time_s", reduced.time_s }, { "node", reduced.node }, { "detail", reduced.detail },
     } },
@@ -100,7 +124,10 @@ end
 ---@return table
 function explain.run(small, trials)
   local found = { sections = {}, omitted_count = 0, picture = "" }
-  found.necessary, found.untried_count = rerun_without_each_fault(small, trials)
+  local record = recording.read(small.record)
+  found.necessary, found.contributing = rerun_without_each_fault(small, record, trials)
+  found.untried_count = #small.replay.kept - #found.necessary - #found.contributing
+  found.majority_lost = describe_majority_loss(small, record)
   local run, seen = trials.witness()
   -- Recording stops at the loss, so files that are rescued later would count as lost. Use the full run's report.
   if small.failure.is_loss then run = small.last end

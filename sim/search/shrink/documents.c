@@ -33,14 +33,15 @@ static json_t *remarks_json(const struct shrink_report *report)
 json_t *shrink_report_json(const struct shrink_report *report)
 {
     return json_pack(
-        "{sb sb sb so? sf so so so so sf so so so so}", "is_complete", report->is_complete,
+        "{sb sb sb so? sf so so so so sf so so so so so}", "is_complete", report->is_complete,
         "is_script_error", report->end == SCRIPT_END_ERROR, "has_target", report->has_target,
         "failure", report->has_failure ? failure_json(&report->failure) : NULL, "time_s",
         report->time_s, "node", json_string_nocheck(report->node), "detail",
         json_string_nocheck(report->detail), "message",
         json_string_nocheck(sim_judgement_said(report->failure.place, report->detail)),
         "lost_count", sim_json_count(report->lost_count), "lost_s", report->lost_s, "lost",
-        json_string_nocheck(report->lost), "error", json_string_nocheck(report->error), "at_most",
+        json_string_nocheck(report->lost), "no_leader", json_string_nocheck(report->no_leader),
+        "error", json_string_nocheck(report->error), "at_most",
         json_string_nocheck(report->at_most), "remarks", remarks_json(report));
 }
 
@@ -59,13 +60,15 @@ json_t *shrink_arguments(const struct shrink_request *request, const char *small
 json_t *shrink_small_json(const struct shrink_request *request, const struct shrink_small *small)
 {
     return json_pack(
-        "{so so so ss? sb so so so so? so so so so sb}", "path", json_string_nocheck(request->path),
-        "seed", json_sprintf("%" PRIu64, request->seed), "arguments",
-        shrink_arguments(request, NULL), "property", request->property, "is_faults_only",
-        request->is_faults_only, "failure", failure_json(&small->failure), "first",
-        shrink_report_json(&small->first), "record", json_string_nocheck(small->record), "text",
-        json_string_nocheck(small->text), "last", shrink_report_json(&small->last), "message",
+        "{so so so ss? sb so so so so? so so so so sb sO*}", "path",
+        json_string_nocheck(request->path), "seed", json_sprintf("%" PRIu64, request->seed),
+        "arguments", shrink_arguments(request, NULL), "property", request->property,
+        "is_faults_only", request->is_faults_only, "failure", failure_json(&small->failure),
+        "first", shrink_report_json(&small->first), "record", json_string_nocheck(small->record),
+        "text", json_string_nocheck(small->text), "last", shrink_report_json(&small->last),
+        "message",
         json_string_nocheck(sim_judgement_said(small->failure.place, small->last.detail)),
         "fault_count", sim_json_count(small->fault_count), "kept_count",
-        sim_json_count(small->kept_count), "is_cut_short", small->end == SHRINK_CUT_SHORT);
+        sim_json_count(small->kept_count), "is_cut_short", small->end == SHRINK_CUT_SHORT, "replay",
+        small->replay);
 }

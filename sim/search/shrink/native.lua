@@ -23,6 +23,7 @@
 ---@field lost_count integer
 ---@field lost_s number
 ---@field lost string
+---@field no_leader string why no leader could be elected after a timeout or in the final checks, or ""
 ---@field error string
 ---@field at_most string
 ---@field remarks remarks.Remarks
@@ -42,6 +43,11 @@
 ---@field fault_count integer
 ---@field kept_count integer
 ---@field is_cut_short boolean
+---@field replay? shrink.Replay only with `is_faults_only`
+
+---@class shrink.Replay
+---@field text string the whole original run as a scenario
+---@field kept integer[] the faults of that text (indexes in units.faults) that the small scenario still has
 
 ---@class shrink.Native
 ---@field call_kind fun(method: string): "fault"|"work"|"wait"|"time"|"judge"|"look"|"random"|"unknown"

@@ -19,13 +19,19 @@ local recording = {}
 ---@field literal string the path as a Lua literal
 ---@field reference string "f[3][1]"; unlike the path, this stays valid when earlier flushes are removed
 
+---@class shrink.Violation
+---@field time_ns integer
+---@field property string
+---@field place string
+---@field no_leader string why no leader could be elected at that time, or ""
+
 ---@class shrink.Recording
 ---@field sections table<string, string> the source of each field of the scenario's table
 ---@field calls shrink.Call[] in the order in which they began
 ---@field files shrink.File[]
 ---@field fault_count integer
 ---@field end_ns? integer when the `run` function returned
----@field violations {time_ns: integer, property: string, place: string}[]
+---@field violations shrink.Violation[]
 
 --- Returns the first `count` fields of a line, with numbers converted, and the rest of the line.
 ---@param line string
@@ -89,8 +95,8 @@ function readers.D(record, _, line)
 end
 
 function readers.V(record, _, line)
-  local time_ns, property, place = split_tab_fields(line, 2)
-  table.insert(record.violations, { time_ns = time_ns, property = property, place = place })
+  local time_ns, property, place, no_leader = split_tab_fields(line, 3)
+  table.insert(record.violations, { time_ns = time_ns, property = property, place = place, no_leader = no_leader })
 end
 
 function readers.T(record, _, line)
@@ -112,6 +118,17 @@ function recording.read(text)
     if is_fault then record.fault_count = record.fault_count + 1 end
   end
   return record
+end
+
+--- Returns the first violation with the failure's property and place.
+---@param record shrink.Recording
+---@param failure shrink.Failure
+---@return shrink.Violation?
+function recording.find_violation(record, failure)
+  for _, violation in ipairs(record.violations) do
+    if violation.property == failure.property and violation.place == failure.place then return violation end
+  end
+  return nil
 end
 
 --- Replaces each reference to a flushed file (`f[n]`) with the path that the file had in the recorded run.

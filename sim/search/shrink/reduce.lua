@@ -4,42 +4,39 @@
 -- outcomes of those tests.
 
 local PAIRS_LIMIT = 12 -- Removing two items at once is tried only on lists up to this length.
+local BATCH_MAX = 32 -- the most sublists that are built and tested at a time
 
---- Returns the items from `first` to `last`, or with `is_complement` all items outside that range.
-local function slice(items, first, last, is_complement)
-  if not is_complement then return table.move(items, first, last, 1, {}) end
+local function without(items, first, last)
   return table.move(items, last + 1, #items, first, table.move(items, 1, first - 1, 1, {}))
 end
 
---- Splits the items into `count` chunks and returns the chunks, or with `is_complement` the list without each chunk.
---- The last chunk is dropped first, because late steps are the least likely to matter.
-local function chunks_or_complements(items, count, is_complement)
-  local parts = {}
-  for chunk = 1, count do
-    local first, last = #items * (chunk - 1) // count + 1, #items * chunk // count
-    parts[is_complement and count + 1 - chunk or chunk] = slice(items, first, last, is_complement)
+--- Tries once to remove each chunk of `size` items. The last chunk goes first, because late steps are the least likely
+--- to matter.
+local function remove_chunks(items, size, find_first, is_over)
+  local last = #items
+  while last >= 1 and not is_over() do
+    local parts, next_last = {}, {}
+    while last >= 1 and #parts < BATCH_MAX do
+      local first = math.max(last - size + 1, 1)
+      table.insert(parts, without(items, first, last))
+      last = first - 1
+      next_last[#parts] = last
+    end
+    local index = find_first(parts)
+    if index then items, last = parts[index], next_last[index] end
   end
-  return parts
+  return items
 end
 
-local function reduce_by_chunks(items, try, is_over)
-  if #items == 0 or try({ {} }) then return {} end
-  local count = 2
-  while #items >= 2 and not is_over() do
-    count = math.min(count, #items)
-    local chunk = count < #items and try(chunks_or_complements(items, count, false))
-    local complement = not chunk and try(chunks_or_complements(items, count, true))
-    if chunk then
-      items, count = chunk, 2
-    elseif complement then
-      items, count = complement, math.max(count - 1, 2)
-    elseif count == #items then
-      break
-    else
-      count = count * 2
-    end
+local function reduce_by_chunks(items, find_first, is_over)
+  local size = #items
+  while size > 0 do
+    local count = #items
+    items = remove_chunks(items, size, find_first, is_over)
+    if size == 1 and #items == count then break end
+    size = (math.min(size, #items) + 1) // 2
   end
-  return #items == 1 and not is_over() and try({ {} }) or items
+  return items
 end
 
 --- Returns every sublist that lacks two items. Some items can only be removed together, such as a kill and the restart.
@@ -47,7 +44,7 @@ local function sublists_without_each_pair(items)
   local parts = {}
   for left = 1, #items do
     for right = left + 1, #items do
-      parts[#parts + 1] = slice(slice(items, right, right, true), left, left, true)
+      parts[#parts + 1] = without(without(items, right, right), left, left)
     end
   end
   return parts
@@ -60,11 +57,11 @@ end
 ---@param is_over fun(): boolean
 ---@return T[]
 return function(items, find_first, is_over)
-  local function try(parts) return parts[find_first(parts)] end
   while true do
-    items = reduce_by_chunks(items, try, is_over)
+    items = reduce_by_chunks(items, find_first, is_over)
     local has_pairs = not is_over() and #items >= 2 and #items <= PAIRS_LIMIT
-    local smaller = has_pairs and try(sublists_without_each_pair(items))
+    local parts = has_pairs and sublists_without_each_pair(items) or {}
+    local smaller = parts[find_first(parts)]
     if not smaller then return items end
     items = smaller
   end

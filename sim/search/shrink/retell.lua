@@ -15,12 +15,15 @@ local retell = {}
 local SECTIONS = { "name", "about", "params", "cluster", "network", "storage", "closing", "limit" }
 local CHILD_DELAY_NS = 10 -- A coroutine starts this long after the call that started it.
 
---- Returns the fields of the new scenario's `expect` table. That scenario must fail, so it keeps only the original's
---- `accept`, and adds the limit that the run exceeded.
+--- Returns the fields of the new scenario's `expect` table. That scenario must fail, so it drops the original's
+--- `violates`, and adds the limit that the run exceeded.
 local function expect_fields(sections)
-  local tree, fields = lua_tree.parse("return " .. (sections.expect or "{}")), {}
-  local accept = tree and lua_tree.returned_field(tree, "accept")
-  if tree and accept then fields[1] = lua_tree.source(tree, accept):gsub(",$", "") end
+  local tree, fields = assert(lua_tree.parse("return " .. (sections.expect or "{}"))), {}
+  for _, field in ipairs(tree.returned or {}) do
+    if field.name ~= "violates" and field.name ~= (sections.required or ""):match("^[%w_]+") then
+      fields[#fields + 1] = lua_tree.source(tree, field):gsub(",$", "")
+    end
+  end
   fields[#fields + 1] = sections.required
   return table.concat(fields, ", ")
 end

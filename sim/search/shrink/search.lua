@@ -17,7 +17,6 @@ local weaken = require "sim.search.shrink.weaken"
 
 local search = {}
 
-local GROUPS_MAX = 400 -- Above this many removable statements or fields, they are removed in groups.
 local DEPTH_MAX = 12
 local PLACES_MAX = 400
 local ROUNDS_MAX = 4
@@ -47,39 +46,30 @@ function Search:try(candidates)
   return text ~= nil
 end
 
---- Removes as many `removable` parts of the scenario as possible while it still fails. Returns true if any was removed.
-function Search:remove_some(removable)
-  local text, group_count, groups = self.tree.text, math.min(#removable, GROUPS_MAX), {}
-  for group = 1, group_count do groups[group] = group end
-  local function keeping(kept_groups)
+--- Removes as many of the parts that `find_units` lists as possible. Returns the indexes of those that remain.
+function Search:remove(find_units, depth)
+  local text, removable, indexes = self.tree.text, find_units(self.tree, depth), {}
+  for index = 1, #removable do indexes[index] = index end
+  local function keeping(kept)
     local is_kept, edits = {}, {}
-    for _, group in ipairs(kept_groups) do is_kept[group] = true end
+    for _, index in ipairs(kept) do is_kept[index] = true end
     for index, unit in ipairs(removable) do
-      if not is_kept[(index - 1) * group_count // #removable + 1] then edits[#edits + 1] = unit end
+      if not is_kept[index] then edits[#edits + 1] = unit end
     end
     return edit.apply(text, edits)
   end
-  local smaller = keeping(reduce(groups, function(parts)
+  local kept = reduce(indexes, function(parts)
     local candidates = {}
     for index, part in ipairs(parts) do candidates[index] = keeping(part) end
     return self.trials.first_failing(candidates)
-  end, self.trials.is_over))
-  if smaller ~= text then self:keep(smaller) end
-  return smaller ~= text
-end
-
---- Removes the parts that `find_units` lists. Repeats while there are so many that they are tried in groups, because
---- single members of a group may still be removable.
-function Search:remove(find_units, depth)
-  while not self.trials.is_over() do
-    local removable = find_units(self.tree, depth)
-    if not self:remove_some(removable) or #removable <= GROUPS_MAX then return end
-  end
+  end, self.trials.is_over)
+  if #kept < #removable then self:keep(keeping(kept)) end
+  return kept
 end
 
 function Search:remove_faults()
   self.trials.begin_phase("leaving out faults")
-  self:remove(units.faults)
+  return self:remove(units.faults)
 end
 
 function Search:weaken_each(variants_at)
@@ -122,8 +112,12 @@ function Search:minimize(request)
     self.trials.begin_phase("looking for what the failure needs")
     self.trials.add_controls(self.tree.text)
   end
+  if request.is_faults_only then
+    self.replay = { text = self.tree.text }
+    self.replay.kept = self:remove_faults()
+    return
+  end
   self:remove_faults()
-  if request.is_faults_only then return end
   -- Shorten the final checks only after removing faults. The full checks restart nodes, which can trigger the failure
   -- in place of an injected fault.
   self:try_short_final_checks()
@@ -147,30 +141,36 @@ local function set_name_about_and_expect(sections, failure, report)
   end
 end
 
-local function first_violation_time_ns(record, failure)
+--- Returns whether only the script's source can show how the run ends without a fault. A recording lacks the script's
+--- checks, and the steps after a wait that timed out. A script that draws its steps would draw other ones, however.
+local function needs_source(record, source)
   for _, violation in ipairs(record.violations) do
-    local is_same = violation.property == failure.property and violation.place == failure.place
-    if is_same then return violation.time_ns end
+    if violation.place:find("^story/") then
+      return violation.property == "scenario-check" or not (source:find("rng:") or source:find("math%.random"))
+    end
   end
+  return false
 end
 
---- Returns the scenarios from which the search can start, the most promising first.
+--- Returns the scenarios from which the search can start, the most promising first. For `explain` they must cover the
+--- whole run; for `shrink` they may end at the violation.
 local function initial_candidates(request, record)
-  local time_ns = first_violation_time_ns(record, request.failure)
-  local cut_ns = time_ns and time_ns < (record.end_ns or math.maxinteger) and time_ns + 1 or nil
-  local function retold(options)
-    options.has_violation = time_ns ~= nil
-    return retell.scenario(record, options)
+  local violation, candidates = recording.find_violation(record, request.failure), {}
+  local is_early = violation and violation.time_ns < (record.end_ns or math.maxinteger)
+  for _, options in ipairs { {}, { is_absolute = true }, { keeps_ranges = true } } do
+    options.has_violation = violation ~= nil
+    local whole = retell.scenario(record, options)
+    if violation and is_early and not request.is_faults_only then
+      options.cut_ns = violation.time_ns + 1
+      table.insert(candidates, (retell.scenario(record, options)))
+    end
+    table.insert(candidates, whole)
   end
-  return {
-    retold { cut_ns = cut_ns },
-    retold {},
-    retold { is_absolute = true, cut_ns = cut_ns },
-    retold { is_absolute = true },
-    retold { keeps_ranges = true },
-    flatten(request.path, record, true),
-    flatten(request.path, record, false),
-  }
+  local source = flatten(request.path, record, false)
+  local position = request.is_faults_only and needs_source(record, source) and 1 or #candidates + 1
+  table.insert(candidates, position, source)
+  table.insert(candidates, position, (flatten(request.path, record, true)))
+  return candidates
 end
 
 --- Returns equivalent source texts of the shrunk scenario, the most readable first.
@@ -182,7 +182,8 @@ end
 --- Runs the search. Returns the shrunk scenario, or an error.
 ---@param request shrink.Small
 ---@param trials shrink.Trials
----@return {text?: string, fault_count?: integer, kept_count?: integer, is_cut_short?: boolean, error?: string}
+---@return {text?: string, fault_count?: integer, kept_count?: integer, is_cut_short?: boolean, replay?: shrink.Replay,
+---  error?: string}
 function search.run(request, trials)
   local record, state = recording.read(request.record), setmetatable({ trials = trials }, Search)
   set_name_about_and_expect(record.sections, request.failure, request.first)
@@ -193,7 +194,7 @@ function search.run(request, trials)
     return { error = "no scenario that stands alone was found to fail in the same way" }
   end
   state:minimize(request)
-  local result = { fault_count = record.fault_count, is_cut_short = trials.is_over() }
+  local result = { fault_count = record.fault_count, is_cut_short = trials.is_over(), replay = state.replay }
   trials.begin_phase("running the result")
   local forms = request.is_faults_only and { state.tree.text } or equivalent_final_texts(state.tree)
   for _, text in ipairs(forms) do

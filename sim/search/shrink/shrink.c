@@ -191,6 +191,7 @@ static void run_search(struct search *search)
         small->end =
             json_is_true(json_object_get(result, "is_cut_short")) ? SHRINK_CUT_SHORT : SHRINK_DONE;
         small->text = sim_copy_text(text);
+        small->replay = json_incref(json_object_get(result, "replay"));
         small->fault_count = (size_t)json_integer_value(json_object_get(result, "fault_count"));
         small->kept_count = (size_t)json_integer_value(json_object_get(result, "kept_count"));
     }
@@ -222,5 +223,6 @@ void shrink_small_clear(struct shrink_small *small)
 {
     free(small->record);
     free(small->text);
+    json_decref(small->replay);
     memset(small, 0, sizeof *small);
 }

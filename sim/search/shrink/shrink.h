@@ -24,7 +24,8 @@ struct shrink_small {
     size_t fault_count, kept_count; /* random faults in the first run, and in the last */
     uint64_t try_count, run_count;
     double wall_s;
-    char *record; /* owned; the record of the first run (recording.lua) */
+    char *record;   /* owned; the record of the first run (recording.lua) */
+    json_t *replay; /* owned; shrink.Replay of native.lua, or NULL unless `is_faults_only` */
     char error[1024];
 };
 

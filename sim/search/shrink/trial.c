@@ -9,6 +9,7 @@
 #include "sim/base/process/pool.h"
 #include "sim/engine/trace.h"
 #include "sim/result/failure_message.h"
+#include "sim/result/reason.h"
 #include "sim/run/run.h"
 #include "sim/script/script.h"
 #include "sim/search/shrink/passes.h"
@@ -172,6 +173,8 @@ static void tell_result(const struct shrink_trials *trials, const char *property
                         const struct sim_result *result, struct shrink_report *report)
 {
     const struct sim_violation *asked = find_asked(trials, property, result);
+    const char *no_leader = sim_result_no_leader(result);
+    (void)snprintf(report->no_leader, sizeof report->no_leader, "%s", no_leader ? no_leader : "");
     report->virtual_s = result->virtual_seconds;
     tell_lost(result, report);
     if (asked != NULL) {
@@ -233,19 +236,30 @@ static void run_text(const struct shrink_trials *trials, const struct shrink_job
     struct watched watched = {.target = job->is_cut ? &trials->target : NULL,
                               .record_max = job->is_cut ? trials->record_max : 0,
                               .observer = job->observer};
+    /* A text has its parameters built in. `explain` still applies the command line's limits to it. */
+    const bool has_limits = is_first || request->is_faults_only;
+    const char **sets = (const char **)sim_calloc(request->set_count + 1, sizeof *sets);
+    size_t set_count = 0;
+    for (size_t index = 0; has_limits && index < request->set_count; index += 1) {
+        const char *set = request->sets[index];
+        if (is_first || strncmp(set, SCRIPT_SET_LIMIT, strlen(SCRIPT_SET_LIMIT)) == 0) {
+            sets[set_count++] = set;
+        }
+    }
     struct script_options options = {
         .path = request->path,
         .text = job->text,
-        .sets = request->sets,
-        .set_count = is_first ? request->set_count : 0,
+        .sets = sets,
+        .set_count = set_count,
         .seed = request->seed,
-        .is_no_loss = is_first && request->is_no_loss,
+        .is_no_loss = has_limits && request->is_no_loss,
         .record = job->record,
         .watch_context = &watched,
         .world_begins = world_begins,
     };
     memset(report_out, 0, sizeof *report_out);
     sim_must_succeed(script_run_file(&options, &outcome));
+    free((void *)sets);
     report_out->is_complete = true;
     report_out->end = (int)outcome.end;
     (void)snprintf(report_out->error, sizeof report_out->error, "%s", outcome.error);

@@ -41,6 +41,7 @@ struct shrink_report {
     uint64_t lost_count;    /* files that no disk has any more, ... */
     double lost_s;          /* ... when the first went, and which and why */
     char lost[1024];
+    char no_leader[256]; /* sim_result_no_leader, or "" */
     char error[1024];
     char at_most[128];   /* the exceeded limit as a field of `expect.at_most`, or "" */
     char remarks[16384]; /* sim_result_remarks as JSON; only a run that is recorded has them */
