@@ -183,6 +183,7 @@
 
 ---@class (exact) replisim.Cluster.nemesis
 ---@field faults? string[]
+---@field events? string[]
 ---@field every? replisim.Duration
 ---@field heal? replisim.Duration
 ---@field until_? replisim.Duration

@@ -134,13 +134,14 @@ static void draw_duration(struct sim_nemesis *nemesis, struct sim_decision *deci
     }
 }
 
-static void draw_decision(struct sim_nemesis *nemesis)
+/* With SIM_TROUBLE_COUNT as `wanted`, each try draws a kind too. */
+static void draw_decision(struct sim_nemesis *nemesis, enum sim_trouble wanted)
 {
     struct sim_world *world = nemesis->world;
     struct sim_decision decision;
     for (int try = 0; try < NEMESIS_TRIES; try += 1) {
         memset(&decision, 0, sizeof decision);
-        enum sim_trouble kind = draw_kind(nemesis);
+        enum sim_trouble kind = wanted == SIM_TROUBLE_COUNT ? draw_kind(nemesis) : wanted;
         decision.kind = kind;
         decision.is_applied = nemesis_draw(nemesis, kind, &decision);
         if (decision.is_applied || try + 1 == NEMESIS_TRIES) {
@@ -160,8 +161,34 @@ static void tick(void *context, uint64_t argument)
     struct sim_nemesis *nemesis = context;
     (void)argument;
     nemesis->tick_event = 0;
-    draw_decision(nemesis);
+    draw_decision(nemesis, SIM_TROUBLE_COUNT);
     wait_for_next(nemesis);
+}
+
+void sim_nemesis_inject(struct sim_nemesis *nemesis, enum sim_trouble kind, struct sim_pod *target)
+{
+    const rp_time_ns now_ns = sim_world_now(nemesis->world);
+    /* A fault lasts for whole milliseconds, and ends by `until_ns`. */
+    if (nemesis->world->run->replayed == NULL && now_ns + RP_NS_PER_MS <= nemesis->spec.until_ns &&
+        nemesis->decision_count < NEMESIS_DECISIONS_MAX) {
+        nemesis->target = target;
+        draw_decision(nemesis, kind);
+        nemesis->target = NULL;
+    }
+}
+
+void sim_nemesis_note_action(struct sim_nemesis *nemesis)
+{
+    nemesis->has_acted = true;
+}
+
+bool sim_nemesis_has_acted(const struct sim_world *world)
+{
+    const struct sim_nemesis *nemesis = world->nemeses;
+    while (nemesis != NULL && !nemesis->has_acted) {
+        nemesis = nemesis->next;
+    }
+    return nemesis != NULL;
 }
 
 static void draw_swarm(struct sim_nemesis *nemesis)
@@ -241,7 +268,7 @@ void sim_nemesis_spec_init(struct sim_nemesis_spec *spec)
 
 static bool is_usable(const struct sim_nemesis_spec *spec)
 {
-    bool has_kind = false;
+    bool has_kind = spec->is_driven;
     for (int kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
         has_kind = has_kind || spec->kinds[kind];
     }
@@ -249,7 +276,8 @@ static bool is_usable(const struct sim_nemesis_spec *spec)
            spec->every_ns.low <= spec->every_ns.high && spec->heal_ns.low <= spec->heal_ns.high;
 }
 
-int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec)
+int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec,
+                    struct sim_nemesis **nemesis_out)
 {
     if (!is_usable(spec)) {
         return RP_ERR_INVALID;
@@ -266,9 +294,12 @@ int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec
     sim_rng_init(&nemesis->rng, world->spec.seed, "nemesis", rp_view_text(""), nemesis->number);
     if (world->run->replayed != NULL) {
         wait_for_given(nemesis);
-    } else {
+    } else if (!spec->is_driven) {
         draw_swarm(nemesis);
         wait_for_next(nemesis);
+    }
+    if (nemesis_out != NULL) {
+        *nemesis_out = nemesis;
     }
     return 0;
 }

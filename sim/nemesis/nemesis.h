@@ -22,14 +22,29 @@ struct sim_nemesis_spec {
     struct sim_range every_ns, heal_ns; /* between decisions; until one is undone. At least 1 ms */
     rp_time_ns until_ns;                /* virtual time; RP_TIME_NEVER: until the story returns */
     uint32_t down_max;
+    bool is_driven; /* It has no schedule, and decides only in sim_nemesis_inject. */
 };
 
 /* All kinds, a swarm, 5s..30s, 5s..20s, until the story returns, one node down. */
 void sim_nemesis_spec_init(struct sim_nemesis_spec *spec);
 
-/* Begins now, in an event of the story. The world owns it. Errors: RP_ERR_INVALID (no
+/* Begins now, in an event of the story. The world owns it. `nemesis_out` may be NULL. Errors: RP_ERR_INVALID (no
  * kind, an empty interval). */
-RP_MUST_USE int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec);
+RP_MUST_USE int sim_nemesis_new(struct sim_world *world, const struct sim_nemesis_spec *spec,
+                                struct sim_nemesis **nemesis_out);
+
+/* driver.lua schedules a driven nemesis through the next four functions. */
+
+/* Draws a fault of that kind and injects it now, on `target` if the limits allow that. `target` may be NULL. The call
+ * does nothing while decisions are replayed. */
+void sim_nemesis_inject(struct sim_nemesis *nemesis, enum sim_trouble kind, struct sim_pod *target);
+/* These functions return whether the limits of the nemesis allow that now. */
+bool sim_nemesis_may_take_down(const struct sim_nemesis *nemesis, const struct sim_pod *pod);
+bool sim_nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod);
+/* Counts an action of the driver as an effect of the nemesis, so that the run is not vacuous. */
+void sim_nemesis_note_action(struct sim_nemesis *nemesis);
+/* Returns true if any nemesis of the cluster has performed an action. */
+bool sim_nemesis_has_acted(const struct sim_world *world);
 
 /* From now on each nemesis of this run does those of these decisions that are its own (by `source`),
  * instead of drawing: those that were applied, at their times, each as far as the world then admits

@@ -124,7 +124,7 @@ static bool is_cut_in_halves(const struct sim_world *world)
     return false;
 }
 
-static bool may_take_down(const struct sim_nemesis *nemesis, const struct sim_pod *pod)
+bool sim_nemesis_may_take_down(const struct sim_nemesis *nemesis, const struct sim_pod *pod)
 {
     struct sim_world *world = nemesis->world;
     if (nemesis->spec.down_max == 0 || is_cut_in_halves(world)) {
@@ -143,7 +143,7 @@ static bool has_unregistered(const struct sim_pod *pod)
 }
 
 /* The last one that lost its log must have it back: so only while nobody is down. */
-static bool may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
+bool sim_nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
 {
     struct sim_world *world = nemesis->world;
     return nemesis->spec.may_destroy ||
@@ -200,7 +200,7 @@ static bool has_any_trouble(const struct sim_world *world, const struct sim_pod 
 static bool may_be_rotated(struct sim_nemesis *nemesis, struct sim_pod *pod, uint32_t variant)
 {
     return !has_any_trouble(nemesis->world, pod) &&
-           (!nemesis_is_volume_lost(variant) || may_lose_volume(nemesis, pod));
+           (!nemesis_is_volume_lost(variant) || sim_nemesis_may_lose_volume(nemesis, pod));
 }
 
 static uint32_t hostile_count(const struct sim_world *world)
@@ -237,7 +237,7 @@ static bool is_victim(struct sim_nemesis *nemesis, const struct sim_decision *de
                       struct sim_pod *pod)
 {
     struct sim_world *world = nemesis->world;
-    if (!is_running(pod) || (takes_down(decision) && !may_take_down(nemesis, pod))) {
+    if (!is_running(pod) || (takes_down(decision) && !sim_nemesis_may_take_down(nemesis, pod))) {
         return false;
     }
     switch (decision->kind) {
@@ -261,6 +261,10 @@ static struct sim_pod *draw_victim(struct sim_nemesis *nemesis, const struct sim
     struct sim_world *world = nemesis->world;
     struct sim_pod *chosen = NULL;
     uint64_t count = 0;
+    if (nemesis->target != NULL && decision->node_count == 0 &&
+        is_victim(nemesis, decision, nemesis->target)) {
+        return nemesis->target;
+    }
     for (size_t index = 0; index < world->pod_count; index += 1) {
         if (is_victim(nemesis, decision, world->pods[index])) {
             count += 1;

@@ -26,7 +26,9 @@ struct sim_nemesis {
     bool kinds[SIM_TROUBLE_COUNT]; /* of this seed */
     struct sim_rng rng;
     sim_event tick_event;
-    size_t replayed_next; /* in the world's list */
+    size_t replayed_next;   /* in the world's list */
+    struct sim_pod *target; /* borrowed; the preferred victim of the current draw, or NULL */
+    bool has_acted;
     struct sim_nemesis *next;
 };
 

@@ -135,9 +135,13 @@ char *sim_decision_lua(const struct sim_decision *decision)
 {
     struct sim_builder text = {0};
     uint64_t at_ms = decision->at_ns / RP_NS_PER_MS;
-    sim_builder_format(&text, "c:at(%" PRIu64, at_ms / 1000);
-    if (at_ms % 1000 != 0) {
-        sim_builder_format(&text, ".%03" PRIu64, at_ms % 1000);
+    sim_builder_text(&text, "c:at(");
+    if (decision->at_ns % RP_NS_PER_MS != 0) {
+        sim_literal_duration(&text, (int64_t)decision->at_ns);
+    } else if (at_ms % 1000 != 0) {
+        sim_builder_format(&text, "%" PRIu64 ".%03" PRIu64, at_ms / 1000, at_ms % 1000);
+    } else {
+        sim_builder_format(&text, "%" PRIu64, at_ms / 1000);
     }
     sim_builder_text(&text, ", function() ");
     say_call(&text, decision);

@@ -14,6 +14,9 @@ static void note_vacuous(struct sim_run *run)
     for (size_t kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
         applied_count += counts[kind];
     }
+    for (size_t row = 0; row < run->world_count; row += 1) {
+        applied_count += sim_nemesis_has_acted(run->worlds[row]);
+    }
     result->is_vacuous =
         run->nemesis_count != 0 && (applied_count == 0 || run->pull_end_count == 0);
 }

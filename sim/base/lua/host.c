@@ -35,21 +35,25 @@ static int one_line(lua_State *lua)
     return 1;
 }
 
-static int load_module(lua_State *lua)
+void sim_lua_load_module(lua_State *lua, const char *name)
 {
-    static const luaL_Reg native[] = {{"one_line", one_line}, {NULL, NULL}};
-    const char *name = lua_tostring(lua, 1);
     const struct sim_lua_module *module = sim_lua_modules;
     while (module->name != NULL && strcmp(module->name, name) != 0) {
         module += 1;
     }
     if (module->name == NULL) {
-        return luaL_error(lua, "no embedded module %s", name);
+        (void)luaL_error(lua, "no embedded module %s", name);
     }
     if (luaL_loadbufferx(lua, module->source, module->length_bytes, module->chunk_name, "t") !=
         LUA_OK) {
-        return lua_error(lua);
+        (void)lua_error(lua);
     }
+}
+
+static int load_module(lua_State *lua)
+{
+    static const luaL_Reg native[] = {{"one_line", one_line}, {NULL, NULL}};
+    sim_lua_load_module(lua, lua_tostring(lua, 1));
     luaL_newlib(lua, native);
     lua_call(lua, 1, 1);
     return 1;

@@ -23,6 +23,9 @@ RP_MUST_USE int sim_lua_render(const char *module, const char *function, json_t 
 RP_MUST_USE int sim_lua_run(void (*body)(struct lua_State *lua, void *context), void *context,
                             struct sim_builder *error_out);
 
+/* Pushes the compiled chunk of an embedded module onto any Lua state, or raises a Lua error. */
+void sim_lua_load_module(struct lua_State *lua, const char *name);
+
 /* These functions may raise a Lua error, so call them only from the `body` of sim_lua_run. */
 void sim_lua_push_function(struct lua_State *lua, const char *module, const char *function);
 void sim_lua_push_json(struct lua_State *lua, json_t *value);

@@ -8,6 +8,8 @@
 #include "sim/base/limit.h"
 #include "sim/cli/commands/describe.h"
 #include "sim/cli/common/cli.h"
+#include "sim/base/lua/host.h"
+#include "sim/base/memory.h"
 #include "sim/result/decision.h"
 
 /* ---- Ack codes ------------------------------------------------------------------------------- */
@@ -112,6 +114,14 @@ static bool is_listed(const char *const *names, const char *name)
     return *names != NULL;
 }
 
+static void print_actions(void)
+{
+    struct sim_builder text = {0};
+    sim_must_succeed(sim_lua_render("sim.nemesis.actions", "describe", NULL, &text));
+    printf("  actions, which `faults` must name, singly or as \"everything\":\n%s", text.bytes);
+    sim_builder_clear(&text);
+}
+
 static void print_members(size_t group)
 {
     const char *const *members = groups[group].members;
@@ -120,6 +130,7 @@ static void print_members(size_t group)
         for (int row = 0; row < SIM_TROUBLE_COUNT; row++) {
             print_trouble((enum sim_trouble)row);
         }
+        print_actions();
         return;
     }
     for (size_t i = 0; i < fault_catalog_count(); i++) {

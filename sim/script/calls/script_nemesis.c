@@ -1,7 +1,122 @@
-/* c:nemesis (docs/scenario-api.md, Random trouble). */
+/* c:nemesis (docs/scenario-api.md, Random trouble). A nemesis with actions or events is scheduled by
+ * sim/nemesis/driver.lua, and this file gives that module what the ordinary calls do not offer. */
 #include "protocol/base/error.h"
+#include "sim/cluster/world_state.h"
+#include "sim/kubernetes/kubernetes.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/script/calls/calls.h"
+
+/* ---- The driver. The upvalue of each native function is its nemesis. ---- */
+
+static struct sim_nemesis *native_nemesis(lua_State *lua)
+{
+    return lua_touserdata(lua, lua_upvalueindex(1));
+}
+
+static int native_inject(lua_State *lua)
+{
+    const struct script_handle *target = script_to_handle(lua, 2, SCRIPT_OBJECT_NODE);
+    enum sim_trouble kind = SIM_TROUBLE_COUNT;
+    luaL_argcheck(lua, sim_trouble_parse(script_view(lua, 1), &kind), 1, "unknown kind");
+    sim_nemesis_inject(native_nemesis(lua), kind, target != NULL ? target->subject : NULL);
+    return 0;
+}
+
+static int native_may_take_down(lua_State *lua)
+{
+    lua_pushboolean(lua, sim_nemesis_may_take_down(native_nemesis(lua), script_self_node(lua)));
+    return 1;
+}
+
+static int native_may_lose_volume(lua_State *lua)
+{
+    lua_pushboolean(lua, sim_nemesis_may_lose_volume(native_nemesis(lua), script_self_node(lua)));
+    return 1;
+}
+
+static int native_note_action(lua_State *lua)
+{
+    sim_nemesis_note_action(native_nemesis(lua));
+    return 0;
+}
+
+static int native_secret(lua_State *lua)
+{
+    lua_pushstring(lua, script_self_node(lua)->config.shared_secret);
+    return 1;
+}
+
+static int native_controllers(lua_State *lua)
+{
+    struct sim_kubernetes *kube = sim_kubernetes_get_or_create(script_world(lua));
+    lua_newtable(lua);
+    for (struct sim_controller *each = NULL; (each = sim_controller_next(kube, each)) != NULL;) {
+        lua_pushstring(lua, sim_controller_name(each));
+        lua_rawseti(lua, -2, luaL_len(lua, -2) + 1);
+    }
+    return 1;
+}
+
+static int native_has_returned(lua_State *lua)
+{
+    lua_pushboolean(lua, script_story_has_returned(script_of(lua)));
+    return 1;
+}
+
+static void push_driver_function(lua_State *lua, const char *name)
+{
+    (void)lua_getglobal(lua, "require");
+    lua_pushliteral(lua, "sim.nemesis.driver");
+    lua_call(lua, 1, 1);
+    (void)lua_getfield(lua, -1, name);
+    lua_remove(lua, -2);
+}
+
+static void set_seconds(lua_State *lua, const char *key, rp_time_ns time_ns)
+{
+    lua_pushnumber(lua, (lua_Number)time_ns / (lua_Number)RP_NS_PER_S);
+    lua_setfield(lua, -2, key);
+}
+
+/* Calls driver.start(c, options, native). */
+static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
+                         const struct sim_nemesis_spec *spec)
+{
+    static const luaL_Reg natives[] = {{"inject", native_inject},
+                                       {"may_take_down", native_may_take_down},
+                                       {"may_lose_volume", native_may_lose_volume},
+                                       {"note_action", native_note_action},
+                                       {"secret", native_secret},
+                                       {"controllers", native_controllers},
+                                       {"has_returned", native_has_returned},
+                                       {NULL, NULL}};
+    push_driver_function(lua, "start");
+    lua_pushvalue(lua, 1);
+    lua_pushvalue(lua, 2);
+    lua_newtable(lua);
+    lua_pushlightuserdata(lua, nemesis);
+    luaL_setfuncs(lua, natives, 1);
+    set_seconds(lua, "every_min_s", spec->every_ns.low);
+    set_seconds(lua, "every_max_s", spec->every_ns.high);
+    set_seconds(lua, "heal_min_s", spec->heal_ns.low);
+    set_seconds(lua, "heal_max_s", spec->heal_ns.high);
+    set_seconds(lua, "until_s", spec->until_ns);
+    lua_call(lua, 3, 0);
+}
+
+/* ---- Options ---- */
+
+/* Calls a predicate of the driver with the cluster and a name. */
+static bool ask_driver(lua_State *lua, const char *predicate, const char *name)
+{
+    push_driver_function(lua, predicate);
+    lua_pushvalue(lua, 1);
+    lua_pushstring(lua, name);
+    lua_call(lua, 2, 1);
+    const bool is_true = lua_toboolean(lua, -1) != 0;
+    lua_pop(lua, 1);
+    return is_true;
+}
 
 static void read_faults(const struct script_value *value)
 {
@@ -16,14 +131,32 @@ static void read_faults(const struct script_value *value)
         enum sim_trouble kind = SIM_TROUBLE_COUNT;
         lua_rawgeti(lua, -1, row);
         const char *name = script_take_text(lua, -1, "c:nemesis: faults");
-        if (!sim_trouble_parse(rp_view_text(name), &kind)) {
+        if (sim_trouble_parse(rp_view_text(name), &kind)) {
+            spec->kinds[kind] = true;
+        } else if (ask_driver(lua, "is_action", name)) {
+            spec->is_driven = true;
+        } else {
             luaL_error(lua,
                        "c:nemesis: faults: kind '%s' is unknown; see: replisim describe nemesis",
                        name);
         }
-        spec->kinds[kind] = true;
         lua_pop(lua, 1);
     }
+}
+
+static void read_events(const struct script_value *value)
+{
+    lua_State *lua = value->lua;
+    const size_t count = script_take_list(lua, -1, value->what, "{ \"leader-elected\" }");
+    for (size_t row = 1; row <= count; row += 1) {
+        lua_rawgeti(lua, -1, (lua_Integer)row);
+        const char *name = script_take_text(lua, -1, value->what);
+        if (!ask_driver(lua, "is_event", name)) {
+            luaL_error(lua, "%s: '%s' is unknown; see: replisim list events", value->what, name);
+        }
+        lua_pop(lua, 1);
+    }
+    ((struct sim_nemesis_spec *)value->target)->is_driven |= count > 0;
 }
 
 static void read_until(const struct script_value *value)
@@ -43,6 +176,7 @@ static void read_recoverable(const struct script_value *value)
 #define AT_LEAST_1MS    .min = RP_NS_PER_MS, .if_smaller = ": at least 1ms"
 static const struct script_option nemesis_options[] = {
     {"faults", SCRIPT_LIST, .read = read_faults, .annotation = "string[]"},
+    {"events", SCRIPT_LIST, .read = read_events, .annotation = "string[]"},
     {"every", SCRIPT_DURATION_RANGE, .to = NEMESIS(every_ns), AT_LEAST_1MS},
     {"heal", SCRIPT_DURATION_RANGE, .to = NEMESIS(heal_ns), AT_LEAST_1MS},
     {"until_", SCRIPT_DURATION, .to = NEMESIS(until_ns), .read = read_until},
@@ -57,8 +191,15 @@ static int call_nemesis(lua_State *lua)
     struct sim_nemesis_spec spec;
     sim_nemesis_spec_init(&spec);
     script_read_options(lua, &spec);
-    int error = sim_nemesis_new(script_world(lua), &spec);
-    return error == 0 ? 0 : luaL_error(lua, "c:nemesis: %s", rp_strerror(error));
+    struct sim_nemesis *nemesis = NULL;
+    int error = sim_nemesis_new(script_world(lua), &spec, &nemesis);
+    if (error != 0) {
+        return luaL_error(lua, "c:nemesis: %s", rp_strerror(error));
+    }
+    if (spec.is_driven) {
+        start_driver(lua, nemesis, &spec);
+    }
+    return 0;
 }
 
 const struct script_call script_nemesis_calls[] = {

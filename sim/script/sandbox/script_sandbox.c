@@ -13,8 +13,11 @@
 #include <stdlib.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/lua/host.h"
 #include "sim/base/printable.h"
 
+#define NEMESIS_MODULES                                                                            \
+    "sim.nemesis." /* the prefix of the embedded modules that run in the sandbox */
 #define HOOK_INSTRUCTIONS 1000
 /* Of all blocks made without sleeping: loops of concatenations end here, in a few seconds. */
 #define MADE_BYTES_MAX (UINT64_C(8) << 30)
@@ -426,6 +429,8 @@ static int require_file(lua_State *lua)
     name = lua_pushfstring(lua, "%s.lua", name);
     if (strcmp(module, SCRIPT_TABLES_MODULE) == 0 && script_of(lua)->push_tables != NULL) {
         lua_pushcfunction(lua, script_of(lua)->push_tables);
+    } else if (strncmp(module, NEMESIS_MODULES, strlen(NEMESIS_MODULES)) == 0) {
+        sim_lua_load_module(lua, module);
     } else if (!script_load(lua, script_of(lua), name)) {
         return luaL_error(lua, "require '%s': %s", module, lua_tostring(lua, -1));
     }

@@ -48,6 +48,11 @@ bool script_story_is_dropped(const struct script *script)
     return script->story->is_dropped;
 }
 
+bool script_story_has_returned(const struct script *script)
+{
+    return script->story->is_done;
+}
+
 /* ---- Tasks ------------------------------------------------------------------------------------ */
 
 rp_time_ns script_now(lua_State *lua)

@@ -49,6 +49,8 @@ void script_story_fail(struct script *script);
 void script_story_timed_out(struct script *script, const char *place, const char *detail);
 /* The world let go of the story, or it ended: completions have nobody to wake. */
 bool script_story_is_dropped(const struct script *script);
+/* Returns true once `run` has returned. Other coroutines continue while a c:eventually is open. */
+bool script_story_has_returned(const struct script *script);
 /* Returns the coroutine of c:go or c:at that would resume next, or NULL. */
 const struct script_task *script_story_next_task(const struct script *script);
 /* Writes "file:line: " for the call in which a task sleeps, or for its function if it has not run. */

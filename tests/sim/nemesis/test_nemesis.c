@@ -149,7 +149,7 @@ TEST(swarm_is_a_part_of_what_was_asked_and_never_empty)
         struct sim_world *world = NULL;
         size_t count = 0;
         world = sim_world_new(&spec);
-        ck_assert_int_eq(sim_nemesis_new(world, &trouble), 0);
+        ck_assert_int_eq(sim_nemesis_new(world, &trouble, NULL), 0);
         for (int kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
             with[kind] += world->nemeses->kinds[kind];
             count += world->nemeses->kinds[kind];
@@ -175,7 +175,7 @@ TEST(swarm_of_few_kinds_is_not_empty)
     trouble.kinds[SIM_TROUBLE_KILL] = trouble.kinds[SIM_TROUBLE_PAUSE] = true;
     for (spec.seed = 1; spec.seed <= 40; spec.seed += 1) {
         struct sim_world *world = sim_world_new(&spec);
-        ck_assert_int_eq(sim_nemesis_new(world, &trouble), 0);
+        ck_assert_int_eq(sim_nemesis_new(world, &trouble, NULL), 0);
         bool is_kill = world->nemeses->kinds[SIM_TROUBLE_KILL];
         bool is_pause = world->nemeses->kinds[SIM_TROUBLE_PAUSE];
         ck_assert(is_kill || is_pause);

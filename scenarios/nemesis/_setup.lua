@@ -1,0 +1,125 @@
+-- Draws the set-up of everything.lua: the cluster, its configuration, the hardware, the pace of the run and the
+-- Kubernetes workloads. Keys, limits and fields come from the program's own tables.
+local draw = require "sim.nemesis.draw"
+local tables = require "replisim.tables"
+local workload = require "_workload"
+
+local setup = {}
+
+local function node_ids(cluster)
+  local ids = {}
+  for _, role in ipairs{ "writer", "compactor", "reader" } do
+    for number = 1, cluster[role .. "s"] do ids[#ids + 1] = role .. "-" .. number end
+  end
+  return ids
+end
+
+local function by_node(rng, ids, share, choices)
+  local values = {}
+  for _, id in ipairs(draw.some(rng, ids, share)) do values[id] = rng:pick(choices) end
+  return values
+end
+
+-- Draws the keys. Those that a feature of the workload needs are set so that a short run reaches their effect.
+local function draw_config(rng, drawn, is_on)
+  local share = is_on(0) and 0.7 or rng:pick{ 0.03, 0.15, 0.3 }
+  local reconciles = drawn.operations.reconcile
+  local config = draw.config(rng, function(name)
+    return reconciles and name:find("^reconciliation") and 0.25 or share
+  end, true)
+  if reconciles then
+    config["reconciliation.enabled"] = true
+    config["reconciliation.manifest_only_dry_run"] = rng:chance(0.15)
+    config["reconciliation.grace_window_seconds"] = rng:int(1, 4)
+    config["reconciliation.clock_skew_allowance_seconds"] = 1
+  end
+  if drawn.is_slow and is_on(0.6) then -- Transfers then run out of time, and are resumed.
+    config[rng:pick{ "replication_fetch_timeout_ms", "replication_serve_timeout_ms" }] = rng:int(1000, 3000)
+  end
+  if is_on(0.25) then config.raft_snapshot_threshold = draw.magnitude(rng, 2, 40) end
+  if is_on(0.35) then config.health_check_interval = 1 end -- Peers are then declared dead within a short run.
+  return config
+end
+
+local function draw_cluster(rng, drawn, is_on)
+  local cluster = { writers = rng:pick{ 1, 1, 2, 2, 3 }, readers = rng:pick{ 0, 1, 1, 2, 2, 3 },
+    compactors = rng:pick{ 0, 0, 0, 1, 1, 2 }, tls = rng:chance(0.1), advertise = rng:pick{ "address", "name" } }
+  if cluster.writers + cluster.compactors == 1 then cluster.readers = math.max(cluster.readers, 1) end
+  local ids = node_ids(cluster)
+  cluster.config, cluster.limits = draw_config(rng, drawn, is_on), {}
+  for _, limit in ipairs(is_on(0.5) and draw.some(rng, tables.limits or {}, 0.4) or {}) do
+    cluster.limits[limit.name] = math.min(limit.min - 1 + draw.magnitude(rng, 1, 12), limit.default)
+  end
+  if not tables.limits then cluster.limits = nil end
+  if is_on(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
+  if is_on(0.2) then cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))] end
+  if is_on(0.2) then cluster.zones = by_node(rng, ids, 0.9, { "a", "b" }) end
+  if is_on(0.1) then cluster.seeds = { ids[1], ids[2], ids[3] } end
+  if is_on(0.1) then cluster.restart = draw.seconds(rng, 0, 1) end
+  if is_on(0.15) then
+    cluster.configs = { [rng:pick(ids)] = draw.config(rng, function() return 0.2 end, true) }
+  end
+  return cluster, ids
+end
+
+--- Draws the table that the scenario's sections and its `run` function receive.
+---@param params { mixed: number, swarm: boolean }
+---@param rng replisim.Rng
+function setup.draw(params, rng)
+  local function is_on(share) return rng:chance(share) or not params.swarm end
+  -- A few runs are stretched, so that they reach the protocol's timers of one to ten minutes.
+  local pace = rng:pick{ 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 4, 4, 16 }
+  local drawn = {
+    pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * rng:int(15, 35),
+    every = ("%dms..%dms"):format(10 * pace, rng:pick{ 1000, 2500, 5000 } * pace),
+    heal = ("%dms..%dms"):format(50 * pace, rng:pick{ 1500, 6000, 6000, 20000 } * pace),
+    max_down = rng:pick{ 1, 2, 2, 3, 9 }, is_recoverable = rng:chance(0.85), has_events = is_on(0.8),
+    has_kubernetes = rng:chance(0.2), is_slow = rng:chance(0.3), operations = workload.draw_operations(is_on),
+    closing = rng:chance(0.5) and "full" or "short",
+  }
+  drawn.network = { latency = rng:pick{ "200us..2ms", "200us..2ms", "100us", "1ms..20ms" },
+    bandwidth = drawn.is_slow and draw.magnitude(rng, 200000, 2000000) or nil,
+    loss = is_on(0.05) and 0.005 or nil, redial = is_on(0.2) and "250ms" or nil }
+  drawn.storage = { latency = rng:pick{ "50us..200us", "50us..200us", "1ms..10ms" },
+    sync = is_on(0.3) and "1ms..20ms" or nil, hash = is_on(0.1) and "100MB/s" or nil,
+    write = is_on(0.1) and "5MB/s" or nil, read = is_on(0.1) and "5MB/s" or nil }
+  local cluster, ids = draw_cluster(rng, drawn, is_on)
+  drawn.cluster, drawn.expect = cluster, {}
+  if rng:chance(params.mixed) then
+    local release = rng:pick(draw.some(rng, tables.releases, function(name) return name ~= "current" end))
+    cluster.releases, cluster.leader = by_node(rng, { table.unpack(ids, 2) }, 0.5, { release }), nil
+    drawn.expect.accept = { release }
+  end
+  return drawn
+end
+
+-- Draws the fields of a controller, within the rules of the API server.
+local function draw_controller(rng, call, given)
+  given.start_delay, given.dns_delay = "100ms..2s", rng:pick{ "0s..1s", "1s..5s" }
+  given.terminationGracePeriodSeconds, given.preStop = rng:pick{ 1, 5, 30, 30, 60 }, rng:pick{ 0, 0, 2 }
+  given.minReadySeconds, given.progressDeadlineSeconds = rng:pick{ 0, 0, 3 }, 3600
+  given.successThreshold, given.periodSeconds = 1, rng:int(1, 5)
+  given.podDisruptionBudget = rng:pick{ false, { maxUnavailable = 1 }, { minAvailable = "50%" } }
+  given.machines = rng:chance(0.3) and { "a", "b", "c", "d", "e", "f", "g", "h", "i" } or nil
+  given.replicas, given.crash_after, given.persistentVolumeClaim = #given.nodes, draw.NEVER, draw.NEVER
+  local fields = draw.options(rng, call, given)
+  local strategy = fields.updateStrategy or fields.strategy
+  if strategy and strategy.type and strategy.type ~= "RollingUpdate" then strategy.rollingUpdate = nil end
+  if fields.volumeClaimTemplates then fields.emptyDir = nil end
+  return fields
+end
+
+--- Puts the nodes under a StatefulSet, and in some runs the readers under a Deployment.
+---@param c replisim.Cluster
+function setup.create_controllers(c)
+  local rng, never = c.rng, draw.NEVER
+  if not c.drawn.has_kubernetes then return end
+  if #c:readers() > 0 and rng:chance(0.5) then
+    c:deployment(draw_controller(rng, "c:deployment", { name = "query", role = "reader", nodes = c:readers() }))
+  end
+  local claim = rng:chance(0.8) and { storage = "10Gi", pinned = rng:chance(0.3) } or never
+  c:statefulset(draw_controller(rng, "c:statefulset", { name = "db", role = never, volumeClaimTemplates = claim,
+    nodes = draw.some(rng, c:nodes(), function(node) return not node:pod() end) }))
+end
+
+return setup

@@ -1,0 +1,143 @@
+-- The workload of everything.lua. Writers always flush. Each seed adds some of the other operations, which run by the
+-- clock and at protocol events, and prefer the files that are being worked on.
+local draw = require "sim.nemesis.draw"
+
+local workload = {}
+
+local HOUR = "db/cpu/2026/01/01/00/"
+local ODD_PATHS = { "db/a..b", "db/a_b", "db/x.parquet.part", "db/x.parquet", "db/quote\"\\\t\u{65e5}", "DB/a",
+  "db/" .. ("n"):rep(250), "/absolute", "db/../up", "no-folder", HOUR .. "named.parquet" }
+
+-- Calls the function, and ignores only the errors that contain one of these texts.
+local function unless_refused(texts, call, ...)
+  local is_ok, result = pcall(call, ...)
+  if is_ok then return result end
+  for _, text in ipairs(texts) do
+    if result:find(text, 1, true) then return nil end
+  end
+  error(result, 0)
+end
+
+local function any_up(c, role)
+  return draw.any(c.rng, c:nodes{ role = role, up = true })
+end
+
+local function remember(state, path)
+  state.paths[#state.paths + 1] = path
+end
+
+-- Returns the path of the event, or else mostly a recent one. The file may have been deleted or merged since.
+local function any_path(c, state, path)
+  local paths = state.paths
+  if path or #paths == 0 then return path end
+  if c.rng:chance(0.25) then return (draw.any(c.rng, c:manifest()) or {}).path end
+  return paths[#paths + 1 - draw.magnitude(c.rng, 1, #paths)]
+end
+
+local function flush(c, state, options)
+  local writer = c.rng:chance(0.7) and any_up(c, "writer") or any_up(c, "writer") and c
+  options.bytes = options.bytes or c.rng:pick(state.sizes)
+  for _, path in ipairs(writer and writer:flush(options) or {}) do remember(state, path) end
+end
+
+-- Each row has a name, the share of the seeds that enable it, and a function that performs the operation once.
+local OPERATIONS = {
+  { "burst", 0.3, function(c, state)
+    if c.rng:chance(0.3) then flush(c, state, { files = c.rng:int(5, 20), bytes = "0B..2KiB" }) end
+  end },
+  { "delete", 0.55, function(c, state, path)
+    path = any_path(c, state, path)
+    if path then c:delete(path) end
+  end },
+  { "delete_batch", 0.15, function(c, state)
+    local writer, deletions = any_up(c, "writer"), {}
+    for _ = 1, c.rng:int(1, 6) do
+      local path = any_path(c, state)
+      deletions[#deletions + 1] = path and { type = "DeleteFile", path = path, reason = "retention" }
+    end
+    if writer then writer:propose{ type = "BatchFileOps", ops = deletions } end
+  end },
+  { "rewrite", 0.5, function(c, state, path)
+    local writer = any_up(c, "writer")
+    path = any_path(c, state, path)
+    if not (writer and path and writer:has(path)) then return end
+    remember(state, path)
+    unless_refused({ "no such file in the manifest", "replaced by a pod" }, writer.rewrite, writer, path,
+      { bytes = c.rng:chance(0.5) and c.rng:pick(state.sizes) or nil })
+  end },
+  { "reuse_name", 0.35, function(c, state, path) flush(c, state, { path = any_path(c, state, path) }) end },
+  { "odd_name", 0.1, function(c, state) flush(c, state, { path = c.rng:pick(ODD_PATHS) }) end },
+  { "repeat_request", 0.12, function(c, state)
+    local id = c.rng:int(1, 4)
+    flush(c, state, { path = HOUR .. "request-" .. id .. ".parquet", request_id = id, bytes = 1000 })
+  end },
+  { "merge", 0.5, function(c, state)
+    if #c:manifest() < 4 then return end
+    remember(state, unless_refused({ "files of one measurement" }, c.compact, c,
+      { inputs = c.rng:int(1, 4), timeout = 10 * c.drawn.pace }))
+  end },
+  { "reconcile", 0.25, function(c, state, path)
+    local node = any_up(c, c.rng:pick{ "writer", false } or nil)
+    if not node then return end
+    path = any_path(c, state, path)
+    if c.rng:chance(0.2) then
+      node:put(c.rng:pick{ HOUR, "stray/" } .. "orphan-" .. c.rng:int(1, 1000000) .. ".parquet", 100)
+    elseif path and c.rng:chance(0.25) then -- The entry becomes an orphan if no other node keeps the file.
+      for _, holder in ipairs(draw.some(c.rng, c:nodes(), c.rng:pick{ 0.6, 1 })) do
+        if holder:has(path) then holder:remove(path) end
+      end
+    end
+    c:reconcile(node, { act = c.rng:chance(0.85) })
+  end },
+  { "scrub", 0.2, function(c) c.rng:pick(c:nodes()):scrub() end },
+  { "query", 0.6, function(c)
+    for _, node in ipairs(c:nodes{ up = true }) do node:query{ prefix = c.rng:pick{ "", "", "db/cpu/" } } end
+  end },
+  { "bad_command", 0.1, function(c, state)
+    local node, path = any_up(c), any_path(c, state) or "db/none"
+    local bad = c.rng:pick{ { type = "RegisterFile", path = "../up" }, { type = "UpdateFile", path = path, sha256 = "x" },
+      { type = "RegisterFile", path = path, size_bytes = -1 }, { type = "RegisterFile", payload = "{" },
+      { type = "UpdateNodeState", node_id = "nobody", new_state = "dead" }, { type = 99, payload = "{}" } }
+    local batch = { type = "BatchFileOps", ops = { { type = "DeleteFile", path = path }, bad } }
+    if node then node:propose(c.rng:pick{ bad, batch }) end
+  end },
+}
+
+--- Draws the set of the names of the operations that this seed enables.
+---@param is_on fun(share: number): boolean
+---@return table<string, boolean>
+function workload.draw_operations(is_on)
+  local enabled = {}
+  for _, row in ipairs(OPERATIONS) do enabled[row[1]] = is_on(row[2]) end
+  return enabled
+end
+
+--- Starts the workload, which ends at `c.drawn.until_s`.
+---@param c replisim.Cluster
+function workload.start(c)
+  local rng, drawn = c.rng, c.drawn
+  local large = drawn.is_slow and "100KiB..700KiB" or rng:pick{ "1B..64KiB", "1B..64KiB", 4096, 262144, "1B..600KiB" }
+  local state = { paths = {}, sizes = { "0B..2B", "1B..4KiB", "1B..4KiB", 4096, large, large } }
+  local function start(operation, pause_s)
+    local function perform(path)
+      if c:now() < drawn.until_s then operation(c, state, path) end
+    end
+    -- Each operation runs concurrently with the earlier ones, which may be waiting for a node or a leader.
+    for _ = 1, 2 do c:every(("1ms..%dms"):format(4000 * pause_s * drawn.pace // 1), perform) end
+    if rng:chance(0.6) then
+      draw.at_events(c, draw.some(rng, c:protocol_events(), 0.06), 6 * pause_s * drawn.pace,
+        function(_, path) perform(path) end)
+    end
+  end
+  local function flush_few()
+    flush(c, state, { files = rng:pick{ 1, 1, 2, 3 }, measurement = rng:pick{ "cpu", "cpu", "mem" },
+      database = rng:pick{ "db", "db", "db", "logs" } })
+  end
+  c:flush{ files = rng:chance(0.3) and rng:int(10, 40) or 2, bytes = "1B..4KiB" }
+  start(flush_few, rng:pick{ 0.5, 1, 2 })
+  for _, row in ipairs(OPERATIONS) do
+    if drawn.operations[row[1]] then start(row[3], rng:pick{ 1, 2, 4 }) end
+  end
+end
+
+return workload

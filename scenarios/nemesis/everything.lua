@@ -1,0 +1,37 @@
+-- The seed draws everything: the cluster and its configuration (_setup.lua), the workload (_workload.lua), and through
+-- c:nemesis the faults, the attackers and the actions of operators. Each seed enables a few features, and injects
+-- faults densely, both by the clock and at protocol events. A run is short, so use many seeds:
+--
+--   replisim sweep scenarios/nemesis/everything.lua --seeds 1..20000
+local setup, workload = require "_setup", require "_workload"
+
+local function section(name)
+  return function(_, drawn) return drawn[name] end
+end
+
+return {
+  name = "nemesis-everything",
+  about = "The seed draws the cluster, its configuration, the workload, operators' actions, faults and attackers.",
+  -- `mixed` is the probability that some nodes run one of Arc's releases. Without `swarm` all features are enabled.
+  params = { mixed = 0, swarm = true },
+  limit = "3h",
+  draw = setup.draw,
+  cluster = section "cluster",
+  network = section "network",
+  storage = section "storage",
+  closing = section "closing",
+  expect = section "expect",
+
+  run = function(c)
+    local drawn = c.drawn
+    setup.create_controllers(c)
+    workload.start(c)
+    c:sleep(drawn.warm_up_s)
+    c:nemesis{
+      faults = { "everything" }, events = drawn.has_events and c:protocol_events() or nil, swarm = c.params.swarm,
+      every = drawn.every, heal = drawn.heal, until_ = drawn.until_s, max_down = drawn.max_down,
+      recoverable = drawn.is_recoverable,
+    }
+    c:sleep(drawn.until_s - c:now())
+  end,
+}

@@ -1,0 +1,422 @@
+-- The actions of c:nemesis: procedures of operators and attackers, and faults that take several calls. They use the
+-- ordinary calls of scenarios, so a recording shows each step. Other faults continue while an action runs, so after
+-- each wait a node may be down or replaced.
+
+---@class nemesis.Action
+---@field name string
+---@field about string
+---@field run fun(self: nemesis.Context, node: replisim.Node): boolean? returns false if it did nothing
+---@field on? "pod"|"bare" needs a node with a controller, or a cluster without controllers
+---@field takes_down? boolean begins only while `max_down` allows the node to be down
+---@field is_exclusive? boolean never runs concurrently with another exclusive action
+---@field weight? number multiplies the probability that a swarm includes the action
+
+local actions = { list = {}, by_name = {} }
+
+---@param name string
+---@param about string
+---@param traits table
+---@param run fun(self: nemesis.Context, node: replisim.Node): boolean?
+local function action(name, about, traits, run)
+  traits.name, traits.about, traits.run = name, about, run
+  actions.list[#actions.list + 1], actions.by_name[name] = traits, traits
+end
+
+local PATIENCE_S = 20 -- how long an operator waits for a node before the next step
+local NODES_MAX = 2 -- how many nodes each action may add to the cluster
+local MESSAGE_TYPES = { "FetchFile", "FetchFile", "FetchFileAck", "ForwardApply", "ForwardApply",
+  "ForwardApplyAck", "Heartbeat", "HeartbeatAck", "JoinRequest", "JoinResponse", "LeaveNotify",
+  "AppendEntries", "AppendEntriesResult", "RequestVote", "RequestVoteResult", "InstallSnapshot",
+  "TimeoutNow", "ReadIndex", "Leave" }
+local ENVELOPE = { cluster_name = true, sender_addr = true } -- fields that an attacker cannot set
+
+local function merged(base, changes)
+  local result = {}
+  for key, value in pairs(base) do result[key] = value end
+  for key, value in pairs(changes) do result[key] = value end
+  return result
+end
+
+local function await_ready(self, node)
+  return self:await(PATIENCE_S, function() return node:ready() end)
+end
+
+local function grace(self)
+  return self.rng:pick{ 0.05, 1, 3, 30, 30, 30 }
+end
+
+--- Ends the process by a graceful stop, a crash or a power cut.
+local function halt(self, node, way)
+  if (way or self.rng:int(1, 2)) == 1 then
+    node:stop{ grace = grace(self) }
+  else
+    node:kill(self:options("n:kill"))
+  end
+end
+
+--- Calls `step` for all nodes concurrently, and waits until each call has returned.
+local function concurrently(self, nodes, step)
+  local remaining = #nodes
+  for _, node in ipairs(nodes) do
+    self.c:go(function()
+      step(node)
+      remaining = remaining - 1
+    end)
+  end
+  self.c:wait(function() return remaining == 0 end, "1h", "the concurrent steps of an action end")
+end
+
+--- Restarts every node with these keys, one at a time, including the nodes that appear meanwhile.
+local function roll_out(self, keys, release)
+  local is_done = {}
+  self.config = merged(self.config, keys)
+  while true do
+    local pending = self.draw.some(self.rng, self.c:nodes(), function(n) return not is_done[n] end)
+    local node = self.draw.any(self.rng, pending)
+    if not node then return end
+    is_done[node] = true
+    node:restart{ config = self.config, release = release, down = "0s..1s" }
+    await_ready(self, node)
+  end
+end
+
+--- Adds a node, unless this action has added enough.
+local function add(self, name, options)
+  self.added[name] = (self.added[name] or 0) + 1
+  if self.added[name] > NODES_MAX then return nil end
+  options.config = next(self.config) and self.config or nil
+  return self.c:add(options)
+end
+
+-- Operators --------------------------------------------------------------------------------------
+
+action("rollout", "all pods are replaced, one at a time", { takes_down = true, is_exclusive = true,
+  on = "bare", weight = 2 }, function(self)
+  local options = self:options("n:replace", { grace = grace(self), start_delay = "0s..2s" })
+  local is_volume_lost = options.volume ~= "keep"
+  options.identity = options.identity or "new"
+  for _, node in ipairs(self.rng:shuffle(self.c:nodes())) do
+    if self:exists(node) then
+      options.volume = is_volume_lost and self.native.may_lose_volume(node) and "lost" or "keep"
+      local successor = node:replace(options)
+      self:await(PATIENCE_S, function() return not node:ready() end)
+      await_ready(self, successor)
+    end
+  end
+end)
+
+action("reconfigure", "all nodes are restarted with other values of some keys",
+  { takes_down = true, is_exclusive = true, on = "bare" }, function(self)
+  roll_out(self, self.draw.config(self.rng, function() return 0.1 end, true))
+end)
+
+action("upgrade", "all nodes are restarted with the release `current`",
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 3 }, function(self)
+  if #self.c:nodes{ release = "current" } == #self.c:nodes() then return false end
+  roll_out(self, {}, "current")
+end)
+
+action("secret", "the shared secret is changed in three rolling restarts",
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 0.6 }, function(self, node)
+  if #self.c:nodes{ release = "current" } < #self.c:nodes() or self.config.second_shared_secret then
+    return false
+  end
+  local old, new = self.native.secret(node), "secret-" .. self.rng:int(1, 1000000)
+  roll_out(self, { second_shared_secret = new })
+  roll_out(self, { shared_secret = new, second_shared_secret = old })
+  roll_out(self, { second_shared_secret = "" })
+end)
+
+action("misconfigure", "one node runs for a while with extreme values, or with a wrong secret",
+  { takes_down = true, is_exclusive = true, on = "bare" }, function(self, node)
+  local keys = self.rng:pick{ { shared_secret = "wrong" }, { shared_secret = " " },
+    { enabled = false }, { replication_enabled = false }, { nonce_memory_size = 8 },
+    self.draw.config(self.rng, function() return 0.2 end, false) }
+  local before = self.c:nodes()
+  node:restart{ config = merged(self.config, keys), down = "0s..1s" }
+  self.c:sleep(self:period())
+  -- A node that has appeared meanwhile may be a successor, which has inherited the keys.
+  for _, each in ipairs(self.c:nodes()) do
+    local is_new = #self.draw.some(self.rng, before, function(n) return n == each end) == 0
+    if (each == node or is_new) and self:exists(each) then
+      each:restart{ config = self.config, down = 0 }
+    end
+  end
+end)
+
+action("stop_together", "several nodes or all stop or crash at once, regardless of max_down",
+  { takes_down = true, is_exclusive = true, weight = 2 }, function(self)
+  local nodes = self.draw.some(self.rng, self.c:nodes{ up = true }, self.rng:pick{ 0.6, 1 })
+  local way, spread = self.rng:pick{ 1, 1, 2, false }, self.rng:pick{ 0, "0s..20ms", "0s..3s" }
+  concurrently(self, nodes, function(node)
+    self.c:sleep(spread)
+    halt(self, node, way)
+    self.c:sleep(self:period())
+    self:start(node)
+  end)
+  return #nodes > 0
+end)
+
+action("scale_out", "a node is added", { on = "bare", weight = 2 }, function(self, node)
+  return add(self, "scale_out", self:options("c:add", { zone = node.zone })) ~= nil
+end)
+
+action("scale_in", "a node is removed with its volume, and may be added again",
+  { takes_down = true, on = "bare" }, function(self, node)
+  local is_last_writer = node.role == "writer" and #self.c:nodes{ role = "writer", up = true } < 2
+  if not self.native.may_lose_volume(node) then return false end
+  node:stop{ volume = "lost", grace = self.rng:pick{ 3, 30, 30 } }
+  self.c:sleep(self:period())
+  if is_last_writer or self.rng:chance(0.5) then self:start(node) end
+end)
+
+action("twin", "a second pod starts with the id of one that still runs",
+  { takes_down = true, on = "bare", weight = 1.5 }, function(self, node)
+  if self.rng:chance(0.6) then self.c.net:isolate(node, { for_ = self:period() }) end
+  self.c:sleep("0s..2s")
+  local twin = self:exists(node) and add(self, "twin", { id = node.id })
+  if not twin then return false end
+  self.c:sleep(2 * self:period())
+  if self.rng:chance(0.5) then
+    local either = self.rng:pick{ node, twin }
+    halt(self, either)
+    self.c:sleep(self:period())
+    self:start(either)
+  end
+end)
+
+action("restore", "a node goes back to an earlier snapshot of its volume",
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, node)
+  local snapshot = node:snapshot_volume()
+  self.c:sleep(self:period())
+  if not self:await(PATIENCE_S, function() return self.native.may_lose_volume(node) end) then
+    return false
+  end
+  halt(self, node)
+  if not self:exists(node) or node:up() then return false end
+  node:restore_volume(snapshot)
+  node:start()
+  await_ready(self, node)
+end)
+
+action("restore_all", "all nodes go back to snapshots of their volumes, which loses newer files",
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 0.6 }, function(self)
+  local snapshots = {}
+  for _, node in ipairs(self.c:nodes()) do snapshots[node] = node:snapshot_volume() end
+  self.c:sleep(self:period())
+  local nodes = self.c:nodes()
+  if #self.draw.some(self.rng, nodes, function(n) return snapshots[n] end) < #nodes then
+    return false
+  end
+  for _, node in ipairs(nodes) do node:kill() end
+  for _, node in ipairs(nodes) do node:restore_volume(snapshots[node]) end
+  for _, node in ipairs(nodes) do node:start() end
+end)
+
+action("wrong_volume", "a new pod starts on a copy of a peer's volume, or on another cluster's",
+  { is_exclusive = true, on = "bare" }, function(self, source)
+  if source.release ~= "current" then return false end
+  if self.rng:chance(0.5) then
+    self.former = self.former or self.c:cluster{ name = "former", readers = self.rng:int(0, 1) }
+    self.former:flush{ files = 3, bytes = "1KiB" }
+    self.c:sleep("1s")
+    source = self.rng:pick(self.former:nodes())
+  end
+  local node = add(self, "wrong_volume", { role = source.role, release = "current" })
+  if not node then return false end
+  node:kill()
+  node:restore_volume(source:snapshot_volume(), { from = source })
+  node:start()
+  self:await(PATIENCE_S, function() return self.c:sleep("1s") or not node:up() end)
+  if self:exists(node) and not node:up() then node:replace{ identity = "stable", volume = "lost" } end
+end)
+
+action("force", "all nodes but one are lost, and a new cluster is forced on the survivor",
+  { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, survivor)
+  if not survivor:ready() or #self.c:nodes{ release = "current" } < #self.c:nodes() then
+    return false
+  end
+  if self.rng:chance(0.5) then -- The survivor's log is then behind the committed one.
+    local period = self:period()
+    self.c.net:isolate(survivor, { for_ = period })
+    self.c:sleep(period)
+  end
+  self.forced_count = self.forced_count + 1
+  if not (self:exists(survivor) and survivor:ready()) or self.forced_count > 3 then return false end
+  local nodes = self.c:nodes()
+  for _, node in ipairs(nodes) do node:kill(self:options("n:kill")) end
+  survivor:start{ force_new_cluster = true }
+  concurrently(self, nodes, function(node)
+    self.c:sleep(self:period())
+    if not self:exists(node) or node:up() then return end
+    if node ~= survivor and self.rng:chance(0.3) then
+      node:replace{ identity = "stable", volume = "lost" }
+    else
+      node:start()
+    end
+  end)
+end)
+
+-- Faults -----------------------------------------------------------------------------------------
+
+action("fall_behind", "a node misses a part of the log that is then dropped, and needs a snapshot",
+  { takes_down = true, weight = 2.5 }, function(self, node)
+  local period = self:period()
+  if self.rng:chance(0.5) then self.c.net:isolate(node, { for_ = period }) else halt(self, node) end
+  self.c:sleep(period * 0.75)
+  self.c:truncate_log{ wait = false }
+  if self:exists(node) and node.release == "current" and self.rng:chance(0.15) then
+    node:corrupt_snapshot(self:options("n:corrupt_snapshot", { incoming = true }))
+    self:await(PATIENCE_S, function() return self:start(node) or self.c:sleep("2s") end)
+  end
+  self.c:sleep(period * 0.25)
+  self:start(node)
+end)
+
+action("crash_loop", "a node ends several times in a row, a few events after it has started",
+  { takes_down = true, weight = 2 }, function(self, node)
+  for _ = 1, self.rng:int(1, 3) do
+    local event = self.c:events(node) + self.draw.magnitude(self.rng, 1, 100)
+    node[self.rng:pick{ "kill_at", "kill_at", "stop_at" }](node, { event = event })
+    self:await(90, function() return not node:up() end)
+    self:start(node)
+    self.c:sleep("1ms")
+    if not node:up() then return end
+  end
+end)
+
+action("resize", "a volume is nearly too small for its files for a while", {}, function(self, node)
+  local used_bytes = 0
+  for _, file in ipairs(self.c:manifest()) do used_bytes = used_bytes + file.size_bytes end
+  node:resize(1 + used_bytes * self.rng:int(90, 150) // 100)
+  self.c:sleep(2 * self:period())
+  -- A successor has a volume of the same size.
+  for _, each in ipairs(self.c:nodes()) do each:resize("1TiB") end
+end)
+
+action("firewall", "a firewall forgets idle connections", {}, function(self, node)
+  local options = self:options("c.net:firewall", { for_ = 3 * self:period() })
+  self.c.net:firewall(node, "all", options)
+end)
+
+-- Attackers --------------------------------------------------------------------------------------
+
+--- Returns an attacker on the links of the node, and the next message of a random type, if one passes in time.
+local function capture(self, node)
+  local attacker, message = self.c:attacker{ on_path = { node, "all" } }, nil
+  for _ = 1, 2 do
+    self.c:go(function()
+      local seen = attacker:capture{ type = self.rng:pick(MESSAGE_TYPES) }
+      message = message or seen
+    end)
+  end
+  self:await(2 * self:period(), function() return message end)
+  return attacker, message
+end
+
+--- Returns another value for one field of the message.
+local function forge_field(self, message)
+  local changes = {}
+  for key, value in pairs(message.fields) do
+    if math.type(value) == "integer" and value >= 0 then
+      changes[#changes + 1] = { [key] = self.rng:pick{ 0, value + 1, value + 1000 } }
+    elseif type(value) == "string" and not ENVELOPE[key] then
+      changes[#changes + 1] = { [key] = self.rng:pick{ "", value:sub(1, -5), value .. "AAAA" } }
+    end
+  end
+  return self.draw.any(self.rng, changes)
+end
+
+action("replay", "an attacker sends a message again: later, changed, or to another node",
+  { weight = 1.5 }, function(self, node)
+  local attacker, message = capture(self, node)
+  if not message then return false end
+  attacker:replay(message)
+  for _ = 1, 3 do
+    attacker:replay(message, { to = self.rng:chance(0.4) and self.rng:pick(self.c:nodes()) or nil,
+      fields = self.rng:chance(0.5) and forge_field(self, message) or nil,
+      after = self:period() / 2 })
+  end
+  attacker:send(node, message.bytes:sub(1, self.rng:int(1, #message.bytes)))
+end)
+
+action("tamper", "an attacker changes a field of passing messages", {}, function(self, node)
+  local attacker, message = capture(self, node)
+  local fields = message and forge_field(self, message)
+  if not fields then return false end
+  attacker:tamper(self:options("a:tamper",
+    { type = message.type, fields = fields, for_ = self:period() }))
+end)
+
+action("drop", "an attacker discards the messages of one type", { weight = 2 }, function(self, node)
+  local attacker = self.c:attacker{ on_path = { node, "all" } }
+  attacker:drop(self:options("a:drop",
+    { type = self.rng:pick(MESSAGE_TYPES), for_ = self.draw.NEVER }))
+  self.c:sleep(2 * self:period())
+  attacker:stop()
+end)
+
+-- Kubernetes -------------------------------------------------------------------------------------
+
+local POD = { on = "pod", takes_down = true, weight = 3 }
+
+local function any_controller(self)
+  return self.c:controller(self.rng:pick(self.native.controllers(self.c)))
+end
+
+action("revision", "a controller rolls out a revision, which may be broken and is then undone",
+  merged(POD, { weight = 5 }), function(self)
+  local controller, is_broken = any_controller(self), self.rng:chance(0.2)
+  controller:rollout{ wait = false, crash_after = is_broken and self:period() / 2,
+    config = self.draw.config(self.rng, function() return 0.03 end, true) }
+  self:await(is_broken and self:period() or 3 * PATIENCE_S,
+    function() return controller:status().complete end)
+  if is_broken then controller:undo{ wait = false } end
+end)
+
+action("replicas", "a controller is scaled up or down, and back", merged(POD, {}), function(self)
+  local controller = any_controller(self)
+  local replicas = controller:status().replicas
+  controller:scale(math.max(0, replicas + self.rng:pick{ -2, -1, -1, 1, 1 }), { wait = false })
+  self.c:sleep(2 * self:period())
+  controller:patch{ replicas = replicas }
+end)
+
+action("delete_pod", "a pod is deleted or evicted", merged(POD, {}), function(self, node)
+  if self.rng:chance(0.7) then
+    node:delete_pod(self:options("n:delete_pod"))
+  else
+    node:evict(self:options("n:evict", { for_ = self:period() }))
+  end
+end)
+
+action("drain", "a Kubernetes Node is drained", merged(POD, {}), function(self, node)
+  local host = self.c:machine(node)
+  host:cordon()
+  host:drain{ timeout = PATIENCE_S }
+  self.c:sleep(self:period())
+  host:uncordon()
+end)
+
+action("host", "a Kubernetes Node loses power or the control plane, or is destroyed",
+  merged(POD, {}), function(self, node)
+  local host = self.c:machine(node)
+  if self.rng:chance(0.2) and self.native.may_lose_volume(node) then return host:destroy() end
+  if self.rng:chance(0.5) then host:power_off() else host:disconnect(self:options("m:disconnect")) end
+  self.c:sleep(self:period())
+  if node:pod() and self.rng:chance(0.4) then node:delete_pod{ force = true } end
+  self.c:sleep(self:period())
+  host:recover()
+end)
+
+--- Lists the actions for `replisim describe nemesis`.
+---@return string
+function actions.describe()
+  local lines = {}
+  for row, each in ipairs(actions.list) do
+    lines[row] = ("    %-13s %s\n"):format(each.name, each.about)
+  end
+  return table.concat(lines)
+end
+
+return actions

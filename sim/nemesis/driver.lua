@@ -1,0 +1,173 @@
+-- Schedules a nemesis that has actions or protocol events. It injects the faults of nemesis.c, and runs the actions of
+-- actions.lua concurrently. This module runs in the sandbox of a scenario.
+local actions = require "sim.nemesis.actions"
+local draw = require "sim.nemesis.draw"
+local tables = require "replisim.tables"
+
+local driver = {}
+
+-- A swarm includes each kind with one of these probabilities, multiplied by the kind's weight. The weighted kinds have
+-- many variants, or are the second half of most defects.
+local SWARM_SHARES = { 0.06, 0.1, 0.16 }
+local WEIGHTS = { kill = 4, stop = 3, rotate = 3, partition = 3, disk = 4, hostile = 2, link = 2,
+  snapshot = 2, pause = 2, leader = 2, corrupt = 2 }
+-- These kinds take effect in any cluster. Each swarm has one, so that no run is without a fault.
+local BASIC = { kill = true, stop = true, partition = true, pause = true, disk = true }
+local EVENT_SHARE = 0.2
+
+--- The state of a nemesis, which every action receives.
+---@class nemesis.Context
+---@field c replisim.Cluster
+---@field rng replisim.Rng
+---@field draw table the module sim.nemesis.draw
+---@field native table the functions and times of script_nemesis.c
+---@field config table<string, any> the keys that actions have changed for all nodes
+---@field busy table<any, boolean> the nodes, action names and locks that running actions hold
+---@field added table<string, integer> how many nodes each action has added
+---@field forced_count integer
+---@field former? replisim.Cluster another cluster, whose volumes `wrong_volume` uses
+local Context = {}
+Context.__index = Context
+
+--- Draws how long a fault lasts, in seconds.
+---@return number
+function Context:period()
+  return draw.seconds(self.rng, self.native.heal_min_s, self.native.heal_max_s)
+end
+
+--- Draws the options of a call.
+---@param call string
+---@param given? table<string, any>
+---@return table
+function Context:options(call, given)
+  return draw.options(self.rng, call, given)
+end
+
+--- Returns false if a pod with another name has replaced the node.
+---@param node replisim.Node
+---@return boolean
+function Context:exists(node)
+  return #draw.some(self.rng, self.c:nodes(), function(each) return each == node end) > 0
+end
+
+--- Starts the node, unless it was replaced.
+---@param node replisim.Node
+function Context:start(node)
+  if self:exists(node) then node:start() end
+end
+
+--- Waits as an operator does: running out of patience violates nothing. Returns whether the condition holds.
+---@param patience_s number
+---@param holds fun(): any
+---@return boolean
+function Context:await(patience_s, holds)
+  local deadline_s = self.c:now() + patience_s
+  while not holds() and self.c:now() < deadline_s do self.c:sleep("50ms..250ms") end
+  return holds() and true or false
+end
+
+--- Returns whether the action can be applied to the node now.
+local function is_eligible(self, action, node)
+  local pod = node:pod()
+  return node:up() and not self.busy[node]
+    and (action.on ~= "pod" or pod and pod.machine)
+    and (not action.takes_down or self.native.may_take_down(node))
+end
+
+--- Starts the action on `target`, or else on another node that is eligible.
+local function start_action(self, name, target)
+  local action, c = actions.by_name[name], self.c
+  local nodes = draw.some(self.rng, c:nodes(), function(node)
+    return is_eligible(self, action, node)
+  end)
+  local lock = action.is_exclusive and "cluster" or name
+  if #nodes == 0 or self.busy[lock] then return end
+  local node = draw.some(self.rng, nodes, function(each) return each == target end)[1]
+    or self.rng:pick(nodes)
+  local is_done = false
+  self.busy[lock], self.busy[node] = true, action.takes_down
+  -- The end of the scenario must not cut an action off while it has a node stopped.
+  c:eventually("the action " .. name .. " ends", function() return is_done end, "1h")
+  c:go(function()
+    if self:exists(node) and action.run(self, node) ~= false then
+      self.native.note_action()
+      c:sometimes("action " .. name, true)
+    end
+    self.busy[lock], self.busy[node], is_done = nil, nil, true
+  end)
+end
+
+--- Lists the requested kinds that fit this cluster.
+local function list_kinds(self, names)
+  local has_controllers = #self.native.controllers(self.c) > 0
+  local kinds = {}
+  for _, name in ipairs(names) do
+    if name == "everything" then
+      table.move(tables.nemesis, 1, #tables.nemesis, #kinds + 1, kinds)
+      for _, action in ipairs(actions.list) do kinds[#kinds + 1] = action.name end
+    else
+      kinds[#kinds + 1] = name
+    end
+  end
+  return draw.some(self.rng, kinds, function(name)
+    local on = actions.by_name[name] and actions.by_name[name].on
+    return on ~= (has_controllers and "bare" or "pod")
+  end)
+end
+
+local function draw_swarm(rng, kinds)
+  local share = rng:pick(SWARM_SHARES)
+  local basic = draw.any(rng, draw.some(rng, kinds, function(name) return BASIC[name] end))
+  local swarm = draw.some(rng, kinds, function(name)
+    local weight = WEIGHTS[name] or actions.by_name[name] and actions.by_name[name].weight or 1
+    return name == basic or rng:chance(math.min(1, share * weight))
+  end)
+  return #swarm > 0 and swarm or { draw.any(rng, kinds) }
+end
+
+---@param _ replisim.Cluster
+---@param name string
+---@return boolean
+function driver.is_action(_, name)
+  return name == "everything" or actions.by_name[name] ~= nil
+end
+
+---@param c replisim.Cluster
+---@param name string
+---@return boolean
+function driver.is_event(c, name)
+  return #draw.some(c.rng, c:protocol_events(), function(event) return event == name end) > 0
+end
+
+--- Starts the nemesis. script_nemesis.c has validated the options.
+---@param c replisim.Cluster
+---@param options table the options of c:nemesis
+---@param native table
+function driver.start(c, options, native)
+  local rng = c.rng
+  local self = setmetatable({ c = c, rng = rng, draw = draw, native = native, config = {},
+    busy = {}, added = {}, forced_count = 0 }, Context)
+  local kinds, events = list_kinds(self, options.faults or tables.nemesis), options.events or {}
+  if options.swarm ~= false then
+    local few = draw.some(rng, events, EVENT_SHARE)
+    kinds, events = draw_swarm(rng, kinds), #few > 0 and few or { draw.any(rng, events) }
+  end
+
+  local function inject(target)
+    if #kinds == 0 or c:now() >= native.until_s or native.has_returned() then return end
+    local kind = rng:pick(kinds)
+    if actions.by_name[kind] then
+      start_action(self, kind, target)
+    else
+      native.inject(kind, target)
+    end
+  end
+  local function milliseconds(seconds) return math.floor(seconds * 1000) end
+  c:every(("%dms..%dms"):format(milliseconds(native.every_min_s), milliseconds(native.every_max_s)),
+    function() inject(rng:chance(0.25) and c:leader() or nil) end)
+  draw.at_events(c, events, native.every_max_s * #events, function(node)
+    inject(rng:pick{ node, node, node, c:leader() or node, false } or nil)
+  end)
+end
+
+return driver
