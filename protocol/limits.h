@@ -152,6 +152,41 @@
 /* Bytes asked of the store, and sent to a peer, at a time. */
 #define RP_BODY_CHUNK_BYTES 262144u
 
+/* X(member, default, min, about): the limits that a simulation may lower, so that short runs reach them. A node reads
+ * them from its traits (release.h), and a real node always has the defaults. The protocol must be right with any value
+ * from `min` on. The defaults still size arrays and bound what a node accepts from its peers.
+ *
+ * Recovery leaves one place of `registrar_queue` to new flushes, so it needs two. `deletion_memory` must also hold the
+ * inputs of the largest merge, since it records which output replaces them (behaviour.md 1.8). */
+#define RP_LIMIT_TABLE(X)                                                                          \
+    X(deletion_memory, RP_DELETION_MEMORY_MAX, 8,                                                  \
+      "deletions, former registrations and requests that the manifest remembers")                  \
+    X(page_size, RP_WALK_PAGE_MAX, 1, "entries in one page of the manifest or of a listing")       \
+    X(registrar_queue, RP_REGISTRAR_QUEUE_MAX, 2, "files that wait for their registration")        \
+    X(registrar_window, 64, 1, "registrations that are proposed concurrently")                     \
+    X(registrar_batch, 1000, 1, "registrations in one command of a stopping Arc node")             \
+    X(rewrite_chain, 4096, 1, "versions that an unregistered rewrite may descend from")            \
+    X(merge_batch, RP_COMPLETION_SOURCES_MAX, 1, "files that one command of a merge replaces")     \
+    X(forward_queue, RP_FORWARD_QUEUE_MAX, 1, "commands that wait to be forwarded to the leader")  \
+    X(delete_queue, RP_DELETE_QUEUE_MAX, 1,                                                        \
+      "local copies that wait for their removal in Arc's releases")                                \
+    X(partial_files, RP_KEPT_COUNT_MAX, 1, "partial downloads that are kept for a later attempt")  \
+    X(handover_files, RP_LACKING_MAX, 1, "files that one message of a hand-over names")            \
+    X(crowded_nodes, RP_NODE_TABLE_CROWDED, 1,                                                     \
+      "records from which the node table forgets absent nodes early")
+
+#define RP_LIMIT_MEMBER(member, usual, min, about)  uint32_t member;
+#define RP_LIMIT_DEFAULT(member, usual, min, about) .member = (usual),
+struct rp_limits {
+    RP_LIMIT_TABLE(RP_LIMIT_MEMBER)
+};
+
+/* Returns the size of a page for a reader that takes at most `count_max` entries. */
+static inline size_t rp_limits_page(const struct rp_limits *limits, size_t count_max)
+{
+    return limits->page_size < count_max ? limits->page_size : count_max;
+}
+
 /* Connections of consensus (wire.md 9). */
 #define RP_RAFT_RETRY_NS  (250 * RP_NS_PER_MS) /* before a new dial */
 #define RP_RAFT_STUCK_NS  (10 * RP_NS_PER_S)   /* no byte was acknowledged: it is given up */

@@ -6,6 +6,7 @@
  * release.h explains them. */
 /* clang-format off */
 #define PHASE2                                                                                     \
+    .limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},                                                  \
     .mac_delimiter = RP_MAC_COLON,                                                                 \
     .mac_label = RP_MAC_UNLABELLED,                                                                \
     .mac_fields = RP_MAC_FIELDS_ANY,                                                               \
@@ -250,6 +251,7 @@ static const struct rp_traits TRAITS[RP_RELEASE_COUNT] = {
             .deletion_memory = RP_DELETIONS_TOMBSTONES,
             .merges = RP_MERGES_AS_A_WHOLE,
             .first_command_type_unknown = 12,
+            .limits = {RP_LIMIT_TABLE(RP_LIMIT_DEFAULT)},
         },
 };
 #pragma GCC diagnostic pop

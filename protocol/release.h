@@ -6,6 +6,7 @@
 #define REPLISIM_PROTOCOL_RELEASE_H
 
 #include "protocol/base/types.h"
+#include "protocol/limits.h"
 
 enum rp_release {
     RP_RELEASE_PHASE2,
@@ -316,6 +317,7 @@ struct rp_traits {
     enum rp_deletion_memory deletion_memory;
     enum rp_merge_rule merges;
     int first_command_type_unknown; /* from here on apply refuses what the leader takes from nobody */
+    struct rp_limits limits;        /* the same in all releases */
 };
 
 /* Never NULL for a valid release; constant memory. */

@@ -22,6 +22,20 @@
 ---@field count replisim.Count
 ---@field bytes? replisim.Size
 
+---@class (exact) replisim.Scenario.cluster.limits
+---@field deletion_memory? replisim.Count deletions, former registrations and requests that the manifest remembers
+---@field page_size? replisim.Count entries in one page of the manifest or of a listing
+---@field registrar_queue? replisim.Count files that wait for their registration
+---@field registrar_window? replisim.Count registrations that are proposed concurrently
+---@field registrar_batch? replisim.Count registrations in one command of a stopping Arc node
+---@field rewrite_chain? replisim.Count versions that an unregistered rewrite may descend from
+---@field merge_batch? replisim.Count files that one command of a merge replaces
+---@field forward_queue? replisim.Count commands that wait to be forwarded to the leader
+---@field delete_queue? replisim.Count local copies that wait for their removal in Arc's releases
+---@field partial_files? replisim.Count partial downloads that are kept for a later attempt
+---@field handover_files? replisim.Count files that one message of a hand-over names
+---@field crowded_nodes? replisim.Count records from which the node table forgets absent nodes early
+
 ---@class (exact) replisim.Scenario.cluster
 ---@field name? string
 ---@field writers? replisim.Count
@@ -44,6 +58,7 @@
 ---@field bootstrap? any[]|fun(params: table, drawn: table): any
 ---@field advertise? "address"|"name"
 ---@field env? replisim.Config|fun(params: table, drawn: table): any
+---@field limits? replisim.Scenario.cluster.limits|fun(params: table, drawn: table): any
 
 ---@class (exact) replisim.Scenario.network
 ---@field latency? replisim.Duration
@@ -159,6 +174,20 @@
 ---@class (exact) replisim.Cluster.cluster.license
 ---@field clustering? boolean
 
+---@class (exact) replisim.Cluster.cluster.limits
+---@field deletion_memory? replisim.Count deletions, former registrations and requests that the manifest remembers
+---@field page_size? replisim.Count entries in one page of the manifest or of a listing
+---@field registrar_queue? replisim.Count files that wait for their registration
+---@field registrar_window? replisim.Count registrations that are proposed concurrently
+---@field registrar_batch? replisim.Count registrations in one command of a stopping Arc node
+---@field rewrite_chain? replisim.Count versions that an unregistered rewrite may descend from
+---@field merge_batch? replisim.Count files that one command of a merge replaces
+---@field forward_queue? replisim.Count commands that wait to be forwarded to the leader
+---@field delete_queue? replisim.Count local copies that wait for their removal in Arc's releases
+---@field partial_files? replisim.Count partial downloads that are kept for a later attempt
+---@field handover_files? replisim.Count files that one message of a hand-over names
+---@field crowded_nodes? replisim.Count records from which the node table forgets absent nodes early
+
 ---@class (exact) replisim.Cluster.cluster
 ---@field name? string
 ---@field writers? replisim.Count
@@ -180,6 +209,7 @@
 ---@field bootstrap? any[]|fun(params: table, drawn: table): any
 ---@field advertise? "address"|"name"
 ---@field env? replisim.Config|fun(params: table, drawn: table): any
+---@field limits? replisim.Cluster.cluster.limits|fun(params: table, drawn: table): any
 
 ---@class (exact) replisim.Cluster.nemesis
 ---@field faults? string[]

@@ -46,6 +46,7 @@ struct job {
 };
 
 struct rp_compaction_watcher {
+    size_t replace_count_max; /* files that one command replaces */
     const struct rp_alloc *alloc;
     char *node_id;         /* owned */
     struct rp_view origin; /* that text, or a borrowed one */
@@ -240,6 +241,7 @@ int rp_compaction_new(const struct rp_traits *traits, const struct rp_alloc *all
         return RP_ERR_NOMEM;
     }
     rp_view_copy(id, node_id);
+    compaction->replace_count_max = traits->limits.merge_batch;
     bool is_until_seen = traits->compaction == RP_COMPACTION_UNTIL_SEEN;
     compaction->alloc = alloc;
     compaction->node_id = id;
@@ -436,6 +438,9 @@ static void list_operations(struct draft *draft)
 static int encode_fitting(struct rp_compaction_watcher *compaction, const struct draft *draft)
 {
     size_t count = draft->count;
+    if (draft->job->plan.step == STEP_REPLACE && count > compaction->replace_count_max) {
+        count = compaction->replace_count_max;
+    }
     for (;;) {
         rp_buffer_reset(&compaction->command);
         int error = rp_command_encode_batch(&compaction->command, draft->operations, count);

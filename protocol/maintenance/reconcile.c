@@ -124,6 +124,7 @@ int rp_reconcile_new(const struct rp_reconcile_settings *settings, const struct 
     }
     reconcile->alloc = alloc;
     reconcile->rules = rules_of(settings->traits->reconciliation);
+    reconcile->page_size = settings->traits->limits.page_size;
     reconcile->host = *settings->host;
     reconcile->settings = *settings;
     reconcile->settings.host = NULL;

@@ -16,7 +16,6 @@
 #include "protocol/limits.h"
 #include "protocol/maintenance/reconcile.h"
 
-#define RECONCILE_PAGE_MAX   RP_WALK_PAGE_MAX
 #define RECONCILE_MARKER_MAX 8
 /* Paths of one proposal, so that the command stays well within a frame. */
 #define RECONCILE_BATCH_BYTES_MAX (RP_FRAME_LENGTH_MAX / 4)
@@ -87,6 +86,7 @@ struct reconcile_item {
 };
 
 struct rp_reconcile {
+    size_t page_size;             /* of the manifest and of listings */
     const struct rp_alloc *alloc; /* borrowed */
     struct reconcile_rules rules;
     struct rp_reconcile_host host;

@@ -126,8 +126,8 @@ static int read_manifest(struct rp_reconcile *reconcile, const struct rp_file_en
     const struct rp_file_entry *last = NULL;
     struct rp_view cursor = {NULL, 0};
     int error = 0;
-    for (size_t count = RECONCILE_PAGE_MAX; error == 0 && count == RECONCILE_PAGE_MAX;) {
-        count = host->page(host->context, cursor, page, RECONCILE_PAGE_MAX);
+    for (size_t count = reconcile->page_size; error == 0 && count == reconcile->page_size;) {
+        count = host->page(host->context, cursor, page, reconcile->page_size);
         error = take_page(reconcile, page, count);
         if (last != NULL) {
             rp_file_entry_release(last);
@@ -163,7 +163,7 @@ static int next_prefix(struct rp_reconcile *reconcile)
 int reconcile_list_begin(struct rp_reconcile *reconcile)
 {
     const struct rp_file_entry **page =
-        rp_allocate(reconcile->alloc, RECONCILE_PAGE_MAX * sizeof *page);
+        rp_allocate(reconcile->alloc, reconcile->page_size * sizeof *page);
     int error = page == NULL ? RP_ERR_NOMEM : read_manifest(reconcile, page);
     rp_release(reconcile->alloc, (void *)page);
     if (error == 0 && reconcile->kept_count > 0) {
@@ -182,7 +182,7 @@ void reconcile_list_fill(const struct rp_reconcile *reconcile,
     action_out->kind = RP_RECONCILE_DO_LIST;
     action_out->prefix = rp_buffer_view(&reconcile->list_prefix);
     action_out->cursor = rp_buffer_view(&reconcile->list_cursor);
-    action_out->item_max = is_probe ? 1 : RECONCILE_PAGE_MAX;
+    action_out->item_max = is_probe ? 1 : reconcile->page_size;
 }
 
 void reconcile_list_clear(struct rp_reconcile *reconcile)

@@ -20,6 +20,7 @@ struct memo {
     uint64_t index, term;
     enum rp_admission admission; /* releases that refuse and remember alike share */
     enum rp_deletion_memory deletion_memory;
+    uint32_t deletion_count_max;
     enum rp_merge_rule merges;
     int first_command_type_unknown;
     uint32_t forwarded_commands;
@@ -162,6 +163,7 @@ static bool is_answer(const struct memo *memo, const struct question *question)
 {
     return is_same_command(memo, question) && memo->admission == question->traits->admission &&
            memo->deletion_memory == question->traits->deletion_memory &&
+           memo->deletion_count_max == question->traits->limits.deletion_memory &&
            memo->merges == question->traits->merges &&
            memo->first_command_type_unknown == question->traits->first_command_type_unknown &&
            memo->forwarded_commands == question->traits->forwarded_commands &&
@@ -199,6 +201,7 @@ static void remember(struct rp_entry_pool *pool, const struct question *question
     memo->term = question->term;
     memo->admission = question->traits->admission;
     memo->deletion_memory = question->traits->deletion_memory;
+    memo->deletion_count_max = question->traits->limits.deletion_memory;
     memo->merges = question->traits->merges;
     memo->first_command_type_unknown = question->traits->first_command_type_unknown;
     memo->forwarded_commands = question->traits->forwarded_commands;

@@ -293,9 +293,9 @@ static int forget(const struct pair *memory, struct rp_view path)
     return error;
 }
 
-static int forget_oldest(struct rp_state *state, const struct pair *memory)
+static int forget_oldest(struct rp_state *state, const struct pair *memory, size_t count_max)
 {
-    while (rp_tree_count(*memory->by_path) > RP_DELETION_MEMORY_MAX) {
+    while (rp_tree_count(*memory->by_path) > count_max) {
         struct rp_tree_walk walk;
         rp_tree_walk_first(&walk, *memory->in_order);
         const struct rp_file_entry *oldest = rp_file_entry_retain(rp_tree_walk_next(&walk));
@@ -328,7 +328,7 @@ static int remember(struct rp_state *state, const struct pair *memory,
     error = pair_put(memory, entry, &before);
     rp_file_entry_release(before);
     rp_file_entry_release(entry);
-    return error == 0 ? forget_oldest(state, memory) : error;
+    return error == 0 ? forget_oldest(state, memory, traits->limits.deletion_memory) : error;
 }
 
 int rp_state_remember(struct rp_state *state, const struct rp_traits *traits,

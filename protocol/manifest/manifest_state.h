@@ -104,7 +104,7 @@ RP_MUST_USE int rp_state_set_roles(struct rp_state *state, struct rp_view primar
 RP_MUST_USE int rp_state_drop_file(struct rp_state *state, struct rp_view path,
                                    const struct rp_file_entry **before_out);
 /* Remembers the deletion of a file at `index`, if the release does, and forgets the oldest beyond
- * RP_DELETION_MEMORY_MAX. `file`: what is kept of it, see rp_state.deleted. */
+ * the limit `deletion_memory`. `file`: what is kept of it, see rp_state.deleted. */
 RP_MUST_USE int rp_state_remember(struct rp_state *state, const struct rp_traits *traits,
                                   const struct rp_file_record *file, uint64_t index);
 /* Likewise a registration, by its RP_STATE_IDENTITY_BYTES. */

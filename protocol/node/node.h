@@ -33,6 +33,7 @@ struct rp_node_options {
     const struct rp_observer *observer; /* borrowed, or NULL */
     struct rp_entry_pool *pool;         /* borrowed */
     enum rp_release release;
+    const struct rp_traits *traits; /* borrowed; those of `release` with lower limits, or NULL */
     bool has_clustering_license;
 };
 

@@ -350,7 +350,7 @@ static void go_on(struct rp_forward_client *client)
 
 static int submit(struct rp_forward_client *client, const struct rp_forward_client_event *event)
 {
-    if (client->waiting.count >= RP_FORWARD_QUEUE_MAX) {
+    if (client->waiting.count >= client->settings.traits->limits.forward_queue) {
         return RP_ERR_FULL;
     }
     size_t length_bytes = event->command.length_bytes;

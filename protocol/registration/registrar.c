@@ -7,8 +7,6 @@
 #include "protocol/limits.h"
 #include "protocol/wire/json.h"
 
-/* Proposals under way at once, at best; halved when one times out, one more with each success. */
-#define WINDOW_MAX        64
 #define RETRY_FIRST_NS    RP_BACKOFF_FIRST_NS
 #define RETRY_MAX_NS      (10 * RP_NS_PER_S)
 #define COMMAND_BYTES_MAX RP_FRAME_LENGTH_MAX
@@ -18,7 +16,6 @@
 #define UNSEEN_MAX 3
 
 /* The last act (EV_STOP_BATCHED): limits of one batch, and the pause after one that found no leader. */
-#define BATCH_COUNT_MAX 1000
 #define BATCH_BYTES_MAX 262144
 #define BATCH_PAUSE_NS  (100 * RP_NS_PER_MS)
 
@@ -200,7 +197,8 @@ int rp_registrar_new(const struct rp_traits *traits, const struct rp_alloc *allo
     registrar->alloc = alloc;
     registrar->wake_ns = RP_TIME_NEVER;
     registrar->drain_ns = RP_TIME_NEVER;
-    registrar->window = keeps_until_seen(registrar) ? WINDOW_MAX : 1;
+    registrar->window =
+        keeps_until_seen(registrar) ? registrar->traits->limits.registrar_window : 1;
     rp_multimap_init(&registrar->by_path, alloc);
     rp_buffer_init(&registrar->command, alloc, COMMAND_BYTES_MAX);
     *registrar_out = registrar;
@@ -345,7 +343,7 @@ bool rp_registrar_has_room(const struct rp_registrar *registrar, size_t coming_c
 {
     /* What is under way may have to wait again. */
     size_t open_count = waiting_count(registrar) + under_way_count(registrar);
-    return open_count + coming_count < RP_REGISTRAR_QUEUE_MAX;
+    return open_count + coming_count < registrar->traits->limits.registrar_queue;
 }
 
 static int take_flushed(struct rp_registrar *registrar, const struct rp_registrar_event *event)
@@ -358,7 +356,8 @@ static int take_flushed(struct rp_registrar *registrar, const struct rp_registra
         return RP_ERR_STOPPED;
     }
     /* What an earlier life left came without asking, and takes nobody's room. */
-    if (waiting_count(registrar) - count_of(registrar, HELD) >= RP_REGISTRAR_QUEUE_MAX) {
+    if (waiting_count(registrar) - count_of(registrar, HELD) >=
+        registrar->traits->limits.registrar_queue) {
         registrar->counters.dropped += 1;
         return RP_ERR_FULL;
     }
@@ -394,9 +393,10 @@ static int take_recovered(struct rp_registrar *registrar, const struct rp_regist
     return 0;
 }
 
+/* The window is halved when a proposal times out, and grows by one with each success. */
 static void widen_window(struct rp_registrar *registrar)
 {
-    registrar->window += registrar->window < WINDOW_MAX ? 1 : 0;
+    registrar->window += registrar->window < registrar->traits->limits.registrar_window ? 1 : 0;
 }
 
 static void take_answer_for(struct rp_registrar *registrar, const struct rp_registrar_event *event,
@@ -692,7 +692,8 @@ static int encode_batch(struct rp_registrar *registrar, struct rp_batch_operatio
 {
     size_t bytes = 0;
     struct item *next, *item = registrar->lists[QUEUED].first;
-    for (*count_out = 0; item != NULL && *count_out < BATCH_COUNT_MAX; item = next) {
+    for (*count_out = 0; item != NULL && *count_out < registrar->traits->limits.registrar_batch;
+         item = next) {
         next = item->next;
         stamp(registrar, item);
         rp_buffer_reset(&registrar->command);
@@ -723,8 +724,8 @@ static bool propose_batch(struct rp_registrar *registrar, struct rp_registrar_ac
         return false;
     }
     size_t count = 0;
-    struct rp_batch_operation *operations =
-        rp_allocate(registrar->alloc, BATCH_COUNT_MAX * sizeof *operations);
+    struct rp_batch_operation *operations = rp_allocate(
+        registrar->alloc, registrar->traits->limits.registrar_batch * sizeof *operations);
     int error = operations == NULL ? RP_ERR_NOMEM : encode_batch(registrar, operations, &count);
     rp_release(registrar->alloc, operations);
     if (error != 0 || count == 0) {

@@ -79,8 +79,8 @@ static void adopt_leader_log_as_history(struct sim_pod *leader)
     struct rp_entry_pool *pool = NULL;
     struct rp_manifest *manifest = NULL;
     sim_must_succeed(rp_entry_pool_new(&world->alloc, &pool));
-    sim_must_succeed(rp_manifest_new(rp_release_traits(leader->life_release), &world->alloc, pool,
-                                     &UNHEARD, &manifest));
+    sim_must_succeed(rp_manifest_new(sim_world_traits(world, leader->life_release), &world->alloc,
+                                     pool, &UNHEARD, &manifest));
     RP_ASSERT(sim_raft_folder_replay(leader->folder, manifest) == 0);
     adopt_manifest_as_history(leader, manifest, "history-restored");
     rp_manifest_free(manifest);

@@ -238,7 +238,7 @@ static int make_raft(struct sim_pod *pod)
         .disk_latency_ns = world->spec.storage.latency_ns,
         .disk_sync_ns = world->spec.storage.sync_ns,
         .forced_generation = sim_history_take_order(pod),
-        .traits = rp_release_traits(pod->release),
+        .traits = sim_world_traits(pod->world, pod->release),
         .founders = world->founders,
         .founder_count = pod->is_bootstrap ? world->founder_count : 0,
         .log = pod->ports.log,
@@ -293,7 +293,7 @@ static void make_hostile(struct sim_pod *pod)
         .net = *sim_endpoint_port(pod->endpoint),
         .clock = pod->ports.clock,
         .random = {&pod->hostile_random, next_hostile},
-        .traits = rp_release_traits(pod->release),
+        .traits = sim_world_traits(pod->world, pod->release),
         .context = pod,
         .noted = note_misdeed,
     };
@@ -474,6 +474,7 @@ static int make_node(struct sim_pod *pod, char note[160])
         .observer = &pod->observer,
         .pool = pool_of(pod),
         .release = pod->release,
+        .traits = sim_world_traits(pod->world, pod->release),
         .has_clustering_license = pod->world->spec.cluster.has_clustering_license,
     };
     int error = rp_node_new(&options, &pod->node, note);

@@ -135,7 +135,7 @@ static struct sim_snapshot_damage random_snapshot_damage(const struct sim_pod *p
     sim_rng_init(&rng, pod->world->spec.seed, "snapshot-damage", sim_pod_label(pod),
                  sim_event_queue_now(pod->world->queue));
     return (struct sim_snapshot_damage){kind, sim_rng_next(&rng),
-                                        rp_release_traits(pod->life_release)};
+                                        sim_world_traits(pod->world, pod->life_release)};
 }
 
 static void publish_snapshot_fault(struct sim_pod *pod, const char *which)

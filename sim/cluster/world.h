@@ -74,6 +74,7 @@ struct sim_cluster_spec {
     bool is_env_key
         [SIM_CONFIG_KEYS_MAX]; /* by index: the pods' environment sets the key, so no file can */
     enum rp_release release;
+    struct rp_traits traits[RP_RELEASE_COUNT]; /* with the limits of this cluster */
     struct sim_node_spec *exceptions;
     size_t exception_count;
     bool is_tls;
@@ -153,6 +154,8 @@ rp_time_ns sim_world_true_now(const struct sim_world *world);
 /* Of a true time, in virtual seconds since time 0 (negative in set-up). */
 double sim_world_seconds(const struct sim_world *world, rp_time_ns true_ns);
 const struct sim_world_spec *sim_world_spec(const struct sim_world *world);
+/* Returns the traits of a release with the limits that the nodes of this cluster have. */
+const struct rp_traits *sim_world_traits(const struct sim_world *world, enum rp_release release);
 
 /* For tests of the checkers: from now on consensus transports ask for no proof at all. */
 void sim_world_trust_consensus(struct sim_world *world);

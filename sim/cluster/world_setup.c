@@ -265,6 +265,14 @@ void sim_world_spec_init(struct sim_world_spec *spec)
     spec->storage.capacity_bytes = 1024 * GIB;
     spec->limit_ns = 30 * 60 * RP_NS_PER_S;
     init_config(&spec->cluster.config);
+    for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release += 1) {
+        spec->cluster.traits[release] = *rp_release_traits(release);
+    }
+}
+
+const struct rp_traits *sim_world_traits(const struct sim_world *world, enum rp_release release)
+{
+    return &world->spec.cluster.traits[release];
 }
 
 void sim_world_spec_clear(struct sim_world_spec *spec)

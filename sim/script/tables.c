@@ -67,6 +67,17 @@ static json_t *config_key_json(size_t index)
                      "per_node", rp_config_is_of_one_node(rp_view_text(key->name)));
 }
 
+#define APPEND_LIMIT(member, usual, min, about)                                                    \
+    json_array_append_new(limits, json_pack("{ss si si ss}", "name", #member, "default",           \
+                                            (int)(usual), "min", (min), "about", (about)));
+
+static json_t *limits_json(void)
+{
+    json_t *limits = json_array();
+    RP_LIMIT_TABLE(APPEND_LIMIT)
+    return limits;
+}
+
 /* Adds the list `key` to `tables`. `item` is an expression in `row`. */
 #define ADD_LIST(tables, key, count, item)                                                         \
     do {                                                                                           \
@@ -93,6 +104,7 @@ int script_push_tables(lua_State *lua)
     ADD_LIST(tables, "nemesis", SIM_TROUBLE_COUNT, json_string(sim_trouble_name(row)));
     ADD_LIST(tables, "releases", RP_RELEASE_COUNT, json_string(rp_release_name(row)));
     ADD_LIST(tables, "properties", SIM_PROPERTY_COUNT, json_string(sim_property_name(row)));
+    json_object_set_new(tables, "limits", limits_json());
     sim_lua_push_json(lua, tables);
     return 1;
 }

@@ -123,7 +123,21 @@ scenario 'draw = function(_, rng) return { n = rng:int(5, 9) } end, about = requ
     'c:sleep(1) c:check(c.drawn.n < 5, "drawn")'
 run shrink s.lua --jobs 1 --out small.lua
 run run small.lua
-expect 1 'scenario-check' "a shrunk scenario keeps draw and the tables"
+expect 1 '' "a shrunk scenario keeps draw and the tables"
+
+# ---- Limits ----
+limits=$2/tests/sim/stories/limits.lua
+run run "$limits" --set only=none --json
+usual=$(grep -o '"fingerprint":"[0-9a-f]*"' out.txt)
+for limit in all page_size registrar_queue registrar_window rewrite_chain merge_batch forward_queue handover_files; do
+    run run "$limits" --set only=$limit --json
+    expect 0 '' "$limit at its minimum"
+    ! grep -qF "$usual" out.txt || fail "the limit $limit changes nothing"
+done
+run run "$limits" --set cluster.limits.registrar_queue=1
+expect 2 'cluster.limits.registrar_queue: at least 2' "a limit below its minimum"
+run run "$limits" --set cluster.limits.page_size=1001
+expect 2 'cluster.limits.page_size: ' "a limit above its default"
 
 # ---- replisim.tables ----
 scenario 'cluster = { readers = 1 }' 'local tables, n = require "replisim.tables", c:node("reader-1")

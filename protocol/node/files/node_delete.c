@@ -403,7 +403,8 @@ static void take_queued(struct rp_node *node, const struct rp_file_entry *entry)
     for (size_t index = RP_DELETE_WORKERS; index > 0; index -= 1) {
         idle = deletes->workers[index - 1].batch == NULL ? &deletes->workers[index - 1] : idle;
     }
-    bool is_full = idle == NULL && deletes->queue_count >= RP_DELETE_QUEUE_MAX && !is_listed(node);
+    bool is_full = idle == NULL && deletes->queue_count >= node->traits->limits.delete_queue &&
+                   !is_listed(node);
     struct queued_delete *item =
         is_full ? NULL : rp_allocate_zeroed(node->ports.alloc, sizeof *item);
     if (item == NULL) {

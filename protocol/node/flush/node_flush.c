@@ -7,9 +7,6 @@
 
 /* The flush path: hash the whole body, store it, queue its registration (behaviour.md 2). */
 
-/* A rewrite waits while this many earlier ones of its path are not registered. */
-#define LINEAGE_MAX 4096
-
 struct node_flush {
     struct rp_node *node;
     struct rp_flush_request *request;
@@ -354,7 +351,8 @@ static bool must_wait(const struct rp_node *node, const struct rp_flush_request 
     const struct rp_file_record *parent =
         is_rewrite ? rp_registrar_pending(node->flushes->registrar, request->path) : NULL;
     return (is_rewrite && node->file_facts[NODE_FILE_IS_UNLISTED](node, request->path)) ||
-           (parent != NULL && parent->lineage.hashes.length_bytes / RP_SHA256_HEX >= LINEAGE_MAX);
+           (parent != NULL && parent->lineage.hashes.length_bytes / RP_SHA256_HEX >=
+                                  node->traits->limits.rewrite_chain);
 }
 
 static struct rp_view join(uint8_t **at, struct rp_view first, struct rp_view second)

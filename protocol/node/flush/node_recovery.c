@@ -361,7 +361,7 @@ static void on_listed(void *owner, int error)
 static void list_next_page(struct node_recovery *recovery)
 {
     NODE_STORE(list, &recovery->call, on_listed, rp_view_make(NULL, 0),
-               rp_buffer_view(&recovery->cursor), RP_WALK_PAGE_MAX);
+               rp_buffer_view(&recovery->cursor), recovery->node->traits->limits.page_size);
 }
 
 /* ---- Waiting -------------------------------------------------------------------------------------- */

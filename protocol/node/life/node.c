@@ -141,7 +141,7 @@ static int init_node(struct rp_node *node, const struct rp_node_options *options
                      enum rp_config_judgement judgement)
 {
     node->phase = judgement == RP_CONFIG_STANDALONE ? NODE_STANDALONE : NODE_NEW;
-    node->traits = rp_release_traits(options->release);
+    node->traits = options->traits != NULL ? options->traits : rp_release_traits(options->release);
     node->ports = *options->ports;
     node->observer = options->observer;
     node->pool = options->pool;

@@ -93,7 +93,7 @@ static void on_listed(void *owner, int error)
 static void list_more(struct node_leftovers *leftovers)
 {
     NODE_STORE(list, &leftovers->call, on_listed, rp_view_make(NULL, 0),
-               rp_buffer_view(&leftovers->cursor), RP_WALK_PAGE_MAX);
+               rp_buffer_view(&leftovers->cursor), leftovers->node->traits->limits.page_size);
 }
 
 static void on_stages_removed(void *owner, int error)

@@ -201,11 +201,11 @@ static void on_listed(void *owner, int error)
         listing.last = listing.end[-1].path;
     }
     size_t count = rp_manifest_page(node->manifest, rp_buffer_view(&scrub->names_cursor), page,
-                                    RP_WALK_PAGE_MAX);
+                                    node->traits->limits.page_size);
     size_t taken = compare(node, &listing, page, count);
     if (taken < count && !listing.is_held_up) {
         last = listing.last;
-    } else if (taken < count || count == RP_WALK_PAGE_MAX) {
+    } else if (taken < count || count == node->traits->limits.page_size) {
         last = page[taken - 1]->path;
     }
     go_on_after(scrub, last, listing.is_held_up);
@@ -217,7 +217,7 @@ static void on_listed(void *owner, int error)
 static void list_names(struct node_scrub *scrub)
 {
     NODE_STORE(list, &scrub->names_call, on_listed, rp_view_make(NULL, 0),
-               rp_buffer_view(&scrub->names_cursor), RP_WALK_PAGE_MAX);
+               rp_buffer_view(&scrub->names_cursor), scrub->node->traits->limits.page_size);
 }
 
 static void on_names_timer(void *context)

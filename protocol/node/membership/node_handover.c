@@ -82,6 +82,7 @@ static void build_handover_file_list(struct node_handover *handover)
 {
     struct rp_node *node = handover->node;
     const struct rp_file_entry *page[PAGE_MAX];
+    const size_t page_size = rp_limits_page(&node->traits->limits, PAGE_MAX);
     struct rp_view cursor = rp_view_make(NULL, 0);
     size_t max =
         rp_manifest_file_count(node->manifest) + rp_manifest_deletion_count(node->manifest);
@@ -90,8 +91,8 @@ static void build_handover_file_list(struct node_handover *handover)
     if (handover->files == NULL) {
         return;
     }
-    for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
-        count = rp_manifest_page(node->manifest, cursor, page, PAGE_MAX);
+    for (size_t count = page_size; count == page_size;) {
+        count = rp_manifest_page(node->manifest, cursor, page, page_size);
         for (size_t row = 0; row < count; row += 1) {
             handover->files[handover->file_count++].entry = page[row];
             cursor = page[row]->path;
@@ -305,7 +306,8 @@ static void select_files_to_verify(struct node_handover *handover, uint64_t peer
     struct rp_heartbeat *question = &handover->question;
     size_t paths_bytes = 0;
     question->verify_count = 0;
-    for (size_t row = 0; row < handover->file_count && question->verify_count < RP_LACKING_MAX;
+    for (size_t row = 0; row < handover->file_count &&
+                         question->verify_count < handover->node->traits->limits.handover_files;
          row += 1) {
         const struct local_file *file = &handover->files[row];
         struct rp_view path = file->entry->path;

@@ -139,15 +139,16 @@ static void register_missing(struct rp_node *node)
 {
     const struct rp_node_record *records[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
+    const size_t page_size = rp_limits_page(&node->traits->limits, PAGE_MAX);
     size_t count;
     do {
-        count = rp_manifest_node_page(node->manifest, cursor, records, PAGE_MAX);
+        count = rp_manifest_node_page(node->manifest, cursor, records, page_size);
         for (size_t row = 0; row < count; row += 1) {
             register_node(node, records[row]);
             cursor = records[row]->id;
             rp_node_record_release(records[row]); /* the manifest keeps it through this call */
         }
-    } while (count == PAGE_MAX);
+    } while (count == page_size);
     node->membership->has_unregistered =
         rp_manifest_node_count(node->manifest) > rp_peers_count(node->peers);
 }
@@ -220,7 +221,7 @@ static bool is_asked_for_files(const struct rp_node *node)
 /* Checks are counted, not time: a process that was paused has heard from nobody meanwhile. */
 static bool is_gone_for_long(const struct rp_node *node, const struct rp_peer *peer)
 {
-    bool is_crowded = rp_manifest_node_count(node->manifest) >= RP_NODE_TABLE_CROWDED;
+    bool is_crowded = rp_manifest_node_count(node->manifest) >= node->traits->limits.crowded_nodes;
     if (!is_crowded && is_asked_for_files(node)) {
         return false;
     }

@@ -186,7 +186,7 @@ static void add_missing_file_to_ack(struct rp_node *node, struct rp_heartbeat_ac
     if (ack->lacking == NULL) {
         ack->lacking = rp_arena_allocate(&node->scratch, RP_LACKING_MAX * sizeof *ack->lacking);
     }
-    if (ack->lacking == NULL || ack->lacking_count == RP_LACKING_MAX ||
+    if (ack->lacking == NULL || ack->lacking_count == node->traits->limits.handover_files ||
         *paths_bytes > HANDOVER_PATHS_BYTES_MAX) {
         ack->is_lacking_more = true;
     } else {
@@ -198,13 +198,14 @@ static void add_missing_file_to_ack(struct rp_node *node, struct rp_heartbeat_ac
 static void scan_for_missing_files(struct rp_node *node, struct rp_heartbeat_ack *ack)
 {
     const struct rp_file_entry *page[PAGE_MAX];
+    const size_t page_size = rp_limits_page(&node->traits->limits, PAGE_MAX);
     struct rp_view cursor = rp_view_make(NULL, 0); /* borrowed from the manifest */
     size_t paths_bytes = 0;
     for (size_t row = 0; row < ack->verified_count; row += 1) {
         paths_bytes += ack->verified[row].path.length_bytes;
     }
-    for (size_t count = PAGE_MAX; count == PAGE_MAX && !ack->is_lacking_more;) {
-        count = rp_manifest_page(node->manifest, cursor, page, PAGE_MAX);
+    for (size_t count = page_size; count == page_size && !ack->is_lacking_more;) {
+        count = rp_manifest_page(node->manifest, cursor, page, page_size);
         for (size_t row = 0; row < count; row += 1) {
             cursor = page[row]->path;
             if (!rp_presence_holds(node->presence, page[row])) {

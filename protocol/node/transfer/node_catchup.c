@@ -48,9 +48,9 @@ struct node_catchup {
 
 static int give_present(struct rp_node *node, struct rp_view cursor, struct rp_catchup_event *page)
 {
-    page->entry_count =
-        rp_manifest_page(node->manifest, cursor, node->catchup->page, RP_WALK_PAGE_MAX);
-    page->is_last = page->entry_count < RP_WALK_PAGE_MAX;
+    const size_t page_size = node->traits->limits.page_size;
+    page->entry_count = rp_manifest_page(node->manifest, cursor, node->catchup->page, page_size);
+    page->is_last = page->entry_count < page_size;
     return 0;
 }
 
@@ -85,7 +85,8 @@ static int give_copied(struct rp_node *node, struct rp_view cursor, struct rp_ca
     struct page_list *list = &node->catchup->list;
     (void)cursor; /* the copy is gone through once */
     int error = fill_list(node);
-    while (error == 0 && list->next < list->count && page->entry_count < RP_WALK_PAGE_MAX) {
+    while (error == 0 && list->next < list->count &&
+           page->entry_count < node->traits->limits.page_size) {
         node->catchup->page[page->entry_count++] =
             rp_file_entry_retain(list->entries[list->next++]);
     }
@@ -119,7 +120,7 @@ static int give_keyed(struct rp_node *node, struct rp_view cursor, struct rp_cat
     }
     list->is_keyed = true;
     size_t first = first_after(list, cursor);
-    size_t end = list->count - first > RP_WALK_PAGE_MAX ? first + RP_WALK_PAGE_MAX : list->count;
+    size_t end = first + rp_limits_page(&node->traits->limits, list->count - first);
     for (size_t row = first; row < end; row += 1) {
         const struct rp_file_entry *entry =
             rp_manifest_file(node->manifest, list->entries[row]->path);
@@ -430,8 +431,9 @@ static void end_rescan(struct rp_node *node)
  * or end. */
 static bool rescan_page(struct rp_node *node)
 {
+    const size_t page_size = rp_limits_page(&node->traits->limits, RESCAN_PAGE_MAX);
     size_t count = rp_manifest_page(node->manifest, rp_buffer_view(&node->catchup->rescan_cursor),
-                                    node->catchup->page, RESCAN_PAGE_MAX);
+                                    node->catchup->page, page_size);
     size_t taken = 0;
     for (; taken < count; taken += 1) {
         if (!may_be_missing(node, node->catchup->page[taken])) {
@@ -450,7 +452,7 @@ static bool rescan_page(struct rp_node *node)
             taken = 0; /* out of memory: this page again, later */
         }
     }
-    bool is_last = taken == count && count < RESCAN_PAGE_MAX;
+    bool is_last = taken == count && count < page_size;
     bool is_held_up = taken < count;
     for (size_t row = 0; row < count; row += 1) {
         rp_file_entry_release(node->catchup->page[row]);
@@ -588,9 +590,9 @@ static uint64_t count_missing(struct rp_node *node, struct rp_view prefix)
     const struct rp_file_entry *exact = rp_manifest_file(node->manifest, prefix);
     uint64_t missing_count = exact != NULL && is_unread(node, exact, &covered, &is_filled);
     for (bool has_more = true; has_more;) {
-        size_t count =
-            rp_manifest_page(node->manifest, cursor, node->catchup->page, RP_WALK_PAGE_MAX);
-        has_more = count == RP_WALK_PAGE_MAX;
+        size_t count = rp_manifest_page(node->manifest, cursor, node->catchup->page,
+                                        node->traits->limits.page_size);
+        has_more = count == node->traits->limits.page_size;
         for (size_t row = 0; row < count; row += 1) {
             const struct rp_file_entry *entry = node->catchup->page[row];
             has_more = has_more && rp_view_starts_with(entry->path, prefix);

@@ -136,7 +136,7 @@ bool node_partial_put(struct node_worker *worker, const struct rp_file_entry *en
     struct rp_node *node = worker->node;
     struct node_partial *partial = worker->partial;
     RP_ASSERT(partial != NULL);
-    if (!partial->has_place && node->pulls->partial_count >= RP_KEPT_COUNT_MAX) {
+    if (!partial->has_place && node->pulls->partial_count >= node->traits->limits.partial_files) {
         return false;
     }
     node->pulls->partial_count += !partial->has_place;

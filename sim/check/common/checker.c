@@ -158,7 +158,7 @@ rp_time_ns check_clock(const struct check_pod *pod)
 
 const struct rp_traits *check_traits(const struct check_pod *pod)
 {
-    return rp_release_traits(sim_pod_release(pod->pod));
+    return sim_world_traits(pod->checks->world, sim_pod_release(pod->pod));
 }
 
 const struct rp_manifest *check_manifest_of(struct check_pod *pod)

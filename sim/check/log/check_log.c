@@ -369,8 +369,8 @@ static struct rp_manifest *replayed(struct sim_checks *checks, enum rp_release r
     const struct log *log = checks->state[CHECK_LOG];
     struct rp_manifest *fresh = NULL;
     struct rp_manifest_events events = {0};
-    sim_must_succeed(
-        rp_manifest_new(rp_release_traits(release), checks->alloc, pool, &events, &fresh));
+    sim_must_succeed(rp_manifest_new(sim_world_traits(checks->world, release), checks->alloc, pool,
+                                     &events, &fresh));
     if (log->beginning.length_bytes != 0) {
         sim_must_succeed(rp_manifest_restore(fresh, log->beginning, 0));
     }

@@ -82,6 +82,7 @@ static struct model_history *model_history_for_pod(struct check_pod *pod)
     struct model_history *history = &histories->of[release];
     if (history->count == 0) {
         model_init(&history->model, release, pod->checks->alloc, pod->checks->paths);
+        history->model.remembered_max = check_traits(pod)->limits.deletion_memory;
         add_outcome(history, (struct command_outcome){.is_beginning = true});
     }
     return history;

@@ -8,9 +8,8 @@
 #include "protocol/manifest/command_decode.h"
 #include "sim/base/arena.h"
 
-/* The limits of behaviour.md 1.1 and 1.7. */
+/* The limit of behaviour.md 1.1. */
 #define TOKEN_BYTES_MAX 128u
-#define REMEMBERED_MAX  65536u
 
 struct model_past_registration {
     const struct model_past_registration *next;
@@ -82,7 +81,7 @@ const struct model_file *model_file(const struct model *model, const struct sim_
 
 bool model_has_exact_history(const struct model *model)
 {
-    return !model->has_gaps && model->counts.former_count <= REMEMBERED_MAX;
+    return !model->has_gaps && model->counts.former_count <= model->remembered_max;
 }
 
 /* Returns the path's record, which stays valid until a new path is added. */
@@ -275,7 +274,8 @@ static void record_request_and_flag_replay(struct model *model, uint64_t request
     if (request_id == 0) {
         return;
     }
-    for (size_t row = 0; row < model->request_count; row += 1) {
+    const size_t count = model->request_count, max = model->remembered_max;
+    for (size_t row = count > max ? count - max : 0; row < count; row += 1) {
         model->has_replay = model->has_replay || (is_change && model->requests[row] == request_id);
     }
     *SIM_APPEND_IN(model->alloc, model->requests, model->request_count, model->requests_max) =

@@ -96,6 +96,7 @@ struct model {
     struct model_file *files;     /* by path number */
     struct model_nodes nodes;
     struct model_counts counts;
+    size_t remembered_max; /* behaviour.md 1.7; set by the owner */
     bool has_gaps; /* the model was loaded from a manifest, so it lacks the earlier history */
     /* The merge sources whose deletions have referred to a merge output, since the last time that no merge was
      * pending. */

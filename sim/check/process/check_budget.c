@@ -128,7 +128,8 @@ static void on_walk_end(struct check_pod *pod, const struct rp_observation *seen
     const struct budget *budget = pod->process_state[CHECK_BUDGET];
     rp_time_ns took_ns = check_clock(pod) - budget->walk_began_ns;
     uint64_t pauses = took_ns / RP_WALK_PAUSE_NS;
-    uint64_t bound = budget->walk_entries + budget->walk_registered + pauses * RP_WALK_PAGE_MAX;
+    uint64_t bound = budget->walk_entries + budget->walk_registered +
+                     pauses * check_traits(pod)->limits.page_size;
     sim_reach_checked(pod->checks->reach, SIM_PROP_STEP_BUDGET);
     if (budget->walk_offered > bound) {
         check_violate(
@@ -157,7 +158,7 @@ static void on_announced(struct check_pod *pod, const struct rp_observation *see
     }
     end_page(pod->checks);
     budget->walk_offered += 1;
-    if (budget->walk_offered % RP_WALK_PAGE_MAX == 0) {
+    if (budget->walk_offered % check_traits(pod)->limits.page_size == 0) {
         begin_page(pod);
     }
 }

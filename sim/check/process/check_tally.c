@@ -90,15 +90,15 @@ static void process_ends(struct check_pod *pod, bool is_crash)
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct rp_node *node = sim_pod_node(pod->pod);
+    const unsigned kept_max = check_traits(pod)->limits.partial_files;
     struct rp_node_tally tally;
     (void)seen;
     if (node != NULL && rp_node_tally(node, &tally) &&
-        (tally.inbound_count > RP_INBOUND_COUNT_MAX || tally.kept_count > RP_KEPT_COUNT_MAX)) {
+        (tally.inbound_count > RP_INBOUND_COUNT_MAX || tally.kept_count > kept_max)) {
         check_violate(
             pod, SIM_PROP_BOUNDED_STATE, "count/limit",
             "the node has %zu inbound connections and %zu partial files, and room for %u and %u",
-            tally.inbound_count, tally.kept_count, (unsigned)RP_INBOUND_COUNT_MAX,
-            RP_KEPT_COUNT_MAX);
+            tally.inbound_count, tally.kept_count, (unsigned)RP_INBOUND_COUNT_MAX, kept_max);
     }
 }
 

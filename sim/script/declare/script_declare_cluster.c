@@ -247,6 +247,22 @@ static void read_files(const struct script_value *value)
     script_of(value->lua)->file_count += cluster->file_count;
 }
 
+#define LIMIT_OPTION(member, usual, least, about)                                                  \
+    {#member,           SCRIPT_COUNT,   .to = CLUSTER(traits[0].limits.member),                    \
+     .min = (least),    .max = (usual), .if_smaller = ": at least " #least,                        \
+     .summary = (about)},
+static const struct script_option limit_options[] = {RP_LIMIT_TABLE(LIMIT_OPTION){0}};
+
+/* All releases get the same limits, since some of them shape the replicated state. */
+static void read_limits(const struct script_value *value)
+{
+    struct sim_cluster_spec *cluster = value->target;
+    script_read_value(value);
+    for (size_t release = 1; release < RP_RELEASE_COUNT; release += 1) {
+        cluster->traits[release].limits = cluster->traits[0].limits;
+    }
+}
+
 static void read_restart(const struct script_value *value)
 {
     script_of(value->lua)->restart_ns = script_read_number(value);
@@ -286,6 +302,7 @@ const struct script_option script_cluster_options[] = {
     {"advertise", SCRIPT_WORD, .to = CLUSTER(advertises_names), .pass = 1,
      .words = SCRIPT_WORDS("address", "name")},
     {"env", SCRIPT_CONFIG, .is_manual = true, COMPUTED},
+    {"limits", SCRIPT_TABLE, .read = read_limits, .options = limit_options, .pass = 4, COMPUTED},
     {0},
 };
 

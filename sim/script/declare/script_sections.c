@@ -123,6 +123,7 @@ static size_t table_name_prefix_length(const char *key, const char *path)
         {"cluster.capacities", 1}, {"cluster.config", 1},   {"cluster.configs", 2},
         {"cluster.consensus", 1},  {"cluster.env", 1},      {"cluster.files", 1},
         {"cluster.license", 1},    {"cluster.releases", 1}, {"cluster.zones", 1},
+        {"cluster.limits", 1},
     };
     size_t depth = 0, length = strcspn(path, ".");
     for (const char *at = key; at < path; at += 1) {

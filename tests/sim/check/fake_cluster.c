@@ -30,6 +30,12 @@ const struct sim_world_spec *sim_world_spec(const struct sim_world *world)
     return &QUICK;
 }
 
+const struct rp_traits *sim_world_traits(const struct sim_world *world, enum rp_release release)
+{
+    (void)world;
+    return rp_release_traits(release);
+}
+
 struct sim_paths *sim_world_paths(struct sim_world *world)
 {
     return &world->paths;
