@@ -101,7 +101,7 @@ const struct cli_command cli_explain_command = {
         "Finds out why a run fails. "
         "The run is repeated without some of its faults until only those\n"
         "are left that the failure needs. You read\n"
-        "  - which faults these are, and what happens without each of them,\n"
+        "  - which faults these are, and whether the whole run passes without each of them,\n"
         "  - what the nodes did before the failure, the file and the property concerned first,\n"
         "  - the rule that was broken.\n"
         "This takes some 20 runs. Ctrl-C ends the search and prints what it found.\n",

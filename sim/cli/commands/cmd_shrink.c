@@ -124,7 +124,7 @@ const struct cli_command cli_shrink_command = {
     .usage = "FILE.lua --seed N [OPTION...]",
     .prose =
         "Makes a failing scenario small. The run is repeated with fewer faults, nodes, files and\n"
-        "parameters, and with shorter times, "
+        "settings, and with shorter times, "
         "as long as the same property fails at the same place.\n"
         "What is left is written as a scenario that needs no other file: "
         "keep it as a test, or read\n"

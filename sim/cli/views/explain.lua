@@ -83,7 +83,9 @@ end
 ---@param explanation explain.Document
 function explain.text(out, explanation)
   local property, rule = explanation.failure.property, explanation.rule
-  if explanation.majority_lost then out.line("the majority of voters was lost %s", explanation.majority_lost) end
+  if explanation.majority_lost then
+    out.line("the majority of voters was lost %s", explanation.majority_lost)
+  end
   print_failure(out, explanation.failure, explanation.first)
   print_faults(out, explanation)
   print_reduced_run(out, explanation)

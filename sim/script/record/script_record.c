@@ -119,6 +119,9 @@ static enum script_call_kind recorded_kind(const struct script_call *call)
     if (strcmp(call->name, "n:query") == 0) {
         return SCRIPT_CALL_WORK; /* The node pulls the files that a query missed. */
     }
+    if (strcmp(call->name, "c:warn") == 0) {
+        return SCRIPT_CALL_LOOK; /* The small scenario keeps the warning. */
+    }
     if (strcmp(script_call_method(call), "wait") == 0) {
         return call->parameters[0].type == SCRIPT_FUNCTION ? SCRIPT_CALL_JUDGE : SCRIPT_CALL_WAIT;
     }
@@ -134,10 +137,11 @@ static void write_call(lua_State *lua)
     struct script_record *record = script->record;
     struct sim_builder *text = &record->text;
     sim_builder_truncate(text, 0);
-    bool is_good = !script->is_condition && lua_gettop(lua) >= 1 && put_receiver(lua, text);
+    const enum script_call_kind kind = recorded_kind(call);
+    const bool is_polled = script->is_condition && kind != SCRIPT_CALL_LOOK;
+    bool is_good = !is_polled && lua_gettop(lua) >= 1 && put_receiver(lua, text);
     sim_builder_format(text, ":%s", script_call_method(call));
     /* A function cannot be told; that somebody waited can. */
-    const enum script_call_kind kind = recorded_kind(call);
     record->has_call = is_good && (kind == SCRIPT_CALL_JUDGE || put_arguments(lua, text));
     record->number += 1;
     if (record->has_call) {

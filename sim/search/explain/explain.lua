@@ -49,8 +49,8 @@ local function describe_trial_outcome(target, run)
   return ("fails in another way: %s at %s%s"):format(failure.property, failure.place, message)
 end
 
---- Returns the necessary and the contributing faults. The reduced run cannot decide this: a fault that it needs may have
---- a substitute among those that the search removed.
+--- Returns the necessary and the contributing faults. The reduced run cannot decide this: a fault that it needs may
+--- have a substitute among those that the search removed.
 local function rerun_without_each_fault(small, record, trials)
   local text, necessary, contributing = small.replay.text, {}, {}
   local faults = units.faults(units.analyze(text))
@@ -61,7 +61,8 @@ local function rerun_without_each_fault(small, record, trials)
     local one_line = text:sub(fault.node.first, fault.node.last):gsub("[ \t\n]+", " ")
     local without = describe_trial_outcome(small.failure, run)
     table.insert(without == "passes" and necessary or contributing, {
-      fault = recording.with_paths(record, guards.unwrap(units.analyze(one_line))), without = without,
+      fault = recording.with_paths(record, guards.unwrap(units.analyze(one_line))),
+      without = without,
     })
   end
   return necessary, contributing
@@ -70,8 +71,9 @@ end
 --- Ignores a cluster that has no leader because it has no voters at all.
 local function describe_majority_loss(small, record)
   local violation = recording.find_violation(record, small.failure)
-  if violation and violation.no_leader:find(" voters") then return "before this failure: " .. violation.no_leader end
-  return small.first.no_leader:find(" voters") and "by the end of the run: " .. small.first.no_leader or nil
+  local before, at_end = violation and violation.no_leader or "", small.first.no_leader
+  if before:find(" voters") then return "before this failure: " .. before end
+  return at_end:find(" voters") and "by the end of the run: " .. at_end or nil
 end
 
 --- Returns a JSON object with its members in this order (sim/base/lua/json.lua).

@@ -1,7 +1,10 @@
 -- Builds the output file of `replisim shrink`: a header comment, and the shrunk scenario with the original's warnings.
+local recording = require "sim.search.shrink.recording"
+
 local file = {}
 
 local COMMENT_BYTES_MAX = 400
+local WARNINGS_MAX = 32 -- as many as a run keeps
 local RUN = "\n  run = function(c)"
 
 local function format_comment_line(template, ...)
@@ -10,21 +13,15 @@ local function format_comment_line(template, ...)
   return "-- " .. shown .. (#text > #shown and "...\n" or "\n")
 end
 
---- Returns the source of a c:warn call. \xNN escapes in the warning are kept, so Lua reads them as the original bytes.
-local function format_warn_call(warning)
-  local escaped = warning.text:gsub('()(["\\])', function(at, byte)
-    if not warning.text:find("^\\x[0-9a-f][0-9a-f]", at) then return "\\" .. byte end
-  end)
-  return ('\n    c:warn("%s"%s)'):format(escaped, warning.first and ", { first = true }" or "")
-end
-
 --- Restores the calls of c:warn, which the search removes because no failure depends on them. They go to the top of
 --- `run`, or into a wrapper if that function is written in another way.
 local function restore_warn_calls(small)
-  local text, is_kept, calls = small.text, {}, {}
-  for _, warning in ipairs(small.last.remarks.warnings) do is_kept[warning.text] = true end
-  for _, warning in ipairs(small.first.remarks.warnings) do
-    if not is_kept[warning.text] then calls[#calls + 1] = format_warn_call(warning) end
+  local text, is_seen, calls = small.text, {}, {}
+  for _, source in ipairs(recording.read(small.record).warnings) do
+    local call = source:gsub("^[%w_]+", "c") -- A warning belongs to the run, whichever cluster gave it.
+    local is_new = not is_seen[call] and not text:find(call, 1, true)
+    if is_new and #calls < WARNINGS_MAX then calls[#calls + 1] = "\n    " .. call end
+    is_seen[call] = true
   end
   if #calls == 0 then return text end
   local _, last = text:find(RUN, 1, true)

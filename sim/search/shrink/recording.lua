@@ -29,6 +29,7 @@ local recording = {}
 ---@field sections table<string, string> the source of each field of the scenario's table
 ---@field calls shrink.Call[] in the order in which they began
 ---@field files shrink.File[]
+---@field warnings string[] the calls of c:warn
 ---@field fault_count integer
 ---@field end_ns? integer when the `run` function returned
 ---@field violations shrink.Violation[]
@@ -49,6 +50,7 @@ local readers = {}
 
 function readers.C(record, state, line)
   local number, begin_ns, task, kind, source = split_tab_fields(line, 4)
+  if kind == "look" then return table.insert(record.warnings, source) end
   local call = { kind = kind, source = source, task = task, begin_ns = begin_ns }
   call.previous, state.latest[task] = state.latest[task], call
   if call.previous then call.previous.next = call end
@@ -96,7 +98,8 @@ end
 
 function readers.V(record, _, line)
   local time_ns, property, place, no_leader = split_tab_fields(line, 3)
-  table.insert(record.violations, { time_ns = time_ns, property = property, place = place, no_leader = no_leader })
+  table.insert(record.violations,
+    { time_ns = time_ns, property = property, place = place, no_leader = no_leader })
 end
 
 function readers.T(record, _, line)
@@ -107,7 +110,9 @@ end
 ---@param text string
 ---@return shrink.Recording
 function recording.read(text)
-  local record = { sections = {}, calls = {}, files = {}, violations = {}, fault_count = 0 }
+  local record = {
+    sections = {}, calls = {}, files = {}, warnings = {}, violations = {}, fault_count = 0,
+  }
   local state = { numbered = {}, latest = {}, flush_count = 0 }
   for line, ending in text:gmatch("([^\n]*)(\n?)") do
     local reader = ending ~= "" and readers[line:match("^(.)\t")]
@@ -126,7 +131,8 @@ end
 ---@return shrink.Violation?
 function recording.find_violation(record, failure)
   for _, violation in ipairs(record.violations) do
-    if violation.property == failure.property and violation.place == failure.place then return violation end
+    local is_same = violation.property == failure.property and violation.place == failure.place
+    if is_same then return violation end
   end
   return nil
 end

@@ -2,12 +2,13 @@
 --
 -- The search starts from the recorded run, rewritten call by call. If that does not fail in the same way, for example
 -- because the failure is a check of the script, it starts from the flattened source. It then removes faults, other
--- statements and table fields, and weakens numbers, until nothing changes.
+-- statements, table fields and nodes, and weakens numbers, until nothing changes.
 local edit = require "sim.search.shrink.edit"
 local flatten = require "sim.search.shrink.flatten"
 local fold = require "sim.search.shrink.fold"
 local guards = require "sim.search.shrink.guards"
 local lua_tree = require "sim.search.shrink.lua_tree"
+local nodes = require "sim.search.shrink.nodes"
 local recording = require "sim.search.shrink.recording"
 local reduce = require "sim.search.shrink.reduce"
 local retell = require "sim.search.shrink.retell"
@@ -96,6 +97,8 @@ function Search:round()
   self:try { fold.sleeps(self.tree) }
   begin_phase("leaving out parameters")
   for depth = 0, DEPTH_MAX - 1 do self:remove(units.fields, depth) end
+  begin_phase("leaving out nodes")
+  repeat until self.trials.is_over() or not self:try(nodes.fewer(self.tree))
   begin_phase("leaving out guards")
   local unguarded = guards.unwrap(self.tree)
   if unguarded ~= self.tree.text and not self:try { unguarded } then
@@ -144,10 +147,10 @@ end
 --- Returns whether only the script's source can show how the run ends without a fault. A recording lacks the script's
 --- checks, and the steps after a wait that timed out. A script that draws its steps would draw other ones, however.
 local function needs_source(record, source)
+  local draws = source:find("%f[%w]rng%f[%W]") or source:find("math%.random")
   for _, violation in ipairs(record.violations) do
-    if violation.place:find("^story/") then
-      return violation.property == "scenario-check" or not (source:find("rng:") or source:find("math%.random"))
-    end
+    if violation.property == "scenario-check" then return true end
+    if violation.place:find("^story/") and not draws then return true end
   end
   return false
 end
@@ -187,6 +190,7 @@ end
 function search.run(request, trials)
   local record, state = recording.read(request.record), setmetatable({ trials = trials }, Search)
   set_name_about_and_expect(record.sections, request.failure, request.first)
+  record.sections.cluster = nodes.with_reader_count(record.sections.cluster)
   trials.set_fault_count(record.fault_count)
   trials.begin_phase("telling the run call by call")
   local starts = initial_candidates(request, record)
@@ -194,7 +198,8 @@ function search.run(request, trials)
     return { error = "no scenario that stands alone was found to fail in the same way" }
   end
   state:minimize(request)
-  local result = { fault_count = record.fault_count, is_cut_short = trials.is_over(), replay = state.replay }
+  local result = { fault_count = record.fault_count, is_cut_short = trials.is_over() }
+  result.replay = state.replay
   trials.begin_phase("running the result")
   local forms = request.is_faults_only and { state.tree.text } or equivalent_final_texts(state.tree)
   for _, text in ipairs(forms) do

@@ -1,7 +1,9 @@
--- Cleans up after removals: trailing commas, empty tables and blank lines.
+-- Cleans up after removals: trailing commas, empty tables, unused variables, short blocks and blank lines.
 local edit = require "sim.search.shrink.edit"
 local lua_tree = require "sim.search.shrink.lua_tree"
 local units = require "sim.search.shrink.units"
+
+local ONE_CALL_BLOCK = "(c:at%([%d.]+, function%(%))\n +(%a[^\n]*[)}])\n +end%)"
 
 --- Returns the edit that a table constructor needs, if any.
 local function table_cleanup_edit(tree, node)
@@ -16,9 +18,22 @@ local function table_cleanup_edit(tree, node)
   return { first = at, last = node.last - 1, text = " " }
 end
 
+--- Removes the unused names from the declaration that retell.lua writes.
+local function drop_unused_variables(text)
+  return (text:gsub("\n    local ([%w_, ]+)%f[\n]", function(names)
+    local used = {}
+    for name in names:gmatch("[%w_]+") do
+      local _, count = text:gsub("%f[%w_]" .. name .. "%f[^%w_]", "")
+      if count > 1 then used[#used + 1] = name end
+    end
+    return #used > 0 and "\n    local " .. table.concat(used, ", ") or ""
+  end))
+end
+
 ---@param text string
 ---@return string
 return function(text)
+  text = drop_unused_variables(text):gsub(ONE_CALL_BLOCK, "%1 %2 end)")
   repeat -- An edit can bring the enclosing table onto one line.
     local tree, edits = units.analyze(text), {}
     for _, node in ipairs(tree.nodes) do

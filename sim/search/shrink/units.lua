@@ -15,6 +15,7 @@ local units = {}
 ---@field has_check? boolean the subtree has a check
 ---@field returns_value? boolean the subtree returns something
 ---@field is_frozen? boolean the node lies within a check, or within a function that only computes a value
+---@field is_setting? boolean the node lies within one of SETTINGS
 ---@field statement_depth integer the number of statements around the node
 ---@field table_depth integer the number of tables around the node
 
@@ -23,6 +24,14 @@ local units = {}
 
 local SUBTREE_FLAGS = { "acts", "has_fault", "has_work", "has_check", "returns_value" }
 local REQUIRED_FIELDS = { name = true, about = true, run = true }
+-- Without these fields the cluster would have the default number of nodes, which may be larger. nodes.lua lowers them.
+local CLUSTER_SIZE_FIELDS = { cluster = true, writers = true, readers = true }
+-- These fields and calls are removed but not lowered. A lower value is harsher, and could fail a correct program too.
+local SETTINGS = {
+  config = true, configs = true, env = true, limits = true, expect = true, limit = true,
+  storage = true, capacity = true, capacities = true, sizeLimit = true, resize = true,
+  bandwidth = true,
+}
 local TIMEOUT_FIELDS = { timeout = true, ready_timeout = true, progressDeadlineSeconds = true }
 
 local function summarize_subtree(node)
@@ -31,7 +40,8 @@ local function summarize_subtree(node)
     node.call_kind = kind
     node.acts = node.acts or kind ~= "look" and kind ~= "unknown"
     node.has_fault = node.has_fault or kind == "fault" or kind == "random"
-    node.has_work = node.has_work or kind == "work" or kind == "wait" or kind == "judge"
+    local is_wait = kind == "wait" and node.name ~= "wait_event" -- That one times a fault.
+    node.has_work = node.has_work or kind == "work" or is_wait or kind == "judge"
     node.has_check = node.has_check or kind == "judge"
   elseif node.statement == "return" and node.last - node.first >= #"return ;" then
     node.returns_value = true
@@ -44,6 +54,7 @@ end
 local function inherit_parent_attributes(node, parent)
   local is_predicate = parent.kind == "function" and parent.returns_value and not parent.acts
   node.is_frozen = parent.is_frozen or parent.call_kind == "judge" or is_predicate
+  node.is_setting = parent.is_setting or SETTINGS[parent.name]
   node.statement_depth = (parent.statement_depth or 0) + (parent.kind == "statement" and 1 or 0)
   node.table_depth = (parent.table_depth or 0) + (parent.kind == "table" and 1 or 0)
 end
@@ -69,7 +80,8 @@ function units.is_amount(tree, literal)
   local owner = assert(literal.parent)
   local is_timeout = owner.call_kind == "wait"
     or owner.kind == "field" and TIMEOUT_FIELDS[owner.name]
-  if literal.is_frozen or is_timeout or owner.name == "every" then return false end
+  if literal.is_frozen or literal.is_setting then return false end
+  if is_timeout or owner.name == "every" then return false end
   if not tree.nodes[1].has_check then return true end
   while owner.kind ~= "call" and owner.kind ~= "statement" do owner = assert(owner.parent) end
   if owner.kind == "call" then return owner.call_kind ~= "look" and owner.call_kind ~= "unknown" end
@@ -136,13 +148,20 @@ function units.faults(tree)
   return faults
 end
 
+--- Returns true if the statement is all that a nested block does. The enclosing statement is then removed instead.
+local function is_whole_body(node)
+  local outer = node.parent
+  while outer and outer.kind ~= "statement" do outer = outer.parent end
+  return #node.parent == 1 and outer and outer.statement == "call"
+end
+
 ---@param tree shrink.Tree
 ---@param depth integer the number of statements around those to return
 ---@return shrink.Unit[]
 function units.statements(tree, depth)
   return find_removable_units(tree, function(node)
     return node.kind == "statement" and node.statement_depth == depth
-      and not is_needed_declaration(tree, node)
+      and not is_needed_declaration(tree, node) and not is_whole_body(node)
   end)
 end
 
@@ -153,6 +172,7 @@ function units.fields(tree, depth)
   return find_removable_units(tree, function(node)
     return node.kind == "field" and node.table_depth == depth + 1
       and not (node.parent == tree.returned and REQUIRED_FIELDS[node.name])
+      and not CLUSTER_SIZE_FIELDS[node.name]
   end)
 end
 

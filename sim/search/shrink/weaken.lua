@@ -68,8 +68,10 @@ local function smaller_literal_values(tree, literal)
   if literal.kind == "string" then return smaller_string_literals(source:sub(2, -2)) end
   local time_ns = units.scheduled_ns(tree, literal)
   if time_ns then return rounded_time_candidates(time_ns) end
-  local count = math.tointeger(tonumber(source) or 0)
-  if not count or count <= 1 or count >= 1e15 then return {} end
+  local number = tonumber(source) or 0
+  local count = math.tointeger(number)
+  if number >= 1e15 or count and count <= 1 then return {} end
+  if not count then return { "1", ("%.1g"):format(number), ("%.3g"):format(number) } end
   local values = counts_up_to(count - 1, "%d")
   values[#values + 1] = tostring(count - 1)
   return values

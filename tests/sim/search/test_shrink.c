@@ -204,8 +204,12 @@ static const struct unit_row units[] = {
      "return function()\nend"},
     {"fields", "return { name = 'x', limit = 1, run = f }", "fields", 0,
      "return { name = 'x', run = f }"},
-    {"fields inside", "return { name = 'x', cluster = { writers = 1 } }", "fields", 1,
+    {"fields inside", "return { name = 'x', cluster = { tls = true } }", "fields", 1,
      "return { name = 'x', cluster = { } }"},
+    {"a count whose default may be larger", "return { cluster = { readers = 0 } }", "fields", 1,
+     "return { cluster = { readers = 0 } }"},
+    {"a fault with its trigger", "c:at(1, function() c:wait_event('ready') n:kill() end)", "faults",
+     0, ""},
 };
 
 TEST(what_may_go_goes_without_a_trace, .end = ROWS(units))
@@ -255,6 +259,10 @@ static const struct weaker_row weaker[] = {
     {"a count", "f{ files = 7 }", 0, "f{ files = 1 }", "f{ files = 6 }"},
     {"one", "f{ files = 1 }", 0, NULL, NULL},
     {"a moment", "c:at(4.617, f)", 0, "c:at(4, f)", "c:at(4.7, f)"},
+    {"a fraction", "f{ for_ = 12.3456 }", 0, "f{ for_ = 1 }", "f{ for_ = 12.3 }"},
+    {"an amount behind settings", "f{ config = { a = 9 }, storage = '1GiB', files = 3 }", 0,
+     "f{ config = { a = 9 }, storage = '1GiB', files = 1 }",
+     "f{ config = { a = 9 }, storage = '1GiB', files = 2 }"},
     {"a word", "f{ kind = \"reset\" }", 0, NULL, NULL},
     {"a range", "f{ for_ = \"1s..9s\" }", 0, "f{ for_ = \"1s\" }", "f{ for_ = \"9s\" }"},
     {"an amount behind the times of waits",
@@ -301,6 +309,27 @@ TEST(what_removals_leave_is_swept)
 {
     shrink_expect("n:kill{ }\n\n\n\nc:flush{ files = 2, }\nlocal t = {  }\n", "return tidy(text)",
                   "n:kill()\n\nc:flush{ files = 2 }\nlocal t = {}\n");
+}
+
+TEST(unused_variables_and_short_blocks_are_tidied)
+{
+    shrink_expect("\n    local a_1, a_12\n    c:at(1, function()\n      a_12 = f()\n    end)\n",
+                  "return tidy(text)",
+                  "\n    local a_12\n    c:at(1, function() a_12 = f() end)\n");
+}
+
+TEST(removing_a_node_renumbers_the_later_ones)
+{
+    shrink_expect(
+        "return { cluster = { readers = 2 }, f('reader-2', 'reader-2#2', 'other/reader-2') }",
+        "return nodes.fewer(tree)[4]",
+        "return { cluster = { readers = 1 }, f('reader-1', 'reader-1#2', 'other/reader-2') }");
+}
+
+TEST(a_node_that_a_check_names_keeps_its_number)
+{
+    shrink_expect("c:check(f('reader-2')) return { cluster = { readers = 2 } }",
+                  "return table.concat(nodes.fewer(tree)):find('reader%-1')", "nil");
 }
 
 /* Scenarios may hold numbers that are not valid times or indexes, in code that never runs. */

@@ -1,0 +1,85 @@
+#!/bin/sh
+# `shrink` reduces the cluster and its settings, also when the seed draws them, and keeps the failure's meaning.
+# usage: test_shrink_cluster.sh PROGRAM SOURCES BUILD
+set -eu
+. "$2/tests/cli/lib.sh"
+
+# shrink NAME [OPTION...]: writes the scenario without its comments to small.txt.
+shrink()
+{
+    name=$1
+    shift
+    run shrink "$name.lua" -q --out small.lua "$@"
+    expect 0 '' "$name"
+    grep -v '^--' small.lua >small.txt
+}
+
+has()
+{
+    grep -Fq -- "$1" small.txt || fail "$name: no $1: $(cat small.txt)"
+}
+
+lacks()
+{
+    ! grep -Eq -- "$1" small.txt || fail "$name: $1 is left: $(cat small.txt)"
+}
+
+# Arc gives up on a file whose origin refuses connections. That takes two nodes of that release.
+cat >drawn.lua <<'LUA'
+return { name = "drawn", closing = "short",
+  draw = function(_, rng) return { readers = rng:int(3, 4), workers = rng:int(5, 9) } end,
+  cluster = function(_, drawn)
+    return { writers = 2, compactors = 1, readers = drawn.readers, tls = true, release = "arc",
+      zones = { ["reader-2"] = "b" }, config = { replication_pull_workers = drawn.workers } }
+  end,
+  network = function(_, drawn) return { latency = drawn.workers .. "ms" } end,
+  storage = { capacity = "1GiB" },
+  run = function(c)
+    c:statefulset{ name = "set", role = "reader", readinessProbe = { periodSeconds = 2 } }
+    c.net:refuse("writer-2")
+    c:node("writer-2"):flush{ bytes = "1KiB" }
+    c:sleep("20s")
+    c.net:heal()
+    c:sleep("5s")
+  end }
+LUA
+shrink drawn --property converges
+has 'readers = 0'
+has 'release = "arc", writers = 2 }'
+lacks 'draw =|tls|zones|config|network|storage|statefulset|writer-2|c:warn'
+
+# A setting that the failure needs keeps its value, and so does the limit that was exceeded.
+cat >settings.lua <<'LUA'
+return { name = "settings", closing = "short", cluster = { readers = 1 }, network = { bandwidth = "800kbit/s" },
+  expect = { at_most = { ["lag.max"] = "2s" } },
+  run = function(c) c:flush{ bytes = "400KB" } c:sleep("10s") end }
+LUA
+shrink settings
+has '["lag.max"] = "2s"'
+has '800kbit/s'
+
+# A query makes its node pull a missing file, and a controller's wait can time out. The replay needs both calls.
+cat >query.lua <<'LUA'
+return { name = "query", closing = "short", cluster = { readers = 1 }, expect = { at_most = { bytes = "100KB" } },
+  run = function(c)
+    local path, reader = c:flush{ bytes = "64KB" }[1], c:readers()[1]
+    c:sleep("1s")
+    reader:remove(path)
+    reader:query()
+    c:sleep("1s")
+  end }
+LUA
+shrink query --tries 1
+has 'c:node("reader-1"):query()'
+cat >wait.lua <<'LUA'
+return { name = "wait", closing = "short", cluster = { readers = 1 },
+  run = function(c)
+    local set = c:statefulset{ name = "set", role = "reader", start_delay = "20s" }
+    set:scale(2, { wait = false })
+    set:wait("5s")
+  end }
+LUA
+shrink wait --tries 1
+has 'c:controller("set"):wait("5s")'
+
+finish
