@@ -69,6 +69,24 @@ bench --named harmless.patch
 expect 1 '' "a head that is not true"
 says 'NOT found by fetch/roundtrip with seed 1 and 2' "a head that is not true"
 
+# One scenario alone. Seeds 1 and 2 fail without a defect too, and only seed 4 shows the defect.
+cat >seeds.lua <<'LUA'
+return { name = "seeds", about = "Copies a file in one seed.", cluster = { writers = 1, readers = 1 },
+  closing = "short",
+  run = function(c)
+    c:check(c.seed > 2, "fails without a defect")
+    if c.seed == 4 then c:flush{ bytes = "1KiB" } c:settle("1m") end
+  end }
+LUA
+bench --scenario seeds.lua --budget 1 puller-enqueue-blocks-apply harmless.patch
+expect 1 '' "one scenario alone"
+says 'apply: found by apply-nonblocking in .*seeds, seed 4; run 4, [0-9.]+ s' "the first new failure counts"
+says 'harmless: SURVIVED [0-9]+ runs, 1\.[0-9]+ s' "failures without the defect do not count"
+says '^1 of 2 defects found .50 %.' "the share found"
+grep -q '"2": ."scenario-check".' results/unpatched/seeds.json || fail "unpatched seeds are not cached"
+bench --scenario nemesis/nosuch harmless.patch
+expect 2 'there is no file .*nosuch.lua' "an unknown scenario"
+
 # The canary fails if a defect that the score table lists as found survives. This test uses its own table.
 printf 'head\nharmless.patch\t1\tlibrary\tfetch/roundtrip\t1\t1\t0.1\tconverges\n' >score.tsv
 code=0

@@ -20,6 +20,7 @@ from files import hash_of, write_whole
 from options import read_options
 from planting import apply
 from search import Library, Notice, Plan, look, search
+from seeds import Scenario
 from trial import Builds, Run, Trial
 
 CANARY_SECONDS = 60
@@ -108,14 +109,14 @@ class Searched:
     is_recalled: bool
 
 
-def search_or_recall(trial: Trial, library: Library, plan: Plan, setting: str, options: Namespace) -> Searched:
+def search_or_recall(trial: Trial, find: Callable[[Trial], list[Notice]], setting: str, options: Namespace) -> Searched:
     """Reuses a stored result if the patch and `setting` are unchanged."""
     file = options.out / f"{trial.defect.name}.json"
     key = f"{setting} {hash_of([trial.defect.patch])}"
     kept = json.loads(file.read_text()) if file.exists() and not options.fresh else {}
     is_recalled = kept.get("key") == key and "counts" in kept
     if not is_recalled:
-        notices = search(trial, library, plan)
+        notices = find(trial)
         kept = {"key": key, "counts": trial.counts, "runs": trial.count, "seconds": trial.seconds,
                 "notices": [asdict(one) for one in notices]}
         write_whole(file, json.dumps(kept))
@@ -145,9 +146,24 @@ def search_all(defects: list[Defect], options: Namespace) -> bool:
         tests = [] if options.no_unit else [builds.plain.folder / test.output for test in builds.unit_tests.values()]
         return f"{plan} {hash_of([builds.plain.make(), ROOT / 'scenarios', *tests])}"
 
+    return search_each(defects, builds, lambda trial: search(trial, library, plan), setting, options)
+
+
+def search_with_scenario(defects: list[Defect], options: Namespace) -> bool:
+    if options.all:
+        raise Refusal("--scenario stops at the first failure, so it does not go with --all")
+    options.no_unit = True
+    builds = Builds(False, options.no_build)
+    scenario = Scenario(options.scenario, builds.plain, options.out)
+    return search_each(defects, builds, lambda trial: scenario.search(trial, options.budget),
+                       lambda: f"{options.budget} {scenario.key()}", options)
+
+
+def search_each(defects: list[Defect], builds: Builds, find: Callable[[Trial], list[Notice]],
+                setting: Callable[[], str], options: Namespace) -> bool:
     rows = []
     for done in each_trial(defects, builds, options.jobs,
-                           lambda trial: search_or_recall(trial, library, plan, setting(), options)):
+                           lambda trial: search_or_recall(trial, find, setting(), options)):
         rows.append(done.row)
         tell_one(done, f"{len(rows)}/{len(defects)}", options)
     tell_results(rows, options)
@@ -161,6 +177,8 @@ def tell_results(rows: list[score.Row], options: Namespace) -> None:
         rows = list({row.defect: row for row in score.read_table(table) + rows if row.defect in names}.values())
     score.write_table(table, rows)
     curve = score.draw_survival(rows, options.out / "survival.svg")
+    found = sum(row.stage != "survived" for row in rows)
+    print(f"\n{found} of {len(rows)} defects found ({100 * found // len(rows)} %)")
     print(f"\n{score.sums(rows, not options.no_unit)}\n\ntable: {table}\nsurvival curve: {curve or 'none; it needs gnuplot'}")
 
 
@@ -180,7 +198,8 @@ def run(options: Namespace) -> bool:
         return check_claims(defects, options)
     if options.build:
         return build_programs(defects, options)
-    return search_all([defect for defect in defects if options.defects or defect.difficulty], options)
+    chosen = [defect for defect in defects if options.defects or defect.difficulty]
+    return search_with_scenario(chosen, options) if options.scenario else search_all(chosen, options)
 
 
 def main() -> int:

@@ -26,6 +26,8 @@ of their cost until one fails. The same command goes on where it was interrupted
   --no-build     takes build/check as it is
 
 instead:
+  --scenario S   searches with this scenario alone, from seed 1 on, within --budget. S is a file,
+                 or a name such as nemesis/everything
   --list         lists the patches
   --named[=KIND] runs only what each patch names under "found by", all of which must notice it;
                  without IDs all patches. KIND: scenario, sanitized, conform, listen; or only,
@@ -66,6 +68,7 @@ def read_options(words: list[str]) -> argparse.Namespace:
     modes = parser.add_mutually_exclusive_group()
     for flag in ("--list", "--build", "--canary", "--record"):
         modes.add_argument(flag, action="store_true")
+    modes.add_argument("--scenario")
     modes.add_argument("--named", choices=("quick", *CLAIM_KINDS))
     # An ID after a bare --named is not the option's value.
     return parser.parse_intermixed_args(["--named=quick" if word == "--named" else word for word in words])
