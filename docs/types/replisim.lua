@@ -106,6 +106,12 @@
 ---@field count? replisim.Count
 ---@field timeout? replisim.Duration
 
+---@class (exact) replisim.Cluster.fault_at
+---@field node string
+---@field kind "crash"|"power-cut"|"stop"|"partition"|"pause"
+---@field count? replisim.Count
+---@field for_? replisim.Duration
+
 ---@class (exact) replisim.Cluster.warn
 ---@field first? boolean
 
@@ -396,6 +402,8 @@
 ---@field wait_event fun(self: replisim.Cluster, event: string, options?: replisim.Cluster.wait_event): replisim.Node, string
 --- Lists the names of the protocol events.
 ---@field protocol_events fun(self: replisim.Cluster): string[]
+--- Injects a fault when a node reports a protocol event.
+---@field fault_at fun(self: replisim.Cluster, event: string, options: replisim.Cluster.fault_at)
 --- Violates `scenario-check` if a value is false.
 ---@field check fun(self: replisim.Cluster, condition: any, message?: any)
 --- Records whether a state was ever reached.

@@ -8,18 +8,35 @@
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_event.h"
 #include "sim/script/scheduler/script_memo.h"
+#include "sim/script/scheduler/script_step.h"
 #include "sim/script/values/kubernetes_hints.h"
 
 /* The API documentation lists the calls of each object in this order. */
 static const struct script_call *const tables[] = {
-    script_time_calls,      script_condition_calls, script_event_calls,
-    script_check_calls,     script_cluster_calls,   script_node_calls,
-    script_flush_calls,     script_propose_calls,   script_compact_calls,
-    script_reconcile_calls, script_consensus_calls, script_further_cluster_calls,
-    script_disk_calls,      script_hostile_calls,   script_nemesis_calls,
-    script_net_calls,       script_rng_calls,       script_attacker_calls,
-    script_rule_calls,      script_flood_calls,     script_controller_calls,
-    script_pod_calls,       script_machine_calls,
+    script_time_calls,
+    script_condition_calls,
+    script_event_calls,
+    script_step_calls,
+    script_check_calls,
+    script_cluster_calls,
+    script_node_calls,
+    script_flush_calls,
+    script_propose_calls,
+    script_compact_calls,
+    script_reconcile_calls,
+    script_consensus_calls,
+    script_further_cluster_calls,
+    script_disk_calls,
+    script_hostile_calls,
+    script_nemesis_calls,
+    script_net_calls,
+    script_rng_calls,
+    script_attacker_calls,
+    script_rule_calls,
+    script_flood_calls,
+    script_controller_calls,
+    script_pod_calls,
+    script_machine_calls,
 };
 
 const struct script_call *script_call_at(size_t index)

@@ -13,6 +13,7 @@
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/declare/script_declare.h"
 #include "sim/script/record/script_record.h"
+#include "sim/script/scheduler/script_step.h"
 #include "sim/script/tables.h"
 
 #define INSTANT_SLEEPS_MAX 200000u
@@ -25,6 +26,7 @@ static void free_run(struct script *script)
     }
     script_story_free(script->story);
     script_record_free(script->record);
+    json_decref(script->steps);
     rp_config_clear(&script->scratch_config);
     sim_world_spec_clear(&script->further_spec);
     sim_world_spec_clear(&script->spec);
@@ -53,6 +55,11 @@ json_t *script_arguments(const struct script_options *options)
     for (size_t index = 0; index < options->set_count; index += 1) {
         add_set(arguments, options->sets[index]);
     }
+    if (options->fault_at != NULL) {
+        char *set = sim_format("fault_at=%s", options->fault_at);
+        add_set(arguments, set);
+        free(set);
+    }
     for (size_t index = 0; index < options->without_count; index += 1) {
         sim_arguments_add(arguments, "--without", sim_property_name(options->withouts[index]));
     }
@@ -78,13 +85,24 @@ static void world_schedule(void *script, rp_time_ns at_ns, sim_event_fn run, voi
     (void)sim_world_at(((struct script *)script)->world, at_ns, run, context, argument);
 }
 
-static void world_end(void *script, const char *error)
+/* A scenario need not expect the fault of `--set fault_at=`, so the final checks run even if it raised an error. */
+static void world_end(void *context, const char *error)
 {
-    struct sim_world *world = ((struct script *)script)->world;
-    if (error != NULL) {
-        sim_world_story_error(world, error);
+    struct script *script = context;
+    script->has_late_error = error != NULL && script->is_fault_injected;
+    if (error != NULL && !script->has_late_error) {
+        sim_world_story_error(script->world, error);
     } else {
-        sim_world_story_done(world);
+        sim_world_story_done(script->world);
+    }
+}
+
+static void begin_story(void *script)
+{
+    if (script_steps_begin(script)) {
+        script_story_begin(script);
+    } else {
+        script_story_fail(script);
     }
 }
 
@@ -98,6 +116,8 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
 {
     struct script *script = script_new(options->path, options->seed, log);
     script->text = options->text;
+    script->fault_at = options->fault_at;
+    script->steps = options->lists_steps ? json_array() : NULL;
     script->push_tables = script_push_tables;
     script_story_new(script, &(struct script_clock){script, world_now, world_schedule, world_end,
                                                     SIZE_MAX, INSTANT_SLEEPS_MAX});
@@ -150,6 +170,23 @@ static enum rp_release release_of(void *context, const char *node)
     return pod == NULL ? RP_RELEASE_CURRENT : sim_pod_release(pod);
 }
 
+/* A run that missed its fault, or part of its scenario, must not pass. A violation takes precedence. */
+static void judge_faults(const struct script *script, struct sim_result *result)
+{
+    const char *gap = script->has_late_error ? script->error : NULL;
+    if (script->fault_at != NULL && !script->is_fault_injected) {
+        gap = "--set fault_at: the fault was not injected, because the node never took that step";
+    } else if (script->armed_fault_count > 0) {
+        sim_world_warn(script->world,
+                       "A fault of c:fault_at was not injected: its event never came.");
+    }
+    if (gap != NULL && result->verdict == SIM_VERDICT_PASS) {
+        sim_world_story_error(script->world, gap);
+    } else if (gap != NULL && result->verdict == SIM_VERDICT_FAIL) {
+        sim_world_warn(script->world, gap);
+    }
+}
+
 static void judge(struct script_outcome *outcome)
 {
     struct sim_result *result = outcome->result;
@@ -163,6 +200,8 @@ static void judge(struct script_outcome *outcome)
     result->release = sim_world_spec(outcome->world)->cluster.release;
     result->arguments = json_incref(outcome->arguments);
     sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
+    judge_faults(outcome->script, result);
+    outcome->steps = outcome->script->steps;
     switch (result->verdict) {
     case SIM_VERDICT_PASS: outcome->end = SCRIPT_END_PASS; break;
     case SIM_VERDICT_FAIL: outcome->end = SCRIPT_END_FAIL; break;
@@ -187,7 +226,7 @@ static void run_world(struct script *script, const struct script_options *option
     if (options->world_begins != NULL) {
         options->world_begins(options->watch_context, outcome->world);
     }
-    const struct sim_story story = {script, script_story_begin, script_conditions_after_instant,
+    const struct sim_story story = {script, begin_story, script_conditions_after_instant,
                                     script_conditions_after_event, drop_story};
     int error = sim_world_run(outcome->world, &story, note);
     if (options->world_ends != NULL) {

@@ -28,6 +28,8 @@ struct script_options {
     size_t without_count;
     bool is_no_loss;            /* as if the file said expect = { lost = 0 } */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
+    const char *fault_at;       /* like the set "fault_at=VALUE", or NULL */
+    bool lists_steps;           /* fills `steps` of the outcome */
     FILE *
         record; /* what the story does (sim/script/record/script_record.h); borrowed; NULL: nowhere */
     FILE *log; /* `print` and the world's log lines; NULL: dropped */
@@ -55,6 +57,7 @@ struct script_outcome {
     char *scenario;              /* owned; the file's `name`, NULL when it could not be read */
     char *params_json;           /* owned; one JSON object in key order, or NULL */
     struct json_t *arguments;    /* owned; the result of script_arguments */
+    struct json_t *steps;        /* borrowed from `script`; an array of names, or NULL */
     struct sim_expect expect;
     struct sim_result *result; /* borrowed from `world`; NULL unless is_run. Names, parameters,
                                   arguments, verdict and error are filled in */

@@ -141,7 +141,7 @@ static struct times swept(const struct sweep_source *source, uint32_t jobs)
     struct sweep_db *db = NULL;
     struct sweep_driven driven;
     struct sweep_scenario scenario = {source->path, "rolling", source->digest, 1};
-    struct sweep_plan plan = {&scenario, 1, 1, RUNS, 0, 1};
+    struct sweep_plan plan = {&scenario, 1, 1, RUNS, .shard_count = 1};
     struct sweep_identity identity = {"bench", "[]", "[]", 1, RUNS, 0, 1, NULL, NULL};
     static const struct sweep_clockwork clockwork = {wall_now, no_begin, no_watch, never};
     struct sweep_drive_spec spec = {

@@ -9,7 +9,7 @@ endforeach()
 # The sanitizer pass skips these tests. The tests of sim/ and reports/ cover the first row, and the others check files,
 # scripts and docs around the program.
 set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
-    cli.check_output cli.explain_necessary cli.shrink_cluster
+    cli.check_output cli.each_step cli.explain_necessary cli.shrink_cluster
     cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.kubernetes_page cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.

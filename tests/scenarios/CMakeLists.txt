@@ -35,6 +35,13 @@ foreach(scenario IN LISTS found)
     endif()
 endforeach()
 
+foreach(name rotation merge handover)
+    add_test(NAME scenarios.steps.${name}.each_step
+        COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/steps/${name}.lua --each-step --jobs 1)
+    set_tests_properties(scenarios.steps.${name}.each_step PROPERTIES LABELS long TIMEOUT 600
+        PASS_REGULAR_EXPRESSION "No single fault at any of [0-9]+ steps violates a property")
+endforeach()
+
 # In these scenarios a correct node looks faulty. No check may fail.
 foreach(name merged_file_removed_by_hand stop_behind_a_refusing_leader no_leader_to_learn_from
     load_follows_a_failover)

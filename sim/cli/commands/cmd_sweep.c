@@ -12,6 +12,7 @@
 #include "sim/cli/common/version.h"
 #include "sim/cli/views/sweep_view.h"
 #include "sim/cli/views/view.h"
+#include "sim/search/sweep/each_step.h"
 #include "sim/search/sweep_inputs.h"
 
 #define SEED_LAST_DEFAULT  100
@@ -31,11 +32,12 @@ static struct {
     uint64_t memory_mib;
     const char *db_path, *junit_path, *label;
     const char *curve_path;
+    const char *fault_duration; /* --fault-for, as it was typed */
     struct atomic_file curve_file;
     struct sweep_seen *seen; /* owned; for the curve */
     double began_s;
     uint64_t curve_runs;
-    bool is_explored, has_seeds, is_seed_alone;
+    bool is_each_step, is_explored, has_seeds, is_seed_alone;
     bool is_unjudged; /* --no-verdict */
     bool is_no_loss;
     bool is_fail_fast, is_resumed, is_forced, is_json, is_quiet, is_reach_demanded, is_sharded;
@@ -112,6 +114,25 @@ static bool take_environment(void)
     return true;
 }
 
+static bool take_fault_duration(const char *value)
+{
+    return cli_take_seconds("--fault-for", value, &(double){0});
+}
+
+static bool check_each_step(void)
+{
+    for (size_t index = 0; index < given.sets.count; index++) {
+        if (strncmp(given.sets.list[index], "fault_at=", strlen("fault_at=")) == 0) {
+            return cli_refuse("--each-step sets fault_at itself; remove that --set");
+        }
+    }
+    if (given.is_explored || given.weights.count > 0) {
+        return cli_refuse("--each-step cannot be combined with --explore or --weight");
+    }
+    return (given.files.count == 1 && given.plan.seed_first == given.plan.seed_last) ||
+           cli_refuse("--each-step takes one scenario and one seed, as in --seeds 7");
+}
+
 static bool check_options(void)
 {
     if (given.files.count == 0) {
@@ -126,7 +147,10 @@ static bool check_options(void)
     if (given.is_explored && given.budget_s == INFINITY && !given.has_seeds) {
         return cli_refuse("--explore goes on until --budget S is over; or say how many --seeds");
     }
-    return true;
+    if (given.is_each_step) {
+        return check_each_step();
+    }
+    return given.fault_duration == NULL || cli_refuse("--fault-for needs --each-step");
 }
 
 static bool take_path(const char *word)
@@ -257,16 +281,15 @@ static void tick(void *context, const struct sweep_state *state)
     cli_progress_show(&given.progress, state);
 }
 
-static bool drive(struct sweep_db *db, struct sweep_driven *driven)
+static struct sweep_drive_spec drive_spec(struct sweep_db *db)
 {
-    char note[SWEEP_NOTE_BYTES];
     static const struct sweep_clockwork clockwork = {
         .now = cli_watch_now,
         .begin = cli_watch_alarm,
         .watch = cli_watch_world,
         .is_timed_out = cli_watch_is_timed_out,
     };
-    struct sweep_drive_spec spec = {
+    return (struct sweep_drive_spec){
         .plan = &given.plan,
         .sources = given.inputs.sources.items,
         .script = script_options(),
@@ -283,6 +306,38 @@ static bool drive(struct sweep_db *db, struct sweep_driven *driven)
         .ran = ran,
         .tick = tick,
     };
+}
+
+/* Lists the steps of --each-step, and prints how long the sweep will take. Returns an exit code. */
+static int plan_steps(void)
+{
+    char note[SWEEP_NOTE_BYTES], estimate[32];
+    const char *duration = given.fault_duration != NULL ? given.fault_duration : "20s";
+    struct sweep_drive_spec spec = drive_spec(NULL);
+    double run_s = 0;
+    spec.budget_s = given.budget_s > 0 ? given.budget_s : INFINITY;
+    given.progress.is_quiet = true;
+    cli_watch_begin(0);
+    const int code = sweep_each_step_plan(spec, duration, &given.plan, given.inputs.scenarios.items,
+                                          &run_s, note);
+    given.budget_s = fmax(given.budget_s - run_s, 0);
+    if (code != CLI_EXIT_PASS) {
+        cli_refuse("--each-step: %s", note);
+    } else if (!given.is_quiet && given.plan.step_count > 0) {
+        const uint64_t run_count = sweep_plan_count(&given.plan);
+        cli_format_seconds(run_s * (double)run_count / given.jobs, estimate);
+        cli_line(stderr,
+                 "%zu steps, each with a crash, a power cut, a graceful stop, a partition and a "
+                 "pause of %s: %" PRIu64 " runs, about %s",
+                 given.plan.step_count, duration, run_count, estimate);
+    }
+    return cli_watch_is_interrupted() ? CLI_EXIT_INTERRUPTED : code;
+}
+
+static bool drive(struct sweep_db *db, struct sweep_driven *driven)
+{
+    char note[SWEEP_NOTE_BYTES];
+    const struct sweep_drive_spec spec = drive_spec(db);
     given.progress = (struct cli_progress){.is_quiet = given.is_quiet, .budget_s = given.budget_s};
     cli_watch_begin(0);
     given.began_s = cli_watch_now();
@@ -419,11 +474,15 @@ static int sweep_command(void)
     if (given.is_explored && !given.has_seeds) {
         given.plan.seed_last = SEED_LAST_EXPLORED;
     }
+    if (given.is_each_step && !given.has_seeds) {
+        given.plan.seed_last = given.plan.seed_first;
+    }
     bool is_ready =
         take_environment() && check_options() &&
         cli_sets_resolve(&given.sets, (const char *const *)given.files.paths, given.files.count) &&
         read_scenarios() && make_plan();
-    int code = is_ready ? sweep_all() : CLI_EXIT_WRONG;
+    int code = !is_ready ? CLI_EXIT_WRONG : given.is_each_step ? plan_steps() : CLI_EXIT_PASS;
+    code = code == CLI_EXIT_PASS ? sweep_all() : code;
     atomic_file_drop(&given.junit_file);
     atomic_file_drop(&given.curve_file);
     return code;
@@ -456,6 +515,11 @@ static const struct cli_option option_rows[] = {
     {"--explore", .flag = &given.is_explored,
      .help = "prefers scenarios that recently led to new states\n"
              "(docs/running.md); needs --budget or --seeds"},
+    {"--each-step", .flag = &given.is_each_step,
+     .help = "repeats one small scenario, with one seed, with a crash, a power cut, a\n"
+             "graceful stop, a partition and a pause at each protocol step of each node"},
+    {"--fault-for", "TIME", .text = &given.fault_duration, .take = take_fault_duration,
+     .help = "how long each fault of --each-step lasts; default 20s"},
     CLI_HEADING("when to stop:"),
     {"--budget", "TIME", .take = take_budget,
      .help = "after so long, such as 10m (a plain number counts seconds); the summary\n"
@@ -517,6 +581,7 @@ const struct cli_command cli_sweep_command = {
         "Where several apply: 3 before 1 before 2.\n\n"
         "examples:\n"
         "  replisim sweep scenarios --seeds 1..20\n"
+        "  replisim sweep scenarios/steps/rotation.lua --each-step\n"
         "  replisim sweep scenarios/nemesis --seeds 1..1000000 --budget 1h --db results.db\n"
         "  replisim sweep scenarios/nemesis --seeds 1..1000000 --db results.db --resume\n",
     .take_word = take_path,

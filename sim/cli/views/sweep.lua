@@ -1,5 +1,6 @@
 -- The summary of a sweep.
 local coverage = require "sim.cli.views.coverage"
+local each_step = require "sim.cli.views.each_step"
 local format = require "sim.base.lua.format"
 local lag = require "sim.cli.views.lag"
 local terminal = require "sim.cli.views.terminal"
@@ -30,6 +31,9 @@ local function coloured_verdict(out, sweep)
   if sweep.stop == "interrupted" and sweep.ends.pass == sweep.runs then
     return out.paint("yellow", "INTERRUPTED")
   end
+  if sweep.each_step and code == EXIT_PASS and #sweep.not_reached > 0 then
+    return out.paint("yellow", "INCOMPLETE")
+  end
   local word = code == EXIT_PASS and "PASS" or code == EXIT_WRONG and "ERROR" or "FAIL"
   if sweep.runs == 0 and code == EXIT_PASS then word = "NOTHING TO RUN" end
   if sweep.runs == 0 and #sweep.not_reached > 0 then word = "NO RESULT" end
@@ -39,7 +43,7 @@ end
 local function print_sweep_header(out, sweep)
   local first, last = table.unpack(sweep.seeds)
   local seeds = first == last and "seed " .. first or ("seeds %s..%s"):format(first, last)
-  if first == last and sweep.is_seed_alone and first ~= 0 and first ~= 1 then
+  if sweep.is_seed_alone and not sweep.each_step and first ~= 0 and first ~= 1 then
     seeds = ("%s alone (for seeds 1 to %s: --seeds 1..%s)"):format(seeds, first, first)
   end
   out.raw("%s  %s, %s%s", coloured_verdict(out, sweep), count(sweep.scenarios, "scenario"), seeds,
@@ -99,15 +103,17 @@ local function print_failure_group(out, group)
   if group["end"] == "fail" then verdict.next_commands(out, group, "    ") end
 end
 
-local function print_losses(out, lost)
+local function print_losses(out, sweep)
+  local lost = sweep.lost
   local shown, rest = head(lost.scenarios, ROWS_SHOWN)
   if #shown == 0 then return end
   out.raw("\n  %s %s (%s) in %s", out.paint("red", "lost"), count(lost.files, "file"),
     format.bytes(lost.bytes), count(lost.runs, "run"))
   for _, loss in ipairs(shown) do
-    out.raw("    %s: %s in %s %s%s", loss.scenario, count(loss.files, "file"),
-      count(loss.runs, "run, seed", "runs, seeds"), table.concat(loss.seeds, ", "),
-      loss.runs > #loss.seeds and ", ..." or "")
+    local runs = ("%s %s%s"):format(count(loss.runs, "run, seed", "runs, seeds"),
+      table.concat(loss.seeds, ", "), loss.runs > #loss.seeds and ", ..." or "")
+    out.raw("    %s: %s in %s", loss.scenario, count(loss.files, "file"),
+      sweep.each_step and count(loss.runs, "run") or runs)
     out.line("      %s", loss.example)
     verdict.loss_command(out, loss.arguments, "      ")
   end
@@ -163,9 +169,11 @@ function view.summary(out, sweep, group_limit)
   local groups, rest = head(sweep.groups, group_limit or GROUPS_SHOWN)
   for _, group in ipairs(groups) do print_failure_group(out, group) end
   if rest > 0 then out.raw("\n  and %d more causes; --json, --junit and --db have all", rest) end
-  print_losses(out, sweep.lost)
-  if not sweep.is_explored then print_not_reached(out, sweep) end -- An exploration has no fixed list of seeds.
+  print_losses(out, sweep)
+  -- Neither of these two kinds of sweep works through a list of seeds.
+  if not (sweep.is_explored or sweep.each_step) then print_not_reached(out, sweep) end
   if not sweep.is_quiet then print_unseen_states(out, sweep.never_reached_states) end
+  if sweep.each_step then each_step(out, sweep) end
 end
 
 return view

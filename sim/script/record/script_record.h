@@ -7,6 +7,7 @@
  *
  * Lines, fields separated by tabs, times in virtual nanoseconds:
  *   D section lua             a section of the returned table, functions in it called
+ *                             (`fault_at`: the first call stands for `--set fault_at=`)
  *   C number time task class lua   a call begins; task "0" is the story's own coroutine
  *   R number lua              the same call, once more of it is drawn
  *   E number time name        it returned; name: of what it returned, else ""

@@ -15,6 +15,7 @@
 #define SCRIPT_MEMORY_BYTES_MAX (UINT64_C(256) << 20)
 #define SCRIPT_FILE_COUNT_MAX   1000000u
 #define SCRIPT_BODY_BYTES_MAX   (UINT64_C(1) << 40) /* per file, since receivers hash every byte */
+#define SCRIPT_STEP_COUNT_MAX   5000                /* of `sweep --each-step` */
 #define SCRIPT_NODE_COUNT_MAX   SIM_NODE_COUNT_MAX
 #define SCRIPT_NAME_BYTES_MAX   100u /* Names of nodes and clusters become parts of addresses. */
 #define SCRIPT_STRING_BYTES_MAX (UINT64_C(64) << 20) /* one result of the string library */

@@ -76,7 +76,7 @@ bool script_story_has_eventually(const struct script_story *story)
             return true;
         }
     }
-    return false;
+    return story->fault_count > 0;
 }
 
 static void end_condition(struct script *script, struct script_condition *condition)

@@ -25,6 +25,7 @@ struct script_story {
     size_t every_event_count;     /* of ALWAYS conditions to be looked at after each event */
     uint64_t instant_count;       /* instants after which conditions were evaluated */
     uint64_t task_number;
+    size_t fault_count; /* faults of c:fault_at that have struck and not healed */
     int run_reference, cluster_reference;
     bool is_done, is_dropped; /* the story returned; the world let go of it */
 };
@@ -34,7 +35,7 @@ void script_story_end_if_complete(struct script *script);
 /* Draws from `every`, which may be a range. A tick is never at the time of the last one. */
 rp_time_ns script_draw_interval(struct script *script, struct sim_range every_ns);
 
-/* Does a condition keep the story that must hold eventually? */
+/* Returns true while the scenario must go on, for c:eventually or for a fault of c:fault_at. */
 bool script_story_has_eventually(const struct script_story *story);
 void script_conditions_at_return(struct script *script);
 void script_conditions_end(struct script *script);

@@ -77,6 +77,17 @@ local function apply_recorded_header(text, head)
   return ("%s%s\n  %s,\n}\n"):format(preamble, head, (lua_tree.source(tree, run):gsub("[,;]$", "")))
 end
 
+--- Begins the `run` function with a call: the one that `--set fault_at=` has made.
+local function prepend_call(text, call)
+  local tree = lua_tree.parse(text)
+  local run = tree and lua_tree.returned_field(tree, "run")
+  if not (tree and run) then return text end
+  local value = lua_tree.source(tree, run):match("=%s*(.-)[,;]?$")
+  local rest = value:match("^function%(c%)(.*)") or ("\n    return (%s)(c)\n  end"):format(value)
+  local field = ("run = function(c)\n    %s%s,"):format(call, rest)
+  return edit.apply(text, { edit.replacement(run, field) })
+end
+
 --- Returns the scenario as one self-contained source text, or "" if a file cannot be read or parsed.
 ---@param path string
 ---@param record shrink.Recording
@@ -88,5 +99,6 @@ return function(path, record, has_decisions)
   if not text then return "" end
   if has_decisions then text = inline_nemesis_decisions(text, record) end
   local helpers = #modules > 0 and "local helpers = {}\n\n" .. table.concat(modules) or ""
-  return helpers .. apply_recorded_header(text, retell.head(record.sections, true))
+  text = helpers .. apply_recorded_header(text, retell.head(record.sections, true))
+  return record.sections.fault_at and prepend_call(text, record.calls[1].source) or text
 end

@@ -34,6 +34,7 @@ static uint64_t first_slot(const struct sweep_plan *plan, size_t scenario)
 static uint64_t seed_of(const struct sweep_plan *plan, size_t scenario, uint64_t round,
                         uint64_t turn)
 {
+    turn = plan->fault_keys == NULL ? turn : 0;
     return plan->seed_first + round * plan->scenarios[scenario].weight + turn;
 }
 
@@ -83,7 +84,10 @@ static struct sweep_item item_at(const struct sweep_plan *plan, uint64_t round, 
         slot -= plan->scenarios[scenario].weight;
         scenario += 1;
     }
-    return (struct sweep_item){scenario, seed_of(plan, scenario, round, slot)};
+    const char *key =
+        slot == 0 ? NULL : json_string_value(json_array_get(plan->fault_keys, slot - 1));
+    return (struct sweep_item){scenario, seed_of(plan, scenario, round, slot),
+                               key != NULL ? key : plan->scenarios[scenario].path};
 }
 
 bool sweep_plan_next(const struct sweep_plan *plan, struct sweep_cursor *cursor,
@@ -107,6 +111,14 @@ bool sweep_plan_next(const struct sweep_plan *plan, struct sweep_cursor *cursor,
 bool sweep_plan_has(const struct sweep_plan *plan, const char *path, uint64_t seed,
                     size_t *scenario_out)
 {
+    for (uint64_t slot = 0; plan->fault_keys != NULL && slot < plan->scenarios[0].weight; slot++) {
+        if (strcmp(item_at(plan, 0, slot).key, path) == 0) {
+            if (scenario_out != NULL) {
+                *scenario_out = 0;
+            }
+            return seed == plan->seed_first && steps_to_shard(plan, slot, 0) == 0;
+        }
+    }
     for (size_t i = 0; i < plan->scenario_count; i++) {
         const struct sweep_scenario *scenario = &plan->scenarios[i];
         if (strcmp(scenario->path, path) == 0 && scenario->weight > 0) {
@@ -206,7 +218,7 @@ void sweep_plan_missing(const struct sweep_plan *plan, uint64_t done_count,
         walk.open[i] = NO_RANGE;
     }
     while (done_count > 0 && sweep_plan_next(plan, &cursor, &item)) {
-        if (is_done(context, plan->scenarios[item.scenario].path, item.seed)) {
+        if (is_done(context, item.key, item.seed)) {
             done_count -= 1;
             walk.open[item.scenario] = NO_RANGE;
         } else {

@@ -9,10 +9,13 @@
  *
  * The run in slot s of round r belongs to shard (r + s) mod n: shards are disjoint, together all there is,
  * and each comes to every scenario. Runs are computed one after another, never listed: a range of 2^64
- * seeds takes no more memory than one of ten. */
+ * seeds takes no more memory than one of ten.
+ *
+ * The plan of --each-step has one scenario and one round. All slots have the same seed, and each but the first a fault. */
 #ifndef REPLISIM_SIM_SEARCH_SWEEP_PLAN_H
 #define REPLISIM_SIM_SEARCH_SWEEP_PLAN_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -21,6 +24,8 @@
 
 #define SWEEP_WEIGHT_MAX 1000u
 #define SWEEP_SHARD_MAX  100000u
+/* The database knows a run with a fault by its path, this text, and the fault. */
+#define SWEEP_FAULT_INFIX " --set fault_at="
 
 struct sweep_scenario {
     const char *path;   /* borrowed */
@@ -35,6 +40,8 @@ struct sweep_plan {
     /* Of a scenario with weight 1. One with weight w runs w times as many, from the first on. */
     uint64_t seed_first, seed_last;
     uint32_t shard_index, shard_count;
+    json_t *fault_keys; /* with --each-step, the keys of the runs with a fault; else NULL */
+    size_t step_count;
 };
 
 /* Errors: OTHER, told in the note: no slots, or a weight that leads beyond the last seed there is. */
@@ -46,6 +53,7 @@ uint64_t sweep_plan_count(const struct sweep_plan *plan);
 struct sweep_item {
     size_t scenario; /* index */
     uint64_t seed;
+    const char *key; /* the run's `path` in the database */
 };
 
 /* A place between two runs. Zeroed: before the first. */
@@ -56,7 +64,7 @@ struct sweep_cursor {
 /* The next run of this shard; false: there is none any more. */
 bool sweep_plan_next(const struct sweep_plan *plan, struct sweep_cursor *cursor,
                      struct sweep_item *item_out);
-/* Is that run one of this shard's? Of the scenario with that path; `scenario_out` may be NULL. */
+/* Is that run one of this shard's? `path` is its key; `scenario_out` may be NULL. */
 bool sweep_plan_has(const struct sweep_plan *plan, const char *path, uint64_t seed,
                     size_t *scenario_out);
 

@@ -44,8 +44,7 @@ static void find_next(struct drive *drive)
     struct sweep_item *item = &drive->next;
     while (!drive->has_next && !spec->is_interrupted() &&
            sweep_plan_next(spec->plan, &drive->cursor, item)) {
-        const char *path = spec->plan->scenarios[item->scenario].path;
-        drive->has_next = !spec->is_resumed || !sweep_db_has(spec->db, path, item->seed);
+        drive->has_next = !spec->is_resumed || !sweep_db_has(spec->db, item->key, item->seed);
         drive->driven->state.found += !drive->has_next;
     }
 }
@@ -69,6 +68,10 @@ static int start_next(struct drive *drive)
     task->script.path = spec->plan->scenarios[item.scenario].path;
     task->script.text = spec->sources[item.scenario].text;
     task->script.seed = item.seed;
+    if (spec->plan->fault_keys != NULL && item.key != task->script.path) {
+        task->key = item.key;
+        task->script.fault_at = item.key + strlen(task->script.path) + strlen(SWEEP_FAULT_INFIX);
+    }
     drive->has_next = false;
     return process_pool_start(drive->pool, task, drive->note) == 0 ? SWEEP_OK : SWEEP_ERR_SYSTEM;
 }
@@ -94,7 +97,8 @@ static bool ended(void *context, const struct process_ended *ended)
     if (spec->explore != NULL) {
         sweep_explore_ran(spec->explore, &gathered.run);
     }
-    drive->status = sweep_db_add(spec->db, &gathered.run, drive->note);
+    drive->status =
+        spec->db == NULL ? SWEEP_OK : sweep_db_add(spec->db, &gathered.run, drive->note);
     if (drive->status == SWEEP_OK) {
         drive->driven->state.ran += 1;
         drive->driven->state.bad += gathered.run.end != SWEEP_END_PASS;

@@ -36,8 +36,8 @@ struct sweep_drive_spec {
     uint64_t memory_bytes;         /* of a worker; 0: no limit */
     struct sweep_explore *explore; /* picks the runs; NULL: all of the plan, in its order */
     bool is_fail_fast;
-    bool is_resumed; /* runs that the database has are left out */
-    struct sweep_db *db;
+    bool is_resumed;     /* runs that the database has are left out */
+    struct sweep_db *db; /* may be NULL */
     const struct sweep_clockwork *clockwork;
     bool (*is_interrupted)(void);
     void *context;

@@ -116,6 +116,9 @@ int sweep_extra_write(const struct script_outcome *outcome, const struct sim_nov
     json_t *lag = outcome->world == NULL ? json_array()
                                          : sim_lag_by_node_json(sim_world_copies(outcome->world));
     json_object_set_new(extra, "lag", lag);
+    if (outcome->steps != NULL) {
+        json_object_set(extra, "steps", outcome->steps);
+    }
     if (novelty != NULL) {
         json_object_set_new(extra, "states", make_states(novelty, seen));
         json_object_set_new(extra, "cells", make_cells(novelty));

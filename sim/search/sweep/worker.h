@@ -11,6 +11,7 @@
 struct sweep_task {
     struct script_options script;  /* its log and its hooks are the worker's to set */
     const char *scenario;          /* name; of a file that cannot be read, its path */
+    const char *key;               /* replaces the path in the database, unless it is NULL */
     double timeout_s;              /* real time; 0: none */
     uint64_t memory_bytes;         /* 0: no limit; for what the parent tells of a run that met it */
     bool is_reduced;               /* no second line */

@@ -138,7 +138,7 @@ void sweep_gather(const struct process_ended *ended, const struct sweep_task *ta
                   struct sweep_gathered *gathered)
 {
     memset(gathered, 0, sizeof *gathered);
-    gathered->run.path = task->script.path;
+    gathered->run.path = task->key != NULL ? task->key : task->script.path;
     gathered->run.scenario = task->scenario;
     gathered->run.seed = task->script.seed;
     gathered->run.wall_s = ended->wall_s;

@@ -16,7 +16,7 @@ static const struct sweep_scenario even[] = {
 static struct sweep_plan plan_of(const struct sweep_scenario *scenarios, size_t count,
                                  uint64_t first, uint64_t last)
 {
-    return (struct sweep_plan){scenarios, count, first, last, 0, 1};
+    return (struct sweep_plan){scenarios, count, first, last, .shard_count = 1};
 }
 
 /* "a1 b1 b2 c1 ...": all runs of the shard. */

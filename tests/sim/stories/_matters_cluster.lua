@@ -29,6 +29,24 @@ local function add(row)
     c:flush{}
     return c:wait_event("file-registered", only(with, { node = "reader-2" })).id
   end)
+  -- Returns what reader-1 has become five seconds after the first of two flushes.
+  local function after_fault_at(c, options)
+    local reader, all = c:node("reader-1"), { node = "reader-1", kind = "crash" }
+    for key, value in pairs(options) do all[key] = value end
+    c:fault_at("download-begin", all)
+    c:flush{ files = 2, every = "1s" }
+    c:sleep("4s")
+    return (reader:up() and "up with " or "down with ") .. #reader:files()
+  end
+  for _, case in ipairs{
+    { "node", "reader-2", "up with 2" }, { "kind", "pause", "up with 0" }, { "count", 2, "down with 1" },
+    { "for_", "1s", "up with 2" },
+  } do
+    row("c:fault_at " .. case[1], case[3], "down with 0", function(c, with)
+      return after_fault_at(c, only(with, { [case[1]] = case[2] }))
+    end)
+  end
+  row("c:fault_at", true, false, function(c, with) return with and after_fault_at(c, {}) == "down with 0" end)
   row("c:protocol_events", "started", "none", function(c, with) return with and c:protocol_events()[1] or "none" end)
   row("c:add", 4, 3, function(c, with) if with then c:add{} end return #c:nodes() end)
   row("c:add role", "compactor", "reader", function(c, with) return c:add(only(with, { role = "compactor" })).role end)

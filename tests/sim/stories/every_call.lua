@@ -68,6 +68,7 @@ return {
     r:start()
     local started = c:wait_event("barrier-begin", { node = r, timeout = "1m..2m" })
     if started then started:pause("1s") end
+    c:fault_at("stop-begin", { node = "reader-1", kind = "partition", for_ = "1s..2s" })
     r:replace{ identity = "stable", volume = "keep", grace = 1 }
     local added = c:add{ role = "reader", zone = "c" }
     c:wait(function() return added:ready() end, "5m", "the new node")

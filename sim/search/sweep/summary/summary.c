@@ -5,6 +5,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+#include "sim/result/failure_message.h"
 
 struct build {
     struct sweep_summary *summary; /* borrowed */
@@ -33,14 +34,32 @@ static void note_names(struct sweep_scenario_sum *sum, const json_t *list, bool 
 
 /* ---- Runs -------------------------------------------------------------------------------------------- */
 
-static bool add_run(void *context, const struct sweep_run *run)
+static bool violates_property(const struct sweep_run *run)
+{
+    struct sweep_violation violation;
+    for (size_t at = 0; run->end == SWEEP_END_FAIL && sweep_run_violation(run, &at, &violation);) {
+        if (!sim_is_judgement(violation.place) &&
+            strcmp(violation.property, "scenario-check") != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool add_run(void *context, const struct sweep_run *stored)
 {
     struct build *build = context;
     struct sweep_summary *summary = build->summary;
     size_t scenario = 0;
-    if (!sweep_plan_has(summary->plan, run->path, run->seed, &scenario)) {
+    if (!sweep_plan_has(summary->plan, stored->path, stored->seed, &scenario)) {
         return true; /* of another sweep, which --force joined to this one */
     }
+    struct sweep_run of_file = *stored; /* The stored path may end with a fault. */
+    const struct sweep_run *run = &of_file;
+    of_file.path = summary->plan->scenarios[scenario].path;
+    summary->violating_runs += violates_property(run);
+    summary->tolerating_runs += run->end == SWEEP_END_PASS &&
+                                json_array_size(json_object_get(run->result, "violations")) > 0;
     struct sweep_scenario_sum *sum = &summary->scenarios[scenario];
     sum->runs += 1;
     sum->wrong_runs += run->end == SWEEP_END_ERROR;
@@ -240,6 +259,17 @@ size_t sweep_summary_short_count(const struct sweep_summary *summary)
     return count;
 }
 
+static json_t *make_each_step(const struct sweep_summary *summary)
+{
+    const uint64_t run_count = summary->plan->scenarios[0].weight;
+    const bool is_proven = summary->plan->step_count > 0 &&
+                           summary->ends[SWEEP_END_PASS] - summary->tolerating_runs == run_count;
+    return json_pack("{sb so so so so}", "is_proven", is_proven, "steps",
+                     sim_json_count(summary->plan->step_count), "runs", sim_json_count(run_count),
+                     "violating_runs", sim_json_count(summary->violating_runs), "tolerating_runs",
+                     sim_json_count(summary->tolerating_runs));
+}
+
 json_t *sweep_summary_json(const struct sweep_summary *summary)
 {
     const struct sweep_plan *plan = summary->plan;
@@ -255,6 +285,9 @@ json_t *sweep_summary_json(const struct sweep_summary *summary)
         "groups", make_groups(summary), "not_reached", make_missing(summary),
         "never_reached_states", make_unseen(summary), "reach", sim_reach_json(&summary->reach),
         "under_floor", make_shorts(summary), "novelty", sweep_seen_json(summary->seen));
+    if (plan->fault_keys != NULL) {
+        json_object_set_new(object, "each_step", make_each_step(summary));
+    }
     const char *reason = summary->reason.text;
     report_remarks_json(&summary->remarks, object);
     json_object_set_new(object, "reason", sim_json_text(reason[0] != '\0' ? reason : NULL));

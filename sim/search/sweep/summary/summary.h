@@ -26,6 +26,8 @@ struct sweep_summary {
     const struct sweep_plan *plan;        /* borrowed */
     uint64_t runs, ends[SWEEP_END_COUNT]; /* all, and by how they ended */
     uint64_t vacuous;                     /* random trouble that did nothing */
+    uint64_t violating_runs;  /* failed other than by the scenario's own checks and limits */
+    uint64_t tolerating_runs; /* passed in spite of violations */
     uint64_t events, bytes_replicated;
     double virtual_s;                     /* the sum over the runs */
     struct sweep_scenario_sum *scenarios; /* owned; as in the plan */

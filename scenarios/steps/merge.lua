@@ -1,0 +1,15 @@
+-- A merge that is small enough for `sweep --each-step`. No query may read rows twice or miss them while the output
+-- replaces its sources.
+return {
+  name = "steps-merge",
+  about = "A compactor merges two files, and all nodes replace them by the output.",
+  breaks = { arc = "rows-stay", ["arc-26.09"] = "rows-stay" },
+  cluster = { writers = 1, readers = 1, compactors = 1, files = { count = 2, bytes = "4KiB" } },
+
+  run = function(c)
+    c:every("1s", function() c:node("reader-1"):query{} end)
+    c:compact{ inputs = 2 }
+    c:settle()
+    c:sleep("10s") -- The nodes remove the sources after a delay.
+  end,
+}
