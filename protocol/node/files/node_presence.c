@@ -200,6 +200,8 @@ static void clear_part(struct rp_node *node)
 
 /* ---- Calls ---------------------------------------------------------------------------------------- */
 
+#define OVERDUE_WAIT_NS (100 * RP_NS_PER_MS)
+
 /* The time-out is for one call of the store, since a whole file may take long. One timer serves
  * all calls: when it fires, it looks how old the present call is. */
 static rp_time_ns call_deadline(const struct node_check *check)
@@ -214,7 +216,11 @@ static void on_timer(void *context)
     struct node_check *check = context;
     if (check->is_waiting) {
         stat_name(check);
-    } else if (node_now(check->node) >= call_deadline(check)) {
+    } else if (node_now(check->node) >= call_deadline(check) && !check->is_overdue) {
+        /* If the process was paused, the answer may be waiting behind this timer. */
+        check->is_overdue = true;
+        node_arm_after(check->node, &check->timer, OVERDUE_WAIT_NS);
+    } else if (check->is_overdue) {
         node_check_cancel(check);
     } else {
         node_arm_at(check->node, &check->timer, call_deadline(check));
@@ -224,6 +230,7 @@ static void on_timer(void *context)
 static struct rp_store_request *begin_call(struct node_check *check, node_done_fn *done)
 {
     check->called_ns = node_now(check->node);
+    check->is_overdue = false;
     if (!rp_timer_is_armed(&check->timer)) {
         node_arm_at(check->node, &check->timer, call_deadline(check));
     }

@@ -28,6 +28,7 @@ struct node_check {
     bool is_again;   /* hashes the file even if it was hashed before */
     bool is_waiting; /* until it is known what an earlier life has checked */
     bool was_held;   /* the file counted as present when the check began */
+    bool is_overdue; /* the call in flight has passed its deadline */
     bool is_cancelled;
     bool has_wrong_size; /* and the file is not known to be another version */
     bool has_failed;     /* the store failed, so nothing is known */
