@@ -10,6 +10,5 @@ return {
     c:every("1s", function() c:node("reader-1"):query{} end)
     c:compact{ inputs = 2 }
     c:settle()
-    c:sleep("10s") -- The nodes remove the sources after a delay.
   end,
 }

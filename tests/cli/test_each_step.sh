@@ -100,6 +100,13 @@ sweep failing.lua
 expect 1 '' "a failure without a fault"
 says '^No fault was tried' "a failure without a fault"
 
+# The final checks wait until the fault has healed, and a fault that never strikes is reported.
+run run tiny.lua --set fault_at=partition:reader-1:download-published:1:50s
+says '^  ran +50(\.[0-9]+)? s of virtual time' "a fault that outlasts the scenario"
+scenario unused '' 'c:fault_at("stop-begin", { node = "reader-1", kind = "crash" })'
+run run unused.lua
+says 'warning +A fault of c:fault_at was not injected' "an unused fault"
+
 # Bad input.
 run run tiny.lua --set fault_at=crash:reader-1:stop-begin:1:2s
 expect 2 'the fault was not injected' "a step that never comes"

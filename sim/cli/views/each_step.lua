@@ -22,13 +22,13 @@ end
 ---@param sweep sweep.Summary
 return function(out, sweep)
   local steps = sweep.each_step
-  if steps.steps == 0 then
-    return out.raw("\nNo fault was tried: the scenario fails without one.")
-  end
   local all = count(steps.steps, "step")
-  if steps.is_proven then
-    return out.raw("\nNo single fault at any of %s violates a property.", all)
+  if steps.steps == 0 then
+    out.raw("\nNo fault was tried: the scenario fails without one.")
+  elseif steps.is_proven then
+    out.raw("\nNo single fault at any of %s violates a property.", all)
+  else
+    out.raw("\nA fault at each of %s takes %s. Of these:", all, count(steps.runs, "run"))
+    for _, gap in ipairs(list_gaps(sweep)) do out.raw("  %s", gap) end
   end
-  out.raw("\nA fault at each of %s takes %s. Of these:", all, count(steps.runs, "run"))
-  for _, gap in ipairs(list_gaps(sweep)) do out.raw("  %s", gap) end
 end
