@@ -13,7 +13,8 @@ if(CMAKE_BINARY_DIR STREQUAL "${CMAKE_SOURCE_DIR}/build/check")
     set_tests_properties(mutants.canary PROPERTIES LABELS slow TIMEOUT 120)
     add_test(NAME mutants.named COMMAND ${bench} --named)
     add_test(NAME mutants.each_step COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_each_step.sh ${CMAKE_SOURCE_DIR})
-    set_tests_properties(mutants.named mutants.each_step PROPERTIES LABELS long TIMEOUT 3600)
+    add_test(NAME mutants.shrink COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/shrink.sh ${CMAKE_SOURCE_DIR})
+    set_tests_properties(mutants.named mutants.each_step mutants.shrink PROPERTIES LABELS long TIMEOUT 3600)
 endif()
 
 # Without a defect, no item fails, and the script reports an item that was expected to fail.

@@ -31,10 +31,8 @@ end
 local function reduce_by_chunks(items, find_first, is_over)
   local size = #items
   while size > 0 do
-    local count = #items
     items = remove_chunks(items, size, find_first, is_over)
-    if size == 1 and #items == count then break end
-    size = (math.min(size, #items) + 1) // 2
+    size = size > 1 and (math.min(size, #items) + 1) // 2 or 0
   end
   return items
 end
@@ -55,14 +53,18 @@ end
 ---@param items T[]
 ---@param find_first fun(parts: T[][]): integer? returns the index of the first part that has the property
 ---@param is_over fun(): boolean
+---@param is_quick? boolean tries each item only once and no pairs, so that more items may remain
 ---@return T[]
-return function(items, find_first, is_over)
-  while true do
-    items = reduce_by_chunks(items, find_first, is_over)
-    local has_pairs = not is_over() and #items >= 2 and #items <= PAIRS_LIMIT
-    local parts = has_pairs and sublists_without_each_pair(items) or {}
-    local smaller = parts[find_first(parts)]
-    if not smaller then return items end
-    items = smaller
+return function(items, find_first, is_over, is_quick)
+  items = reduce_by_chunks(items, find_first, is_over)
+  while not is_quick and not is_over() do
+    local count = #items
+    items = remove_chunks(items, 1, find_first, is_over)
+    if #items == count then
+      local parts = count <= PAIRS_LIMIT and sublists_without_each_pair(items) or {}
+      items = parts[find_first(parts)] or items
+    end
+    if #items == count then break end
   end
+  return items
 end

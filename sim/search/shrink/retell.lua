@@ -120,9 +120,9 @@ function Writer:concurrent_calls(calls)
   for _, call in ipairs(calls) do
     local is_concurrent = call.task ~= 0 or self.options.is_absolute
     if call.kind == "decision" then
-      local opening, body = call.source:match("^(.-function%(%) )(.*) end%)$")
-      assert(opening, "a decision is a c:at with a function")
-      self:line("    %s%s end)", opening, guards.wrap(self:with_references(body, call.begin_ns)))
+      local body = assert(call.source:match("function%(%) (.*) end%)$"), "a decision is a c:at")
+      self:line("    c:at(%s, function() %s end)", edit.seconds(call.begin_ns),
+        guards.wrap(self:with_references(body, call.begin_ns)))
     elseif is_concurrent and not self:are_adjacent(call.previous, call) then
       self:scheduled_block(call)
     end

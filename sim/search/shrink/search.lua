@@ -42,35 +42,45 @@ end
 
 --- Keeps the first candidate that fails. Returns false if none does.
 function Search:try(candidates)
+  if self.tree and self.trials.is_over() then return false end
   local text = candidates[self.trials.first_failing(candidates)]
   if text then self:keep(text) end
   return text ~= nil
 end
 
---- Removes as many of the parts that `find_units` lists as possible. Returns the indexes of those that remain.
-function Search:remove(find_units, depth)
-  local text, removable, indexes = self.tree.text, find_units(self.tree, depth), {}
-  for index = 1, #removable do indexes[index] = index end
+--- Removes as many of the units as possible, and returns the indexes of those that remain. With `by_name` all units of
+--- one name go together, such as all queries or all `bytes` options. `is_thorough` also tries pairs (reduce.lua).
+---@param removable shrink.Unit[]
+---@param how? {by_name?: boolean, is_thorough?: boolean}
+function Search:remove(removable, how)
+  how = how or {}
+  local text, groups, group_of, first_named = self.tree.text, {}, {}, {}
+  for index, unit in ipairs(removable) do
+    local name = how.by_name and (unit.node.name or unit.node.method) or index
+    first_named[name] = first_named[name] or index
+    group_of[index] = first_named[name]
+    if group_of[index] == index then groups[#groups + 1] = index end
+  end
   local function keeping(kept)
     local is_kept, edits = {}, {}
-    for _, index in ipairs(kept) do is_kept[index] = true end
+    for _, group in ipairs(kept) do is_kept[group] = true end
     for index, unit in ipairs(removable) do
-      if not is_kept[index] then edits[#edits + 1] = unit end
+      if not is_kept[group_of[index]] then edits[#edits + 1] = unit end
     end
     return edit.apply(text, edits)
   end
-  local kept = reduce(indexes, function(parts)
+  local kept = reduce(groups, function(parts)
     local candidates = {}
     for index, part in ipairs(parts) do candidates[index] = keeping(part) end
     return self.trials.first_failing(candidates)
-  end, self.trials.is_over)
-  if #kept < #removable then self:keep(keeping(kept)) end
+  end, self.trials.is_over, not how.is_thorough)
+  if #kept < #groups then self:keep(keeping(kept)) end
   return kept
 end
 
-function Search:remove_faults()
-  self.trials.begin_phase("leaving out faults")
-  return self:remove(units.faults)
+function Search:remove_faults(how)
+  self.trials.begin_phase("removing faults")
+  return self:remove(units.faults(self.tree), how)
 end
 
 function Search:weaken_each(variants_at)
@@ -81,55 +91,66 @@ function Search:weaken_each(variants_at)
   end
 end
 
-function Search:try_short_final_checks()
+--- Tries the scenario with this `closing` field in place of its own. An empty text selects the full final checks.
+function Search:try_closing(text)
   local tree = self.tree
-  if tree.returned and not lua_tree.returned_field(tree, "closing") then
+  local field = lua_tree.returned_field(tree, "closing")
+  local edits = { field and edit.removal(tree.text, field.first, field.last) }
+  if tree.returned then
     local brace = tree.returned.first
-    local insertion = { first = brace + 1, last = brace, text = '\n  closing = "short",' }
-    self:try { edit.apply(tree.text, { insertion }) }
+    table.insert(edits, 1, { first = brace + 1, last = brace, text = text })
   end
+  return self:try { edit.apply(tree.text, edits) }
 end
 
-function Search:round()
+function Search:remove_parts(how)
   local begin_phase = self.trials.begin_phase
-  begin_phase("leaving out other calls")
-  for depth = 0, DEPTH_MAX - 1 do self:remove(units.statements, depth) end
+  begin_phase("removing calls")
+  for depth = 0, DEPTH_MAX - 1 do self:remove(units.statements(self.tree, depth), how) end
   self:try { fold.sleeps(self.tree) }
-  begin_phase("leaving out parameters")
-  for depth = 0, DEPTH_MAX - 1 do self:remove(units.fields, depth) end
-  begin_phase("leaving out nodes")
+  begin_phase("removing settings")
+  for depth = 0, DEPTH_MAX - 1 do self:remove(units.fields(self.tree, depth), how) end
+  begin_phase("removing nodes")
   repeat until self.trials.is_over() or not self:try(nodes.fewer(self.tree))
-  begin_phase("leaving out guards")
-  local unguarded = guards.unwrap(self.tree)
-  if unguarded ~= self.tree.text and not self:try { unguarded } then
-    self:weaken_each(weaken.guard)
-  end
+end
+
+function Search:weaken_values()
+  local begin_phase = self.trials.begin_phase
+  begin_phase("removing guards")
+  if not self:try { guards.unwrap(self.tree) } then self:weaken_each(weaken.guard) end
+  begin_phase("trying earlier times")
+  self:try(weaken.all_times(self.tree))
+  self:weaken_each(weaken.gap)
   begin_phase("trying smaller numbers")
   self:weaken_each(weaken.literal)
-  begin_phase("trying earlier times")
-  self:weaken_each(weaken.gap)
 end
 
-function Search:minimize(request)
-  if request.failure.check ~= "" then -- The scenario's own check can fail for unrelated reasons too.
-    self.trials.begin_phase("looking for what the failure needs")
-    self.trials.add_controls(self.tree.text)
-  end
-  if request.is_faults_only then
-    self.replay = { text = self.tree.text }
-    self.replay.kept = self:remove_faults()
-    return
-  end
-  self:remove_faults()
-  -- Shorten the final checks only after removing faults. The full checks restart nodes, which can trigger the failure
-  -- in place of an injected fault.
-  self:try_short_final_checks()
+--- Repeats a pass until it changes nothing.
+function Search:repeat_pass(pass)
   for _ = 1, ROUNDS_MAX do
     local before = self.tree.text
-    self:round()
-    if self.tree.text == before or self.trials.is_over() then return end
-    self:remove_faults()
+    if not self.trials.is_over() then pass() end
+    if self.tree.text == before then return end
   end
+end
+
+function Search:minimize()
+  -- Coarse steps come first, because they make all later runs cheaper.
+  self:try_closing('\n  closing = "short",')
+  self:remove_faults { by_name = true }
+  self:remove_parts { by_name = true }
+  self:repeat_pass(function()
+    self:repeat_pass(function()
+      self:remove_faults()
+      self:remove_parts()
+    end)
+    self:weaken_values()
+  end)
+  -- The full final checks restart nodes, which can trigger the failure in place of an injected fault.
+  self:try_closing("")
+  local before = self.tree.text
+  self:remove_faults { is_thorough = true }
+  if self.tree.text ~= before then self:remove_parts() end
 end
 
 --- Gives the new scenario its own name and description, and the expectation that makes it fail.
@@ -179,7 +200,10 @@ end
 --- Returns equivalent source texts of the shrunk scenario, the most readable first.
 local function equivalent_final_texts(tree)
   local live = fold.drop_dead_calls(tree)
-  return { fold.loops(tidy(guards.unwrap(units.analyze(live)))), fold.loops(live), tree.text }
+  local bare = guards.unwrap(units.analyze(live))
+  return {
+    fold.loops(tidy(bare, true)), fold.loops(tidy(bare, false)), fold.loops(live), tree.text,
+  }
 end
 
 --- Runs the search. Returns the shrunk scenario, or an error.
@@ -197,9 +221,14 @@ function search.run(request, trials)
   if not (state:try(starts) or trials.accept_any_file() and state:try(starts)) then
     return { error = "no scenario that stands alone was found to fail in the same way" }
   end
-  state:minimize(request)
+  if request.failure.check ~= "" then -- The scenario's own check can fail for unrelated reasons too.
+    trials.begin_phase("looking for what the failure needs")
+    trials.add_controls(state.tree.text)
+  end
+  local replay = request.is_faults_only and { text = state.tree.text } or nil
+  if replay then replay.kept = state:remove_faults { is_thorough = true } else state:minimize() end
   local result = { fault_count = record.fault_count, is_cut_short = trials.is_over() }
-  result.replay = state.replay
+  result.replay = replay
   trials.begin_phase("running the result")
   local forms = request.is_faults_only and { state.tree.text } or equivalent_final_texts(state.tree)
   for _, text in ipairs(forms) do

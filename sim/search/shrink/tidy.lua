@@ -4,13 +4,15 @@ local lua_tree = require "sim.search.shrink.lua_tree"
 local units = require "sim.search.shrink.units"
 
 local ONE_CALL_BLOCK = "(c:at%([%d.]+, function%(%))\n +(%a[^\n]*[)}])\n +end%)"
+local SCHEDULED_LINE = "^    c:at%(([%d.]+), .* end%)\n"
+local ONE_USE_OF_NODE = "function%(%) local n = (c:node%b()) n(:[%w_]+%b()) end%)"
 
 --- Returns the edit that a table constructor needs, if any.
-local function table_cleanup_edit(tree, node)
+local function cleanup_edit(tree, node, drops_options)
   local source, parent = lua_tree.source(tree, node), node.parent
   if #node == 0 then
     local is_only_argument = parent.kind == "call" and parent.first + #parent.name == node.first
-    local empty = is_only_argument and "()" or "{}"
+    local empty = drops_options and is_only_argument and "()" or "{}"
     return source ~= empty and edit.replacement(node, empty) or nil
   end
   local at, byte = edit.skip_back(tree.text, node.last - 1, " ")
@@ -30,22 +32,32 @@ local function drop_unused_variables(text)
   end))
 end
 
+--- Appends a line. A c:at on one line moves before any later ones that precede it directly.
+local function insert_by_time(lines, line)
+  local function time_of(text) return tonumber((text or ""):match(SCHEDULED_LINE)) end
+  local at, time = #lines + 1, time_of(line)
+  while time and (time_of(lines[at - 1]) or 0) > time do at = at - 1 end
+  table.insert(lines, at, line)
+end
+
 ---@param text string
+---@param drops_options boolean writes `f()` for `f{}`, which some calls refuse
 ---@return string
-return function(text)
+return function(text, drops_options)
   text = drop_unused_variables(text):gsub(ONE_CALL_BLOCK, "%1 %2 end)")
   repeat -- An edit can bring the enclosing table onto one line.
     local tree, edits = units.analyze(text), {}
     for _, node in ipairs(tree.nodes) do
-      if node.kind == "table" then edits[#edits + 1] = table_cleanup_edit(tree, node) end
+      edits[#edits + 1] = node.kind == "table" and cleanup_edit(tree, node, drops_options) or nil
     end
     table.sort(edits, function(left, right) return left.first < right.first end)
     text = edit.apply(text, edits)
   until #edits == 0
+  text = text:gsub(ONE_USE_OF_NODE, "function() %1%2 end)")
   local lines = {}
   for line in text:gsub("[^\n]$", "%0\n"):gmatch("([^\n]*)\n") do
     local kept = line:find("[^ \t]") and line .. "\n" or "\n"
-    if kept ~= "\n" or lines[#lines] ~= "\n" then lines[#lines + 1] = kept end
+    if kept ~= "\n" or lines[#lines] ~= "\n" then insert_by_time(lines, kept) end
   end
   return table.concat(lines)
 end

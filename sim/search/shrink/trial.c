@@ -69,8 +69,9 @@ static void on_violated(void *context, struct sim_world *world,
                         const struct sim_violation *violation)
 {
     const struct watched *watched = context;
-    if (shrink_is_target(watched->target, violation->property, violation->place,
-                         violation->detail)) {
+    /* A run that is interrupted during set-up has no result. */
+    if (violation->time_ns > 0 && shrink_is_target(watched->target, violation->property,
+                                                   violation->place, violation->detail)) {
         sim_world_interrupt(world);
     }
 }

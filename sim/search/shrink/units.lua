@@ -9,6 +9,7 @@ local units = {}
 
 ---@class shrink.Node
 ---@field call_kind? string the kind of a call in the scenario API
+---@field method? string the name of the subtree's last call that acts on the cluster
 ---@field acts? boolean the subtree has a call that does more than read state
 ---@field has_fault? boolean the subtree injects a fault
 ---@field has_work? boolean the subtree has a call that works, waits or checks
@@ -23,21 +24,22 @@ local units = {}
 ---@field node shrink.Node the statement or field that the edit removes
 
 local SUBTREE_FLAGS = { "acts", "has_fault", "has_work", "has_check", "returns_value" }
-local REQUIRED_FIELDS = { name = true, about = true, run = true }
+local REQUIRED_FIELDS = { name = true, about = true, run = true, closing = true }
 -- Without these fields the cluster would have the default number of nodes, which may be larger. nodes.lua lowers them.
 local CLUSTER_SIZE_FIELDS = { cluster = true, writers = true, readers = true }
 -- These fields and calls are removed but not lowered. A lower value is harsher, and could fail a correct program too.
 local SETTINGS = {
-  config = true, configs = true, env = true, limits = true, expect = true, limit = true,
+  expect = true, limit = true, bandwidth = true,
   storage = true, capacity = true, capacities = true, sizeLimit = true, resize = true,
-  bandwidth = true,
 }
-local TIMEOUT_FIELDS = { timeout = true, ready_timeout = true, progressDeadlineSeconds = true }
+-- These words mark the options and configuration keys that are timeouts or intervals.
+local TIMER_WORDS = { "timeout", "deadline", "interval", "_seconds", "staleness" }
 
 local function summarize_subtree(node)
   if node.kind == "call" then
     local kind = native.call_kind(node.name)
     node.call_kind = kind
+    if kind ~= "look" and kind ~= "time" then node.method = node.name end
     node.acts = node.acts or kind ~= "look" and kind ~= "unknown"
     node.has_fault = node.has_fault or kind == "fault" or kind == "random"
     local is_wait = kind == "wait" and node.name ~= "wait_event" -- That one times a fault.
@@ -46,6 +48,7 @@ local function summarize_subtree(node)
   elseif node.statement == "return" and node.last - node.first >= #"return ;" then
     node.returns_value = true
   end
+  if node.parent then node.parent.method = node.parent.method or node.method end
   for _, flag in ipairs(SUBTREE_FLAGS) do
     if node[flag] and node.parent then node.parent[flag] = true end
   end
@@ -78,10 +81,13 @@ end
 ---@return boolean
 function units.is_amount(tree, literal)
   local owner = assert(literal.parent)
-  local is_timeout = owner.call_kind == "wait"
-    or owner.kind == "field" and TIMEOUT_FIELDS[owner.name]
-  if literal.is_frozen or literal.is_setting then return false end
-  if is_timeout or owner.name == "every" then return false end
+  local is_key = tree.text:find("^%] =", literal.last + 1) -- as in `f[3] = c:flush()`
+  if literal.is_frozen or literal.is_setting or is_key then return false end
+  if owner.call_kind == "wait" or owner.name == "every" then return false end
+  local key = owner.kind == "field" and tree.text:sub(owner.first, literal.first - 1):lower() or ""
+  for _, word in ipairs(TIMER_WORDS) do
+    if key:find(word, 1, true) then return false end
+  end
   if not tree.nodes[1].has_check then return true end
   while owner.kind ~= "call" and owner.kind ~= "statement" do owner = assert(owner.parent) end
   if owner.kind == "call" then return owner.call_kind ~= "look" and owner.call_kind ~= "unknown" end

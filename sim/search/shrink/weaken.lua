@@ -101,16 +101,27 @@ function weaken.literal(tree, number)
   return nil
 end
 
---- Moves every c:at from `from_ns` on earlier by `shift_ns`.
-local function shift_schedule_earlier(tree, from_ns, shift_ns)
+--- Returns the text with `change` applied to the time of every c:at.
+local function with_times(tree, change)
   local edits = {}
   for _, node in ipairs(tree.nodes) do
     local time_ns = units.scheduled_ns(tree, node)
-    if time_ns and time_ns >= from_ns then
-      edits[#edits + 1] = edit.replacement(node, edit.seconds(time_ns - shift_ns))
+    if time_ns and change(time_ns) ~= time_ns then
+      edits[#edits + 1] = edit.replacement(node, edit.seconds(change(time_ns)))
     end
   end
   return edit.apply(tree.text, edits)
+end
+
+--- Returns variants of the scenario in which the times of all calls of c:at are rounded, the coarsest first.
+---@param tree shrink.Tree
+---@return string[]
+function weaken.all_times(tree)
+  local variants = {}
+  for index, step_ns in ipairs(ROUNDINGS_NS) do
+    variants[index] = with_times(tree, function(time_ns) return time_ns + -time_ns % step_ns end)
+  end
+  return variants
 end
 
 --- Shortens the time gap before the `number`-th c:at in time order. All later calls move earlier by the same amount.
@@ -125,7 +136,9 @@ function weaken.gap(tree, number)
   local gap_ns = times_ns[number] - (times_ns[number - 1] or 0)
   for _, shorter_ns in ipairs(GAPS_NS) do
     if shorter_ns * 4 // 3 < gap_ns then
-      variants[#variants + 1] = shift_schedule_earlier(tree, times_ns[number], gap_ns - shorter_ns)
+      variants[#variants + 1] = with_times(tree, function(time_ns)
+        return time_ns >= times_ns[number] and time_ns - gap_ns + shorter_ns or time_ns
+      end)
     end
   end
   return variants

@@ -260,9 +260,9 @@ static const struct weaker_row weaker[] = {
     {"one", "f{ files = 1 }", 0, NULL, NULL},
     {"a moment", "c:at(4.617, f)", 0, "c:at(4, f)", "c:at(4.7, f)"},
     {"a fraction", "f{ for_ = 12.3456 }", 0, "f{ for_ = 1 }", "f{ for_ = 12.3 }"},
-    {"an amount behind settings", "f{ config = { a = 9 }, storage = '1GiB', files = 3 }", 0,
-     "f{ config = { a = 9 }, storage = '1GiB', files = 1 }",
-     "f{ config = { a = 9 }, storage = '1GiB', files = 2 }"},
+    {"an amount behind settings", "f[2] = f{ a_timeout = 9, storage = '1GiB', files = 3 }", 0,
+     "f[2] = f{ a_timeout = 9, storage = '1GiB', files = 1 }",
+     "f[2] = f{ a_timeout = 9, storage = '1GiB', files = 2 }"},
     {"a word", "f{ kind = \"reset\" }", 0, NULL, NULL},
     {"a range", "f{ for_ = \"1s..9s\" }", 0, "f{ for_ = \"1s\" }", "f{ for_ = \"9s\" }"},
     {"an amount behind the times of waits",
@@ -307,15 +307,22 @@ TEST(a_guard_goes_and_leaves_what_it_guarded)
 
 TEST(what_removals_leave_is_swept)
 {
-    shrink_expect("n:kill{ }\n\n\n\nc:flush{ files = 2, }\nlocal t = {  }\n", "return tidy(text)",
-                  "n:kill()\n\nc:flush{ files = 2 }\nlocal t = {}\n");
+    shrink_expect("n:kill{ }\n\n\n\nc:flush{ files = 2, }\nlocal t = {  }\n",
+                  "return tidy(text, true)", "n:kill()\n\nc:flush{ files = 2 }\nlocal t = {}\n");
 }
 
 TEST(unused_variables_and_short_blocks_are_tidied)
 {
     shrink_expect("\n    local a_1, a_12\n    c:at(1, function()\n      a_12 = f()\n    end)\n",
-                  "return tidy(text)",
+                  "return tidy(text, true)",
                   "\n    local a_12\n    c:at(1, function() a_12 = f() end)\n");
+}
+
+TEST(scheduled_calls_are_sorted_by_time)
+{
+    shrink_expect("    c:at(2, function() a() end)\n    c:at(1.5, function() b() end)\n",
+                  "return tidy(text, true)",
+                  "    c:at(1.5, function() b() end)\n    c:at(2, function() a() end)\n");
 }
 
 TEST(removing_a_node_renumbers_the_later_ones)
