@@ -296,7 +296,8 @@ struct rp_consensus_status {
 struct rp_consensus_events {
     void *context;
     /* One committed command. Called in log order, on every member alike. Returns 0 or RP_ERR_* when
-     * the command is refused; a refusal changes no state and does not stop the log. */
+     * the command is refused; a refusal changes no state and does not stop the log. RP_ERR_NOMEM is not a
+     * refusal: the port must apply nothing further, and end the process. */
     int (*apply)(void *context, uint64_t index, uint64_t term, struct rp_view command);
     /* Replaces the whole state. Errors: RP_ERR_SYNTAX and others, state unchanged. */
     int (*restore)(void *context, struct rp_view snapshot);

@@ -211,6 +211,13 @@ void node_kick(struct rp_node *node)
     }
 }
 
+void node_repair_soon(struct rp_node *node)
+{
+    if (node->phase == NODE_RUNNING && !rp_timer_is_armed(&node->repair_timer)) {
+        node_arm_after(node, &node->repair_timer, RP_NS_PER_S);
+    }
+}
+
 void node_crash(struct rp_node *node, const char *why)
 {
     node->phase = NODE_STOPPED;

@@ -108,7 +108,8 @@ struct rp_node {
     /* Maintenance: verifies every local file, starting now. */
     void (*scrub_all)(struct rp_node *node);
 
-    struct rp_timer work_timer; /* what machines want done, outside of apply */
+    struct rp_timer work_timer;   /* what machines want done, outside of apply */
+    struct rp_timer repair_timer; /* see node_repair_soon */
     bool is_working;
     bool has_leader_changed; /* since the last work */
     /* Set by the node's life. */
@@ -239,6 +240,9 @@ bool node_transfers_hear_cancel(const struct rp_node *node, bool is_stop);
 void node_work(struct rp_node *node);   /* everything that machines want done, now */
 void node_settle(struct rp_node *node); /* node_work, unless it is running already */
 void node_kick(struct rp_node *node);   /* node_work from an event of its own, due at once */
+/* Call this when a removal or a registration had to be dropped for lack of memory. The node then compares its disk
+ * with the manifest again, as it does at its start. */
+void node_repair_soon(struct rp_node *node);
 /* What ends a process of the reference ends this node: it does nothing any more, and whoever runs it
  * hears RP_SEE_CRASHED. `why` is constant. */
 void node_crash(struct rp_node *node, const char *why);

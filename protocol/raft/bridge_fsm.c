@@ -47,6 +47,11 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buffer, voi
     bridge->apply_error = bridge->events.apply(bridge->events.context, index,
                                                rp_guards_term_of(&bridge->raft, index), command);
     bridge->is_in_event = false;
+    if (bridge->apply_error == RP_ERR_NOMEM) {
+        /* Other members apply the command, so skipping it would leave this manifest different for good. */
+        rp_bridge_fail(bridge, "no memory to apply a command of the log");
+        return 0;
+    }
     bridge->command_index = index;
     rp_bridge_plan_snapshot(bridge);
     if (rp_read_index_waiting(bridge->read_index) > 0) {

@@ -103,8 +103,6 @@ void rp_puller_job_free(struct rp_puller *puller, struct job *job)
     }
 }
 
-static void note_missing(struct rp_puller *puller, rp_time_ns now_ns);
-
 static void count_outcome(struct rp_puller *puller, enum rp_pull_outcome outcome, rp_time_ns now_ns)
 {
     struct rp_pull_counters *counters = &puller->counters;
@@ -113,11 +111,11 @@ static void count_outcome(struct rp_puller *puller, enum rp_pull_outcome outcome
     case RP_PULL_PRESENT: counters->skipped_local += 1; break;
     case RP_PULL_FAILED:
         counters->failed += 1;
-        note_missing(puller, now_ns);
+        rp_puller_note_missing(puller, now_ns);
         break;
     case RP_PULL_DROPPED:
         counters->dropped += 1;
-        note_missing(puller, now_ns);
+        rp_puller_note_missing(puller, now_ns);
         break;
     case RP_PULL_CANCELLED: counters->cancelled += 1; break;
     case RP_PULL_OBSOLETE: counters->obsolete += 1; break;
@@ -143,7 +141,7 @@ void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job)
 
 /* ---- Rescans ---------------------------------------------------------------------------------- */
 
-static void note_missing(struct rp_puller *puller, rp_time_ns now_ns)
+void rp_puller_note_missing(struct rp_puller *puller, rp_time_ns now_ns)
 {
     puller->is_missing_any = true;
     puller->has_missed = true;

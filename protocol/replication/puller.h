@@ -176,6 +176,9 @@ void rp_puller_sunk(struct rp_puller *puller, uint32_t worker, uint64_t byte_off
 bool rp_puller_may_publish(const struct rp_puller *puller, uint32_t worker,
                            const struct rp_file_entry *manifest_entry);
 
+/* Records that some file may be missing, and schedules a rescan unless one is due. */
+void rp_puller_note_missing(struct rp_puller *puller, rp_time_ns now_ns);
+
 /* Answers DO_RESCAN once the whole manifest was looked through and every missing file announced
  * (source RESCAN, with the walk's back-pressure: pause while queue_depth >= the high water).
  * `missing_count`: files found missing, whatever announce said. */

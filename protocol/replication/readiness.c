@@ -222,6 +222,11 @@ void rp_readiness_untaggable(struct rp_readiness *readiness)
     readiness->unmarked_drops += 1;
 }
 
+bool rp_readiness_has_untagged(const struct rp_readiness *readiness)
+{
+    return readiness->unmarked_drops != 0;
+}
+
 void rp_readiness_dropped(struct rp_readiness *readiness, struct rp_view path)
 {
     struct mark *mark = rp_table_get(&readiness->marks, path);

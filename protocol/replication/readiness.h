@@ -37,6 +37,7 @@ void rp_readiness_stop(struct rp_readiness *readiness); /* not ready from here o
  * rp_readiness_untaggable, which keeps the gate shut until a rescan finds nothing missing. */
 RP_MUST_USE int rp_readiness_tag(struct rp_readiness *readiness, struct rp_view path);
 void rp_readiness_untaggable(struct rp_readiness *readiness);
+bool rp_readiness_has_untagged(const struct rp_readiness *readiness);
 /* The queue refused a path: untag it and, if it was tagged, record the drop. */
 void rp_readiness_dropped(struct rp_readiness *readiness, struct rp_view path);
 /* A reactive announcement: tagged as long as the barrier of this life has not passed, as the file

@@ -262,6 +262,7 @@ static void take_with_grace(struct rp_node *node, const struct rp_file_entry *en
     if (deletion == NULL ||
         rp_multimap_add(&node->deletes->by_path, &deletion->by_path, entry->path, deletion) != 0) {
         rp_release(node->ports.alloc, deletion);
+        node_repair_soon(node);
         return;
     }
     deletion->node = node;

@@ -46,6 +46,8 @@ int node_registrar_queue(struct rp_node *node, const struct rp_file_record *reco
     int error = rp_registrar_step(node->flushes->registrar, &event);
     if (error == RP_ERR_STOPPED && retries_until_in_manifest(node)) {
         error = 0; /* the next process registers it */
+    } else if (error == RP_ERR_NOMEM) {
+        node_repair_soon(node);
     }
     emit_flush_queued_event(node, record, error);
     return error;

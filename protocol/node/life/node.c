@@ -137,6 +137,12 @@ static int take_role(struct rp_node *node)
     return rp_config_set_text(&node->config, rp_view_text("role"), role, note);
 }
 
+static void on_repair(void *node)
+{
+    node_leftovers_begin(node);
+    node_recovery_again(node);
+}
+
 static int init_node(struct rp_node *node, const struct rp_node_options *options,
                      enum rp_config_judgement judgement)
 {
@@ -151,6 +157,7 @@ static int init_node(struct rp_node *node, const struct rp_node_options *options
     rp_buffer_init(&node->command, node->ports.alloc, RP_FRAME_LENGTH_MAX);
     node->work = work_once;
     node_timer_init(&node->work_timer, on_work, node);
+    node_timer_init(&node->repair_timer, on_repair, node);
     node_link_events(node, &node->net_events);
     int error = rp_config_copy(options->config, &node->config);
     if (error == 0) {
@@ -332,7 +339,7 @@ bool rp_node_is_idle(const struct rp_node *node)
            node_leftovers_is_idle(node) && node_scrub_is_idle(node) && node_vouch_is_idle(node) &&
            node_compact_is_idle(node) && node_reconcile_is_idle(node) &&
            !rp_timer_is_armed(&node->work_timer) && node_membership_is_idle(node) &&
-           node_progress_is_idle(node);
+           node_progress_is_idle(node) && !rp_timer_is_armed(&node->repair_timer);
 }
 
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)

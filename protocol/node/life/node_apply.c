@@ -140,6 +140,9 @@ static int on_apply(void *context, uint64_t index, uint64_t term, struct rp_view
 {
     struct rp_node *node = context;
     int error = rp_manifest_apply(node->manifest, index, term, command);
+    if (error == RP_ERR_NOMEM) {
+        return error; /* The command is neither applied nor refused, and the process ends. */
+    }
     NODE_SEE(node, .kind = RP_SEE_APPLIED, .value = index, .value2 = term, .error = error);
     node_walk_applied(node, index, command);
     node_kick(node);

@@ -338,6 +338,7 @@ static void on_timer(void *context)
         return;
     }
     node->phase = NODE_STOPPED;
+    node_disarm(node, &node->repair_timer);
     NODE_SEE(node, .kind = RP_SEE_STOPPED);
     node->stop->done(node->stop->context);
 }

@@ -61,6 +61,8 @@ static void judge(struct rp_node *node, struct rp_view path)
     if (is_left && rp_file_entry_new(node->ports.alloc, &record, 0, &entry) == 0) {
         node_delete_take(node, entry);
         rp_file_entry_release(entry);
+    } else if (is_left) {
+        node_repair_soon(node);
     }
 }
 
@@ -137,12 +139,13 @@ static void job_failed(struct node_leftovers *leftovers)
 static void on_job_read(void *owner, int error)
 {
     struct node_leftovers *leftovers = owner;
-    if (error != 0 && error != RP_ERR_TOO_LARGE && error != RP_ERR_NOMEM) {
+    const int refusal =
+        error != 0 ? 0 : node_compact_found(leftovers->node, rp_buffer_view(&leftovers->job.text));
+    if ((error != 0 && error != RP_ERR_TOO_LARGE) || refusal == RP_ERR_NOMEM) {
         job_failed(leftovers);
         return;
     }
-    if (error == 0 &&
-        node_compact_found(leftovers->node, rp_buffer_view(&leftovers->job.text)) != 0) {
+    if (refusal != 0) {
         node_log(leftovers->node, RP_LOG_WARN,
                  "ignored the completion file of a compaction: it is malformed");
     }

@@ -112,6 +112,7 @@ void node_registry_take(struct rp_node *node, const struct rp_node_record *recor
         return;
     }
     int error = add_peer(node, record);
+    node->membership->has_unregistered |= error == RP_ERR_NOMEM; /* The health check retries. */
     if (error != RP_ERR_FULL || !removes_nodes(node)) {
         return; /* the older releases: it stays unknown */
     }

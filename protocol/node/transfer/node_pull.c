@@ -354,6 +354,11 @@ void node_pull_run(struct rp_node *node)
     while (rp_puller_next(node->pulls->puller, &action)) {
         carry_out(node, &action);
     }
+    if (rp_readiness_has_untagged(node->readiness) &&
+        !rp_puller_is_missing_any(node->pulls->puller)) {
+        rp_puller_note_missing(node->pulls->puller,
+                               node_now(node)); /* Only a rescan opens the gate. */
+    }
     node_partial_tidy(node);
     node_arm_at(node, &node->pulls->timer, rp_puller_deadline(node->pulls->puller));
 }
