@@ -50,6 +50,9 @@ static const struct fault_kind kinds[] = {
      "Nodes refuse each other's requests when their clocks are more than 5 minutes apart. Drift "
      "also makes timers early or late.",
      "n:clock{ skew = \"6m\" }"},
+    {"memory", "allocations of a node fail",
+     "The node gives up what it was doing and retries later. If it cannot apply the log, it exits.",
+     "n:memory{ fail = 0.01, for_ = \"5s\" }"},
     {"corrupt", "bytes of a stored file change, and the node is not told",
      "It notices when it next checks the file: at a start, an update of the file or a scrub.",
      "n:corrupt(path, { kind = \"flip\" })"},

@@ -2,6 +2,10 @@
 
 #include "protocol/base/error.h"
 #include "protocol/base/list.h"
+#include "protocol/base/table.h"
+
+#define LANE_ANY       0 /* The call is ordered with all others. */
+#define OPEN_FILES_MAX 64
 
 enum op_kind {
     OP_STAT,
@@ -42,6 +46,7 @@ struct disk_op {
     bool is_cancelled, is_uninterruptible;
     int verdict; /* what the node is told in place of a success; 0: the port's own word */
     rp_time_ns due_ns;
+    uint64_t lane;                  /* Calls in one lane keep their order. */
     struct rp_store_request *outer; /* the node's */
     struct rp_store_request inner;  /* ours, to the port */
     void (*come)(void *context);
@@ -66,6 +71,11 @@ struct fault_disk {
     struct op_list held; /* the first may be ASKED */
     struct op_list passed;
     struct rp_timer timer; /* of the first held one */
+    /* The lanes of the files that were opened since the faults last changed. A collision replaces the older one. */
+    struct open_file {
+        rp_store_handle handle;
+        uint64_t lane;
+    } open_files[OPEN_FILES_MAX];
 };
 
 static void pump(struct fault_disk *disk);
@@ -130,6 +140,10 @@ static void on_passed_done(struct rp_store_request *request, int error)
         error = error == RP_ERR_CANCELLED ? error : op->verdict;
     } else if (op->call.kind == OP_SPACE && error == 0) {
         op->inner.free_bytes = fault_disk_room(disk, op->inner.free_bytes);
+    } else if (error == 0 && (op->call.kind == OP_STAGE_OPEN || op->call.kind == OP_FILE_OPEN ||
+                              op->call.kind == OP_READ_OPEN)) {
+        disk->open_files[op->inner.handle % OPEN_FILES_MAX] =
+            (struct open_file){op->inner.handle, op->lane};
     }
     op_end(op, error);
 }
@@ -401,10 +415,49 @@ static rp_time_ns delay_of(const struct fault_disk_spec *spec)
     return spec->slow_ns + spec->uninterruptible_ns;
 }
 
+/* As in the real store, the calls for one path share a lane, also when they use a handle. */
+static uint64_t lane_of(const struct fault_disk *disk, const struct disk_call *call)
+{
+    if (disk->spec.reorder_ns == 0 || call->kind == OP_FILE_RENAME) {
+        return LANE_ANY;
+    }
+    if (call->handle == 0) {
+        return rp_table_hash(call->path);
+    }
+    const struct open_file *file = &disk->open_files[call->handle % OPEN_FILES_MAX];
+    return file->handle == call->handle ? file->lane : LANE_ANY;
+}
+
+static bool overtakes(const struct disk_op *op, const struct disk_op *earlier)
+{
+    return op->due_ns < earlier->due_ns && earlier->stage == OP_HELD && op->lane != earlier->lane &&
+           op->lane != LANE_ANY && earlier->lane != LANE_ANY;
+}
+
+/* Keeps the held operations sorted by their due times. */
+static void hold(struct fault_disk *disk, struct disk_op *op)
+{
+    struct disk_op *before = disk->held.last;
+    while (before != NULL && overtakes(op, before)) {
+        before = before->previous;
+    }
+    if (before != disk->held.last) {
+        acted(disk, FAULT_DISK_REORDER);
+    }
+    if (before != NULL && before->due_ns > op->due_ns) {
+        op->due_ns = before->due_ns;
+    }
+    RP_QUEUE_INSERT(disk->held.first, disk->held.last, before, op);
+}
+
 static void op_start(struct disk_op *op)
 {
     struct fault_disk *disk = op->disk;
     op->due_ns = now(disk) + delay_of(&disk->spec);
+    op->lane = lane_of(disk, &op->call);
+    if (disk->spec.reorder_ns != 0) {
+        op->due_ns += fault_random_below(&disk->params.random, disk->spec.reorder_ns);
+    }
     op->is_uninterruptible = disk->spec.uninterruptible_ns != 0;
     if (op->is_uninterruptible) {
         acted(disk, FAULT_DISK_UNINTERRUPTIBLE);
@@ -415,13 +468,10 @@ static void op_start(struct disk_op *op)
     if (disk->stuck_until_ns > op->due_ns) {
         acted(disk, FAULT_DISK_STUCK);
     }
-    if (disk->held.last != NULL && disk->held.last->due_ns > op->due_ns) {
-        op->due_ns = disk->held.last->due_ns;
-    }
     if (op->outer != NULL) {
         op->outer->port_handle = 1; /* in flight; which one it is, the lists know */
     }
-    RP_QUEUE_APPEND(disk->held.first, disk->held.last, op);
+    hold(disk, op);
     if (disk->held.first == op) {
         pump(disk);
     }
@@ -647,7 +697,7 @@ bool fault_disk_is_healthy(const struct fault_disk_spec *spec)
 
 bool fault_disk_is_delayed(const struct fault_disk_spec *spec)
 {
-    return delay_of(spec) != 0 || spec->stuck_ns != 0;
+    return delay_of(spec) != 0 || spec->stuck_ns != 0 || spec->reorder_ns != 0;
 }
 
 /* What is held already when the disk gets stuck is held back by it, too. */
@@ -683,7 +733,8 @@ void fault_disk_set(struct fault_disk *disk, const struct fault_disk_spec *spec,
     if (spec->has_free_bytes && medium_free_bytes > spec->free_bytes) {
         disk->hidden_bytes = medium_free_bytes - spec->free_bytes;
     }
-    shorten_waits(disk, now_ns + delay_of(spec));
+    shorten_waits(disk, now_ns + delay_of(spec) + spec->reorder_ns);
+    memset(disk->open_files, 0, sizeof disk->open_files);
     pump(disk);
 }
 

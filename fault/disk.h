@@ -3,7 +3,7 @@
  *   store port <--- fault_disk ---> node        calls go left, completions right
  *
  * Without a fault each call passes as it is: one branch, no memory, no event. With one, a call waits
- * here for its time (slow, stuck) in the order of calls, then its fate is drawn:
+ * here for its time (slow, stuck) in the order of calls, unless `reorder` is set, then its fate is drawn:
  *
  *   HELD --due--> (free: ASKED for space) --> PASSED on, as it is or as something harmless that takes
  *                                             the port's time and whose end is turned into the error
@@ -18,7 +18,7 @@
  * call passes without its fault.
  *
  * Not here, but in the medium that is under the port: what survives a loss of power (`torn`,
- * `lose_unsynced`, `lie_about_sync`) and damage to files at rest. No port call shows them when they
+ * `lose_unsynced`, `lie_about_sync`), `no_timestamps` and damage to files at rest. No port call shows them when they
  * happen (docs/architecture.md, Faults). */
 #ifndef REPLISIM_FAULT_DISK_H
 #define REPLISIM_FAULT_DISK_H
@@ -75,7 +75,15 @@ enum fault_value {
     X(UNINTERRUPTIBLE, "uninterruptible", DURATION, uninterruptible_ns,                            \
       "each operation takes longer, and cannot be cancelled",                                      \
       "A write, a rename or a removal takes effect though the node has given it up.",              \
-      "n:disk{ uninterruptible = \"200ms\" }")
+      "n:disk{ uninterruptible = \"200ms\" }")                                                     \
+    X(REORDER, "reorder", DURATION, reorder_ns,                                                    \
+      "each operation takes up to this much longer, and others overtake it",                       \
+      "Operations on one path keep their order, as in the thread pool of a real node.",            \
+      "n:disk{ reorder = \"20ms\" }")                                                              \
+    X(NO_TIMESTAMPS, "no_timestamps", FLAG, has_no_timestamps,                                     \
+      "files that are written get the modification time 0",                                        \
+      "The node cannot tell their age. They keep that time after the fault has ended.",            \
+      "n:disk{ no_timestamps = true }")
 
 #define FAULT_DISK_ENUM(name, key, value, member, about, explanation, example)   FAULT_DISK_##name,
 #define FAULT_DISK_MEMBER(name, key, value, member, about, explanation, example) uint64_t member;

@@ -74,7 +74,10 @@
     X(FAULT_HOSTILE_RESET, "reset", "the connection is reset without an answer",                   \
       "With after_bytes the ack and so much of the body come first.")                              \
     X(FAULT_HOSTILE_NEVER_ACK, "never-ack", "no answer at all, and nothing closes",                \
-      "The wait for the ack must end at its time-out.")
+      "The wait for the ack must end at its time-out.")                                            \
+    X(FAULT_HOSTILE_CODE_TEXT_MISMATCH, "code-text-mismatch",                                      \
+      "an error whose code and text name different causes",                                        \
+      "The code decides. The text counts only in an ack without a code.")
 
 #define FAULT_HOSTILE_ENUM(name, text, about, explanation) name,
 enum fault_hostile_kind {

@@ -211,6 +211,15 @@ static bool lie(const struct fault_hostile_params *params, const struct hostile_
         {FAULT_HOSTILE_AUTH_LIE, "auth", "authentication failed"},
         {FAULT_HOSTILE_BAD_OFFSET_LIE, "bad_offset", ""},
         {FAULT_HOSTILE_LEGACY_NEAR_MISS, "", ""},
+        {FAULT_HOSTILE_CODE_TEXT_MISMATCH, "", ""},
+    };
+    static const char *const mismatches[][2] = {
+        {"auth", "file not in manifest"},
+        {"backend", "file not found on local backend"},
+        {"bad_offset", "file not in manifest"},
+        {"from_a_later_release", "file not found on local backend"},
+        {"not_found", "authentication failed"},
+        {"manifest", "invalid byte offset 1 for file size 0"},
     };
     static const char *const near_misses[] = {
         "file not in manifest ",  "File not in manifest",  "file not found on local backend.",
@@ -233,6 +242,10 @@ static bool lie(const struct fault_hostile_params *params, const struct hostile_
     } else if (misdeed->kind == FAULT_HOSTILE_LEGACY_NEAR_MISS) {
         uint64_t count = sizeof near_misses / sizeof near_misses[0];
         ack->error = rp_view_text(near_misses[fault_random_below(&params->random, count)]);
+    } else if (misdeed->kind == FAULT_HOSTILE_CODE_TEXT_MISMATCH) {
+        row = (size_t)fault_random_below(&params->random, sizeof mismatches / sizeof mismatches[0]);
+        ack->code = rp_view_text(mismatches[row][0]);
+        ack->error = rp_view_text(mismatches[row][1]);
     }
     return true;
 }

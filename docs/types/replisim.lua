@@ -542,6 +542,12 @@
 ---@field lie_about_sync? boolean the disk says that writes are synced, and loses them with the machine
 ---@field no_append? boolean partial files cannot be appended to
 ---@field uninterruptible? replisim.Duration|false each operation takes longer, and cannot be cancelled
+---@field reorder? replisim.Duration|false each operation takes up to this much longer, and others overtake it
+---@field no_timestamps? boolean files that are written get the modification time 0
+
+---@class (exact) replisim.Node.memory
+---@field fail? replisim.Probability
+---@field for_? replisim.Duration
 
 ---@class (exact) replisim.Node.restore_volume
 ---@field from? replisim.NodeOrId
@@ -551,7 +557,7 @@
 ---@field incoming? boolean
 
 ---@class (exact) replisim.Node.hostile
----@field kind "corrupt-body"|"self-consistent-forgery"|"short-body"|"long-body"|"wrong-hash"|"wrong-size"|"negative-size"|"huge-size"|"wrong-offset"|"stall"|"slow-drip"|"garbage-frame"|"huge-frame"|"zero-frame"|"wrong-type"|"malformed-json"|"not-found-lie"|"manifest-lie"|"auth-lie"|"bad-offset-lie"|"legacy-error-near-miss"|"close-early"|"reset"|"never-ack"
+---@field kind "corrupt-body"|"self-consistent-forgery"|"short-body"|"long-body"|"wrong-hash"|"wrong-size"|"negative-size"|"huge-size"|"wrong-offset"|"stall"|"slow-drip"|"garbage-frame"|"huge-frame"|"zero-frame"|"wrong-type"|"malformed-json"|"not-found-lie"|"manifest-lie"|"auth-lie"|"bad-offset-lie"|"legacy-error-near-miss"|"close-early"|"reset"|"never-ack"|"code-text-mismatch"
 ---@field p? replisim.Probability
 ---@field for_? replisim.Duration
 ---@field paths? string[]|string
@@ -625,6 +631,8 @@
 ---@field query fun(self: replisim.Node, options?: replisim.Node.query): { gated: boolean, complete: boolean, missing: integer, duplicated: integer }
 --- Sets disk faults. An empty table ends all of them.
 ---@field disk fun(self: replisim.Node, options?: replisim.Node.disk)
+--- Makes the node's allocations fail. An empty table ends that.
+---@field memory fun(self: replisim.Node, options?: replisim.Node.memory)
 --- Changes the size of the volume.
 ---@field resize fun(self: replisim.Node, size: replisim.Size)
 --- Makes the node verify all its files.

@@ -16,6 +16,9 @@ struct sim_alloc_watch {
     uint64_t block_count;         /* that are not released */
     void *context;
     void (*asked)(void *context, size_t size_bytes); /* NULL: nobody listens now */
+    /* Decides whether an allocation fails. NULL: none does. */
+    void *fault_context;
+    bool (*fails)(void *fault_context);
 };
 void sim_alloc_watch_init(struct sim_alloc_watch *watch, const struct rp_alloc *below);
 

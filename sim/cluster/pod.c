@@ -7,6 +7,7 @@
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/volume_snapshot.h"
+#include "sim/cluster/pod_memory.h"
 #include "sim/cluster/world_internal.h"
 
 /* A pod's body: what it is, its volume and address, and what may be asked about it. Its lives are in
@@ -598,6 +599,7 @@ void sim_pod_heal(struct sim_pod *pod)
     }
     sim_pod_mend_snapshot(pod);
     sim_pod_set_hostile(pod, NULL, 0);
+    sim_pod_set_memory_fault(pod, 0, 0);
     set_wall(pod, furthest_wall(pod->world->run));
     pod->stop_at_event = 0;
     if (pod->is_frozen) {
@@ -648,5 +650,6 @@ void sim_pod_clear(struct sim_pod *pod)
     sim_raft_folder_free(pod->folder);
     sim_clock_free(pod->clock);
     rp_entry_pool_free(pod->pool);
+    rp_entry_pool_free(pod->memory_fault.pool);
     rp_config_clear(&pod->config);
 }

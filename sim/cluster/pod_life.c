@@ -3,6 +3,7 @@
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/history.h"
+#include "sim/cluster/pod_memory.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/heap.h"
 
@@ -109,12 +110,18 @@ static bool gate_enter(void *context)
     }
     pod->event_count += 1;
     pod->world->check->step(pod->checked);
+    if (pod->memory_fault.chance != 0) {
+        (void)sim_run_fail_allocations(pod->world->run, pod);
+    }
     return true;
 }
 
 static void gate_leave(void *context)
 {
     struct sim_pod *pod = context;
+    if (pod->memory_fault.was_set) {
+        (void)sim_run_fail_allocations(pod->world->run, NULL);
+    }
     if (pod->stop_at_event != 0 && pod->event_count == pod->stop_at_event &&
         pod->chosen_event == 0) {
         pod->chosen_event = sim_event_queue_add(pod->world->queue, 0, SIM_EVENT_POD,
@@ -169,7 +176,13 @@ static void on_consensus_failed(void *context, const char *reason);
 static void observe(void *context, const struct rp_observation *observation)
 {
     struct sim_pod *pod = context;
-    sim_world_see(pod->world, pod, observation);
+    if (pod->memory_fault.chance == 0) {
+        sim_world_see(pod->world, pod, observation);
+    } else { /* Checkers call functions of the node that allocate. */
+        struct sim_pod *failing = sim_run_fail_allocations(pod->world->run, NULL);
+        sim_world_see(pod->world, pod, observation);
+        (void)sim_run_fail_allocations(pod->world->run, failing);
+    }
     if (observation->kind == RP_SEE_FOLDER_REFUSED) {
         char advice[sizeof pod->boot_note];
         (void)snprintf(advice, sizeof advice, "%.*s", (int)observation->code.length_bytes,
@@ -205,7 +218,7 @@ static void end_failed(void *context, uint64_t argument)
     end_life(pod, true, false);
 }
 
-/* The process ends with an error. It would do so again, so nobody but a keeper starts it. */
+/* The process ends with an error. Unless it lacked memory it would do so again, so nobody but a keeper starts it. */
 static void on_consensus_failed(void *context, const char *reason)
 {
     struct sim_pod *pod = context;
@@ -214,7 +227,8 @@ static void on_consensus_failed(void *context, const char *reason)
     if (pod->crash_event == 0) {
         sim_pod_hold(pod);
         pod->is_frozen = true; /* no event reaches a process that is gone */
-        pod->crash_event = schedule(pod, 0, end_failed);
+        pod->crash_event =
+            schedule(pod, 0, pod->memory_fault.chance != 0 ? on_crashed : end_failed);
     }
 }
 
@@ -460,6 +474,9 @@ static void fail_boot(struct sim_pod *pod, const char *note)
 
 static struct rp_entry_pool *pool_of(struct sim_pod *pod)
 {
+    if (pod->memory_fault.was_set && pod->raft != NULL) {
+        return sim_pod_failing_pool(pod);
+    }
     if (pod->pool == NULL && pod->number < UNSHARED_POD_COUNT && sim_heap_is_sanitized()) {
         sim_must_succeed(rp_entry_pool_new(&pod->world->alloc, &pod->pool));
     }

@@ -149,6 +149,15 @@ struct sim_pod {
     struct fault_hostile_spec hostile_spec;
     struct sim_rng hostile_random;
     sim_event hostile_event; /* ends the hostile behaviour */
+    /* Failing allocations (pod_memory.c). The fault survives restarts. */
+    struct sim_memory_fault {
+        sim_chance chance;
+        struct sim_rng random;
+        sim_event end_event;
+        uint64_t failed_life, failed_event; /* the pod's counters at the last failure */
+        bool was_set;               /* at any time in this run */
+        struct rp_entry_pool *pool; /* owned, or NULL */
+    } memory_fault;
 
     /* The pull counters, summed over the pod's earlier processes. */
     uint64_t counters[RP_PULL_COUNTER_COUNT];
@@ -180,6 +189,8 @@ struct sim_run {
     struct sim_heap *heap; /* owned; it also holds this struct */
     struct rp_alloc alloc;
     struct sim_alloc_watch memory; /* counts the nodes' allocations */
+    struct sim_alloc_watch
+        pool_memory; /* for the pools in pod_memory.c, whose entries checkers may keep */
     uint64_t seed;
     struct sim_event_queue *queue;
     struct sim_trace *trace;

@@ -25,7 +25,8 @@
     X(STOP, "stop", "")                                                                            \
     X(KILL, "kill", "")                                                                            \
     X(REMOVE, "remove", "")                                                                        \
-    X(CORRUPT, "corrupt", "")
+    X(CORRUPT, "corrupt", "")                                                                      \
+    X(MEMORY, "memory", "memory-right")
 
 #define SIM_FAULT_ENUM(name, begin_mark, end_mark) SIM_FAULT_##name,
 enum sim_fault_kind { SIM_FAULT_TABLE(SIM_FAULT_ENUM) SIM_FAULT_KIND_COUNT };

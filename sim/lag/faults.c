@@ -17,6 +17,7 @@ static const struct {
     [SIM_FAULT_CLOCK] = {.is_listed = true},
     [SIM_FAULT_PAUSE] = {.is_listed = true},
     [SIM_FAULT_HOSTILE] = {.is_listed = true},
+    [SIM_FAULT_MEMORY] = {.is_listed = true},
 };
 
 /* A row of faults.csv. */
@@ -115,7 +116,8 @@ static void open_rows_for_fault_record(struct sim_faults *faults,
                                        const struct sim_fault_record *record, rp_time_ns now_ns)
 {
     bool has_text = record->text.length_bytes != 0;
-    if (record->setting_count == 0 || record->kind == SIM_FAULT_HOSTILE) {
+    if (record->setting_count == 0 || record->kind == SIM_FAULT_HOSTILE ||
+        record->kind == SIM_FAULT_MEMORY) {
         open_fault_interval(faults, record, rp_view_text(""), record->text, now_ns);
         return;
     }

@@ -254,6 +254,7 @@ static const struct {
     [SIM_FAULT_PAUSE] = {.fault = SIM_NOVELTY_PAUSE},
     [SIM_FAULT_CLOCK] = {.fault = SIM_NOVELTY_CLOCK},
     [SIM_FAULT_DISK] = {.fault = SIM_NOVELTY_DISK},
+    [SIM_FAULT_MEMORY] = {.fault = SIM_NOVELTY_DISK},
     [SIM_FAULT_HOSTILE] = {.fault = SIM_NOVELTY_HOSTILE},
     [SIM_FAULT_CORRUPT] = {SIM_NOVELTY_CORRUPT, .is_keyed_by_text = true, .is_brief = true},
     [SIM_FAULT_REMOVE] = {SIM_NOVELTY_REMOVE, .is_keyed_by_text = true, .is_brief = true},

@@ -250,6 +250,7 @@ static struct sim_run *run_new(const struct sim_world_spec *spec)
     run->heap = heap;
     run->alloc = *sim_heap_alloc(heap);
     sim_alloc_watch_init(&run->memory, &run->alloc);
+    sim_alloc_watch_init(&run->pool_memory, &run->alloc);
     run->seed = spec->seed;
     run->zero_ns = setup_length(&spec->cluster);
     run->limit_ns = spec->limit_ns;

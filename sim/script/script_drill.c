@@ -93,13 +93,11 @@ static int add_repair_step(lua_State *lua, enum script_drill_kind kind)
     return set_step_description(lua, step, &text);
 }
 
-static void refuse_power_loss_fault(lua_State *lua, enum fault_disk_kind kind)
+static void refuse_medium_fault(lua_State *lua, enum fault_disk_kind kind)
 {
     if (kind == FAULT_DISK_TORN || kind == FAULT_DISK_LOSE_UNSYNCED ||
-        kind == FAULT_DISK_LIE_ABOUT_SYNC) {
-        luaL_error(lua,
-                   "n:disk: %s: cannot be done to a real disk, as it is about what a kill leaves "
-                   "there",
+        kind == FAULT_DISK_LIE_ABOUT_SYNC || kind == FAULT_DISK_NO_TIMESTAMPS) {
+        luaL_error(lua, "n:disk: %s: cannot be done to a real disk, as it needs a simulated medium",
                    fault_disk_rows[kind].key);
     }
 }
@@ -134,7 +132,7 @@ static int node_disk(lua_State *lua)
     script_read_options(lua, &options);
     for (enum fault_disk_kind kind = 0; kind < FAULT_DISK_COUNT; kind += 1) {
         if (options.changes[kind].is_given) {
-            refuse_power_loss_fault(lua, kind);
+            refuse_medium_fault(lua, kind);
             add_disk_step(lua, kind, options.changes[kind]);
         }
     }

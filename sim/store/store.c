@@ -519,6 +519,7 @@ int sim_store_put(struct sim_store *store, struct rp_view path, sim_body_key key
     if (error != 0) {
         return error;
     }
+    mtime_unix_ns = store->faults.has_no_timestamps ? store_stamp(store) : mtime_unix_ns;
     struct store_object *object = shared_object(store, record, key, length_bytes, mtime_unix_ns);
     return object == NULL ? RP_ERR_NOMEM
                           : show_as(store, record, path, rp_view_text(NULL), object, false);

@@ -145,7 +145,7 @@ void sim_store_restore(struct sim_store *store, struct sim_store_image *image);
 /* ---- Faults ----------------------------------------------------------------------------------- */
 
 /* What goes wrong with calls is a decorator of the port (fault/disk.h), under which the medium works on
- * with its own faults: torn, loses_unsynced, lies_about_sync. */
+ * with its own faults: torn, loses_unsynced, lies_about_sync, has_no_timestamps. */
 
 /* From now on, until another call or sim_store_wipe. */
 void sim_store_set_faults(struct sim_store *store, const struct fault_disk_spec *faults);

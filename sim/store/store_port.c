@@ -289,6 +289,10 @@ static int apply_stage_write(struct sim_store *store, struct store_op *op)
 
 int64_t store_stamp(const struct sim_store *store)
 {
+    if (store->faults.has_no_timestamps) {
+        sim_reach_fault(store->disks->spec.reach, "disk.no_timestamps");
+        return 0;
+    }
     if (store->clock == NULL) {
         return (int64_t)store_now(store);
     }

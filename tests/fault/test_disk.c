@@ -682,6 +682,49 @@ TEST(uninterruptible_call_outlasts_its_cancel)
     teardown();
 }
 
+/* Three calls for "path", two of them by a handle, are interleaved with a call for another path. */
+TEST(reorder_keeps_the_order_of_one_path)
+{
+    int overtaken_count = 0;
+    for (uint64_t seed = 1; seed <= 20; seed += 1) {
+        struct call opened, write, publish, stat, other = {.request = {on_done, &other}};
+        setup();
+        random_state = seed;
+        set((struct fault_disk_spec){.reorder_ns = 1000});
+        begin(&opened, FAKE_STAGE_OPEN);
+        fake_clock_advance(&hands, hands.now_ns + 1000);
+        run();
+        begin(&write, FAKE_STAGE_WRITE);
+        begin(&publish, FAKE_PUBLISH);
+        port->remove(port->state, &other.request, rp_view_text("other"));
+        begin(&stat, FAKE_STAT);
+        fake_clock_advance(&hands, hands.now_ns + 1000);
+        run();
+        ck_assert_int_lt(write.order, publish.order);
+        ck_assert_int_lt(publish.order, stat.order);
+        ck_assert_int_eq(other.done_count, 1);
+        overtaken_count += other.order < publish.order;
+        teardown();
+    }
+    ck_assert_int_gt(overtaken_count, 0);
+    ck_assert_int_lt(overtaken_count, 20);
+}
+
+/* The path of a handle that was opened before the fault is unknown, so its calls are ordered with all others. */
+TEST(reorder_does_not_overtake_an_unknown_handle, .end = 20)
+{
+    struct call publish, stat;
+    setup();
+    random_state = (uint64_t)_i;
+    set((struct fault_disk_spec){.reorder_ns = 1000});
+    begin(&publish, FAKE_PUBLISH);
+    begin(&stat, FAKE_STAT);
+    fake_clock_advance(&hands, hands.now_ns + 1000);
+    run();
+    ck_assert_int_lt(publish.order, stat.order);
+    teardown();
+}
+
 /* A life that ends in the middle of everything: nothing completes, nothing leaks, and the next life
  * meets the same faults. */
 TEST(drop_forgets_what_is_under_way)

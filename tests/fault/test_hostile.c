@@ -455,6 +455,27 @@ TEST(wrong_type_is_no_ack)
     }
 }
 
+/* The code alone decides, although the text names another cause. */
+TEST(code_overrides_a_contradicting_text)
+{
+    unsigned seen_codes = 0;
+    for (uint64_t seed = 0; seed < 40; seed += 1) {
+        setup(RP_RELEASE_CURRENT, BODY_SIZE);
+        random_state = seed;
+        set_kind(FAULT_HOSTILE_CODE_TEXT_MISMATCH);
+        run();
+        const enum rp_ack_code code = rp_fetch_client_ack(client.client)->code;
+        const bool is_absent = code == RP_ACK_CODE_NOT_FOUND || code == RP_ACK_CODE_MANIFEST;
+        expect_class(rp_ack_code_name(code), is_absent ? RP_FETCH_CLASS_NOT_ON_PEER
+                                             : code == RP_ACK_CODE_BAD_OFFSET
+                                                 ? RP_FETCH_CLASS_BAD_OFFSET
+                                                 : RP_FETCH_CLASS_REJECTED);
+        seen_codes |= 1u << code;
+        teardown();
+    }
+    ck_assert_int_eq(__builtin_popcount(seen_codes), 6);
+}
+
 /* Nothing set, taken back, never by chance, or meant for another path: every byte passes unchanged. */
 static bool is_never(void *context, struct rp_view path)
 {

@@ -8,6 +8,7 @@
  * none (behaviour.md 11). */
 #include "protocol/release.h"
 #include "sim/check/files/files.h"
+#include "sim/cluster/pod_memory.h"
 
 enum owed_mark { OWED_AWAITED, OWED_FAILED, OWED_DROPPED, OWED_MARK_COUNT };
 
@@ -168,7 +169,8 @@ static void compare(struct check_pod *pod, const char *name, int64_t told, enum 
 static void on_step(struct check_pod *pod)
 {
     struct rp_node *node = pod->process.is_owed_changed ? sim_pod_node(pod->pod) : NULL;
-    if (node == NULL || !is_judged(pod)) {
+    /* A file that the node had no memory to track counts as dropped. */
+    if (node == NULL || !is_judged(pod) || sim_pod_lacked_memory(pod->pod, true)) {
         return;
     }
     struct rp_catchup_status status;

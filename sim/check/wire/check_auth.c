@@ -2,6 +2,7 @@
 #include "protocol/base/error.h"
 #include "protocol/release.h"
 #include "sim/check/wire/wire.h"
+#include "sim/cluster/pod_memory.h"
 
 /* So many refusals of a life are looked into: a flood would cost more time than it shows. */
 #define REVIEW_COUNT_MAX 200u
@@ -136,6 +137,9 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
         sim_pod_release(pod->pod) != RP_RELEASE_CURRENT ||
         !rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_id(pod->pod))) {
         return;
+    }
+    if (sim_pod_lacked_memory(pod->pod, false)) {
+        return; /* A node that cannot remember the nonce must refuse the request. */
     }
     auth->review_count += 1;
     check_reached(pod, SIM_PROP_STAYS_AVAILABLE);

@@ -14,6 +14,7 @@
 #include "protocol/wire/message.h"
 #include "sim/check/transfer/transfer.h"
 #include "sim/check/wire/wire.h"
+#include "sim/cluster/pod_memory.h"
 
 #define REQUEST_KINDS      5u
 #define FIRST_BUFFER_BYTES 4096u
@@ -388,7 +389,9 @@ static void on_call_ends(struct check_pod *pod)
         check_goodbye(pod, call);
     }
     if (call->is_open && call->is_inbound && is_lone_refusal && !call->is_trusted) {
-        check_uniform(pod, call);
+        if (!sim_pod_lacked_memory(pod->pod, false)) { /* An answer needs memory. */
+ check_uniform(pod, call);
+}
         check_traces(pod, call);
     }
     call->is_open = false;

@@ -1,5 +1,6 @@
-/* Calls about a node's disk: faults, size, scrub and snapshots (docs/scenario-api.md). */
+/* Calls about a node's disk and memory: faults, size, scrub and snapshots (docs/scenario-api.md). */
 #include "protocol/base/error.h"
+#include "sim/cluster/pod_memory.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/script/calls/calls.h"
 #include "sim/store/store.h"
@@ -56,6 +57,29 @@ static int node_disk(lua_State *lua)
         unstick(pod);
     }
     sim_pod_set_disk(pod, &faults);
+    return 0;
+}
+
+struct memory_fault {
+    sim_chance chance;
+    rp_time_ns duration_ns;
+};
+
+static const struct script_option memory_options[] = {
+    {"fail", SCRIPT_CHANCE, .to = SCRIPT_MEMBER(struct memory_fault, chance)},
+    {"for_", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct memory_fault, duration_ns),
+     .if_smaller = " is above 0"},
+    {0},
+};
+
+static int node_memory(lua_State *lua)
+{
+    struct memory_fault fault = {0, 0};
+    script_read_options(lua, &fault);
+    if (fault.chance == 0 && fault.duration_ns != 0) {
+        return luaL_error(lua, "n:memory: for_ needs a probability above 0, such as fail = 1");
+    }
+    sim_pod_set_memory_fault(script_self(lua), fault.chance, fault.duration_ns);
     return 0;
 }
 
@@ -178,6 +202,9 @@ const struct script_call script_disk_calls[] = {
     SCRIPT_CALL("n:disk", node_disk, FAULT, CHANGES,
                 "Sets disk faults. An empty table ends all of them.", .options = disk_options,
                 .works_in_drills = true),
+    SCRIPT_CALL("n:memory", node_memory, FAULT, CHANGES,
+                "Makes the node's allocations fail. An empty table ends that.",
+                .options = memory_options),
     SCRIPT_CALL("n:resize", node_resize, FAULT, CHANGES, "Changes the size of the volume.",
                 SCRIPT_PARAMETERS({"size", SCRIPT_SIZE})),
     SCRIPT_CALL("n:scrub", node_scrub, FAULT, CHANGES, "Makes the node verify all its files."),

@@ -100,6 +100,7 @@ static const struct {
     [SIM_FAULT_CLOCK] = {"its clock is wrong", "clock"},
     [SIM_FAULT_PAUSE] = {"is paused", "paused"},
     [SIM_FAULT_HOSTILE] = {"sends forged data", "hostile"},
+    [SIM_FAULT_MEMORY] = {"is short of memory", "disk"},
     [SIM_FAULT_REMOVE] = {"somebody removes", "instant"},
     [SIM_FAULT_CORRUPT] = {"somebody damages", "instant"},
 };

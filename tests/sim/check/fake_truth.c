@@ -1,8 +1,16 @@
 /* Implements the checkers' ground-truth queries from the files of a fake cluster. */
 #include "sim/cluster/converge.h"
+#include "sim/cluster/pod_memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/room.h"
 #include "tests/sim/check/fake_cluster.h"
+
+bool sim_pod_lacked_memory(const struct sim_pod *pod, bool is_ever)
+{
+    (void)pod;
+    (void)is_ever;
+    return false;
+}
 
 /* ---- sim/cluster/truth.h ------------------------------------------------------------------------------ */
 

@@ -14,6 +14,7 @@ local kinds = {
   "negative-size", "huge-size", "wrong-offset", "stall", "slow-drip", "garbage-frame", "huge-frame",
   "zero-frame", "wrong-type", "malformed-json", "not-found-lie", "manifest-lie", "auth-lie",
   "bad-offset-lie", "legacy-error-near-miss", "close-early", "reset", "never-ack",
+  "code-text-mismatch",
 }
 
 local function add_hostile_peer_rows(row)

@@ -340,6 +340,7 @@ local function disks(row)
   blocks("free", "50KiB", "reader-1")
   blocks("slow", "5s", "reader-1")
   blocks("uninterruptible", "5s", "reader-1")
+  blocks("reorder", "5m", "reader-1")
   blocks("stuck", "1m", "reader-1")
   blocks("read_error", 1, "writer-1")
   blocks("write_error", 1, "reader-1")
@@ -364,6 +365,29 @@ local function disks(row)
     if with then reader:disk{ list_error = 1 } end
     return c:reconcile(reader).errors > 0
   end, { cluster = { config = { ["reconciliation.enabled"] = true } } })
+  -- Arc's reconciliation takes the age of an orphan from its modification time.
+  row("n:disk no_timestamps", true, false, function(c, with)
+    local reader, orphan = c:node("reader-1"), "db/cpu/2026/04/11/16/orphan.parquet"
+    flush_and_settle(c)
+    reader:disk{ no_timestamps = with }
+    reader:put(orphan, "1KiB")
+    c:sleep("10s")
+    return c:reconcile(reader).young > 0
+  end, { cluster = { readers = 1, release = "arc", config = {
+    ["reconciliation.enabled"] = true, ["reconciliation.grace_window_seconds"] = 1,
+    ["reconciliation.clock_skew_allowance_seconds"] = 1,
+  } } })
+  for _, option in ipairs{ "", " fail", " for_" } do
+    local is_timed = option == " for_"
+    row("n:memory" .. option, is_timed, not is_timed, function(c, with)
+      local reader = c:node("reader-1")
+      if with or is_timed then reader:memory{ fail = 1, for_ = with and is_timed and "1s" or nil } end
+      c:sleep("2s")
+      local path = c:flush()[1]
+      c:sleep("3s")
+      return reader:has(path)
+    end)
+  end
   row("n:disk lie_about_sync", false, true, function(c, with)
     local reader = c:node("reader-1")
     if with then reader:disk{ lie_about_sync = true } end

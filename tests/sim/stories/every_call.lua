@@ -39,6 +39,7 @@ return {
     end
     r:disk{ slow = "1ms..2ms" }
     r:disk{}
+    r:memory{ fail = 0.001, for_ = "1ms..2ms" }
     r:resize("1GiB..2GiB")
     r:hostile{ kind = "reset", p = 0.5, for_ = "1s" }
     r:hostile(nil)
