@@ -49,6 +49,12 @@ explain '' 'c.net:refuse("writer-1") c:flush() c:sleep("20s") c.net:heal() c:sle
     c.net:refuse("writer-1") starve() c:settle("1m")'
 is_unnecessary ':refuse(' 'fails in the same way'
 
+name="a later fault causes the same violation"
+explain '' 'c:at(20, function() c.net:isolate("reader-2", { for_ = "15s" }) end)
+    c.net:isolate("reader-1", { for_ = "15s" })
+    c:sleep("40s")' --property no-vain-election
+is_unnecessary 'isolate("reader-1"' 'fails in the same way'
+
 name="a check of the scenario fails anyway"
 explain '' 'c:check(false, "always") c.net:refuse("writer-1") starve()' --property converges
 is_unnecessary ':refuse(' 'fails in another way: scenario-check'

@@ -47,7 +47,7 @@ for id in "$@"; do
     [ "$lines" -le 30 ] || fail "more than 30 lines"
     [ "${cpu_s%.*}" -lt 120 ] || fail "more than 120 s of CPU time"
     ! grep -q 'helpers\[\|c:nemesis' "$scratch/small.lua" || fail "the generator's code is left"
-    # The search has only the planted program, so it may end at another defect with the same symptom.
-    passes "$sound" "$scratch/small.lua" || echo "note: $id: the small scenario fails without the defect too"
+    # The search has only the planted program, so it may remove something that the sound one needs.
+    passes "$sound" "$scratch/small.lua" || echo "note: $id: the small scenario does not pass without the defect"
 done
 [ "$failures" -eq 0 ]

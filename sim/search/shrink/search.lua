@@ -52,6 +52,7 @@ end
 --- one name go together, such as all queries or all `bytes` options. `is_thorough` also tries pairs (reduce.lua).
 ---@param removable shrink.Unit[]
 ---@param how? {by_name?: boolean, is_thorough?: boolean}
+---@return integer[]
 function Search:remove(removable, how)
   how = how or {}
   local text, groups, group_of, first_named = self.tree.text, {}, {}, {}
@@ -153,6 +154,25 @@ function Search:minimize()
   if self.tree.text ~= before then self:remove_parts() end
 end
 
+--- Removes faults only, and returns a shrink.Replay. The calls that are scheduled after the violation go first, so that
+--- the remaining faults cause that violation and not a later one.
+function Search:find_sufficient_faults(violation_ns)
+  local tree, index_at, blanks = self.tree, {}, {}
+  for index, fault in ipairs(units.faults(tree)) do index_at[fault.node.first] = index end
+  local run = (lua_tree.returned_field(tree, "run") or {})[1]
+  for _, statement in ipairs(run and run.kind == "function" and run[1] or {}) do
+    local time = statement[1] and statement[1][1]
+    if time and (units.scheduled_ns(tree, time) or 0) > violation_ns then
+      local spaces = (" "):rep(statement.last - statement.first + 1) -- Positions must not move.
+      blanks[#blanks + 1] = edit.replacement(statement, spaces)
+    end
+  end
+  self:try { edit.apply(tree.text, blanks) }
+  local faults, kept = units.faults(self.tree), self:remove_faults { is_thorough = true }
+  for position, index in ipairs(kept) do kept[position] = index_at[faults[index].node.first] end
+  return { text = tree.text, kept = kept }
+end
+
 --- Gives the new scenario its own name and description, and the expectation that makes it fail.
 local function set_name_about_and_expect(sections, failure, report)
   if #(sections.name or "") > 2 then sections.name = sections.name:sub(1, -2) .. '-small"' end
@@ -225,8 +245,12 @@ function search.run(request, trials)
     trials.begin_phase("looking for what the failure needs")
     trials.add_controls(state.tree.text)
   end
-  local replay = request.is_faults_only and { text = state.tree.text } or nil
-  if replay then replay.kept = state:remove_faults { is_thorough = true } else state:minimize() end
+  local violation, replay = recording.find_violation(record, request.failure), nil
+  if request.is_faults_only then
+    replay = state:find_sufficient_faults(violation and violation.time_ns or math.maxinteger)
+  else
+    state:minimize()
+  end
   local result = { fault_count = record.fault_count, is_cut_short = trials.is_over() }
   result.replay = replay
   trials.begin_phase("running the result")
