@@ -22,12 +22,10 @@ end
 
 -- Draws the keys. Those that a feature of the workload needs are set so that a short run reaches their effect.
 local function draw_config(rng, drawn, is_on)
-  local share = is_on(0) and 0.7 or rng:pick{ 0.03, 0.15, 0.3 }
-  local reconciles = drawn.operations.reconcile
-  local config = draw.config(rng, function(name)
-    return reconciles and name:find("^reconciliation") and 0.25 or share
-  end, true)
-  if reconciles then
+  local share = is_on(0.35) and 0.3 or rng:pick{ 0.03, 0.15 }
+  local config = draw.config(rng, share, "all")
+  if drawn.operations.reconcile then
+    for key, value in pairs(draw.config(rng, 0.2, "all", "reconciliation.")) do config[key] = value end
     config["reconciliation.enabled"] = true
     config["reconciliation.manifest_only_dry_run"] = rng:chance(0.15)
     config["reconciliation.grace_window_seconds"] = rng:int(1, 4)
@@ -47,18 +45,15 @@ local function draw_cluster(rng, drawn, is_on)
   if cluster.writers + cluster.compactors == 1 then cluster.readers = math.max(cluster.readers, 1) end
   local ids = node_ids(cluster)
   cluster.config, cluster.limits = draw_config(rng, drawn, is_on), {}
-  for _, limit in ipairs(is_on(0.5) and draw.some(rng, tables.limits or {}, 0.4) or {}) do
+  for _, limit in ipairs(is_on(0.5) and draw.some(rng, tables.limits, 0.4) or {}) do
     cluster.limits[limit.name] = math.min(limit.min - 1 + draw.magnitude(rng, 1, 12), limit.default)
   end
-  if not tables.limits then cluster.limits = nil end
   if is_on(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
   if is_on(0.2) then cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))] end
   if is_on(0.2) then cluster.zones = by_node(rng, ids, 0.9, { "a", "b" }) end
   if is_on(0.1) then cluster.seeds = { ids[1], ids[2], ids[3] } end
   if is_on(0.1) then cluster.restart = draw.seconds(rng, 0, 1) end
-  if is_on(0.15) then
-    cluster.configs = { [rng:pick(ids)] = draw.config(rng, function() return 0.2 end, true) }
-  end
+  if is_on(0.15) then cluster.configs = { [rng:pick(ids)] = draw.config(rng, 0.2, "some") } end
   return cluster, ids
 end
 

@@ -81,7 +81,8 @@ local OPERATIONS = {
     if not node then return end
     path = any_path(c, state, path)
     if c.rng:chance(0.2) then
-      node:put(c.rng:pick{ HOUR, "stray/" } .. "orphan-" .. c.rng:int(1, 1000000) .. ".parquet", 100)
+      local orphan = c.rng:pick{ HOUR, "stray/" } .. "orphan-" .. c.rng:int(1, 1000000) .. ".parquet"
+      unless_refused({ "no space left" }, node.put, node, orphan, 100)
     elseif path and c.rng:chance(0.25) then -- The entry becomes an orphan if no other node keeps the file.
       for _, holder in ipairs(draw.some(c.rng, c:nodes(), c.rng:pick{ 0.6, 1 })) do
         if holder:has(path) then holder:remove(path) end

@@ -28,6 +28,7 @@ local MESSAGE_TYPES = { "FetchFile", "FetchFile", "FetchFileAck", "ForwardApply"
   "ForwardApplyAck", "Heartbeat", "HeartbeatAck", "JoinRequest", "JoinResponse", "LeaveNotify",
   "AppendEntries", "AppendEntriesResult", "RequestVote", "RequestVoteResult", "InstallSnapshot",
   "TimeoutNow", "ReadIndex", "Leave" }
+local EMPTY_VOLUME = { identity = "stable", volume = "lost" }
 local ENVELOPE = { cluster_name = true, sender_addr = true } -- fields that an attacker cannot set
 
 local function merged(base, changes)
@@ -107,7 +108,7 @@ end)
 
 action("reconfigure", "all nodes are restarted with other values of some keys",
   { takes_down = true, is_exclusive = true, on = "bare" }, function(self)
-  roll_out(self, self.draw.config(self.rng, function() return 0.1 end, true))
+  roll_out(self, self.draw.config(self.rng, 0.1, "all"))
 end)
 
 action("upgrade", "all nodes are restarted with the release `current`",
@@ -131,7 +132,7 @@ action("misconfigure", "one node runs for a while with extreme values, or with a
   { takes_down = true, is_exclusive = true, on = "bare" }, function(self, node)
   local keys = self.rng:pick{ { shared_secret = "wrong" }, { shared_secret = " " },
     { enabled = false }, { replication_enabled = false }, { nonce_memory_size = 8 },
-    self.draw.config(self.rng, function() return 0.2 end, false) }
+    self.draw.config(self.rng, 0.2, "extreme") }
   local before = self.c:nodes()
   node:restart{ config = merged(self.config, keys), down = "0s..1s" }
   self.c:sleep(self:period())
@@ -228,7 +229,7 @@ action("wrong_volume", "a new pod starts on a copy of a peer's volume, or on ano
   node:restore_volume(source:snapshot_volume(), { from = source })
   node:start()
   self:await(PATIENCE_S, function() return self.c:sleep("1s") or not node:up() end)
-  if self:exists(node) and not node:up() then node:replace{ identity = "stable", volume = "lost" } end
+  if self:exists(node) and not node:up() then node:replace(EMPTY_VOLUME) end
 end)
 
 action("force", "all nodes but one are lost, and a new cluster is forced on the survivor",
@@ -250,7 +251,7 @@ action("force", "all nodes but one are lost, and a new cluster is forced on the 
     self.c:sleep(self:period())
     if not self:exists(node) or node:up() then return end
     if node ~= survivor and self.rng:chance(0.3) then
-      node:replace{ identity = "stable", volume = "lost" }
+      node:replace(EMPTY_VOLUME)
     else
       node:start()
     end
@@ -358,7 +359,7 @@ end)
 
 -- Kubernetes -------------------------------------------------------------------------------------
 
-local POD = { on = "pod", takes_down = true, weight = 3 }
+local POD = { on = "pod", takes_down = true, weight = 4 }
 
 local function any_controller(self)
   return self.c:controller(self.rng:pick(self.native.controllers(self.c)))
@@ -368,7 +369,7 @@ action("revision", "a controller rolls out a revision, which may be broken and i
   merged(POD, { weight = 5 }), function(self)
   local controller, is_broken = any_controller(self), self.rng:chance(0.2)
   controller:rollout{ wait = false, crash_after = is_broken and self:period() / 2,
-    config = self.draw.config(self.rng, function() return 0.03 end, true) }
+    config = self.draw.config(self.rng, 0.03, "some") }
   self:await(is_broken and self:period() or 3 * PATIENCE_S,
     function() return controller:status().complete end)
   if is_broken then controller:undo{ wait = false } end
@@ -402,7 +403,8 @@ action("host", "a Kubernetes Node loses power or the control plane, or is destro
   merged(POD, {}), function(self, node)
   local host = self.c:machine(node)
   if self.rng:chance(0.2) and self.native.may_lose_volume(node) then return host:destroy() end
-  if self.rng:chance(0.5) then host:power_off() else host:disconnect(self:options("m:disconnect")) end
+  local outage = self.rng:pick{ "power_off", "disconnect" }
+  host[outage](host, self:options("m:" .. outage))
   self.c:sleep(self:period())
   if node:pod() and self.rng:chance(0.4) then node:delete_pod{ force = true } end
   self.c:sleep(self:period())

@@ -128,18 +128,22 @@ local function draw_value(rng, key, is_workable)
   return bounds and math.max(bounds[1], math.min(value, bounds[2])) or value
 end
 
---- Draws a configuration. `share_of` returns the probability with which the key of that name is set.
+--- Draws a configuration for all nodes or for some, with which the cluster can work, or else an extreme one.
 ---@param rng replisim.Rng
----@param share_of fun(name: string): number
----@param is_workable boolean restricts the values to those with which a cluster can work
+---@param share number the probability with which each key is set
+---@param use "all"|"some"|"extreme"
+---@param prefix? string restricts the keys to those that begin with it
 ---@return table<string, any>
-function draw.config(rng, share_of, is_workable)
+function draw.config(rng, share, use, prefix)
   local config = {}
   for _, key in ipairs(tables.config) do
-    if key.settable and not key.per_node and #key.edges > 0 and rng:chance(share_of(key.name)) then
-      config[key.name] = draw_value(rng, key, is_workable)
+    local is_drawable = key.settable and not key.per_node and #key.edges > 0
+    if is_drawable and key.name:find(prefix or "", 1, true) == 1 and rng:chance(share) then
+      config[key.name] = draw_value(rng, key, use ~= "extreme")
     end
   end
+  -- A node expects the heartbeats of its peers at its own interval, so all nodes need the same one.
+  if use == "some" then config.health_check_interval = nil end
   return config
 end
 

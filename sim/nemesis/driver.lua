@@ -7,10 +7,12 @@ local tables = require "replisim.tables"
 local driver = {}
 
 -- A swarm includes each kind with one of these probabilities, multiplied by the kind's weight. The weighted kinds have
--- many variants, or are the second half of most defects.
+-- many variants, or take part in most defects.
 local SWARM_SHARES = { 0.06, 0.1, 0.16 }
-local WEIGHTS = { kill = 4, stop = 3, rotate = 3, partition = 3, disk = 4, hostile = 2, link = 2,
+local WEIGHTS = { kill = 4, stop = 3, rotate = 3, partition = 3, disk = 4, hostile = 3, link = 2,
   snapshot = 2, pause = 2, leader = 2, corrupt = 2 }
+-- Within a run these kinds are drawn more often, so that each of their variants occurs.
+local REPEATS = { hostile = 4, disk = 2 }
 -- These kinds take effect in any cluster. Each swarm has one, so that no run is without a fault.
 local BASIC = { kill = true, stop = true, partition = true, pause = true, disk = true }
 local EVENT_SHARE = 0.2
@@ -122,6 +124,9 @@ local function draw_swarm(rng, kinds)
     local weight = WEIGHTS[name] or actions.by_name[name] and actions.by_name[name].weight or 1
     return name == basic or rng:chance(math.min(1, share * weight))
   end)
+  for row = 1, #swarm do
+    for _ = 2, REPEATS[swarm[row]] or 1 do swarm[#swarm + 1] = swarm[row] end
+  end
   return #swarm > 0 and swarm or { draw.any(rng, kinds) }
 end
 
