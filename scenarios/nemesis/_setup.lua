@@ -30,6 +30,7 @@ local function draw_config(rng, drawn, is_on)
     config["reconciliation.manifest_only_dry_run"] = rng:chance(0.15)
     config["reconciliation.grace_window_seconds"] = rng:int(1, 4)
     config["reconciliation.clock_skew_allowance_seconds"] = 1
+    if is_on(0.2) then config["reconciliation.schedule"] = "*/1 0-23 * jan-dec sun,mon-sat" end
   end
   if drawn.is_slow and is_on(0.6) then -- Transfers then run out of time, and are resumed.
     config[rng:pick{ "replication_fetch_timeout_ms", "replication_serve_timeout_ms" }] = rng:int(1000, 3000)
@@ -82,7 +83,7 @@ function setup.draw(params, rng)
   drawn.cluster, drawn.expect = cluster, {}
   if rng:chance(params.mixed) then
     local release = rng:pick(draw.some(rng, tables.releases, function(name) return name ~= "current" end))
-    cluster.releases, cluster.leader = by_node(rng, { table.unpack(ids, 2) }, 0.5, { release }), nil
+    cluster.releases, cluster.leader = by_node(rng, ids, rng:pick{ 0.3, 0.6, 1 }, { release }), nil
     drawn.expect.accept = { release }
   end
   return drawn

@@ -88,11 +88,16 @@ local OPERATIONS = {
         if holder:has(path) then holder:remove(path) end
       end
     end
+    if c.rng:chance(0.1) then c:go(function() c:reconcile(node) end) end
     c:reconcile(node, { act = c.rng:chance(0.85) })
   end },
   { "scrub", 0.2, function(c) c.rng:pick(c:nodes()):scrub() end },
   { "query", 0.6, function(c)
     for _, node in ipairs(c:nodes{ up = true }) do node:query{ prefix = c.rng:pick{ "", "", "db/cpu/" } } end
+  end },
+  { "demote", 0.08, function(c)
+    local leader, writer = c:leader(), any_up(c, "writer")
+    if leader and writer then leader:propose{ type = "DemoteWriter", node_id = writer.goes_by } end
   end },
   { "bad_command", 0.1, function(c, state)
     local node, path = any_up(c), any_path(c, state) or "db/none"
@@ -117,7 +122,8 @@ end
 ---@param c replisim.Cluster
 function workload.start(c)
   local rng, drawn = c.rng, c.drawn
-  local large = drawn.is_slow and "100KiB..700KiB" or rng:pick{ "1B..64KiB", "1B..64KiB", 4096, 262144, "1B..600KiB" }
+  local large = drawn.is_slow and "100KiB..700KiB"
+    or rng:pick{ "1B..64KiB", "1B..64KiB", "1B..64KiB", 4096, 4096, 262144, "1B..600KiB", "1MiB..3MiB" }
   local state = { paths = {}, sizes = { "0B..2B", "1B..4KiB", "1B..4KiB", 4096, large, large } }
   local function start(operation, pause_s)
     local function perform(path)

@@ -12,8 +12,9 @@ end
 return {
   name = "nemesis-everything",
   about = "The seed draws the cluster, its configuration, the workload, operators' actions, faults and attackers.",
-  -- `mixed` is the probability that some nodes run one of Arc's releases. Without `swarm` all features are enabled.
-  params = { mixed = 0, swarm = true },
+  -- `mixed` is the probability that some nodes run one of Arc's releases. Without `swarm` every run has all
+  -- features. `faults` restricts c:nemesis to some kinds, as in --set faults=kill,twin.
+  params = { mixed = 0, swarm = true, faults = "everything" },
   limit = "3h",
   draw = setup.draw,
   cluster = section "cluster",
@@ -23,12 +24,13 @@ return {
   expect = section "expect",
 
   run = function(c)
-    local drawn = c.drawn
+    local drawn, faults = c.drawn, {}
+    for kind in c.params.faults:gmatch("[^,]+") do faults[#faults + 1] = kind end
     setup.create_controllers(c)
     workload.start(c)
     c:sleep(drawn.warm_up_s)
     c:nemesis{
-      faults = { "everything" }, events = drawn.has_events and c:protocol_events() or nil, swarm = c.params.swarm,
+      faults = faults, events = drawn.has_events and c:protocol_events() or nil, swarm = c.params.swarm,
       every = drawn.every, heal = drawn.heal, until_ = drawn.until_s, max_down = drawn.max_down,
       recoverable = drawn.is_recoverable,
     }

@@ -42,6 +42,10 @@ local function await_ready(self, node)
   return self:await(PATIENCE_S, function() return node:ready() end)
 end
 
+local function await_exit(self, node)
+  return self:await(PATIENCE_S, function() return not node:up() end)
+end
+
 local function grace(self)
   return self.rng:pick{ 0.05, 1, 3, 30, 30, 30 }
 end
@@ -131,8 +135,8 @@ end)
 action("misconfigure", "one node runs for a while with extreme values, or with a wrong secret",
   { takes_down = true, is_exclusive = true, on = "bare" }, function(self, node)
   local keys = self.rng:pick{ { shared_secret = "wrong" }, { shared_secret = " " },
-    { enabled = false }, { replication_enabled = false }, { nonce_memory_size = 8 },
-    self.draw.config(self.rng, 0.2, "extreme") }
+    { cluster_name = "other" }, { enabled = false }, { replication_enabled = false },
+    { nonce_memory_size = 8 }, self.draw.config(self.rng, 0.2, "extreme") }
   local before = self.c:nodes()
   node:restart{ config = merged(self.config, keys), down = "0s..1s" }
   self.c:sleep(self:period())
@@ -168,7 +172,12 @@ action("scale_in", "a node is removed with its volume, and may be added again",
   if not self.native.may_lose_volume(node) then return false end
   node:stop{ volume = "lost", grace = self.rng:pick{ 3, 30, 30 } }
   self.c:sleep(self:period())
-  if is_last_writer or self.rng:chance(0.5) then self:start(node) end
+  local leader = self.c:leader()
+  if is_last_writer or self.rng:chance(0.5) then
+    self:start(node)
+  elseif leader and not node:up() and self.rng:chance(0.5) then
+    leader:propose{ type = "RemoveNode", node_id = node.id }
+  end
 end)
 
 action("twin", "a second pod starts with the id of one that still runs",
@@ -228,8 +237,8 @@ action("wrong_volume", "a new pod starts on a copy of a peer's volume, or on ano
   node:kill()
   node:restore_volume(source:snapshot_volume(), { from = source })
   node:start()
-  self:await(PATIENCE_S, function() return self.c:sleep("1s") or not node:up() end)
-  if self:exists(node) and not node:up() then node:replace(EMPTY_VOLUME) end
+  self.c:sleep("1s")
+  if await_exit(self, node) and self:exists(node) then node:replace(EMPTY_VOLUME) end
 end)
 
 action("force", "all nodes but one are lost, and a new cluster is forced on the survivor",
@@ -246,7 +255,8 @@ action("force", "all nodes but one are lost, and a new cluster is forced on the 
   if not (self:exists(survivor) and survivor:ready()) or self.forced_count > 3 then return false end
   local nodes = self.c:nodes()
   for _, node in ipairs(nodes) do node:kill(self:options("n:kill")) end
-  survivor:start{ force_new_cluster = true }
+  local option = { force_new_cluster = self.forced_count + 1 }
+  survivor:start(option)
   concurrently(self, nodes, function(node)
     self.c:sleep(self:period())
     if not self:exists(node) or node:up() then return end
@@ -256,21 +266,40 @@ action("force", "all nodes but one are lost, and a new cluster is forced on the 
       node:start()
     end
   end)
+  if self.rng:chance(0.3) and self:exists(survivor) and survivor:ready() then
+    survivor:restart(option) -- The option was left in the manifest, and must have no effect.
+  end
 end)
 
 -- Faults -----------------------------------------------------------------------------------------
 
+local function take_away(self, node, period)
+  if self.rng:chance(0.5) then self.c.net:isolate(node, { for_ = period }) else halt(self, node) end
+end
+
 action("fall_behind", "a node misses a part of the log that is then dropped, and needs a snapshot",
   { takes_down = true, weight = 2.5 }, function(self, node)
   local period = self:period()
-  if self.rng:chance(0.5) then self.c.net:isolate(node, { for_ = period }) else halt(self, node) end
+  take_away(self, node, period)
   self.c:sleep(period * 0.75)
   self.c:truncate_log{ wait = false }
-  if self:exists(node) and node.release == "current" and self.rng:chance(0.15) then
-    node:corrupt_snapshot(self:options("n:corrupt_snapshot", { incoming = true }))
-    self:await(PATIENCE_S, function() return self:start(node) or self.c:sleep("2s") end)
-  end
   self.c:sleep(period * 0.25)
+  local damaged = self.rng:chance(0.2) and self.rng:pick{ node, self.c:leader() }
+  if damaged and damaged.release == "current" and self:exists(damaged) then
+    damaged:corrupt_snapshot(self:options("n:corrupt_snapshot", { incoming = damaged == node }))
+    self:start(node)
+    await_exit(self, damaged)
+    if self:exists(damaged) then damaged:corrupt_snapshot(false) end
+    self:start(damaged)
+  end
+  self:start(node)
+end)
+
+action("outage", "a node is away for one to eleven minutes, regardless of heal and until_",
+  { takes_down = true, weight = 0.6 }, function(self, node)
+  local period = self.rng:pick{ 70, 70, 330, 660 }
+  take_away(self, node, period)
+  self.c:sleep(period)
   self:start(node)
 end)
 
