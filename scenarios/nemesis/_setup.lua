@@ -21,8 +21,8 @@ local function by_node(rng, ids, share, choices)
 end
 
 -- Draws the keys. Those that a feature of the workload needs are set so that a short run reaches their effect.
-local function draw_config(rng, drawn, is_on)
-  local share = is_on(0.35) and 0.3 or rng:pick{ 0.03, 0.15 }
+local function draw_config(rng, drawn)
+  local share = rng:chance(0.35) and 0.3 or rng:pick{ 0.03, 0.15 }
   local config = draw.config(rng, share, "all")
   if drawn.operations.reconcile then
     for key, value in pairs(draw.config(rng, 0.2, "all", "reconciliation.")) do config[key] = value end
@@ -30,56 +30,55 @@ local function draw_config(rng, drawn, is_on)
     config["reconciliation.manifest_only_dry_run"] = rng:chance(0.15)
     config["reconciliation.grace_window_seconds"] = rng:int(1, 4)
     config["reconciliation.clock_skew_allowance_seconds"] = 1
-    if is_on(0.2) then config["reconciliation.schedule"] = "*/1 0-23 * jan-dec sun,mon-sat" end
+    if rng:chance(0.2) then config["reconciliation.schedule"] = "*/1 0-23 * jan-dec sun,mon-sat" end
   end
-  if drawn.is_slow and is_on(0.6) then -- Transfers then run out of time, and are resumed.
+  if drawn.is_slow and rng:chance(0.6) then -- Transfers then run out of time, and are resumed.
     config[rng:pick{ "replication_fetch_timeout_ms", "replication_serve_timeout_ms" }] = rng:int(1000, 3000)
   end
-  if is_on(0.25) then config.raft_snapshot_threshold = draw.magnitude(rng, 2, 40) end
-  if is_on(0.35) then config.health_check_interval = 1 end -- Peers are then declared dead within a short run.
+  if rng:chance(0.25) then config.raft_snapshot_threshold = draw.magnitude(rng, 2, 40) end
+  if rng:chance(0.35) then config.health_check_interval = 1 end -- Peers are then declared dead within a short run.
   return config
 end
 
-local function draw_cluster(rng, drawn, is_on)
+local function draw_cluster(rng, drawn)
   local cluster = { writers = rng:pick{ 1, 1, 2, 2, 3 }, readers = rng:pick{ 0, 1, 1, 2, 2, 3 },
     compactors = rng:pick{ 0, 0, 0, 1, 1, 2 }, tls = rng:chance(0.1), advertise = rng:pick{ "address", "name" } }
   if cluster.writers + cluster.compactors == 1 then cluster.readers = math.max(cluster.readers, 1) end
   local ids = node_ids(cluster)
-  cluster.config, cluster.limits = draw_config(rng, drawn, is_on), {}
-  for _, limit in ipairs(is_on(0.5) and draw.some(rng, tables.limits, 0.4) or {}) do
+  cluster.config, cluster.limits = draw_config(rng, drawn), {}
+  for _, limit in ipairs(rng:chance(0.5) and draw.some(rng, tables.limits, 0.4) or {}) do
     cluster.limits[limit.name] = math.min(limit.min - 1 + draw.magnitude(rng, 1, 12), limit.default)
   end
-  if is_on(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
-  if is_on(0.2) then cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))] end
-  if is_on(0.2) then cluster.zones = by_node(rng, ids, 0.9, { "a", "b" }) end
-  if is_on(0.1) then cluster.seeds = { ids[1], ids[2], ids[3] } end
-  if is_on(0.1) then cluster.restart = draw.seconds(rng, 0, 1) end
-  if is_on(0.15) then cluster.configs = { [rng:pick(ids)] = draw.config(rng, 0.2, "some") } end
+  if rng:chance(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
+  if rng:chance(0.2) then cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))] end
+  if rng:chance(0.2) then cluster.zones = by_node(rng, ids, 0.9, { "a", "b" }) end
+  if rng:chance(0.1) then cluster.seeds = { ids[1], ids[2], ids[3] } end
+  if rng:chance(0.1) then cluster.restart = draw.seconds(rng, 0, 1) end
+  if rng:chance(0.15) then cluster.configs = { [rng:pick(ids)] = draw.config(rng, 0.2, "some") } end
   return cluster, ids
 end
 
 --- Draws the table that the scenario's sections and its `run` function receive.
----@param params { mixed: number, swarm: boolean }
+---@param params { mixed: number, kubernetes: number }
 ---@param rng replisim.Rng
 function setup.draw(params, rng)
-  local function is_on(share) return rng:chance(share) or not params.swarm end
   -- A few runs are stretched, so that they reach the protocol's timers of one to ten minutes.
   local pace = rng:pick{ 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 4, 4, 16 }
   local drawn = {
     pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * rng:int(15, 35),
     every = ("%dms..%dms"):format(10 * pace, rng:pick{ 1000, 2500, 5000 } * pace),
     heal = ("%dms..%dms"):format(50 * pace, rng:pick{ 1500, 6000, 6000, 20000 } * pace),
-    max_down = rng:pick{ 1, 2, 2, 3, 9 }, is_recoverable = rng:chance(0.85), has_events = is_on(0.8),
-    has_kubernetes = rng:chance(0.2), is_slow = rng:chance(0.3), operations = workload.draw_operations(is_on),
-    closing = rng:chance(0.5) and "full" or "short",
+    max_down = rng:pick{ 1, 2, 2, 3, 9 }, is_recoverable = rng:chance(0.85), has_events = rng:chance(0.8),
+    has_kubernetes = rng:chance(params.kubernetes), is_slow = rng:chance(0.3),
+    operations = workload.draw_operations(rng), closing = rng:chance(0.5) and "full" or "short",
   }
   drawn.network = { latency = rng:pick{ "200us..2ms", "200us..2ms", "100us", "1ms..20ms" },
     bandwidth = drawn.is_slow and draw.magnitude(rng, 200000, 2000000) or nil,
-    loss = is_on(0.05) and 0.005 or nil, redial = is_on(0.2) and "250ms" or nil }
+    loss = rng:chance(0.05) and 0.005 or nil, redial = rng:chance(0.2) and "250ms" or nil }
   drawn.storage = { latency = rng:pick{ "50us..200us", "50us..200us", "1ms..10ms" },
-    sync = is_on(0.3) and "1ms..20ms" or nil, hash = is_on(0.1) and "100MB/s" or nil,
-    write = is_on(0.1) and "5MB/s" or nil, read = is_on(0.1) and "5MB/s" or nil }
-  local cluster, ids = draw_cluster(rng, drawn, is_on)
+    sync = rng:chance(0.3) and "1ms..20ms" or nil, hash = rng:chance(0.1) and "100MB/s" or nil,
+    write = rng:chance(0.1) and "5MB/s" or nil, read = rng:chance(0.1) and "5MB/s" or nil }
+  local cluster, ids = draw_cluster(rng, drawn)
   drawn.cluster, drawn.expect = cluster, {}
   if rng:chance(params.mixed) then
     local release = rng:pick(draw.some(rng, tables.releases, function(name) return name ~= "current" end))

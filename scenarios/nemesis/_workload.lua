@@ -110,11 +110,11 @@ local OPERATIONS = {
 }
 
 --- Draws the set of the names of the operations that this seed enables.
----@param is_on fun(share: number): boolean
+---@param rng replisim.Rng
 ---@return table<string, boolean>
-function workload.draw_operations(is_on)
+function workload.draw_operations(rng)
   local enabled = {}
-  for _, row in ipairs(OPERATIONS) do enabled[row[1]] = is_on(row[2]) end
+  for _, row in ipairs(OPERATIONS) do enabled[row[1]] = rng:chance(row[2]) end
   return enabled
 end
 

@@ -3,6 +3,7 @@
 -- faults densely, both by the clock and at protocol events. A run is short, so use many seeds:
 --
 --   replisim sweep scenarios/nemesis/everything.lua --seeds 1..20000
+local draw = require "sim.nemesis.draw"
 local setup, workload = require "_setup", require "_workload"
 
 local function section(name)
@@ -12,9 +13,9 @@ end
 return {
   name = "nemesis-everything",
   about = "The seed draws the cluster, its configuration, the workload, operators' actions, faults and attackers.",
-  -- `mixed` is the probability that some nodes run one of Arc's releases. Without `swarm` every run has all
-  -- features. `faults` restricts c:nemesis to some kinds, as in --set faults=kill,twin.
-  params = { mixed = 0, swarm = true, faults = "everything" },
+  -- `mixed` and `kubernetes` are the shares of the seeds with nodes of Arc's releases, and with controllers.
+  -- `faults` replaces the swarm by a fixed list of kinds, as in --set faults=kill,twin.
+  params = { mixed = 0, kubernetes = 0.2, faults = "everything" },
   limit = "3h",
   draw = setup.draw,
   cluster = section "cluster",
@@ -30,9 +31,9 @@ return {
     workload.start(c)
     c:sleep(drawn.warm_up_s)
     c:nemesis{
-      faults = faults, events = drawn.has_events and c:protocol_events() or nil, swarm = c.params.swarm,
-      every = drawn.every, heal = drawn.heal, until_ = drawn.until_s, max_down = drawn.max_down,
-      recoverable = drawn.is_recoverable,
+      faults = faults, swarm = c.params.faults == "everything", every = drawn.every, heal = drawn.heal,
+      events = drawn.has_events and draw.some(c.rng, c:protocol_events(), 0.2) or nil,
+      until_ = drawn.until_s, max_down = drawn.max_down, recoverable = drawn.is_recoverable,
     }
     c:sleep(drawn.until_s - c:now())
   end,

@@ -315,6 +315,14 @@ action("crash_loop", "a node ends several times in a row, a few events after it 
   end
 end)
 
+action("bad_disk_restart", "a node crashes and starts again while its disk has a fault",
+  { takes_down = true, weight = 2.5 }, function(self, node)
+  self.native.inject("disk", node)
+  self.c:sleep(self:period() / 4)
+  halt(self, node, self.native.may_lose_volume(node) and 2 or 1)
+  self:start(node)
+end)
+
 action("resize", "a volume is nearly too small for its files for a while", {}, function(self, node)
   local used_bytes = 0
   for _, file in ipairs(self.c:manifest()) do used_bytes = used_bytes + file.size_bytes end

@@ -15,7 +15,6 @@ local WEIGHTS = { kill = 4, stop = 3, rotate = 3, partition = 3, disk = 4, hosti
 local REPEATS = { hostile = 4, disk = 2 }
 -- These kinds take effect in any cluster. Each swarm has one, so that no run is without a fault.
 local BASIC = { kill = true, stop = true, partition = true, pause = true, disk = true }
-local EVENT_SHARE = 0.2
 
 --- The state of a nemesis, which every action receives.
 ---@class nemesis.Context
@@ -153,10 +152,7 @@ function driver.start(c, options, native)
   local self = setmetatable({ c = c, rng = rng, draw = draw, native = native, config = {},
     busy = {}, added = {}, forced_count = 0 }, Context)
   local kinds, events = list_kinds(self, options.faults or tables.nemesis), options.events or {}
-  if options.swarm ~= false then
-    local few = draw.some(rng, events, EVENT_SHARE)
-    kinds, events = draw_swarm(rng, kinds), #few > 0 and few or { draw.any(rng, events) }
-  end
+  if options.swarm ~= false then kinds = draw_swarm(rng, kinds) end
 
   local function inject(target)
     if #kinds == 0 or c:now() >= native.until_s or native.has_returned() then return end

@@ -51,6 +51,8 @@ replisim_add_test(sim.members SOURCES consensus/test_members.c consensus/consens
 replisim_add_test(sim.old_term SOURCES consensus/test_old_term.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.mixed_up SOURCES check/test_mixed_up.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.nemesis SOURCES nemesis/test_nemesis.c LINK replisim_script LABELS sim TIMEOUT 600)
+replisim_add_test(sim.everything SOURCES nemesis/test_everything.c search/shrink_lua.c LINK replisim_shrink
+    LABELS slow TIMEOUT 600)
 replisim_add_test(sim.net SOURCES net/test_net.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.novelty SOURCES result/test_novelty.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.property SOURCES check/test_property.c check/bad_catchup.c check/bad_connection.c check/bad_consensus.c check/bad_log.c check/bad_message.c check/bad_model.c check/bad_reconcile.c check/bad_rows.c check/bad_state.c check/bad_transfer.c check/bad_wire.c check/bad_work.c check/fake_cluster.c check/fake_story.c check/fake_truth.c LINK replisim_sim LABELS sim)
