@@ -1,4 +1,5 @@
-# The nightly sweep: every scenario with seeds that no night has had before, in four shards.
+# The nightly sweep: every scenario with seeds that no night has had before, in four shards, and 20,000 seeds of
+# the generator.
 name: nightly
 on:
   schedule:
@@ -105,4 +106,34 @@ jobs:
           path: |
             night.db
             junit.xml
+          overwrite: true
+
+  everything:
+    needs: build
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
+        with:
+          name: package-${{ github.sha }}
+      - name: install
+        run: |
+          apt-get update -q
+          apt-get install -y -q --no-install-recommends ./replisim_*.deb sqlite3
+      - name: sweep
+        env:
+          SEEDS: ${{ needs.build.outputs.seeds }}
+        # The generator gets 200 seeds for each seed of the other scenarios. No run may fail or be vacuous.
+        run: |
+          seeds="$((${SEEDS%..*} * 200))..$((${SEEDS#*..} * 200 + 199))"
+          replisim sweep scenarios/nemesis/everything.lua --seeds "$seeds" --timeout 2m --budget 1h --db everything.db
+          vacuous=$(sqlite3 everything.db "SELECT seed FROM run WHERE vacuous")
+          [ -z "$vacuous" ] || { echo "vacuous seeds: $vacuous"; exit 1; }
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: everything-${{ github.sha }}
+          path: everything.db
           overwrite: true

@@ -78,6 +78,8 @@ function setup.draw(params, rng)
   drawn.storage = { latency = rng:pick{ "50us..200us", "50us..200us", "1ms..10ms" },
     sync = rng:chance(0.3) and "1ms..20ms" or nil, hash = rng:chance(0.1) and "100MB/s" or nil,
     write = rng:chance(0.1) and "5MB/s" or nil, read = rng:chance(0.1) and "5MB/s" or nil }
+  -- These faults show only at a crash or a resumed download, so they last for the whole run.
+  drawn.disk = { torn = rng:chance(0.3) and 0.7 or nil, no_append = drawn.is_slow and rng:chance(0.25) or nil }
   local cluster, ids = draw_cluster(rng, drawn)
   drawn.cluster, drawn.expect = cluster, {}
   if rng:chance(params.mixed) then

@@ -27,6 +27,7 @@ return {
   run = function(c)
     local drawn, faults = c.drawn, {}
     for kind in c.params.faults:gmatch("[^,]+") do faults[#faults + 1] = kind end
+    for _, node in ipairs(next(drawn.disk) and c:nodes() or {}) do node:disk(drawn.disk) end
     setup.create_controllers(c)
     workload.start(c)
     c:sleep(drawn.warm_up_s)

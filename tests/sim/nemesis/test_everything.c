@@ -15,7 +15,7 @@
 #include "tests/lib/test.h"
 #include "tests/sim/search/shrink_lua.h"
 
-#define SEED_COUNT_MAX 130
+#define SEED_COUNT_MAX 300
 #define ITEM_COUNT_MAX 400
 
 /* The calls, faults and keys that the generator does not draw. Keys that no scenario may set need no row. */
@@ -23,6 +23,7 @@ static const struct {
     const char *name, *reason;
 } undrawn[] = {
     {"c:rotate", "Its wait fails after a lost majority. The action `rollout` replaces the pods."},
+    {"rotate", "Only c:rotate counts as this fault."},
     {"c:settle", "Its wait fails after a lost majority. The final checks wait for the same state."},
     {"c.net:heal", "Each network fault ends at its own time."},
     {"c:fault_at", "It equals c:wait_event followed by a fault."},
@@ -77,8 +78,9 @@ static void list_actions(struct items *items)
 /* These calls are in rare branches of their actions. The hints only shorten the test. */
 static const char *kind_of_rare_call(const char *name)
 {
-    static const char *const hints[][2] = {{"n:evict", "delete_pod"}, {"m:destroy", "host"},
-        {"m:power_off", "host"}, {"m:disconnect", "host"}, {"set:undo", "revision"}, {"c:cluster", "wrong_volume"}};
+    static const char *const hints[][2] = {
+        {"n:evict", "delete_pod"}, {"m:destroy", "host"},    {"m:power_off", "host"},
+        {"m:disconnect", "host"},  {"set:undo", "revision"}, {"c:cluster", "wrong_volume"}};
     for (size_t row = 0; row < ROWS(hints); row += 1) {
         if (strcmp(hints[row][0], name) == 0) {
             return hints[row][1];
@@ -109,7 +111,10 @@ static void list_items(struct items *items)
     RP_LIMIT_TABLE(ADD_LIMIT)
     for (size_t row = 0; row < fault_catalog_count(); row += 1) {
         const struct fault_kind *fault = fault_catalog_at(row);
-        const char *kind = strncmp(fault->name, "disk.", 5) == 0 ? "bad_disk_restart" : NULL;
+        enum sim_trouble namesake = SIM_TROUBLE_COUNT;
+        const char *kind =
+            sim_trouble_parse(rp_view_text(fault->name), &namesake) ? fault->name : NULL;
+        kind = strncmp(fault->name, "disk.", 5) == 0 ? "bad_disk_restart" : kind;
         kind = strncmp(fault->about, "hostile peer", 12) == 0 ? "hostile" : kind;
         add_item(items, (struct item){.group = FAULT, .kind = kind}, fault->name);
     }
@@ -177,14 +182,14 @@ static void watch_world(void *context, struct sim_world *world)
     world->run->watch.lives = interrupt_after_the_scenario;
 }
 
-/* Writes the parameter `faults` for the next run: a few of the kinds that unseen items need, or else the default. */
-static void choose_faults(const struct items *items, struct sim_builder *faults)
+/* Writes the parameter `faults` for the next run: up to `count_max` kinds that unseen items need, or else the default. */
+static void choose_faults(const struct items *items, size_t count_max, struct sim_builder *faults)
 {
     size_t count = 0;
-    for (size_t row = 0; row < items->count && count < 4; row += 1) {
+    for (size_t row = 0; row < items->count && count < count_max; row += 1) {
         const struct item *item = &items->rows[row];
         const char *kind = item->group == ACTION ? item->name : item->kind;
-        if (!item->is_seen && kind != NULL) {
+        if (!item->is_seen && kind != NULL && (count == 0 || strstr(faults->bytes, kind) == NULL)) {
             sim_builder_format(faults, "%s%s", count++ == 0 ? "faults=" : ",", kind);
         }
     }
@@ -194,16 +199,16 @@ static void choose_faults(const struct items *items, struct sim_builder *faults)
 static void observe_run(struct items *items, uint64_t seed)
 {
     struct sim_builder faults = {0};
-    choose_faults(items, &faults);
+    choose_faults(items, seed % 2 == 0 ? 0 : 5, &faults);
     const char *sets[] = {faults.bytes, seed % 3 == 0 ? "kubernetes=1" : "kubernetes=0",
                           seed % 10 == 1 ? "mixed=1" : "mixed=0"};
-    const struct script_options options = {
-        .path = REPLISIM_SOURCE_DIR "/scenarios/nemesis/everything.lua",
-        .sets = sets,
-        .set_count = ROWS(sets),
-        .seed = seed,
-.world_begins = watch_world,
-        .record = tmpfile()};
+    const struct script_options options = {.path = REPLISIM_SOURCE_DIR
+                                           "/scenarios/nemesis/everything.lua",
+                                           .sets = sets,
+                                           .set_count = ROWS(sets),
+                                           .seed = seed,
+                                           .world_begins = watch_world,
+                                           .record = tmpfile()};
     struct script_outcome outcome;
     ck_assert_ptr_nonnull(options.record);
     ck_assert_int_eq(script_run_file(&options, &outcome), 0);
@@ -238,7 +243,6 @@ TEST(generator_draws_every_call_fault_action_and_key, .timeout_s = 300)
                       "no run drew %s: add it to sim/nemesis/actions.lua or to "
                       "scenarios/nemesis/_*.lua, or give a reason in `undrawn`",
                       unseen->name);
-        if (seed % 4 == 0) {int n=0; for (size_t r=0;r<items.count;r++) n+=!items.rows[r].is_seen; fprintf(stderr, "%d:%d %s; ", (int)seed, n, unseen->name); if (seed%40==0) for (size_t r=0;r<items.count;r++) if(!items.rows[r].is_seen) fprintf(stderr,"[%s]",items.rows[r].name);}
         observe_run(&items, seed);
     }
 }

@@ -586,6 +586,8 @@ static const struct {
     {"c:nemesis{ faults = {} }", "faults is a list of kinds"},
     {"c:nemesis{ faults = 'kill' }", "faults is a list of kinds"},
     {"c:nemesis{ fault = { 'kill' } }", "fault"},
+    {"c:nemesis{ events = { 'elected' } }", "'elected' is unknown; see: replisim list events"},
+    {"c:nemesis{ events = 'ready' }", "events"},
     {"c:nemesis{ every = 0 }", "every: at least 1ms"},
     {"c:nemesis{ heal = '10us..1s' }", "heal: at least 1ms"},
     {"c:nemesis{ until_ = 0 }", "until_ is a virtual time that has already passed"},
@@ -603,6 +605,53 @@ TEST(mistake_in_the_call_is_an_error_with_its_line, .end = ROWS(mistakes))
     ck_assert_msg(strstr(outcome.error, mistakes[_i].error) != NULL, "%s: %s", mistakes[_i].line,
                   outcome.error);
     ck_assert_msg(strstr(outcome.error, ":2:") != NULL, "%s: %s", mistakes[_i].line, outcome.error);
+    script_outcome_clear(&outcome);
+}
+
+/* ---- Actions and events ---- */
+
+/* The scenario returns a second after an outage of 70 s or more has begun. The action is the only effect of the nemesis. */
+TEST(action_is_completed_after_the_scenario_has_returned)
+{
+    struct script_outcome outcome;
+    run("length=4 files=2", "c:nemesis{ faults = { 'outage' }, every = '3s' }", 1, NULL, &outcome);
+    check_passes(&outcome, "outage");
+    ck_assert_uint_eq(outcome.result->decision_count, 0);
+    ck_assert_uint_eq(outcome.result->reached_count, 1);
+    ck_assert_str_eq(outcome.result->reached[0], "action outage");
+    ck_assert(outcome.result->virtual_seconds >= 73);
+    ck_assert(!outcome.result->is_vacuous);
+    script_outcome_clear(&outcome);
+}
+
+TEST(action_that_does_not_fit_the_cluster_leaves_the_run_vacuous)
+{
+    struct script_outcome outcome;
+    run("kinds=drain+upgrade swarm=false length=20 files=2", NULL, 1, NULL, &outcome);
+    check_passes(&outcome, "drain");
+    ck_assert(outcome.result->is_vacuous);
+    script_outcome_clear(&outcome);
+}
+
+/* The nemesis has one turn by the clock, at 25 s. The stops begin at 30 s. */
+TEST(fault_follows_its_protocol_event)
+{
+    struct script_outcome outcome;
+    size_t following_count = 0;
+    run("length=1 files=2",
+        "c:nemesis{ faults = { 'handles' }, events = { 'stop-begin' }, every = '25s', heal = '1s' "
+        "} "
+        "c:at(30, function() for _, n in ipairs(c:readers()) do c:go(function() n:restart() end) "
+        "end end) "
+        "c:sleep(45)",
+        1, NULL, &outcome);
+    check_passes(&outcome, "events");
+    for (size_t row = 0; row < outcome.result->decision_count; row += 1) {
+        const rp_time_ns at_ns = outcome.result->decisions[row].at_ns;
+        following_count += at_ns > 30 * RP_NS_PER_S && at_ns <= 30300 * RP_NS_PER_MS;
+    }
+    ck_assert_uint_eq(following_count, 1);
+    ck_assert_uint_eq(outcome.result->decision_count, 2);
     script_outcome_clear(&outcome);
 }
 
