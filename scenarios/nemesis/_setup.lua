@@ -52,7 +52,6 @@ local function draw_cluster(rng, drawn)
   if rng:chance(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
   if rng:chance(0.2) then cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))] end
   if rng:chance(0.2) then cluster.zones = by_node(rng, ids, 0.9, { "a", "b" }) end
-  if rng:chance(0.1) then cluster.seeds = { ids[1], ids[2], ids[3] } end
   if rng:chance(0.1) then cluster.restart = draw.seconds(rng, 0, 1) end
   if rng:chance(0.15) then cluster.configs = { [rng:pick(ids)] = draw.config(rng, 0.2, "some") } end
   return cluster, ids
@@ -78,8 +77,9 @@ function setup.draw(params, rng)
   drawn.storage = { latency = rng:pick{ "50us..200us", "50us..200us", "1ms..10ms" },
     sync = rng:chance(0.3) and "1ms..20ms" or nil, hash = rng:chance(0.1) and "100MB/s" or nil,
     write = rng:chance(0.1) and "5MB/s" or nil, read = rng:chance(0.1) and "5MB/s" or nil }
-  -- These faults show only at a crash or a resumed download, so they last for the whole run.
-  drawn.disk = { torn = rng:chance(0.3) and 0.7 or nil, no_append = drawn.is_slow and rng:chance(0.25) or nil }
+  -- These faults are properties of a disk, and seldom show, so they last for the whole run.
+  drawn.disk = { torn = rng:chance(0.3) and 0.7 or nil, no_append = drawn.is_slow and rng:chance(0.25) or nil,
+    no_timestamps = rng:chance(0.08) or nil, reorder = rng:chance(0.12) and "10ms" or nil }
   local cluster, ids = draw_cluster(rng, drawn)
   drawn.cluster, drawn.expect = cluster, {}
   if rng:chance(params.mixed) then

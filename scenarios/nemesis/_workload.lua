@@ -40,6 +40,22 @@ local function flush(c, state, options)
   for _, path in ipairs(writer and writer:flush(options) or {}) do remember(state, path) end
 end
 
+-- May leave an entry without a file, a copy of a deleted file, or a file that the cluster has never known.
+local function make_orphan(c, node, path)
+  local choice = path and c.rng:int(1, 6)
+  if choice == 1 or choice == 2 then
+    for _, holder in ipairs(draw.some(c.rng, c:nodes(), c.rng:pick{ 0.6, 1, 1 })) do
+      if holder:has(path) then holder:remove(path) end
+    end
+  elseif choice == 3 and c:delete(path).status == "ok" then
+    c:sleep("1s")
+    unless_refused({ "no space left" }, node.put, node, path, 100)
+  elseif choice == 4 then
+    path = c.rng:pick{ HOUR, "stray/" } .. "orphan-" .. c.rng:int(1, 1000000) .. ".parquet"
+    unless_refused({ "no space left" }, node.put, node, path, 100)
+  end
+end
+
 -- Each row has a name, the share of the seeds that enable it, and a function that performs the operation once.
 local OPERATIONS = {
   { "burst", 0.3, function(c, state)
@@ -77,18 +93,12 @@ local OPERATIONS = {
       { inputs = c.rng:int(1, 4), timeout = 10 * c.drawn.pace }))
   end },
   { "reconcile", 0.25, function(c, state, path)
-    local node = any_up(c, c.rng:pick{ "writer", false } or nil)
+    local node = any_up(c, c.rng:pick{ "writer", "writer", false } or nil)
     if not node then return end
-    path = any_path(c, state, path)
-    if c.rng:chance(0.2) then
-      local orphan = c.rng:pick{ HOUR, "stray/" } .. "orphan-" .. c.rng:int(1, 1000000) .. ".parquet"
-      unless_refused({ "no space left" }, node.put, node, orphan, 100)
-    elseif path and c.rng:chance(0.25) then -- The entry becomes an orphan if no other node keeps the file.
-      for _, holder in ipairs(draw.some(c.rng, c:nodes(), c.rng:pick{ 0.6, 1 })) do
-        if holder:has(path) then holder:remove(path) end
-      end
-    end
+    make_orphan(c, node, any_path(c, state, path))
     if c.rng:chance(0.1) then c:go(function() c:reconcile(node) end) end
+    c:reconcile(node, { act = true })
+    c:sleep("1s..6s") -- An orphan is deleted only if this process has seen it a grace period earlier.
     c:reconcile(node, { act = c.rng:chance(0.85) })
   end },
   { "scrub", 0.2, function(c) c.rng:pick(c:nodes()):scrub() end },

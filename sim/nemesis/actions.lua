@@ -29,7 +29,8 @@ local MESSAGE_TYPES = { "FetchFile", "FetchFile", "FetchFileAck", "ForwardApply"
   "AppendEntries", "AppendEntriesResult", "RequestVote", "RequestVoteResult", "InstallSnapshot",
   "TimeoutNow", "ReadIndex", "Leave" }
 local EMPTY_VOLUME = { identity = "stable", volume = "lost" }
-local ENVELOPE = { cluster_name = true, sender_addr = true } -- fields that an attacker cannot set
+-- A captured message has these fields as texts, which the attacker's calls do not accept.
+local READ_ONLY = { cluster_name = true, sender_addr = true, timestamp = true }
 
 local function merged(base, changes)
   local result = {}
@@ -332,6 +333,13 @@ action("resize", "a volume is nearly too small for its files for a while", {}, f
   for _, each in ipairs(self.c:nodes()) do each:resize("1TiB") end
 end)
 
+action("memory", "allocations of a node fail", { weight = 1.5 }, function(self, node)
+  local period = self:period()
+  node:memory{ fail = self.rng:pick{ 0.002, 0.01, 0.05, 0.3 }, for_ = period }
+  self.c:sleep(period)
+  if not node:up() then self:start(node) end
+end)
+
 action("firewall", "a firewall forgets idle connections", {}, function(self, node)
   local options = self:options("c.net:firewall", { for_ = 3 * self:period() })
   self.c.net:firewall(node, "all", options)
@@ -358,7 +366,7 @@ local function forge_field(self, message)
   for key, value in pairs(message.fields) do
     if math.type(value) == "integer" and value >= 0 then
       changes[#changes + 1] = { [key] = self.rng:pick{ 0, value + 1, value + 1000 } }
-    elseif type(value) == "string" and not ENVELOPE[key] then
+    elseif type(value) == "string" and not READ_ONLY[key] then
       changes[#changes + 1] = { [key] = self.rng:pick{ "", value:sub(1, -5), value .. "AAAA" } }
     end
   end
@@ -381,7 +389,7 @@ end)
 action("tamper", "an attacker changes a field of passing messages", {}, function(self, node)
   local attacker, message = capture(self, node)
   local fields = message and forge_field(self, message)
-  if not fields then return false end
+  if not (message and fields) then return false end
   attacker:tamper(self:options("a:tamper",
     { type = message.type, fields = fields, for_ = self:period() }))
 end)
