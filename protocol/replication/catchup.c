@@ -5,6 +5,8 @@
 
 /* A barrier that failed is asked for again after this long. */
 #define BARRIER_RETRY_NS (1 * RP_NS_PER_S)
+/* A repeated barrier has at least this time limit. */
+#define BARRIER_REPEAT_MIN_NS (10 * RP_NS_PER_S)
 #define ACTION_MAX       8
 
 enum walk_state {
@@ -319,6 +321,10 @@ static void on_offered(struct rp_catchup *catchup, const struct rp_catchup_event
 
 static void ask_barrier(struct rp_catchup *catchup, rp_time_ns now_ns)
 {
+    /* A short limit only lets the walk begin early. Readiness needs a barrier that has the time to pass. */
+    if (catchup->barrier == BARRIER_PAUSED && catchup->barrier_timeout_ns < BARRIER_REPEAT_MIN_NS) {
+        catchup->barrier_timeout_ns = BARRIER_REPEAT_MIN_NS;
+    }
     catchup->barrier = BARRIER_ASKED;
     catchup->barrier_deadline_ns = rp_time_add(now_ns, catchup->barrier_timeout_ns);
     push(catchup, RP_CATCHUP_DO_BARRIER)->deadline_ns = catchup->barrier_deadline_ns;

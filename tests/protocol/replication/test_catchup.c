@@ -353,3 +353,20 @@ TEST(failed_barrier_is_asked_again)
     ck_assert_uint_eq(bench.begin_count, 1);
     teardown();
 }
+
+/* With a limit below the round trip to the leader, no barrier would ever pass, and the node would stay unready. */
+TEST(repeated_barrier_outlasts_a_short_limit)
+{
+    struct rp_catchup_settings settings = ON;
+    settings.barrier_timeout_ns = RP_NS_PER_MS;
+    setup(RP_RELEASE_CURRENT, settings, 0);
+    bench.is_barrier_silent = true;
+    step(RP_CATCHUP_EV_START);
+    ck_assert_uint_eq(rp_catchup_deadline(bench.catchup), RP_NS_PER_MS);
+    fire();
+    const rp_time_ns repeated_ns = rp_catchup_deadline(bench.catchup);
+    fire();
+    ck_assert_uint_eq(bench.barrier_count, 2);
+    ck_assert_uint_eq(rp_catchup_deadline(bench.catchup), repeated_ns + 10 * RP_NS_PER_S);
+    teardown();
+}
