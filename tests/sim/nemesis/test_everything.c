@@ -1,7 +1,12 @@
 /* Checks that runs of scenarios/nemesis/everything.lua really make every call, cause every fault, perform every action,
  * and set every key and limit. The evidence is the recording and the result of each run, whatever its verdict. */
+#define _DEFAULT_SOURCE /* for MAP_ANONYMOUS */
+
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "fault/catalog.h"
 #include "protocol/config.h"
@@ -15,7 +20,7 @@
 #include "tests/lib/test.h"
 #include "tests/sim/search/shrink_lua.h"
 
-#define SEED_COUNT_MAX 300
+#define SEED_COUNT_MAX 200
 #define ITEM_COUNT_MAX 400
 
 /* The calls, faults and keys that the generator does not draw. Keys that no scenario may set need no row. */
@@ -24,6 +29,7 @@ static const struct {
 } undrawn[] = {
     {"c:rotate", "Its wait fails after a lost majority. The action `rollout` replaces the pods."},
     {"rotate", "Only c:rotate counts as this fault."},
+    {"disk.no_append", "It is drawn, but affects only resumed downloads of Arc's releases."},
     {"c:settle", "Its wait fails after a lost majority. The final checks wait for the same state."},
     {"c.net:heal", "Each network fault ends at its own time."},
     {"c:fault_at", "It equals c:wait_event followed by a fault."},
@@ -235,14 +241,22 @@ static const struct item *first_unseen(const struct items *items)
 /* The test ends as soon as everything has occurred. */
 TEST(generator_draws_every_call_fault_action_and_key, .timeout_s = 300)
 {
-    struct items items = {.count = 0};
-    list_items(&items);
+    struct items *items =
+        mmap(NULL, sizeof *items, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    ck_assert_ptr_ne(items, MAP_FAILED);
+    list_items(items);
     const struct item *unseen = NULL;
-    for (uint64_t seed = 1; (unseen = first_unseen(&items)) != NULL; seed += 1) {
+    for (uint64_t seed = 1; (unseen = first_unseen(items)) != NULL; seed += 1) {
         ck_assert_msg(seed <= SEED_COUNT_MAX,
                       "no run drew %s: add it to sim/nemesis/actions.lua or to "
                       "scenarios/nemesis/_*.lua, or give a reason in `undrawn`",
                       unseen->name);
-        observe_run(&items, seed);
+        /* Each run has a process of its own, because a crash is a finding for the sweep and not for this test. */
+        const pid_t child = fork();
+        if (child == 0) {
+            observe_run(items, seed);
+            _exit(0);
+        }
+        ck_assert_int_eq(waitpid(child, NULL, 0), child);
     }
 }
