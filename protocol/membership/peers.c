@@ -572,6 +572,8 @@ size_t rp_peers_role_count(const struct rp_peers *peers, struct rp_view role)
 struct candidate_list {
     const struct rp_candidate_query *query;
     bool prefers_responsive;
+    /* A request names its addressee, and another node at that address refuses it. So each name is a candidate. */
+    bool is_asked_by_name;
     struct rp_candidate *candidates;
     size_t count;
     size_t max;
@@ -615,7 +617,8 @@ static void add_candidate(struct candidate_list *list, const struct rp_peer *pee
 {
     size_t slot = (size_t)((rp_table_hash(peer->address) >> 32) * list->slot_count >> 32);
     while (list->by_address[slot] != 0) {
-        if (rp_view_equal(list->candidates[list->by_address[slot] - 1].address, peer->address)) {
+        if (!list->is_asked_by_name &&
+            rp_view_equal(list->candidates[list->by_address[slot] - 1].address, peer->address)) {
             return;
         }
         slot = slot + 1 == list->slot_count ? 0 : slot + 1;
@@ -765,6 +768,7 @@ size_t rp_peers_candidates(const struct rp_peers *peers, const struct rp_traits 
     struct candidate_list list = {
         .query = query,
         .prefers_responsive = traits->candidates == RP_CANDIDATES_ORIGIN_IF_HEALTHY,
+        .is_asked_by_name = traits->candidates == RP_CANDIDATES_ORIGIN_IF_HEALTHY,
         .candidates = candidates_out,
         .max = max,
         .by_address = by_address,

@@ -215,7 +215,7 @@ struct rp_candidate_query {
 };
 
 /* behaviour.md 9.1 by trait `candidates`: whom to ask, best first, into `candidates_out`, at most
- * `max` of them; returns how many. Never self, no empty and no duplicate address.
+ * `max` of them; returns how many. Never self, and no empty address. Arc's releases list each address once.
  * - origin: only the origin, whatever its health.
  * - origin of any health, then every healthy node in random order.
  * - origin if healthy, then every other healthy node in random order, those of our own zone first. Unless

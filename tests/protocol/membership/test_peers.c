@@ -480,14 +480,15 @@ TEST(candidates_follow_the_release, .end = ROWS(ORDERS))
 }
 
 /* Two records at one address are asked once, the origin's record first. */
-TEST(one_address_is_asked_once)
+TEST(arc_asks_an_address_once_and_current_each_name)
 {
     add("old", "x:1", "healthy");
     add("new", "x:1", "healthy");
     add("b", "b:1", "healthy");
     for (uint64_t key = 0; key < 20; key += 1) {
-        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "new", NULL, key), 2);
+        ck_assert_uint_eq(candidates(RP_RELEASE_ARC, "new", NULL, key), 2);
         ck_assert(is_found(0, "new") && is_found(1, "b"));
+        ck_assert_uint_eq(candidates(RP_RELEASE_CURRENT, "new", NULL, key), 3);
     }
 }
 
