@@ -113,7 +113,7 @@ static const struct row ROWS[] = {
     ROW_TEXT("tls_ca_file", tls_ca_file, "", "empty: the system's roots",
              "certificate authorities, PEM; if set, clients are verified too"),
     ROW_BOOL("replication_enabled", is_replication_enabled, "false",
-             "whether the node fetches files from peers and serves them"),
+             "whether the node fetches files from peers, and hands over its own at a stop"),
     ROW_COUNT("replication_pull_workers", replication_pull_workers, "4", 4096,
               "how many files are fetched at a time"),
     ROW_COUNT("replication_queue_size", replication_queue_size, "1024", 16777216,
