@@ -447,7 +447,7 @@ static bool is_left_alone(const struct rp_node *node)
     rp_time_ns limit_ns = node->config.flush_leader_timeout_ns;
     return limit_ns != 0 && node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
            !node_consensus_status(node).has_leader &&
-           node_now(node) - node->flushes->left_ns >= limit_ns;
+           node_now(node) >= rp_time_add(node->flushes->left_ns, limit_ns);
 }
 
 static int judge(struct rp_node *node, struct rp_flush_request *request)

@@ -11,7 +11,8 @@ struct node_flushes {
     struct rp_hash *hash;
     struct rp_registrar *registrar;
     struct rp_timer registrar_timer;
-    rp_time_ns left_ns; /* while there is no leader: when the last one was lost */
+    rp_time_ns
+        left_ns; /* when consensus reported the loss of the leader; RP_TIME_NEVER: it has not */
     bool is_registrar_stopped;
     struct node_flush_notes *notes;
     struct node_recovery *recovery;

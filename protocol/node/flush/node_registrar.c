@@ -246,7 +246,8 @@ static void on_timer(void *context)
 
 void node_registrar_leader_changed(struct rp_node *node)
 {
-    node->flushes->left_ns = node_now(node);
+    node->flushes->left_ns =
+        node_consensus_status(node).has_leader ? RP_TIME_NEVER : node_now(node);
     send_registrar_event(node, RP_REGISTRAR_EV_LEADER_CHANGED);
 }
 
