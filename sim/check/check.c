@@ -45,12 +45,29 @@ struct sim_checks *sim_checks_new(struct sim_world *world, const struct rp_alloc
     return checks;
 }
 
+/* A running process is judged by the configuration with which it started. */
+static void config_changes(struct check_pod *pod)
+{
+    if (pod->process.is_open && pod->config != &pod->kept_config) {
+        sim_must_succeed(rp_config_copy(pod->config, &pod->kept_config));
+        pod->config = &pod->kept_config;
+    }
+}
+
+static void release_kept_config(struct check_pod *pod)
+{
+    if (pod->config == &pod->kept_config) {
+        rp_config_clear(&pod->kept_config);
+    }
+}
+
 void sim_checks_free(struct sim_checks *checks)
 {
     if (checks == NULL) {
         return;
     }
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        release_kept_config(pod);
         sim_alloc_scope_clear(&pod->memory);
     }
     const struct rp_alloc *alloc = checks->memory.below;
@@ -69,6 +86,8 @@ void sim_checks_disable(struct sim_checks *checks, enum sim_property property)
 static void forget_life(struct check_pod *pod)
 {
     sim_alloc_scope_clear(&pod->memory);
+    release_kept_config(pod);
+    pod->config = sim_pod_config(pod->pod);
     pod->process = (struct check_process){.is_stopped = pod->process.is_stopped};
     for (int row = 0; row < CHECKER_COUNT; row += 1) {
         memset(pod->process_state[row], 0, ROWS[row]->process_bytes);
@@ -197,6 +216,7 @@ const struct sim_check_port SIM_CHECK_PORT = {
     .pod_added = pod_added,
     .life_begins = life_begins,
     .life_ends = life_ends,
+    .config_changes = config_changes,
     .turns_hostile = turns_hostile,
     .observe = observe,
     .visible = visible,

@@ -48,6 +48,8 @@ struct sim_check_port {
     /* The process has ended. It was killed if `is_crash`; otherwise a graceful stop completed or its grace period
      * ran out. */
     void (*life_ends)(struct check_pod *pod, bool is_crash);
+    /* sim_pod_config is about to return the configuration of the next process, even if one still runs. */
+    void (*config_changes)(struct check_pod *pod);
     void (*turns_hostile)(struct check_pod *pod); /* may be called more than once */
     void (*step)(struct check_pod *pod);          /* the simulator is about to call into the node */
     void (*observe)(struct check_pod *pod, const struct rp_observation *seen);
@@ -55,7 +57,8 @@ struct sim_check_port {
      * `seen` is filled as for RP_SEE_SIGNED; it names a recipient only if a second MAC covers the recipient. */
     void (*signed_as)(struct check_pod *pod, struct rp_view signer, uint64_t secret,
                       const struct rp_observation *seen);
-    void (*query)(struct check_pod *pod); /* the node admits a query now */
+    void (*query)(struct check_pod *pod);                    /* the node admits a query now */
+    void (*flush_refused)(struct check_pod *pod, int error); /* a client's flush has failed */
 
     /* ---- Disks ---- */
     /* A file has become visible with this content. `sha256` is the hash for which it was staged. */

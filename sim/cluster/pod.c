@@ -202,6 +202,7 @@ void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config)
 {
     struct rp_config copy;
     sim_must_succeed(rp_config_copy(config, &copy));
+    pod->world->check->config_changes(pod->checked);
     rp_config_clear(&pod->config);
     pod->config = copy;
     sim_world_note_macs(pod->world, pod);

@@ -14,7 +14,8 @@ struct sim_version {
     struct rp_view path, sha256; /* owned by the ground truth (truth.h) */
     sim_body_key key;
     uint64_t length_bytes;
-    uint64_t origin_pod; /* the pod's number */
+    uint64_t origin_pod;   /* the pod's number */
+    uint64_t repeat_count; /* later flushes of the same bytes under the same path */
     /* False if a member registered this version directly, without a flush. */
     bool is_known;
     bool was_registered;      /* the version was registered at some time */

@@ -148,6 +148,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     struct sim_version *known = version_of(truth, path, sha256);
     if (known != NULL) { /* the same bytes under the same name again, maybe by somebody else */
         known->origin_pod = sim_pod_number(flushed->pod);
+        known->repeat_count += 1;
         return 0;
     }
     struct version_record *record =

@@ -240,9 +240,16 @@ struct sim_world;
       "graceful stops do not leave the cluster without a leader while most nodes kept their logs", \
       SIM_BROKEN("15.2: a stop does not wait until the others can do without its vote"))           \
     X(SIM_PROP_FAILS_OVER, "fails-over",                                                           \
-      "a node that cannot write gives up leadership and its role to a node that can", NULL)        \
+      "leadership and roles pass from a node that is down or cannot write to one that can", NULL)  \
     X(SIM_PROP_OWN_FOLDER, "own-folder",                                                           \
       "a data folder is refused exactly when it is another cluster's or a copy of one in use",     \
+      NULL)                                                                                        \
+    X(SIM_PROP_ASKS_EVERY_PEER, "asks-every-peer",                                                 \
+      "a download fails only after the node has asked every healthy peer for the file", NULL)      \
+    X(SIM_PROP_STAYS_OFF, "stays-off", "a node does no work that its configuration switches off",  \
+      NULL)                                                                                        \
+    X(SIM_PROP_STAYS_DELETED, "stays-deleted",                                                     \
+      "a file that was deleted or replaced is not registered again, unless it is flushed again",   \
       NULL)                                                                                        \
     X(SIM_PROP_LIVENESS, "liveness",                                                               \
       "the scenario ended within its limit, and none of its waits timed out", NULL)                \

@@ -127,6 +127,9 @@ static void on_flushed(struct rp_flush_request *request, int error)
 {
     struct sim_flush *flush = request->context;
     flush->is_busy = false;
+    if (error != 0) {
+        flush->world->check->flush_refused(flush->pod->checked, error);
+    }
     if (error == RP_ERR_FULL && flush->is_asking) {
         flush->is_refused = true;
         return;

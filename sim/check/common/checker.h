@@ -28,47 +28,52 @@
  *   PULL follows all that read a pull, because it frees the pull at its end;
  *   QUEUE and OWED follow PULL, whose counts they compare. */
 #define CHECKERS(X)                                                                                \
-    X(END, end)             /* how processes stop or crash */                                      \
-    X(MANIFEST, manifest)   /* applied log, leaders, readiness */                                  \
-    X(FLUSH, flush)         /* flushed files that await registration */                            \
-    X(STORE, store)         /* files that appear on disks or are served */                         \
-    X(STOP, stop)           /* work that continues after its cancellation */                       \
-    X(HOSTILE, hostile)     /* bytes and time that a hostile peer can cost a pull */               \
-    X(DELETE, delete)       /* files deleted wrongly, or not deleted when due */                   \
-    X(CRASH, crash)         /* durability across crashes */                                        \
-    X(WAIT, wait)           /* the node's timeouts */                                              \
-    X(TRANSFER, transfer)   /* bytes and result codes of fetches */                                \
-    X(MESSAGE, message)     /* what a message may cause before it is authenticated */              \
-    X(INTAKE, intake)       /* bytes received by pulls */                                          \
-    X(ANSWER, answer)       /* bytes sent for served fetches */                                    \
-    X(ENTRY, entry)         /* manifest entries, callbacks, refusals, snapshots */                 \
-    X(MODEL, model)         /* compares file manifests with an independent model */                \
-    X(CONVERGE, converge)   /* convergence and eventual readiness */                               \
-    X(WALK, walk)           /* the scan of the file manifest during catch-up */                    \
-    X(SENT, sent)           /* format and MACs of sent frames */                                   \
-    X(NONCE, nonce)         /* size of the nonce cache */                                          \
-    X(AUTH, auth)           /* actions that require an authenticated request */                    \
-    X(PULL, pull)           /* announced files, their pulls, attempts and dials */                 \
-    X(QUEUE, queue)         /* the pull queue and its workers */                                   \
-    X(LEAKS, leaks)         /* resources that idle or stopped nodes still hold */                  \
-    X(TALLY, tally)         /* the node's counts of connections and slots */                       \
-    X(WIRE, wire)           /* signatures and timestamps of accepted requests */                   \
-    X(RECONCILE, reconcile) /* deletions by anti-entropy */                                        \
-    X(ACCESS, access)       /* the node's calls to its store */                                    \
-    X(LOG, log)             /* votes, durability and replay of the log */                          \
-    X(BUDGET, budget)       /* memory and CPU steps */                                             \
-    X(OWED, owed)           /* the node's counts of files that catch-up still awaits */            \
-    X(CONSENSUS, consensus) /* messages to the consensus library, majorities, failover */          \
-    X(FOLDER, folder)       /* ownership of the data folder */                                     \
-    X(ROWS, rows)           /* rows that queries read and merges replace */                        \
-    X(COPIES, copies)       /* committed rows stay on at least one disk */                         \
-    X(FORGOTTEN, forgotten) /* flushed files that no manifest lists */                             \
-    X(QUERY, query)         /* the reported number of missing files */                             \
-    X(STALE, stale)         /* when a node may and must become unready */                          \
-    X(COMPLETE, complete)   /* how long a ready node may lack a committed file */                  \
-    X(MEMBERS, members)     /* the member lists of nodes */                                        \
-    X(ROLE, role)           /* which nodes may change the file manifest */                         \
-    X(ALONE, alone)         /* flushes on a writer without a leader */
+    X(END, end)               /* how processes stop or crash */                                    \
+    X(MANIFEST, manifest)     /* applied log, leaders, readiness */                                \
+    X(FLUSH, flush)           /* flushed files that await registration */                          \
+    X(STORE, store)           /* files that appear on disks or are served */                       \
+    X(STOP, stop)             /* work that continues after its cancellation */                     \
+    X(HOSTILE, hostile)       /* bytes and time that a hostile peer can cost a pull */             \
+    X(DELETE, delete)         /* files deleted wrongly, or not deleted when due */                 \
+    X(CRASH, crash)           /* durability across crashes */                                      \
+    X(WAIT, wait)             /* the node's timeouts */                                            \
+    X(TRANSFER, transfer)     /* bytes and result codes of fetches */                              \
+    X(MESSAGE, message)       /* what a message may cause before it is authenticated */            \
+    X(INTAKE, intake)         /* bytes received by pulls */                                        \
+    X(ANSWER, answer)         /* bytes sent for served fetches */                                  \
+    X(ENTRY, entry)           /* manifest entries, callbacks, refusals, snapshots */               \
+    X(MODEL, model)           /* compares file manifests with an independent model */              \
+    X(CONVERGE, converge)     /* convergence and eventual readiness */                             \
+    X(WALK, walk)             /* the scan of the file manifest during catch-up */                  \
+    X(SENT, sent)             /* format and MACs of sent frames */                                 \
+    X(NONCE, nonce)           /* size of the nonce cache */                                        \
+    X(AUTH, auth)             /* actions that require an authenticated request */                  \
+    X(CANDIDATES, candidates) /* the peers that a failed pull has asked */                         \
+    X(PULL, pull)             /* announced files, their pulls, attempts and dials */               \
+    X(QUEUE, queue)           /* the pull queue and its workers */                                 \
+    X(LEAKS, leaks)           /* resources that idle or stopped nodes still hold */                \
+    X(TALLY, tally)           /* the node's counts of connections and slots */                     \
+    X(WIRE, wire)             /* signatures and timestamps of accepted requests */                 \
+    X(RECONCILE, reconcile)   /* deletions by anti-entropy */                                      \
+    X(ACCESS, access)         /* the node's calls to its store */                                  \
+    X(LOG, log)               /* votes, durability and replay of the log */                        \
+    X(BUDGET, budget)         /* memory and CPU steps */                                           \
+    X(OWED, owed)             /* the node's counts of files that catch-up still awaits */          \
+    X(CONSENSUS, consensus)   /* messages to the consensus library, majorities, failover */        \
+    X(FOLDER, folder)         /* ownership of the data folder */                                   \
+    X(ROWS, rows)             /* rows that queries read and merges replace */                      \
+    X(COPIES, copies)         /* committed rows stay on at least one disk */                       \
+    X(FORGOTTEN, forgotten)   /* flushed files that no manifest lists */                           \
+    X(QUERY, query)           /* the reported number of missing files */                           \
+    X(STALE, stale)           /* when a node may and must become unready */                        \
+    X(COMPLETE, complete)     /* how long a ready node may lack a committed file */                \
+    X(MEMBERS, members)       /* the member lists of nodes */                                      \
+    X(ROLE, role)             /* which nodes may change the file manifest */                       \
+    X(SWITCH, switch)         /* work that the configuration switches off */                       \
+    X(SCRUB, scrub)           /* the background verification of files */                           \
+    X(DELETED, deleted)       /* deleted files that are registered again */                        \
+    X(STANDBY, standby)       /* roles and votes of nodes that are gone */                         \
+    X(ALONE, alone)           /* flushes on a writer without a leader */
 
 #define CHECKER_ENUM(row, file) CHECK_##row,
 enum check_row { CHECKERS(CHECKER_ENUM) CHECKER_COUNT };
@@ -91,6 +96,7 @@ struct check_idle {
     X(stop_begins, (pod), CHECK_POD)                                                               \
     X(step, (pod), CHECK_POD)                                                                      \
     X(query, (pod), CHECK_POD)                                                                     \
+    X(flush_refused, (pod, error), CHECK_POD, int error)                                           \
     X(signed_as, (pod, signer, secret, seen), CHECK_POD, struct rp_view signer, uint64_t secret,   \
       const struct rp_observation *seen)                                                           \
     X(damaged, (pod, path), CHECK_POD, struct rp_view path)                                        \
@@ -191,11 +197,13 @@ struct check_pull {
     rp_time_ns look_took_ns;
     rp_time_ns dialed_ns; /* start of the current fetch, as a check_clock() time */
     rp_time_ns dialed_frozen_ns;
-    rp_time_ns asked_ns; /* the check_clock() time at which the wait for an ack began, or 0 */
+    rp_time_ns staged_ns; /* the check_clock() time of its last write, once a peer has left */
+    rp_time_ns asked_ns;  /* the check_clock() time at which the wait for an ack began, or 0 */
     /* check_transfer.c keeps the range of the current fetch, and the offset at which the previous one ended. */
     uint64_t size_bytes, offset_bytes, end_bytes;
     bool has_ack, is_ack_ok, has_tried;
     bool is_offset_refused;
+    bool is_write_refused;        /* the disk refused a write of the last fetch */
     uint64_t sender;              /* hash of the id of the last peer that sent an ok ack, or 0 */
     enum check_ack_says ack_says; /* the ack's content, parsed by check_intake.c */
     uint64_t ack_bytes;
@@ -203,8 +211,10 @@ struct check_pull {
     bool is_published; /* the node reported renaming the file into place */
     /* How often the peer registry had changed when this attempt began. */
     uint64_t peer_changes;
-    uint32_t mismatch_count; /* checksum mismatches in this attempt */
-    bool is_verified;        /* the last fetch succeeded */
+    uint32_t mismatch_count;  /* checksum mismatches in this attempt */
+    uint64_t mismatch_sender; /* hash of the id of the last peer that sent a wrong checksum, or 0 */
+    bool may_skip_peers;      /* this attempt has a reason to leave out healthy peers */
+    bool is_verified;         /* the last fetch succeeded */
     /* Whether the current fetch (is_) or any fetch so far (was_) went to a hostile peer. */
     bool is_at_hostile, was_at_hostile;
     /* The disk had a fault while the node looked for the file locally. */
@@ -254,6 +264,7 @@ struct check_process {
     bool has_barrier, is_walking, is_walked, is_ready, was_leader;
     bool has_caught_up; /* the node is ready, or was ready and became stale */
     uint64_t applied_index;
+    uint64_t peer_change_count;   /* changes of the peer registry */
     uint64_t callback_count;      /* callbacks fired so far by the log command being applied */
     struct check_numbered serves; /* the transfers that the node is serving */
     struct sim_dense paths;       /* struct check_path by path number */
@@ -269,7 +280,9 @@ struct check_pod {
     struct check_process process;
     struct check_pod *next;
     const struct rp_config *config; /* borrowed from the current or last process */
-    struct sim_alloc_scope memory;  /* released when the process ends */
+    struct rp_config
+        kept_config; /* owned while `config` points to it: the pod has another one by now */
+    struct sim_alloc_scope memory; /* released when the process ends */
     void *process_state[CHECKER_COUNT], *state[CHECKER_COUNT];
     struct check_damage *damages; /* indexed by check_path_number() */
     size_t damage_max;
@@ -321,6 +334,8 @@ void check_violate(struct check_pod *pod, enum sim_property property, const char
 /* Reports a violation by an earlier process of the pod, which ran as `release`. */
 void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_property property,
                       const char *what, const char *detail);
+/* Reports a violation of stays-off unless `is_on`. `work` completes "the node ...", and `key` is its switch. */
+void check_switched_on(struct check_pod *pod, bool is_on, const char *work, const char *key);
 /* Counts, for coverage, that the property was checked in a situation where it could have failed. */
 static inline void check_reached(const struct check_pod *pod, enum sim_property property)
 {

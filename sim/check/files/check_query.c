@@ -133,13 +133,33 @@ static void query_and_check_missing_count(struct check_pod *pod, struct rp_view 
     }
 }
 
+/* behaviour.md 11: with query_gate_on_catchup, a node refuses queries exactly while it is not ready. */
+static void check_gate(struct check_pod *pod, bool is_gated)
+{
+    bool has_gate =
+        pod->config->is_query_gate_on_catchup && pod->config->is_replication_catchup_enabled;
+    if (!has_gate) {
+        check_switched_on(pod, !is_gated, "refuses queries",
+                          pod->config->is_query_gate_on_catchup ? "replication_catchup_enabled"
+                                                                : "query_gate_on_catchup");
+    } else if (is_gated == pod->process.is_ready && !pod->process.is_stop_asked) {
+        check_violate(pod, is_gated ? SIM_PROP_STAYS_READY : SIM_PROP_QUERY_COMPLETE, "gate",
+                      is_gated ? "the node is ready, and refuses queries"
+                               : "the node admits queries before it is ready, despite its gate");
+    }
+}
+
 /* Asks the node for its missing-file count, for all paths and then for the first path only. Skips a node that
  * refuses queries, because asking would increase its count of refused queries. */
 static void on_query(struct check_pod *pod)
 {
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    if (manifest == NULL || check_traits(pod)->presence != RP_PRESENT_VERIFIED ||
-        rp_node_is_query_gated(sim_pod_node(pod->pod))) {
+    if (manifest == NULL) {
+        return;
+    }
+    bool is_gated = rp_node_is_query_gated(sim_pod_node(pod->pod));
+    check_gate(pod, is_gated);
+    if (is_gated || check_traits(pod)->presence != RP_PRESENT_VERIFIED) {
         return;
     }
     const struct rp_file_entry *first = NULL;

@@ -22,6 +22,8 @@ struct dropped {
 /* State for a life of a pod: the run of anti-entropy. */
 struct run {
     bool is_running, is_act, is_listed, is_manifest_swept;
+    bool is_listing;
+    rp_time_ns began_ns; /* by check_clock */
     uint64_t action_count;
     struct rp_table dropped; /* -> struct dropped */
 };
@@ -188,16 +190,45 @@ bool check_reconcile_is_running(const struct check_pod *pod)
     return run->is_running;
 }
 
+/* The listing and the whole run each have a time limit. */
+static void check_duration(struct check_pod *pod)
+{
+    const struct run *run = pod->process_state[CHECK_RECONCILE];
+    rp_time_ns took_ns = check_clock(pod) - run->began_ns;
+    rp_time_ns limit_ns = pod->config->reconciliation_run_timeout_ns;
+    if (run->is_listing && pod->config->reconciliation_list_timeout_ns < limit_ns) {
+        limit_ns = pod->config->reconciliation_list_timeout_ns;
+    }
+    if (run->is_running && took_ns > limit_ns + 20 * RP_NS_PER_MS) {
+        check_violate(pod, SIM_PROP_EVERY_WAIT_BOUNDED, "reconcile",
+                      "a %s of reconciliation took %llu ms, the limit is %llu",
+                      run->is_listing ? "listing" : "run",
+                      (unsigned long long)(took_ns / RP_NS_PER_MS),
+                      (unsigned long long)(limit_ns / RP_NS_PER_MS));
+    }
+}
+
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
+{
+    (void)idle;
+    check_duration(pod);
+}
+
 static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct run *run = pod->process_state[CHECK_RECONCILE];
     check_forget_all(&run->dropped);
-    *run = (struct run){.is_running = true, .is_act = seen->value2 != 0};
+    *run = (struct run){.is_running = true,
+                        .is_listing = true,
+                        .is_act = seen->value2 != 0,
+                        .began_ns = check_clock(pod)};
 }
 
 static void on_listed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct run *run = pod->process_state[CHECK_RECONCILE];
+    check_duration(pod);
+    run->is_listing = false;
     run->is_listed = seen->value2 != 0;
 }
 
@@ -212,6 +243,7 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct run *run = pod->process_state[CHECK_RECONCILE];
     (void)seen;
+    check_duration(pod);
     run->is_running = false;
 }
 
@@ -223,6 +255,7 @@ const struct checker checker_reconcile = {
     .on[RP_SEE_RECONCILE_DELETE] = on_delete,
     .on[RP_SEE_RECONCILE_SWEPT] = on_swept,
     .on[RP_SEE_RECONCILE_END] = on_end,
+    .idle = on_idle,
     .visible = on_visible,
     .vanished = on_vanished,
 };

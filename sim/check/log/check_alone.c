@@ -1,4 +1,5 @@
-/* Checks refuses-alone: a writer without a leader stops accepting files. */
+/* Checks refuses-alone: a writer without a leader stops accepting files, but not before its timeout. */
+#include "protocol/base/error.h"
 #include "sim/check/common/checker.h"
 
 /* A file that is being stored when the timeout expires may still be accepted. */
@@ -36,6 +37,25 @@ static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+static void on_flush_refused(struct check_pod *pod, int error)
+{
+    const struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
+    rp_time_ns limit_ns = pod->config->flush_leader_timeout_ns;
+    if (error != RP_ERR_NO_LEADER) {
+        return;
+    }
+    check_switched_on(pod, limit_ns != 0, "refuses a file for lack of a leader",
+                      "flush_leader_timeout");
+    /* The node's timeout also runs while it is frozen. */
+    rp_time_ns alone_ns = alone->has_leader ? 0 : sim_pod_clock_ns(pod->pod) - alone->lost_ns;
+    if (alone_ns + RP_NS_PER_S < limit_ns) {
+        check_violate(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, "flush",
+                      "the node refuses a file after %llu s without a leader; %llu are configured",
+                      (unsigned long long)(alone_ns / RP_NS_PER_S),
+                      (unsigned long long)(limit_ns / RP_NS_PER_S));
+    }
+}
+
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
@@ -47,5 +67,6 @@ const struct checker checker_alone = {
     .process_bytes = sizeof(struct leader_loss_state),
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush,
+    .flush_refused = on_flush_refused,
     .process_begins = process_begins,
 };

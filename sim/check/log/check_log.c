@@ -276,7 +276,7 @@ static bool must_be_recognised(const struct sim_checks *checks, const struct rp_
     return checks->releases == 1U << RP_RELEASE_CURRENT && version != NULL && version->is_known;
 }
 
-/* invariants.md, no-resurrection: a registration that was replaced or deleted is not committed again, however often
+/* invariants.md, stays-deleted: a registration that was replaced or deleted is not committed again, however often
  * its sender repeats it. `identity` 0: the file is deleted. */
 static void note_latest(struct check_pod *pod, const struct rp_observation *seen, uint64_t identity)
 {
@@ -293,7 +293,7 @@ static void note_latest(struct check_pod *pod, const struct rp_observation *seen
     }
     if (rp_table_get(&log->past, rp_view_make(&identity, sizeof identity)) != NULL &&
         must_be_recognised(checks, seen)) {
-        check_violate(pod, SIM_PROP_NO_RESURRECTION, "applied/again",
+        check_violate(pod, SIM_PROP_STAYS_DELETED, "applied/again",
                       "log entry %llu repeats a registration of %.*s that was replaced or deleted",
                       (unsigned long long)seen->value, CHECK_TEXT(seen->path));
     }

@@ -4,14 +4,19 @@
  * because then the other nodes can learn of it. */
 #include "protocol/limits.h"
 #include "sim/check/common/checker.h"
+#include "sim/cluster/pod_memory.h"
 
 /* The leader gets this long to inform all other nodes of a departure. */
 #define SPREAD_NS (30 * RP_NS_PER_S)
+
+/* Finding a peer takes a search, so a large registry is judged by its first peers. */
+#define SEARCHED_PEERS_MAX 64u
 
 /* State for one process: the leave notices that it accepted, and the peers that are silent. */
 struct membership_check_state {
     struct rp_table leave_notices; /* maps a node id to its struct leave_notice */
     struct rp_table silences;      /* maps a node id to its struct silent_peer */
+    size_t notices_owed_count; /* peers that were healthy and reachable when the handover ended */
 };
 
 /* A silence lasts from the first failed heartbeat to a peer until the next message from it. */
@@ -77,6 +82,38 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     }
 }
 
+/* behaviour.md 9.4: checks begin to fail some intervals after the last heartbeat, and one fails in each interval. */
+static void check_not_failed_early(struct check_pod *pod, struct rp_view id)
+{
+    size_t cursor = 0;
+    const struct rp_peer *peer = NULL;
+    for (size_t row = 0; row < SEARCHED_PEERS_MAX; row += 1) {
+        peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor);
+        if (peer == NULL || rp_view_equal(peer->id, id)) {
+            break;
+        }
+    }
+    if (peer == NULL || !rp_view_equal(peer->id, id) || !peer->has_heartbeat) {
+        return;
+    }
+    rp_time_ns silent_ns = sim_pod_clock_ns(pod->pod) - peer->last_heartbeat_ns;
+    rp_time_ns interval_ns = pod->config->health_check_interval_ns;
+    /* The earliest verdict is two intervals before the latest. Half an interval allows for rounding. */
+    if (silent_ns + 5 * interval_ns / 2 < max_healthy_silence_ns(pod)) {
+        check_violate(pod, SIM_PROP_TIMEOUTS_AS_CONFIGURED, "health",
+                      "%.*s counts as unhealthy after only %llu s of silence", CHECK_TEXT(id),
+                      (unsigned long long)(silent_ns / RP_NS_PER_S));
+    }
+}
+
+static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
+{
+    clear_peer_silence(pod, seen);
+    if (seen->value == RP_PEER_FAILED) {
+        check_not_failed_early(pod, seen->peer_id);
+    }
+}
+
 /* ---- Leave notices --------------------------------------------------------------------------- */
 
 static bool is_leave_notice(const struct rp_observation *seen)
@@ -101,6 +138,33 @@ static void on_accepted(struct check_pod *pod, const struct rp_observation *seen
         struct leave_notice *leave_notice = check_record(
             &members->leave_notices, &pod->memory.alloc, seen->peer_id, sizeof *leave_notice);
         memcpy(leave_notice->nonce, seen->sha256.bytes, sizeof leave_notice->nonce);
+    }
+}
+
+/* behaviour.md 5.3: `current` sends its leave notices right after the handover. */
+static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+    size_t cursor = 0;
+    const struct rp_peer *peer;
+    while ((peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL) {
+        members->notices_owed_count += !peer->is_self && peer->is_reached &&
+                                       peer->state == RP_PEER_HEALTHY &&
+                                       peer->address.length_bytes != 0;
+    }
+}
+
+static void on_stopped(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    const struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+    const struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
+    size_t sent_count = rp_table_count(&sent_notices->nonces);
+    if (sent_count < members->notices_owed_count && !sim_pod_lacked_memory(pod->pod, true)) {
+        check_violate(pod, SIM_PROP_LISTS_MEMBERS, "stopped/no-notice",
+                      "the node stops with leave notices to %zu of its %zu healthy peers",
+                      sent_count, members->notices_owed_count);
     }
 }
 
@@ -191,7 +255,9 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 const struct checker checker_members = {
     .process_bytes = sizeof(struct membership_check_state),
     .pod_bytes = sizeof(struct sent_leave_notices),
-    .on[RP_SEE_PEER] = clear_peer_silence,
+    .on[RP_SEE_PEER] = on_peer,
+    .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .on[RP_SEE_STOPPED] = on_stopped,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SIGNED] = on_signed,
     .on[RP_SEE_REQUEST_ACCEPTED] = on_accepted,

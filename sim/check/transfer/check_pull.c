@@ -10,7 +10,6 @@
 struct history {
     uint64_t announced[RP_ANNOUNCE_STOPPED + 1];
     uint64_t ended[RP_PULL_OUTCOME_COUNT];
-    uint64_t peer_change_count;
 };
 
 /* ---- Paths and pulls -------------------------------------------------------------------------- */
@@ -336,7 +335,6 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
 
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct history *history = pod->process_state[CHECK_PULL];
     struct check_pull *pull = pull_of_version(check_path_find(pod, seen->path), seen);
     if (pull == NULL) {
         return;
@@ -356,7 +354,7 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
                       (unsigned long long)seen->value, CHECK_TEXT(seen->path));
     }
     pull->attempt = seen->value;
-    pull->peer_changes = history->peer_change_count;
+    pull->peer_changes = pod->process.peer_change_count;
     pull->candidate_count = seen->value2;
     pull->dial_count = 0;
     pull->mismatch_count = 0;
@@ -378,8 +376,9 @@ static void note_dialed(struct check_pod *pod, struct check_pull *pull, uint64_t
     pull->dial_count += 1;
 }
 
-static bool was_dialed(const struct check_pull *pull, uint64_t peer)
+bool check_pull_has_dialed(const struct check_pull *pull, struct rp_view peer_id)
 {
+    uint64_t peer = rp_table_hash(peer_id);
     for (uint64_t row = 0; row < pull->dial_count; row += 1) {
         if ((row == 0 ? pull->first_dialed : pull->dialed[row - 1]) == peer) {
             return true;
@@ -391,13 +390,12 @@ static bool was_dialed(const struct check_pull *pull, uint64_t peer)
 static void check_budget(struct check_pod *pod, struct check_pull *pull,
                          const struct rp_observation *seen)
 {
-    uint64_t peer = rp_table_hash(seen->peer_id);
-    if (was_dialed(pull, peer)) {
+    if (check_pull_has_dialed(pull, seen->peer_id)) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/twice",
                       "%.*s is asked twice in one attempt for %.*s", CHECK_TEXT(seen->peer_id),
                       CHECK_TEXT(seen->path));
     }
-    note_dialed(pod, pull, peer);
+    note_dialed(pod, pull, rp_table_hash(seen->peer_id));
     if (pull->dial_count > pull->candidate_count) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/over-candidates",
                       "%llu connections are opened to %llu possible sources of %.*s",
@@ -412,9 +410,8 @@ static void check_budget(struct check_pod *pod, struct check_pull *pull,
 static void check_health(struct check_pod *pod, const struct check_pull *pull,
                          const struct rp_observation *seen)
 {
-    const struct history *history = pod->process_state[CHECK_PULL];
     const struct rp_node *node = sim_pod_node(pod->pod);
-    if (seen->value2 != 0 || node == NULL || history->peer_change_count != pull->peer_changes ||
+    if (seen->value2 != 0 || node == NULL || pod->process.peer_change_count != pull->peer_changes ||
         rp_node_lists(node, seen->peer_id) == RP_PEER_HEALTHY) {
         return;
     }
@@ -476,9 +473,8 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 
 static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
 {
-    struct history *history = pod->process_state[CHECK_PULL];
     (void)seen;
-    history->peer_change_count += 1;
+    pod->process.peer_change_count += 1;
 }
 
 /* ---- At rest ---------------------------------------------------------------------------------- */

@@ -10,12 +10,28 @@
 /* A peer that is too slow may be left for another one, and the disk may be slow besides. */
 #define COST_FACTOR 4
 
-/* What a missing file has cost over its pulls. The state for a life is a table of them. */
+/* What a missing file has cost over its pulls. */
 struct cost {
     struct rp_view path;
     uint64_t came_bytes;
     char sha256[RP_SHA256_HEX];
 };
+
+/* State for one process. */
+struct transfer_state {
+    struct rp_table costs;
+    /* The step in which the disk last refused a call, by its time and its number in check_process.step_count. */
+    rp_time_ns refused_ns;
+    uint64_t refused_step;
+};
+
+static void on_store_failed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
+    state->refused_ns = check_now(pod->checks);
+    state->refused_step = pod->process.step_count;
+}
 
 /* ---- What must not be asked for --------------------------------------------------------------- */
 
@@ -71,6 +87,11 @@ static void check_resumable(struct check_pod *pod, const struct check_pull *pull
     if (pull->is_offset_refused) {
         check_violate(pod, SIM_PROP_RETRY_BUDGET, "dial/refused-offset",
                       "%.*s is resumed again after its offset was refused", CHECK_TEXT(path));
+    }
+    if (pull->is_write_refused) {
+        check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "dial/refused-write",
+                      "%.*s is resumed from a partial file to which the disk refused a write",
+                      CHECK_TEXT(path));
     }
     if (staged_for(pod, pull, path) == NULL && sim_store_is_staged(sim_pod_store(pod->pod), path)) {
         check_violate(pod, SIM_PROP_STAGING_DISCIPLINE, "dial/other-version",
@@ -214,6 +235,9 @@ static void check_try(struct check_pod *pod, const struct rp_observation *seen)
     check_bytes(pod, pull, seen);
     check_announced(pod, pull, seen);
     check_mismatch(pod, pull, seen);
+    const struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
+    pull->is_write_refused = state->refused_ns == check_now(pod->checks) &&
+                             state->refused_step == pod->process.step_count;
     pull->is_offset_refused |= seen->value == RP_FETCH_BAD_OFFSET && pull->offset_bytes != 0;
     bool is_kept = seen->value == RP_FETCH_FAILED || seen->value == RP_FETCH_NOT_ON_PEER;
     pull->end_bytes = is_kept ? pull->offset_bytes + seen->value2 : 0;
@@ -240,8 +264,8 @@ static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
     if (pull == NULL || !is_counted(pod, seen)) {
         return;
     }
-    struct cost *cost = check_record(pod->process_state[CHECK_TRANSFER], &pod->memory.alloc,
-                                     seen->path, sizeof *cost);
+    struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
+    struct cost *cost = check_record(&state->costs, &pod->memory.alloc, seen->path, sizeof *cost);
     if (memcmp(cost->sha256, pull->sha256, RP_SHA256_HEX) != 0) {
         memcpy(cost->sha256, pull->sha256, RP_SHA256_HEX);
         cost->came_bytes = 0;
@@ -267,12 +291,14 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->value != RP_PULL_FAILED) {
-        check_forget(pod->process_state[CHECK_TRANSFER], seen->path);
+        struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
+        check_forget(&state->costs, seen->path);
     }
 }
 
 const struct checker checker_transfer = {
-    .process_bytes = sizeof(struct rp_table),
+    .process_bytes = sizeof(struct transfer_state),
+    .on[RP_SEE_STORE_FAILED] = on_store_failed,
     .on[RP_SEE_ABSENT] = on_absent,
     .on[RP_SEE_ATTEMPT_BEGIN] = on_attempt,
     .on[RP_SEE_DIAL] = on_dial,

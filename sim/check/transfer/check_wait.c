@@ -22,6 +22,7 @@ struct waits {
     rp_time_ns join_ns, barrier_ns, barrier_limit_ns;
     rp_time_ns barrier_frozen_ns;
     rp_time_ns first_frame_looked_ns;
+    rp_time_ns peer_left_ns; /* when the registry last marked a peer as leaving, or 0 */
     struct {
         uint64_t request; /* 0: empty */
         rp_time_ns began_ns;
@@ -38,6 +39,7 @@ struct waits {
 #define ACK_TIMEOUT_NS         (15 * RP_NS_PER_S)
 #define FETCH_TIMEOUT_NS       (60 * RP_NS_PER_S)
 #define SERVE_TIMEOUT_NS       (120 * RP_NS_PER_S)
+#define DEPARTED_LIMIT_NS      (2 * RP_NS_PER_S) /* a second in which bytes came, and a silent one */
 #define JOIN_LIMIT_NS          (2 * RP_JOIN_DIAL_TIMEOUT_NS + RP_JOIN_REPLY_TIMEOUT_NS)
 
 static rp_time_ns least(rp_time_ns left, rp_time_ns right)
@@ -129,6 +131,39 @@ static void on_ack(struct check_pod *pod, const struct rp_observation *seen)
     end_ack_wait(pod, check_pull_of(pod, seen->path));
 }
 
+static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct waits *waits = pod->process_state[CHECK_WAIT];
+    if (rp_view_is(seen->code, "leaving")) {
+        waits->peer_left_ns = check_clock(pod);
+    }
+}
+
+static void on_staged(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
+                      const struct sim_content *content, uint64_t from_bytes)
+{
+    (void)sha256, (void)content, (void)from_bytes;
+    const struct waits *waits = pod->process_state[CHECK_WAIT];
+    struct check_pull *pull = waits->peer_left_ns == 0 ? NULL : check_pull_of(pod, path);
+    if (pull != NULL) {
+        pull->staged_ns = check_clock(pod);
+    }
+}
+
+/* behaviour.md 7.5: `current` does not wait for a peer that has sent its leave notice and fallen silent. */
+static void check_departed_peer(struct check_pod *pod, const struct check_pull *pull,
+                                struct rp_view peer_id)
+{
+    const struct waits *waits = pod->process_state[CHECK_WAIT];
+    if (waits->peer_left_ns != 0 && check_traits(pod)->cancel_rule == RP_CANCEL_AT_ONCE &&
+        rp_node_lists(sim_pod_node(pod->pod), peer_id) == RP_PEER_LEAVING &&
+        sim_store_held_up_until(sim_pod_store(pod->pod)) < pull->began_ns) {
+        rp_time_ns silent_ns = least(since(pod, pull->dialed_ns), since(pod, pull->staged_ns));
+        check_not_longer(pod, "fetch/departed", "the wait for a silent peer that has left",
+                         least(silent_ns, since(pod, waits->peer_left_ns)), DEPARTED_LIMIT_NS);
+    }
+}
+
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
@@ -137,6 +172,7 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
         return;
     }
     rp_time_ns took_ns = since(pod, pull->dialed_ns);
+    check_departed_peer(pod, pull, seen->peer_id);
     pull->dialed_ns = 0;
     check_not_longer(pod, "fetch", "a fetch at one peer", took_ns, fetch_timeout(pod));
     if (rp_view_is(seen->code, "dial")) {
@@ -334,5 +370,7 @@ const struct checker checker_wait = {
     .on[RP_SEE_PROPOSED] = on_proposed,
     .on[RP_SEE_PROPOSE_END] = on_propose_end,
     .on[RP_SEE_HEARTBEAT] = look_at_first_frames,
+    .on[RP_SEE_PEER] = on_peer,
+    .staged = on_staged,
     .idle = rest,
 };

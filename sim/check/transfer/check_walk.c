@@ -84,10 +84,9 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct walk *walk = pod->process_state[CHECK_WALK];
     (void)seen;
-    if (walk->has_begun || !check_has_catchup(pod)) {
+    if (walk->has_begun) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin",
-                      walk->has_begun ? "catch-up begins a second time since the node's start"
-                                      : "catch-up begins, though it is switched off");
+                      "catch-up begins a second time since the node's start");
     } else if (is_early(pod)) {
         check_violate(pod, SIM_PROP_WALK_COMPLETE, "walk-begin/early",
                       "catch-up begins before the node has waited for a leader and its barrier");

@@ -10,6 +10,9 @@ void check_queue_changes(struct check_pod *pod);
 void check_queue_accepted(struct check_pod *pod, struct check_path *record);
 void check_queue_begins(struct check_pod *pod, struct check_path *record);
 
+/* Returns true if the current attempt of the pull has dialled this peer. */
+bool check_pull_has_dialed(const struct check_pull *pull, struct rp_view peer_id);
+
 /* Returns true while the node serves the transfer with this number. */
 bool check_wait_is_served(const struct check_pod *pod, uint64_t number);
 

@@ -226,9 +226,9 @@ static void replaced_registration_committed_again(struct sim_world *world)
 }
 
 const struct bad_story bad_of_logs[] = {
-    {"deleted registration committed again", SIM_PROP_NO_RESURRECTION,
+    {"deleted registration committed again", SIM_PROP_STAYS_DELETED,
      deleted_registration_committed_again},
-    {"replaced registration committed again", SIM_PROP_NO_RESURRECTION,
+    {"replaced registration committed again", SIM_PROP_STAYS_DELETED,
      replaced_registration_committed_again},
     {"two votes in a term", SIM_PROP_CONSENSUS_SAFE, two_votes_in_a_term},
     {"vote in a former term", SIM_PROP_CONSENSUS_SAFE, vote_in_a_former_term},

@@ -130,12 +130,6 @@ static void second_walk(struct sim_world *world)
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
 }
 
-static void walk_where_none_is_configured(struct sim_world *world)
-{
-    world->pods[READER].config.is_replication_catchup_enabled = false;
-    fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
-}
-
 static void walk_that_skips(struct sim_world *world)
 {
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
@@ -317,7 +311,6 @@ const struct bad_story bad_of_state[] = {
      index_differs_between_two_commands},
     {"snapshot of another state", SIM_PROP_APPLY_DETERMINISTIC, snapshot_of_another_state},
     {"second walk", SIM_PROP_WALK_COMPLETE, second_walk},
-    {"walk where none is configured", SIM_PROP_WALK_COMPLETE, walk_where_none_is_configured},
     {"walk that skips", SIM_PROP_WALK_COMPLETE, walk_that_skips},
     {"walk complete in the stop", SIM_PROP_WALK_COMPLETE, walk_complete_in_the_stop},
     {"walk without end", SIM_PROP_WALK_ENDS, walk_without_end},

@@ -46,6 +46,10 @@ extern const size_t bad_of_state_count;
 extern const struct bad_story bad_of_catchup[];
 extern const size_t bad_of_catchup_count;
 
+/* bad_config.c: ignored keys, and work that is left out. */
+extern const struct bad_story bad_of_config[];
+extern const size_t bad_of_config_count;
+
 /* bad_consensus.c: messages that the library is given. */
 extern const struct bad_story bad_of_consensus[];
 extern const size_t bad_of_consensus_count;

@@ -79,6 +79,28 @@ size_t sim_recover_voters(struct sim_world *world, uint64_t *ids_out, size_t max
     return count;
 }
 
+struct sim_recover_log sim_recover_log(struct sim_world *world)
+{
+    return world->voters;
+}
+
+size_t sim_truth_version_count(const struct sim_truth *truth)
+{
+    return truth->version_count;
+}
+
+const struct sim_version *sim_truth_older(const struct sim_truth *truth, struct rp_view path,
+                                          const struct sim_version *version)
+{
+    const struct sim_version *older = NULL;
+    for (size_t row = 0; row < truth->version_count && &truth->versions[row].version != version;
+         row += 1) {
+        const struct sim_version *other = &truth->versions[row].version;
+        older = rp_view_equal(other->path, path) ? other : older;
+    }
+    return older;
+}
+
 bool sim_recover_has_substitute(struct sim_world *world, const struct sim_pod *pod,
                                 struct rp_view role)
 {
@@ -343,13 +365,31 @@ enum rp_peer_state rp_node_lists(const struct rp_node *node, struct rp_view node
 
 bool rp_node_is_query_gated(const struct rp_node *node)
 {
-    return !node->has_answer;
+    return node->is_gated;
+}
+
+const struct rp_peer *rp_node_next_listed(const struct rp_node *node, size_t *cursor)
+{
+    return (*cursor)++ == 0 && node->peer.id.length_bytes != 0 ? &node->peer : NULL;
 }
 
 struct rp_query_answer rp_node_query(struct rp_node *node, struct rp_view prefix)
 {
-    (void)prefix;
-    return node->answer;
+    if (node->has_answer) {
+        return node->answer;
+    }
+    struct rp_query_answer answer = {0};
+    const struct rp_file_entry *entries[FAKE_FILE_MAX];
+    size_t count = rp_manifest_page(node->manifest, rp_view_make(NULL, 0), entries, FAKE_FILE_MAX);
+    for (size_t row = 0; row < count; row += 1) {
+        struct rp_view path = entries[row]->path;
+        answer.missing_count += rp_view_starts_with(path, prefix) &&
+                                !rp_manifest_is_waiting(node->manifest, path) &&
+                                sim_store_content(node->pod->store, path) == NULL;
+        rp_file_entry_release(entries[row]);
+    }
+    answer.is_complete = answer.missing_count == 0;
+    return answer;
 }
 
 rp_time_ns rp_node_first_frame_wait(const struct rp_node *node)
@@ -493,6 +533,7 @@ static void pod_make(struct sim_world *world, int number)
     static const char *const ROLES[] = {"writer", "reader", "reader"};
     struct sim_pod *pod = pod_of(world, number);
     pod->world = world;
+    pod->node.pod = pod;
     pod->number = (uint64_t)number;
     pod->id = IDS[number];
     pod->role = ROLES[number];
@@ -508,6 +549,10 @@ static void pod_make(struct sim_world *world, int number)
     pod->config.is_replication_enabled = true;
     pod->config.is_replication_catchup_enabled = true;
     pod->config.replication_retry_max_attempts = 3;
+    pod->config.scrub_interval_ns = 86400 * RP_NS_PER_S;
+    pod->config.shutdown_timeout_ns = RP_SHUTDOWN_TIMEOUT_NS;
+    pod->config.reconciliation_list_timeout_ns = RP_RECONCILE_LIST_TIMEOUT_NS;
+    pod->config.reconciliation_run_timeout_ns = RP_RECONCILE_RUN_TIMEOUT_NS;
     pod->config.health_check_interval_ns = 5 * RP_NS_PER_S;
     pod->config.replication_fetch_timeout_ns = 60 * RP_NS_PER_S;
     pod->config.replication_serve_timeout_ns = 120 * RP_NS_PER_S;

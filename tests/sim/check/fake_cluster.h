@@ -10,6 +10,7 @@
 #include "protocol/node/node.h"
 #include "protocol/replication/fetch_client.h"
 #include "sim/check/check.h"
+#include "sim/cluster/recover.h"
 #include "sim/cluster/truth.h"
 #include "sim/base/alloc.h"
 #include "sim/engine/paths.h"
@@ -31,7 +32,10 @@ struct rp_node {
     struct rp_node_inspection inspection;
     bool has_tally; /* the story keeps `tally` in step */
     struct rp_node_tally tally;
-    bool has_answer;               /* else its gate refuses queries */
+    const struct sim_pod *pod;
+    struct rp_peer peer; /* the only one that it lists in full; without an id: none */
+    bool is_gated;
+    bool has_answer;               /* else it counts the files that are not on its disk */
     struct rp_query_answer answer; /* whatever the prefix */
     const char *odd_id;            /* whom its registry does not hold healthy; NULL: nobody */
     enum rp_peer_state odd_state;
@@ -99,6 +103,7 @@ struct sim_world {
     struct sim_pod pods[FAKE_POD_COUNT];
     struct fake_violation seen[FAKE_SEEN_MAX];
     size_t seen_count;
+    struct sim_recover_log voters;
     uint64_t asked_bytes;     /* of memory, by all nodes */
     bool is_unsigned;         /* requests were signed by nobody */
     uint64_t accepted_offset; /* of requests, signed for 0 */

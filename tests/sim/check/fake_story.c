@@ -97,6 +97,33 @@ void story_fetch(struct sim_world *world, int pod, const struct fake_file *file)
     story_try_peer(world, pod, file, "writer-1", 1, RP_FETCH_OK);
 }
 
+struct rp_peer *story_list_peer(struct sim_world *world, int pod, const char *id)
+{
+    struct rp_peer *peer = &world->pods[pod].node.peer;
+    *peer = (struct rp_peer){
+        .id = rp_view_text(id), .address = rp_view_text(id), .state = RP_PEER_HEALTHY};
+    return peer;
+}
+
+void story_fail_at_writer(struct sim_world *world, const struct fake_file *file,
+                          enum rp_fetch_outcome outcome, uint32_t attempt_count)
+{
+    (void)story_list_peer(world, READER, "reader-2");
+    world->pods[READER].config.replication_retry_max_attempts = attempt_count;
+    story_announce(world, READER, file);
+    story_pull_begin(world, READER, file);
+    for (uint32_t attempt = 1; attempt <= attempt_count; attempt += 1) {
+        fake_pass(world, RP_BACKOFF_FIRST_NS);
+        story_attempt(world, READER, file, attempt);
+        fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", attempt);
+        if (outcome == RP_FETCH_NOT_ON_PEER) {
+            story_ack(world, READER, file, "not_found", false);
+        }
+        fake_see_peer(world, READER, RP_SEE_FETCH_END, file, "writer-1", outcome);
+    }
+    story_pull_end(world, READER, file, RP_PULL_FAILED, attempt_count);
+}
+
 void story_pull(struct sim_world *world, int pod, const struct fake_file *file)
 {
     story_fetch(world, pod, file);

@@ -27,6 +27,11 @@ void story_finish_pull(struct sim_world *world, int pod, const struct fake_file 
 void story_first_attempt(struct sim_world *world, int pod, const struct fake_file *file);
 /* And on until writer-1 has sent the whole file. */
 void story_fetch(struct sim_world *world, int pod, const struct fake_file *file);
+/* The pod's registry lists this one peer, as healthy. */
+struct rp_peer *story_list_peer(struct sim_world *world, int pod, const char *id);
+/* reader-1 lists reader-2, but asks only writer-1 in each of the configured attempts, and gives up. */
+void story_fail_at_writer(struct sim_world *world, const struct fake_file *file,
+                          enum rp_fetch_outcome outcome, uint32_t attempt_count);
 /* From announcement to outcome, at the first try. */
 void story_pull(struct sim_world *world, int pod, const struct fake_file *file);
 /* A file that the writer flushed and queued for registration. */

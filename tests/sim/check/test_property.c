@@ -610,6 +610,7 @@ static const struct bad_story *bad_at(int row)
         {bad_of_state, bad_of_state_count},
         {bad_of_model, bad_of_model_count},
         {bad_of_catchup, bad_of_catchup_count},
+        {bad_of_config, bad_of_config_count},
         {bad_of_consensus, bad_of_consensus_count},
         {bad_of_reconcile, bad_of_reconcile_count},
         {bad_of_rows, bad_of_rows_count},

@@ -844,6 +844,27 @@ static void goodbye_of_the_life_before(struct sim_world *world)
     story_rest(world);
 }
 
+static void failed_after_one_wrong_checksum(struct sim_world *world)
+{
+    story_fail_at_writer(world, story_flushed(world, "db/cpu/a"), RP_FETCH_CHECKSUM_MISMATCH, 1);
+}
+
+static void failed_pull_rescanned_without_catchup(struct sim_world *world)
+{
+    world->pods[READER].config.is_replication_catchup_enabled = false;
+    failed_after_one_wrong_checksum(world);
+    fake_see_value(world, READER, RP_SEE_RESCAN, 1, 0);
+}
+
+static void verified_for_a_stopping_peer(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    world->pods[READER].config.scrub_interval_ns = 0;
+    fake_see_value(world, WRITER, RP_SEE_HANDOVER_BEGIN, RP_SHUTDOWN_TIMEOUT_NS, 0);
+    fake_see_file(world, READER, RP_SEE_PRESENT, file, 0, FAKE_LENGTH_BYTES);
+}
+
 static const struct good_story good[] = {
     {"goodbye of the life before", goodbye_of_the_life_before},
     {"one left and one crashed", one_left_and_one_crashed},
@@ -894,6 +915,9 @@ static const struct good_story good[] = {
     {"committed by voters on no disk", committed_by_voters_on_no_disk},
     {"joins of a member", joins_of_a_member},
     {"first join that was stripped", first_join_that_was_stripped},
+    {"failed after one wrong checksum", failed_after_one_wrong_checksum},
+    {"failed pull rescanned without catch-up", failed_pull_rescanned_without_catchup},
+    {"verified for a stopping peer", verified_for_a_stopping_peer},
     {"owed until settled", owed_until_settled},
     {"ready without what an unlisted twin has", ready_without_what_an_unlisted_twin_has},
     {"ready without what nobody has", ready_without_what_nobody_has},

@@ -1,0 +1,121 @@
+/* Checks the scrub (behaviour.md 7.3): it reads nothing while it is switched off (stays-off), and otherwise finds
+ * damaged files (intact-bytes).
+ *
+ * A node also verifies files for a pull, for a peer that stops, and to recover its own flushes. Every other verdict on
+ * a file counts as the scrub's. */
+#include "sim/check/files/files.h"
+
+/* A stopping peer's last question may be in transit and then queued for this long. */
+#define QUESTION_NS (30 * RP_NS_PER_S)
+/* The scrub gets this many intervals, or passes over the files, to find damage. */
+#define PASS_MAX 3u
+#define SLACK_NS (10 * RP_NS_PER_S)
+
+/* State for one process. The state for the cluster is the time until which a stopping peer may ask for verification. */
+struct scrub_state {
+    rp_time_ns verdict_ns;  /* the last verdict outside a pull */
+    rp_time_ns progress_ns; /* that, the last damage, or becoming ready; a check_clock() time */
+    uint64_t verdict_count; /* verdicts of the scrub since the last damage */
+};
+
+static void on_handover_begin(struct check_pod *pod, const struct rp_observation *seen)
+{
+    rp_time_ns *asked_until_ns = pod->checks->state[CHECK_SCRUB];
+    rp_time_ns end_ns = check_now(pod->checks) + seen->value + QUESTION_NS;
+    *asked_until_ns = end_ns > *asked_until_ns ? end_ns : *asked_until_ns;
+}
+
+static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    on_handover_begin(pod, &(struct rp_observation){0}); /* a frozen node ends late */
+}
+
+/* A volume may have come from a pod that is gone. */
+static bool may_be_own_flush(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    const struct check_pod *maker =
+        version == NULL ? NULL : check_pod_by_number(pod->checks, version->origin_pod);
+    return maker == NULL || maker == pod || sim_pod_is_gone(maker->pod) ||
+           sim_pod_has_twin(maker->pod);
+}
+
+/* Files are verified one at a time, so this one was opened after the previous verdict. */
+static void on_verdict(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct check_path *record = check_path_find(pod, seen->path);
+    if (record != NULL && record->pulls != NULL) {
+        return;
+    }
+    struct scrub_state *state = pod->process_state[CHECK_SCRUB];
+    const rp_time_ns *asked_until_ns = pod->checks->state[CHECK_SCRUB];
+    bool is_unasked =
+        *asked_until_ns == 0 || state->verdict_ns > *asked_until_ns + sim_pod_frozen_ns(pod->pod);
+    state->verdict_ns = check_now(pod->checks);
+    state->progress_ns = check_clock(pod);
+    if (is_unasked && !may_be_own_flush(pod, seen)) {
+        state->verdict_count += 1;
+        check_switched_on(pod, pod->config->scrub_interval_ns != 0, "scrubs", "scrub_interval");
+        check_switched_on(pod, pod->config->is_replication_enabled, "scrubs",
+                          "replication_enabled");
+    }
+}
+
+static void on_damaged(struct check_pod *pod, struct rp_view path)
+{
+    (void)path;
+    struct scrub_state *state = pod->process_state[CHECK_SCRUB];
+    state->verdict_count = 0;
+    state->progress_ns = pod->process.is_open ? check_clock(pod) : 0;
+}
+
+static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
+{
+    on_damaged(pod, seen->path);
+}
+
+/* Returns true if the scrub has stalled, or has passed over all files several times. Neither depends on the speed of
+ * the disk. The scrub spends at least a millisecond on each entry. */
+static bool is_overdue(const struct check_pod *pod)
+{
+    const struct scrub_state *state = pod->process_state[CHECK_SCRUB];
+    uint64_t file_count = sim_truth_version_count(CHECK_TRUTH(pod));
+    rp_time_ns pause_ns = check_clock(pod) - state->progress_ns;
+    return state->verdict_count > PASS_MAX * file_count ||
+           pause_ns / PASS_MAX >
+               pod->config->scrub_interval_ns + file_count * RP_NS_PER_MS + SLACK_NS / PASS_MAX;
+}
+
+static void on_idle(struct check_pod *pod, struct check_idle *idle)
+{
+    if (check_traits(pod)->scrub != RP_SCRUB_INTERVAL || pod->config->scrub_interval_ns == 0 ||
+        !check_has_catchup(pod) || !pod->process.is_ready || !idle->inspection.is_idle ||
+        idle->inspection.is_missing_any || !is_overdue(pod)) {
+        return;
+    }
+    struct check_files files;
+    check_files_begin(&files, check_manifest_of(pod));
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        if (check_store_is_exempt(pod, entry->path) &&
+            !check_store_damage(pod, entry->path)->is_put &&
+            !check_store_holds(pod, entry->path, entry->sha256)) {
+            check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/not-scrubbed",
+                          "%.*s is damaged, and the scrub has not noticed within scrub_interval",
+                          CHECK_TEXT(entry->path));
+        }
+    }
+}
+
+const struct checker checker_scrub = {
+    .process_bytes = sizeof(struct scrub_state),
+    .cluster_bytes = sizeof(rp_time_ns),
+    .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+    .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .on[RP_SEE_PRESENT] = on_verdict,
+    .on[RP_SEE_ABSENT] = on_verdict,
+    .on[RP_SEE_READY] = on_ready,
+    .damaged = on_damaged,
+    .removed_by_fault = on_damaged,
+    .idle = on_idle,
+};
