@@ -31,6 +31,7 @@ local patch = require "sim.search.preflight.patch"
 ---@field name string
 ---@field size integer how much it costs its user; the search recommends the smallest
 ---@field is_for_all? boolean the workloads must agree in it, so it is never applied to only some
+---@field is_slow? boolean it makes runs many times longer, so it is tried last, and never in a pair
 ---@field helps string the kinds of symptom that it can remove
 ---@field propose fun(site: preflight.Site): preflight.Proposal? returns nil if the change does not apply
 
@@ -490,6 +491,7 @@ end)
 row(2, "reconciliation-interval", "stuck incomplete",
   tune("REPLICATION_RECONCILIATION_INTERVAL_SECONDS", 300, 10,
     "A pod of @ looks for files that it missed only every %d s."))
+changes[#changes].is_slow = true -- Each round examines every file.
 row(2, "fetch-timeout", "lost stuck incomplete", tune("REPLICATION_FETCH_TIMEOUT_MS", 60000,
   transfer_ms, "A pod of @ abandons the download of a file after %d ms."))
 row(2, "serve-timeout", "lost stuck incomplete", tune("REPLICATION_SERVE_TIMEOUT_MS", 120000,

@@ -1,8 +1,9 @@
 -- Groups the symptoms of a check into findings, and searches for a tested fix for each.
 --
--- The search takes the most costly symptom, and screens changes on one seed that shows it. The smallest change that
--- passes is confirmed on fresh seeds and in the other operations. All symptoms that it removes are one finding, and the
--- search continues from the patched objects, so applying the fixes in order gives what was tested.
+-- The search takes the most costly symptom, makes sure that fresh seeds show it, and screens changes on one seed. The
+-- smallest change that passes is confirmed on the fresh seeds and in the other operations. All symptoms that it removes
+-- are one finding, and the search continues from the patched objects, so applying the fixes in order gives what was
+-- tested. Changes that make every run slow are tried in a second pass, so that they do not delay the other fixes.
 local candidate = require "sim.search.preflight.candidate"
 local changes = require "sim.search.preflight.changes"
 local judge = require "sim.search.preflight.judge"
@@ -37,6 +38,7 @@ local search = {}
 ---@field text string says what was tried, and whether the limit on work ended the search
 ---@field defect? string the release's defect, in the words of docs/reference.md
 ---@field is_cut_short boolean
+---@field is_rare? boolean no change was tried, because too few seeds show the symptom
 
 ---@class preflight.Finding
 ---@field id string that of its first symptom
@@ -54,11 +56,13 @@ local search = {}
 ---@field outcomes table<string, preflight.Outcome> by name
 ---@field partly_fixed table<string, boolean> by the id of a symptom
 ---@field has_paired table<string, boolean> by kind of symptom
+---@field is_slow_pass boolean only slow changes are tried now; before, only the others were
 
 local COSTS = judge.COSTS
--- The limits on work for ten seeds. Unlike a time limit, they give the same answer on any host. More than FILES_BASE
--- files make each run longer, so the limit on events grows with them.
-local RUNS_MAX, EVENTS_MAX, FILES_BASE = 350, 150e6, 5120
+-- The limit on work for ten seeds, in simulated events. Unlike a time limit, it gives the same answer on any host.
+-- More than FILES_BASE files make each run longer, so the limit grows with them.
+local EVENTS_MAX, FILES_BASE = 290e6, 5120
+local SLOW_SHARE = 0.6 -- Confirming a slow change can take the rest of the limit.
 local RARE = 0.5 -- see `rate` in trial.lua
 local LEFT_MAX = 1 / 3 -- the share of its failures that a partial fix may leave
 local BATCH, PAIRS_MAX = 4, 10
@@ -102,9 +106,8 @@ end
 
 local function is_spent(state)
   local context = state.base.context
-  local scale = math.max(1, #context.seeds / 10)
-  return state.runs >= RUNS_MAX * scale
-    or state.events >= EVENTS_MAX * scale * math.max(1, context.load.file_count / FILES_BASE)
+  return state.events >= EVENTS_MAX * (state.is_slow_pass and SLOW_SHARE or 1)
+    * math.max(1, #context.seeds / 10) * math.max(1, context.load.file_count / FILES_BASE)
 end
 
 local function witness_job(state, tried, symptom)
@@ -148,19 +151,22 @@ end
 local function confirm(state, tried, symptom)
   local context, fresh = state.base.context, trial.fresh_seeds(tried, symptom)
   local jobs = { { candidate = tried, operation = symptom.operation, seeds = fresh } }
-  if trial.failures(state, witness_job(state, tried, symptom))[symptom.id] then return false end
-  if tried.may_fail then
+  if tried.may_fail or not symptom.seed then
+    if trial.failures(state, witness_job(state, tried, symptom))[symptom.id] then return false end
     local left = trial.failures(state, jobs[1])[symptom.id]
     if left and #left.failed_seeds > symptom.rate * #fresh * LEFT_MAX then return false end
-  elseif trial.failing_seed(state, tried, symptom, { symptom.seed, symptom.failed_seeds[2] })
-    or trial.failing_seed(state, tried, symptom, fresh) then
-    return false
+  else
+    local old = { state.witness[symptom], symptom.seed, symptom.failed_seeds[2] or symptom.seed }
+    if trial.failing_seed(state, tried, symptom, table.move(fresh, 1, #fresh, #old + 1, old)) then
+      return false
+    end
   end
   for name, operation in pairs(tried.operations) do
     local is_same = operation.text == (state.base.operations[name] or {}).text
     local seeds = table.move(context.seeds, 1, math.max(OTHER_SEEDS, operation.variants), 1, {})
     jobs[#jobs + 1] = { candidate = tried, operation = name, seeds = is_same and {} or seeds }
   end
+  trial.run(state, jobs)
   for _, job in ipairs(jobs) do
     if not is_harmless(state, job, symptom) then return false end
   end
@@ -214,10 +220,11 @@ local function first_confirmed(state, candidates, symptom)
 end
 
 -- Returns the candidates with one more change that can help this kind of symptom, and that change the operation.
-local function extensions(base, symptom, kind)
+local function extensions(base, symptom, kind, is_slow)
   local found = {}
   for _, change in ipairs(changes) do
-    local tried = change.helps:find(kind, 1, true) and candidate.with(base, change)
+    local tried = (change.is_slow or false) == is_slow and change.helps:find(kind, 1, true)
+      and candidate.with(base, change)
     if tried and is_affected(base, tried, symptom) then found[#found + 1] = tried end
   end
   return found
@@ -230,7 +237,7 @@ local function pairs_of(singles, symptom)
   for _, single in ipairs(singles) do
     local first = single.steps[1].change
     is_done[first] = true
-    for _, pair in ipairs(extensions(single, symptom, (single.side_effect or symptom).kind)) do
+    for _, pair in ipairs(extensions(single, symptom, (single.side_effect or symptom).kind, false)) do
       local second = pair.steps[2].change
       if not is_done[second] then
         found[#found + 1], pair.is_promising = pair, single.is_promising
@@ -241,7 +248,21 @@ local function pairs_of(singles, symptom)
   return sort_by(found, function(pair) return rank[pair] end)
 end
 
-local function describe_failure(state, symptom, singles, both)
+-- Says which of the candidates for the symptom were tried.
+local function describe_failure(state, symptom, candidates, has_fixes)
+  if state.base.context.target and symptom.operation ~= "upgrade" then
+    return { is_cut_short = false, text = "This concerns the old manifests, and only the new ones \z
+      are patched. Check those without --to." }
+  end
+  local control = symptom.control
+  if control and not control.is_enough then
+    return { is_cut_short = true, is_rare = true, text = ("%s%d of %d fresh seeds show this, which \z
+      is too few to tell a fix from luck. Check again with --only %s --seeds %d."):format(
+      has_fixes and "With the fixes above, " or "", control.failures, control.seeds,
+      symptom.operation, 4 * control.seeds) }
+  end
+  local singles = filter(candidates, function(tried) return #tried.steps == 1 end)
+  local both = filter(candidates, function(tried) return #tried.steps == 2 end)
   local names, pair_count = {}, #filter(both, function(pair) return pair.is_tried end)
   for _, single in ipairs(singles) do
     names[#names + 1] = single.is_tried and single.steps[1].change.name or nil
@@ -264,14 +285,16 @@ local function describe_failure(state, symptom, singles, both)
   return { text = table.concat(texts, " "), is_cut_short = is_cut_short }
 end
 
--- Returns the candidate that fixes the symptom, or nil and what was tried.
-local function search_fix(state, symptom)
-  if state.base.context.target and symptom.operation ~= "upgrade" then
-    return nil, { is_cut_short = false, text = "This concerns the old manifests, and only the new \z
-      ones are patched. Check those without --to." }
+-- Returns the candidate that fixes the symptom, or nil. Appends those that it considers to `candidates`.
+local function search_fix(state, symptom, candidates)
+  if state.base.context.target and symptom.operation ~= "upgrade" then return nil end
+  local singles = extensions(state.base, symptom, symptom.kind, state.is_slow_pass)
+  if symptom.seed and #singles > 0 and not is_spent(state)
+    and not trial.control(state, state.base, symptom) then
+    return nil
   end
-  local singles = extensions(state.base, symptom, symptom.kind)
   local fixed = first_confirmed(state, singles, symptom)
+  table.move(singles, 1, #singles, #candidates + 1, candidates)
   -- One symptom can have a frequent and a rare cause. A change that removes the first is preferred to a pair, in which
   -- the second change may pass by luck.
   local partial = filter(singles, function(single)
@@ -279,14 +302,14 @@ local function search_fix(state, symptom)
     return single.may_fail
   end)
   fixed = fixed or first_confirmed(state, partial, symptom)
-  if fixed then return fixed end
+  if fixed or state.is_slow_pass then return fixed end
   -- Changes that do not help on their own are paired only for the first symptom of a kind.
   local both = filter(pairs_of(singles, symptom), function(pair)
     return pair.is_promising or not state.has_paired[symptom.kind]
   end)
   both, state.has_paired[symptom.kind] = table.move(both, 1, PAIRS_MAX, 1, {}), true
-  fixed = first_confirmed(state, both, symptom)
-  return fixed, not fixed and describe_failure(state, symptom, singles, both) or nil
+  table.move(both, 1, #both, #candidates + 1, candidates)
+  return first_confirmed(state, both, symptom)
 end
 
 -- ---- Findings -----------------------------------------------------------------------------------
@@ -370,13 +393,14 @@ local function rank(state, symptom)
 end
 
 -- Adds a finding for each group of open symptoms that agree in kind, defect and how far the search got.
-local function add_unfixed(state, findings, no_fixes)
-  local groups = {}
+local function add_unfixed(state, findings, candidates)
+  local groups, has_fixes = {}, #findings > 0
   for _, symptom in ipairs(state.open) do
-    local no_fix = no_fixes[symptom]
+    local no_fix = candidates[symptom]
+      and describe_failure(state, symptom, candidates[symptom], has_fixes)
     if no_fix then no_fix.defect = defect_of(state, symptom) end
     local key = ("%s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
-      symptom.is_accepted, no_fix and no_fix.defect, no_fix and no_fix.is_cut_short)
+      symptom.is_accepted, no_fix and no_fix.defect, no_fix and (no_fix.is_rare and "rare" or no_fix.is_cut_short))
     if groups[key] then
       table.insert(groups[key].symptoms, symptom)
     else
@@ -396,10 +420,10 @@ end
 ---@return preflight.Finding[]
 function search.find(context, outcomes)
   ---@type preflight.Search
-  local state = { results = {}, runs = 0, events = 0, title = "searching for fixes",
+  local state = { results = {}, events = 0, title = "searching for fixes",
     base = candidate.new(context), open = {}, witness = {}, outcomes = {}, has_paired = {},
-    partly_fixed = {} }
-  local findings, no_fixes = {}, {}
+    partly_fixed = {}, is_slow_pass = false }
+  local findings, candidates = {}, {}
   for _, outcome in ipairs(outcomes) do
     state.outcomes[outcome.name] = outcome
     for _, symptom in ipairs(filter(outcome.symptoms, function(each) return each.is_failure end)) do
@@ -408,16 +432,18 @@ function search.find(context, outcomes)
     end
   end
   sort_by(state.open, function(symptom) return rank(state, symptom) end)
-  while not context.no_fixes do
-    local lead = filter(state.open, function(symptom)
-      return not (no_fixes[symptom] or symptom.is_accepted or symptom.kind == "refused")
-    end)[1]
-    if not lead then break end
-    local fixed, no_fix = search_fix(state, lead)
-    no_fixes[lead] = no_fix
-    findings[#findings + 1] = fixed and adopt(state, fixed, lead, #findings + 1)
+  for _, is_slow_pass in ipairs(context.no_fixes and {} or { false, true }) do
+    state.is_slow_pass = is_slow_pass
+    for _, lead in ipairs(state.open) do -- `adopt` replaces state.open with a shorter list.
+      local is_open = #filter(state.open, function(symptom) return symptom == lead end) > 0
+      if is_open and not lead.is_accepted and lead.kind ~= "refused" then
+        candidates[lead] = candidates[lead] or {}
+        local fixed = search_fix(state, lead, candidates[lead])
+        findings[#findings + 1] = fixed and adopt(state, fixed, lead, #findings + 1)
+      end
+    end
   end
-  add_unfixed(state, findings, no_fixes)
+  add_unfixed(state, findings, candidates)
   return findings
 end
 

@@ -6,8 +6,7 @@ local trial = {}
 
 ---@class preflight.Work what a search has run so far
 ---@field results table<string, table<integer, table>> by the text of the scenario, then by seed
----@field runs integer
----@field events integer
+---@field events integer with SETUP_EVENTS for each run
 ---@field title string labels the progress
 
 ---@class preflight.Job
@@ -18,8 +17,11 @@ local trial = {}
 ---@class preflight.Symptom
 ---@field variants? integer that of its operation
 ---@field rate? number the share of the seeds that show it, among those that hit the same pods
+---@field control? { seeds: integer, failures: integer, is_enough: boolean } see trial.control
 
 local CHUNK = 4 -- the seeds that run together before a failure can end a series
+local SETUP_EVENTS = 400000 -- A run's set-up takes about as long as this many events.
+local CONTROL_SEEDS, CONTROL_FAILURES = 12, 4
 local FRESH_SEEDS_MAX = 20
 local LUCK = 0.05 -- the accepted probability that a useless change passes all fresh seeds
 
@@ -56,7 +58,7 @@ function trial.run(work, jobs)
   end
   for index, result in ipairs(#tasks > 0 and native.run(tasks, work.title) or {}) do
     work.results[tasks[index].text][tasks[index].seed] = result
-    work.runs, work.events = work.runs + 1, work.events + (result.events or 0)
+    work.events = work.events + SETUP_EVENTS + (result.events or 0)
   end
 end
 
@@ -92,11 +94,32 @@ function trial.fresh_seeds(candidate, symptom, least)
   local modulus = operation.variants == symptom.variants and operation.variants or 1
   local is_hit, seeds, seed = failed_residues(symptom, modulus), {}, used[#used]
   local needed = symptom.rate < 1 and math.log(LUCK, 1 - symptom.rate) or 0
-  while #seeds < math.max(least or #used, math.min(needed, FRESH_SEEDS_MAX)) do
+  needed = symptom.control and symptom.control.seeds or math.min(needed, FRESH_SEEDS_MAX)
+  while #seeds < math.max(least or #used, needed) do
     seed = (seed + 1) & math.maxinteger
     seeds[#seeds + 1] = is_hit[seed % modulus] and seed or nil
   end
   return seeds
+end
+
+--- Runs the unchanged candidate as a control, on fresh seeds, until it has shown the symptom CONTROL_FAILURES times. A
+--- useless change then passes as many seeds with a probability below 1/16. Returns false if the symptom is too rare.
+---@param work preflight.Work
+---@param base preflight.Candidate
+---@param symptom preflight.Symptom
+---@return boolean
+function trial.control(work, base, symptom)
+  local control, count_max = { seeds = 0, failures = 0 }, math.max(CONTROL_SEEDS, #base.context.seeds)
+  local seeds = trial.fresh_seeds(base, symptom, count_max)
+  while control.failures < CONTROL_FAILURES and control.seeds < math.min(#seeds, count_max) do
+    control.seeds = math.min(control.seeds + CHUNK, count_max)
+    local failure = trial.failures(work, { candidate = base, operation = symptom.operation,
+      seeds = table.move(seeds, 1, control.seeds, 1, {}) })[symptom.id]
+    control.failures = failure and #failure.failed_seeds or 0
+  end
+  control.is_enough = control.failures >= CONTROL_FAILURES
+  symptom.control = control
+  return control.is_enough
 end
 
 --- Returns a seed with which the candidate still shows the symptom or ends with an error, or nil if there is none.
