@@ -6,7 +6,8 @@
 #include "protocol/replication/puller_internal.h"
 
 /* Peers that arrive together cause one rescan, not one each. */
-#define RESCAN_PAUSE_NS RP_NS_PER_S
+#define RESCAN_PAUSE_NS       RP_NS_PER_S
+#define RESCAN_AFTER_START_NS (2 * RP_NS_PER_S)
 
 /* ---- Names ------------------------------------------------------------------------------------ */
 
@@ -141,6 +142,17 @@ void rp_puller_forget_in_flight(struct rp_puller *puller, struct job *job)
 
 /* ---- Rescans ---------------------------------------------------------------------------------- */
 
+/* The pause is hardly longer than the time since a peer started, which makes it double from there. */
+static rp_time_ns next_rescan_ns(const struct rp_puller *puller, rp_time_ns now_ns)
+{
+    rp_time_ns pause_ns = puller->rescan_interval_ns;
+    if (puller->peer_started_ns <= now_ns &&
+        now_ns - puller->peer_started_ns + RESCAN_AFTER_START_NS < pause_ns) {
+        pause_ns = now_ns - puller->peer_started_ns + RESCAN_AFTER_START_NS;
+    }
+    return rp_time_add(now_ns, pause_ns);
+}
+
 void rp_puller_note_missing(struct rp_puller *puller, rp_time_ns now_ns)
 {
     puller->is_missing_any = true;
@@ -148,7 +160,7 @@ void rp_puller_note_missing(struct rp_puller *puller, rp_time_ns now_ns)
     if (rp_puller_rescans(puller, RP_RESCAN_WHILE_MISSING) && !puller->is_stopped &&
         !puller->is_rescanning && puller->rescan_deadline_ns == RP_TIME_NEVER) {
         puller->is_rescan_timed = true;
-        puller->rescan_deadline_ns = rp_time_add(now_ns, puller->rescan_interval_ns);
+        puller->rescan_deadline_ns = next_rescan_ns(puller, now_ns);
     }
 }
 
@@ -224,7 +236,7 @@ void rp_puller_rescanned(struct rp_puller *puller, uint64_t missing_count, rp_ti
         double_interval(puller);
     }
     puller->is_rescan_timed = true;
-    puller->rescan_deadline_ns = rp_time_add(now_ns, puller->rescan_interval_ns);
+    puller->rescan_deadline_ns = next_rescan_ns(puller, now_ns);
     if (puller->is_rescan_wanted) {
         puller->is_rescan_wanted = false;
         hasten_rescan(puller, now_ns);
@@ -234,6 +246,13 @@ void rp_puller_rescanned(struct rp_puller *puller, uint64_t missing_count, rp_ti
 void rp_puller_peer_arrived(struct rp_puller *puller, rp_time_ns now_ns)
 {
     hasten_rescan(puller, now_ns);
+}
+
+void rp_puller_peer_started(struct rp_puller *puller, rp_time_ns now_ns)
+{
+    if (puller->is_missing_any) {
+        puller->peer_started_ns = now_ns;
+    }
 }
 
 /* Half of it: the rescan fills the queue again before the workers run out of jobs. */
@@ -259,7 +278,7 @@ static void apply_settings(struct rp_puller *puller, const struct rp_puller_sett
         settings->fetch_timeout_ns == 0 ? 60 * RP_NS_PER_S : settings->fetch_timeout_ns;
     puller->rescan_period_ns =
         settings->rescan_period_ns == 0 ? RP_RESCAN_PERIOD_NS : settings->rescan_period_ns;
-    puller->rescan_deadline_ns = RP_TIME_NEVER;
+    puller->rescan_deadline_ns = puller->peer_started_ns = RP_TIME_NEVER;
     puller->rescan_interval_ns = RP_RESCAN_FIRST_NS;
     puller->ready_first = puller->ready_last = RP_PULL_NO_WORKER;
 }

@@ -191,6 +191,10 @@ void rp_puller_walked(struct rp_puller *puller, rp_time_ns now_ns);
 /* A peer joined or became healthy: what is missing is looked for at once. */
 void rp_puller_peer_arrived(struct rp_puller *puller, rp_time_ns now_ns);
 
+/* A peer has started. DNS may lag behind its address, so rescans for what is missing now follow each other
+ * after 2 s, 4 s, 8 s and so on. */
+void rp_puller_peer_started(struct rp_puller *puller, rp_time_ns now_ns);
+
 /* Backoffs, check and try deadlines, the rescan. RP_TIME_NEVER: no timer. */
 rp_time_ns rp_puller_deadline(const struct rp_puller *puller);
 void rp_puller_tick(struct rp_puller *puller, rp_time_ns now_ns);

@@ -80,6 +80,7 @@ struct rp_puller {
     bool has_missed;       /* something failed or was refused since the rescan began */
     bool has_refused;      /* the queue was full since the last rescan began */
     rp_time_ns rescan_deadline_ns, rescan_interval_ns, rescan_ended_ns;
+    rp_time_ns peer_started_ns; /* a peer last started while a file was missing; or RP_TIME_NEVER */
     rp_time_ns rescan_period_ns; /* RP_RESCAN_INTERVAL only */
     struct rp_pull_counters counters;
 };

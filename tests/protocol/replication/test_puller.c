@@ -486,6 +486,31 @@ TEST(rescans_while_anything_is_missing)
     teardown();
 }
 
+/* behaviour.md 10.4: the name of a peer that has just started may not resolve yet. */
+TEST(rescans_soon_after_a_peer_has_started)
+{
+    static const uint64_t AT_S[] = {12, 16, 24, 40, 72, 136, 264, 504};
+    setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1, .attempt_max = 1});
+    struct rp_file_entry entry = make_entry("db/a", "h", 1);
+    rp_puller_start(bench.puller, 0);
+    rp_puller_peer_started(bench.puller, 0);
+    bench.results = "f";
+    announce(&entry);
+    drain();
+    ck_assert_uint_eq(rp_puller_deadline(bench.puller), SECONDS(60));
+    bench.now_ns = SECONDS(10);
+    rp_puller_peer_started(bench.puller, bench.now_ns);
+    rp_puller_peer_arrived(bench.puller, bench.now_ns);
+    for (size_t i = 0; i < sizeof AT_S / sizeof *AT_S; i++) {
+        drain();
+        rp_puller_rescanned(bench.puller, 1, bench.now_ns);
+        ck_assert_uint_eq(rp_puller_deadline(bench.puller), SECONDS(AT_S[i]));
+        bench.now_ns = SECONDS(AT_S[i]);
+        rp_puller_tick(bench.puller, bench.now_ns);
+    }
+    teardown();
+}
+
 /* behaviour.md 10.4: `arc-26.09` looks through the manifest a period after the walk at the start has ended, and
  * after each time, whatever is missing, and whoever arrives. */
 TEST(rescans_at_an_interval)
