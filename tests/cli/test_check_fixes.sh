@@ -66,6 +66,42 @@ s/ready, port: 8000/ready, port: web/|port: web|Set port: 8000
 s/"$(POD_NAME)"/one/|NODE_ID|valueFrom.fieldRef
 END
 
+# The options and routes of `replisim node` are read too. Each row has the first finding's kind, and its fix or advice.
+while IFS='|' read -r edit operation kind answer; do
+    sed "$edit" "$samples/sound-three-writers.yaml" >wrong.yaml
+    run check wrong.yaml --data 1GiB --file-size 100MiB --disk 40MB/s --ingest 1/min --seeds 1 \
+        --only "$operation" --out wrong
+    expect 1 '' "$edit"
+    json wrong/check.json '[report["findings"][0].get(key) for key in ("kind", "fix", "advice")]' >first.txt
+    grep -q "^..$kind.*$answer" first.txt || fail "$edit: $(cat out.txt)"
+done <<'END'
+s#--data, /data#--data, /srv#|scale|cannot_start|Mount the claim data of db at /srv
+s#--data, /data#--data=/srv#; /volumeMounts/,$d|delete-all|lost|ordinal 0.*mountPath: /srv'
+/SHARED_SECRET/,+1d|scale|cannot_start|Create the Secret
+/CONTROL_ADDR/d|scale|cannot_start|Set ARC_CLUSTER_CONTROL_ADDR
+s#--data, /data#&, --listen, "0.0.0.0:9100"#|scale|cannot_start|has --listen
+s#/readyz#/redy#|scale|cannot_start|request /readyz
+s#/healthz, port: 9300#/healthz, port: "9300"#|scale|cannot_start|Set port: 9300 in the livenessProbe
+s#/readyz#/metrics#|scale|incomplete|request /readyz
+s/9300/9400/; /readinessProbe/,+2d|scale|incomplete|port: 9400
+END
+
+# Arc reads a TOML list as no seed addresses at all.
+printf '[cluster]\nseeds = ["arc-writer:9100"]\n' >arc.toml
+sed '/ARC_CLUSTER_SEEDS/d; /RECONCILIATION/d' sound.yaml >wrong.yaml
+run check wrong.yaml --config arc.toml --data 20MiB --seeds 1 --only scale --out wrong
+grep -q 'Set ARC_CLUSTER_SEEDS=arc-writer-0' wrong/check.json || fail "empty seeds get no fix: $(cat out.txt)"
+
+# A symptom that is too rare for the control gets no fix. The limit is just below the slowest of 13 elections.
+set -- "$samples/sound-three-writers.yaml" --data 20MiB --only pod-crash --out rare
+run check "$@" --seeds 13 --at-most no_leader=1us --no-fixes
+seed=$(json rare/check.json 'report["findings"][0]["seed"]')
+limit=$(json rare/check.json 'int(report["operations"][0]["no_leader_s"] * 1000) - 1')
+run check "$@" --seeds "$seed..$seed" --at-most "no_leader=${limit}ms"
+expect 1 '' "a rare symptom"
+[ "$(json rare/check.json '[("fix" in each, "luck" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
+    "[(False, True)]" ] || fail "a rare symptom gets a fix: $(cat out.txt)"
+
 # Each defect that a finding can name is a row of docs/reference.md.
 sed -n '/^local DEFECTS/,/^}/s/.*"\([^"]*\)" },$/| \1/p' "$sources/sim/search/preflight/search.lua" >defects.txt
 [ -s defects.txt ] || fail "search.lua lists no defects"

@@ -138,6 +138,16 @@ has check.json 'Kubernetes refuses to change spec.volumeClaimTemplates of Statef
     '"upgrade/refused/replisim"' 'kubectl delete statefulset replisim --cascade=orphan' \
     "\"line\": $(grep -n '^  volumeClaimTemplates' edited.yaml | cut -d: -f1)"
 
+# Any field of a claim template is immutable, but the API server's defaults are not a change.
+edit sound.yaml 's/^        name: data/&\n        labels: {chart: v2}/'
+check 1 upgrade sound.yaml --to edited.yaml
+has check.json '"upgrade/refused/replisim"'
+edit sound.yaml 's/^        accessModes.*/&\n        storageClassName: fast/'
+check 1 upgrade sound.yaml --to edited.yaml
+has check.json '"upgrade/refused/replisim"'
+edit sound.yaml 's/^        accessModes.*/&\n        volumeMode: Filesystem/; s/10Gi/10240Mi/'
+check 0 upgrade sound.yaml --to edited.yaml
+
 check 1 upgrade arc.yaml --to two.yaml
 has check.json '"upgrade/incomplete/cache"'
 check 0 upgrade two.yaml --to arc.yaml
@@ -184,6 +194,14 @@ done <<'END'
 END
 
 # ---- Words ----
+
+edit sound.yaml '/clusterIP: None/d'
+check 0 scale edited.yaml
+has check.json 'Service replisim publishes pods that are not ready'
+
+edit sound.yaml 's/--role "[^"]*"/--role writer/; /role=/d'
+check 0 scale edited.yaml
+has check.json '"writers": 3'
 
 # The pods of a Deployment have no names that a user would know.
 {

@@ -5,7 +5,8 @@
 /* These settings are not simulated, but their values are no credentials and help to explain a finding. */
 static const char PUBLIC_SETTINGS[] =
     "ARC_CLUSTER_ENABLED ARC_CLUSTER_ROLE ARC_CLUSTER_SEEDS ARC_CLUSTER_RAFT_BOOTSTRAP "
-    "ARC_CLUSTER_COORDINATOR_ADDR ARC_CLUSTER_ADVERTISE_ADDR ARC_STORAGE_LOCAL_PATH";
+    "ARC_CLUSTER_COORDINATOR_ADDR ARC_CLUSTER_ADVERTISE_ADDR ARC_STORAGE_LOCAL_PATH "
+    "ARC_SERVER_PORT ARC_CLUSTER_CONTROL_ADDR";
 
 static json_t *texts_json(const import_texts *texts)
 {
@@ -80,9 +81,8 @@ static json_t *settings_json(const struct import_workload_setup *setup)
         const char *value = setup_setting_value(setup, setting->variable, NULL);
         (void)json_object_set_new(
             settings, setting->variable,
-            json_pack("{ss? so ss? sb sb}", "key", setting->key,
-                      is_public ? "value" : "private_value", sim_json_text(value), "pair",
-                      is_simulated ? import_setting_as_lua_pair(setup->job, setting) : NULL,
+            json_pack("{so ss? sb sb}", is_public ? "value" : "private_value", sim_json_text(value),
+                      "pair", is_simulated ? import_setting_as_lua_pair(setup->job, setting) : NULL,
                       "is_variable", setting->is_variable, "is_in_command",
                       setting->is_in_command || setting->is_option));
     }

@@ -112,9 +112,15 @@ void manifest_read_pdbs_and_services(const struct manifests *manifests,
         } else if (manifest_is_kind_in_namespace(document, "Service", controller) &&
                    json_object_size(selector) > 0 && has_labels(controller, selector)) {
             *IMPORT_APPEND(job, controller->setup->services) = document->name;
-            if ((headless == NULL || document->name == service_name) &&
-                import_json_string_equals(document->item.value, "spec.clusterIP", "None")) {
-                headless = document;
+            if (import_json_string_equals(document->item.value, "spec.clusterIP", "None")) {
+                headless = headless == NULL || document->name == service_name ? document : headless;
+            } else if (json_is_true(import_json_at_path(document->item.value,
+                                                        "spec.publishNotReadyAddresses"))) {
+                setup_add_summary_note(controller->setup, IMPORT_WARNING,
+                                       "Service %s publishes pods that are not ready. Its clients "
+                                       "can get incomplete results that the simulation does not "
+                                       "count.",
+                                       document->name);
             }
         }
     }

@@ -131,8 +131,9 @@ void manifest_read_volume(const struct manifests *manifests, struct manifest_con
     const json_t *volume =
         setup_find_data_volume(controller->setup, has_claims ? claims->value : NULL, &mount);
     const struct manifest_field *claim = manifest_find_element(claims, volume);
-    const bool is_arc = controller->setup->program == IMPORT_ARC;
-    if (has_claims && (claim->value != NULL || (volume == NULL && !is_arc))) {
+    const bool may_use_any_claim =
+        controller->setup->program != IMPORT_ARC && !setup_knows_data_directory(controller->setup);
+    if (has_claims && (claim->value != NULL || (volume == NULL && may_use_any_claim))) {
         claim = volume == NULL ? manifest_list_element(claims, 0) : claim;
         controller->volume.kind = "volumeClaimTemplate";
         controller->volume.name =

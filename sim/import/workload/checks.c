@@ -142,6 +142,21 @@ static void check_arc_would_start(const struct import_workload_setup *setup)
                "Set raft_heartbeat_timeout to a value from 500 to raft_election_timeout.");
 }
 
+static void check_node_would_start(const struct import_workload_setup *setup)
+{
+    if (!setup->is_standalone && setup_is_definitely_unset(setup, "ARC_CLUSTER_SHARED_SECRET") &&
+        setup_is_definitely_unset(setup, "ARC_CLUSTER_SHARED_SECRET_FILE")) {
+        setup_add_problem(
+            setup,
+            IMPORT_REMEDY("Set ARC_CLUSTER_SHARED_SECRET.", .is_doubtful = setup_may_differ(setup)),
+            "the node would not start without a shared secret: ARC_CLUSTER_SHARED_SECRET is "
+            "missing." IMPORT_ANYWAY);
+    }
+    warn_if(setup, !setup_knows_data_directory(setup), IMPORT_WARNING,
+            "the input shows no absolute path for --data. The simulation assumes a directory on "
+            "the data volume.");
+}
+
 static void check_volumes(const struct import_workload_setup *setup)
 {
     const json_t *mount = setup_find_volume_mount(setup, setup_data_directory(setup));
@@ -150,11 +165,11 @@ static void check_volumes(const struct import_workload_setup *setup)
     const json_t *raft_mount =
         setup_find_volume_mount(setup, setup_absolute_path(setup, raft_path));
     if (json_is_true(json_object_get(mount, "readOnly"))) {
-        setup_add_problem(
-            setup,
-            IMPORT_REMEDY("Remove readOnly from the volumeMount.",
-                          .field = setup_mount_field(setup, mount, "readOnly")),
-            "the volume of the files is mounted read-only, so Arc cannot store any." IMPORT_ANYWAY);
+        setup_add_problem(setup,
+                          IMPORT_REMEDY("Remove readOnly from the volumeMount.",
+                                        .field = setup_mount_field(setup, mount, "readOnly")),
+                          "the volume of the files is mounted read-only, so the node cannot store "
+                          "any." IMPORT_ANYWAY);
     }
     if (mount == NULL) {
         const struct import_setting *path = setup_find_setting(setup, "ARC_STORAGE_LOCAL_PATH");
@@ -216,6 +231,8 @@ void setup_check_configuration(const struct import_workload_setup *setup)
     refuse_shared_storage(setup);
     if (setup->program == IMPORT_ARC) {
         check_arc_would_start(setup);
+    } else if (setup_runs_replisim_node(setup)) {
+        check_node_would_start(setup);
     }
     problem_if(
         setup, setup->is_standalone,

@@ -55,9 +55,24 @@ static long configured_port(const struct import_workload_setup *setup, const cha
     return strtol(strchr(text, ':') == NULL ? text : strrchr(text, ':') + 1, NULL, 10);
 }
 
+/* Returns the number of the port that a probe's handler names, or 0. */
+static json_int_t handler_port(const struct import_workload_setup *setup, const json_t *handler)
+{
+    const json_t *given = import_json_at_path(handler, "port");
+    const json_t *named = import_json_find_element(import_json_at_path(setup->container, "ports"),
+                                                   "name", import_json_string(handler, "port"));
+    return json_integer_value(json_is_string(given) ? import_json_at_path(named, "containerPort")
+                                                    : given);
+}
+
 /* Returns true if the probe may reach something other than the node: a sidecar, or another host. */
 static bool may_reach_other_server(const struct import_workload_setup *setup, const json_t *handler)
 {
+    const json_int_t port = handler_port(setup, handler);
+    if (port != 0 && port == configured_port(setup, "ARC_CLUSTER_CONTROL_ADDR", 9300) &&
+        setup->program == IMPORT_REPLISIM) {
+        return import_json_has_path(handler, "host");
+    }
     return json_array_size(import_json_at_path(setup->pod, "spec.containers")) > 1 ||
            import_json_find_element(import_json_at_path(setup->pod, "spec.initContainers"),
                                     "restartPolicy", "Always") != NULL ||
@@ -85,6 +100,24 @@ static void check_probe_scheme(const struct import_workload_setup *setup, const 
     }
 }
 
+/* The kubelet connects to the pod's address, so it cannot reach a node that listens on loopback, as is the default. */
+static void check_control_address(const struct import_workload_setup *setup, const json_t *handler)
+{
+    static const char variable[] = "ARC_CLUSTER_CONTROL_ADDR";
+    const char *address = setup_setting_value(setup, variable, "");
+    if (setup_is_definitely_unset(setup, variable) || import_starts_with(address, "127.") ||
+        import_starts_with(address, "localhost:")) {
+        setup_add_problem(
+            setup,
+            IMPORT_REMEDY("Set ARC_CLUSTER_CONTROL_ADDR=:9300. If the command has --listen, add "
+                          "--config control_addr=:9300 after it instead.",
+                          .is_doubtful =
+                              setup_may_differ(setup) || may_reach_other_server(setup, handler)),
+            "the kubelet's probes cannot reach the node, because control_addr is on "
+            "loopback." IMPORT_ANYWAY);
+    }
+}
+
 static void check_probe_address(const struct import_workload_setup *setup, const char *name,
                                 const json_t *probe)
 {
@@ -94,10 +127,7 @@ static void check_probe_address(const struct import_workload_setup *setup, const
     const char *kind = is_http ? "httpGet" : "tcpSocket";
     const json_t *handler = import_json_at_path(probe, kind),
                  *given = import_json_at_path(handler, "port");
-    const json_t *named = import_json_find_element(import_json_at_path(setup->container, "ports"),
-                                                   "name", import_json_string(handler, "port"));
-    const json_int_t port = json_integer_value(
-        json_is_string(given) ? import_json_at_path(named, "containerPort") : given);
+    const json_int_t port = handler_port(setup, handler);
     const long own_port = is_arc ? configured_port(setup, "ARC_SERVER_PORT", 8000)
                                  : configured_port(setup, "ARC_CLUSTER_CONTROL_ADDR", 0);
     const long peer_port = configured_port(setup, "ARC_CLUSTER_COORDINATOR_ADDR", 9100),
@@ -108,7 +138,13 @@ static void check_probe_address(const struct import_workload_setup *setup, const
         .remedy = import_format(job, "Give the %s the number of the node's HTTP port.", name),
         .field = import_format(job, "%s.%s.port", name, kind),
         .value = own_port == 0 ? NULL : import_format(job, "%ld", own_port)};
-    if (json_is_string(given) && named == NULL) {
+    if (json_is_string(given) &&
+        json_string_value(given)[strspn(json_string_value(given), IMPORT_DIGITS)] == '\0') {
+        setup_add_problem(setup, problem,
+                          "the port of the %s is a number in quotes, so Kubernetes refuses the "
+                          "pods." IMPORT_ANYWAY,
+                          name);
+    } else if (json_is_string(given) && port == 0) {
         /* The kubelet discards the result of such a probe, so a livenessProbe kills nothing. */
         problem.is_doubtful = strcmp(name, "livenessProbe") == 0;
         setup_add_problem(
@@ -123,6 +159,8 @@ static void check_probe_address(const struct import_workload_setup *setup, const
                           problem.is_doubtful ? "may fail" : "would always fail");
     } else if (is_arc && is_http && port == own_port) {
         check_probe_scheme(setup, name, handler);
+    } else if (handler != NULL && !may_be_peer_port && setup_runs_replisim_node(setup)) {
+        check_control_address(setup, handler);
     }
 }
 
@@ -171,6 +209,20 @@ const char *setup_probe_path(const struct import_workload_setup *setup, const ch
     if (path != NULL && !has_query &&
         import_is_in_word_list(path, "/readyz /healthz /ready /health")) {
         return !is_readiness && strcmp(path, "/health") == 0 ? "/healthz" : path;
+    }
+    if (path != NULL && !has_query && setup->program == IMPORT_REPLISIM) {
+        if (import_is_in_word_list(path, "/metrics /status")) {
+            return "/healthz";
+        }
+        const char *meant = is_readiness ? "/readyz" : "/healthz";
+        setup_add_problem(
+            setup,
+            IMPORT_REMEDY(import_format(setup->job, "Let the %s request %s.", probe_name, meant),
+                          .is_doubtful =
+                              may_reach_other_server(setup, import_json_at_path(probe, "httpGet"))),
+            "the %s requests a path that the node does not serve. It is simulated as %s.",
+            probe_name, meant);
+        return meant;
     }
     const bool needs_ready = !import_json_has_path(probe, "tcpSocket") &&
                              (is_readiness || (path != NULL && strstr(path, "ready") != NULL));

@@ -59,12 +59,20 @@ bool setup_may_differ(const struct import_workload_setup *setup)
     static const char *const rewriters[] = {"envsubst", "eval ", "sed ", "source ", ". /", ".sh"};
     const char *command = setup_command_line(setup);
     const char *image = import_json_string(setup->container, "image");
-    bool may_differ =
-        setup->has_unread_source || import_program_of_image(image) == IMPORT_OTHER_PROGRAM;
+    bool may_differ = setup->has_unread_source ||
+                      import_program_of_image(image) == IMPORT_OTHER_PROGRAM ||
+                      (setup->program == IMPORT_REPLISIM && strstr(command, ".toml") != NULL);
     for (size_t index = 0; index < IMPORT_ROWS(rewriters); index += 1) {
         may_differ |= strstr(command, rewriters[index]) != NULL;
     }
     return may_differ;
+}
+
+bool setup_runs_replisim_node(const struct import_workload_setup *setup)
+{
+    const char *command = setup_command_line(setup);
+    return setup->program == IMPORT_REPLISIM &&
+           (strstr(command, "node\n") != NULL || strstr(command, "node ") != NULL);
 }
 
 /* ---- Settings -------------------------------------------------------------------------------- */
@@ -126,8 +134,11 @@ const char *setup_data_directory(const struct import_workload_setup *setup)
 bool setup_knows_data_directory(const struct import_workload_setup *setup)
 {
     static const char variable[] = "ARC_STORAGE_LOCAL_PATH";
-    return setup->program == IMPORT_ARC && (setup_is_definitely_unset(setup, variable) ||
-                                            setup_setting_value(setup, variable, NULL) != NULL);
+    const char *path = setup_setting_value(setup, variable, "");
+    /* A build of replisim may have any working directory. */
+    return setup->program == IMPORT_ARC
+               ? *path != '\0' || setup_is_definitely_unset(setup, variable)
+               : setup->program == IMPORT_REPLISIM && *path == '/';
 }
 
 static void store_setting(struct import_workload_setup *setup, struct import_setting setting)
@@ -399,11 +410,54 @@ static void read_env_setting(struct import_workload_setup *setup, const char *na
     }
 }
 
-/* Finds NAME=VALUE in a shell command, and KEY=VALUE in the arguments of `replisim node`. The shell is not
- * interpreted, so a value is unknown if it is computed or assigned twice. */
+/* Sets a variable to the word at `value`, followed by `suffix`. The shell is not interpreted, so a value is unknown if
+ * it is computed or assigned twice. */
+static void assign_in_command(struct import_workload_setup *setup, const char *name,
+                              const char *value, const char *suffix)
+{
+    const char *word = import_copy_prefix(setup->job, value, strcspn(value, " \t\n;&\"'"));
+    const struct import_setting *earlier = setup_find_setting(setup, name);
+    const bool is_unknown =
+        *word == '\0' || strpbrk(word, "$`") != NULL || (earlier != NULL && earlier->is_in_command);
+    const struct import_setting setting = {
+        .variable = name,
+        .text = is_unknown ? IMPORT_MARK_UNKNOWN : import_format(setup->job, "%s%s", word, suffix),
+        .is_variable = true,
+        .is_in_command = true};
+    (void)apply_setting(setup, setting, NULL, false);
+}
+
+/* Reads the options of `replisim node` that stand for settings. */
+static void read_node_options(struct import_workload_setup *setup, const char *command)
+{
+    static const struct {
+        const char *option, *variable, *suffix, *value;
+    } OPTIONS[] = {
+        {"--data", "ARC_STORAGE_LOCAL_PATH", "/files", NULL},
+        {"--data", "ARC_CLUSTER_RAFT_DATA_DIR", "/raft", NULL},
+        {"--role", "ARC_CLUSTER_ROLE", "", NULL},
+        {"--listen", "ARC_CLUSTER_CONTROL_ADDR", "", "127.0.0.1:0"}, /* The port is not derived. */
+    };
+    for (size_t row = 0; row < IMPORT_ROWS(OPTIONS); row += 1) {
+        const char *at = strstr(command, OPTIONS[row].option);
+        at = at == NULL ? "" : at + strlen(OPTIONS[row].option);
+        /* setup_command_line separates arguments with a line break and a comma. */
+        const size_t gap = strspn(at, "= \t\n,\\\"'");
+        if (gap > 0) {
+            assign_in_command(setup, OPTIONS[row].variable,
+                              OPTIONS[row].value != NULL ? OPTIONS[row].value : at + gap,
+                              OPTIONS[row].suffix);
+        }
+    }
+}
+
+/* Finds NAME=VALUE in a shell command, and KEY=VALUE in the arguments of `replisim node`. */
 static void read_command_settings(struct import_workload_setup *setup, const char *command)
 {
     struct import_job *job = setup->job;
+    if (setup_runs_replisim_node(setup)) {
+        read_node_options(setup, command);
+    }
     for (const char *equals = strchr(command, '=');
          equals != NULL && import_check_memory(job, setup->place);
          equals = strchr(equals + 1, '=')) {
@@ -419,15 +473,10 @@ static void read_command_settings(struct import_workload_setup *setup, const cha
             continue;
         }
         name = import_intern_printable(job, import_starts_with(name, "ARC_") ? name : variable);
-        const char *text = import_copy_prefix(job, value, strcspn(value, " \t\n;&\"'"));
-        const struct import_setting *earlier = setup_find_setting(setup, name);
-        if (*text == '\0' || strpbrk(text, "$`") != NULL ||
-            (earlier != NULL && earlier->is_in_command)) {
-            text = IMPORT_MARK_UNKNOWN;
+        /* read_node_options has read --role=ROLE. */
+        if (begin == command || !import_starts_with(begin - 1, "-role=")) {
+            assign_in_command(setup, name, value, "");
         }
-        const struct import_setting setting = {
-            .variable = name, .text = text, .is_variable = true, .is_in_command = true};
-        (void)apply_setting(setup, setting, NULL, false);
     }
 }
 

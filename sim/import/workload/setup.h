@@ -112,6 +112,8 @@ void setup_add_problem(const struct import_workload_setup *setup, struct import_
                        const char *format, ...) IMPORT_PRINTF(3);
 /* Returns true if a missing source, an unknown image or the command may change the settings that the input shows. */
 bool setup_may_differ(const struct import_workload_setup *setup);
+/* Returns true if the container's command or arguments run `replisim node`, so that its options are in the input. */
+bool setup_runs_replisim_node(const struct import_workload_setup *setup);
 /* Both lookups return NULL if the key is unset. For setup_nonempty_setting, an empty value counts as unset too. */
 struct import_setting *setup_find_setting(const struct import_workload_setup *setup,
                                           const char *variable);
@@ -127,9 +129,9 @@ bool setup_flag_is_on(const struct import_workload_setup *setup, const char *var
 bool setup_flag_is_off(const struct import_workload_setup *setup, const char *variable);
 /* Returns the absolute form of a path that the program's configuration names. */
 const char *setup_absolute_path(const struct import_workload_setup *setup, const char *path);
-/* Returns the directory in which Arc stores its files. */
+/* Returns the directory in which the node stores its files. */
 const char *setup_data_directory(const struct import_workload_setup *setup);
-/* Returns false if the program is not Arc, or the input does not show where Arc stores its files. */
+/* Returns false if the input does not show where the node stores its files. */
 bool setup_knows_data_directory(const struct import_workload_setup *setup);
 
 /* ---- checks.c and probe.c -------------------------------------------------------------------- */

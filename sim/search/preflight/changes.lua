@@ -142,7 +142,7 @@ end
 
 local function shared_secret(site)
   local variable, workload = "ARC_CLUSTER_SHARED_SECRET", site.workload
-  if workload.settings[variable] or not site.model.is_arc then return end
+  if workload.settings[variable] then return end
   local name = site.model.application:gsub("[^%w.-]", "") .. "-shared-secret"
   local entry = { name = variable, valueFrom = { secretKeyRef = { name = name, key = "secret" } },
     value = patch.find(site.container.env, "name", variable) and NULL }
@@ -168,7 +168,7 @@ local function seeds(site)
       end
     end
   end
-  if #addresses == 0 or not setting(site, "SEEDS") then return end
+  if #addresses == 0 or not site.workload.settings.ARC_CLUSTER_SEEDS then return end
   return set(site, "SEEDS", table.concat(addresses, ","),
     "The seed addresses of @ do not lead to every pod that can admit a restarted one.")
 end
@@ -188,7 +188,7 @@ local function probe(site, name, path, cause)
   local old, is_arc = site.container[name] or {}, site.model.is_arc
   if (old.httpGet or {}).path == path then return end
   local address = site.workload.settings[is_arc and "ARC_SERVER_PORT" or "ARC_CLUSTER_CONTROL_ADDR"]
-  local port = (address and address.value or ""):match("%d+$") or is_arc and 8000 or 9300
+  local port = (address and address.value or ""):match("[1-9]%d*$") or is_arc and 8000 or 9300
   local fields = { [name] = {
     httpGet = { path = path, port = not old.httpGet and tonumber(port) or nil },
     exec = old.exec and NULL, tcpSocket = old.tcpSocket and NULL, grpc = old.grpc and NULL } }
@@ -269,6 +269,13 @@ end
 
 -- ---- Volumes ------------------------------------------------------------------------------------
 
+-- Returns the directory that has both the files and the Raft log, if the settings show one.
+local function data_root(site)
+  local directory = site.workload.volume.directory or ""
+  return directory:match("^(/app/data)/")
+    or not site.model.is_arc and directory:match("^(.+)/files$")
+end
+
 -- Corrects a volumeMount that is read-only, has a wrong name, or does not contain the files.
 local function volume_mount(site)
   local problem, index, key = problem_at(site, "^volumeMounts%.(%d+)%.(%a+)$")
@@ -285,10 +292,10 @@ local function volume_mount(site)
   elseif key == "name" and claim and not patch.find(mounts, "name", claim) then
     text = ("Give the volumeMount of @ the name of its claim, %s."):format(claim)
     fields = { volumeMounts = { { mountPath = old.mountPath, name = claim } } }
-  elseif key == "mountPath" and (site.workload.volume.directory or ""):find("^/app/data/") then
-    text = ("Mount the claim %s of @ at /app/data."):format(old.name)
+  elseif key == "mountPath" and data_root(site) then
+    text = ("Mount the claim %s of @ at %s."):format(old.name, data_root(site))
     fields = { volumeMounts = { { mountPath = old.mountPath, ["$patch"] = "delete" },
-      patch.merge(old, { mountPath = "/app/data" }) } }
+      patch.merge(old, { mountPath = data_root(site) }) } }
   elseif key == "mountPath" and tostring(old.mountPath):find("^/[%w/._-]+$") then
     text = ("Set ARC_STORAGE_LOCAL_PATH=%s/arc in @."):format(old.mountPath)
     fields = assignment(site, "ARC_STORAGE_LOCAL_PATH", old.mountPath .. "/arc")
@@ -301,9 +308,7 @@ local function volume_claim(site)
   if volume_mount(site) then return end
   local volume, size = site.workload.volume, claim_size(site)
   local name, index = volume.name or "files", patch.find(site.pod.volumes, "name", volume.name)
-  -- Arc keeps its Raft log in /app/data too.
-  local directory = volume.directory and volume.directory:gsub("^/app/data/.*", "/app/data")
-  local spec
+  local directory, spec = data_root(site) or volume.directory, nil
   if volume.kind == "emptyDir" or volume.kind == "ephemeral" then
     spec = pod_patch { volumes = { { name = name, ["$patch"] = "delete" } } }
   elseif volume.kind == "none" and directory and not index then
@@ -316,7 +321,8 @@ local function volume_claim(site)
   return { cause = "The files of @ are not on a volume claim, so each new pod starts without them.",
     at = index and "spec.template.spec.volumes." .. index or site.at .. ".volumeMounts",
     text = ("Give @ a volume claim of %s."):format(size), spec = spec, must_recreate = true,
-    caution = "Then delete the pods of @ one at a time, and let each new one copy all files." }
+    caution = "Then delete the pods of @ one at a time, and let each new one copy all files. \z
+      Begin with ordinal 0: Kubernetes may not recreate a pod while an earlier one has no claim." }
 end
 
 local function volume_size(site)
@@ -407,6 +413,7 @@ local function publish_addresses(site)
   return { object = index, at = "spec.publishNotReadyAddresses",
     cause = "The headless Service of @ lists only ready pods, so starting pods find no peers.",
     text = "Set publishNotReadyAddresses: true in the headless Service of @.",
+    caution = "Clients must use another Service, or they reach pods that are not ready.",
     spec = { publishNotReadyAddresses = true } }
 end
 

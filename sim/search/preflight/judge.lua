@@ -35,7 +35,6 @@ local judge = {}
 ---@field cause? string what is wrong at that place, if the sentence does not say so
 ---@field advice? string what to do if the finding has no patch
 ---@field command? string the shell command that `advice` describes
----@field variable? string the environment variable that keeps the pods from starting
 ---@field is_accepted? boolean --baseline lists this failure
 
 ---@class preflight.Violation an internal property that runs violated

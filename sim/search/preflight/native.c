@@ -18,19 +18,14 @@ static const struct preflight_host *host_of(lua_State *lua)
 
 static int import_objects(lua_State *lua)
 {
-    struct import_options options = *host_of(lua)->import_options;
     struct import_result result;
-    if (lua_isstring(lua, 2)) {
-        options.release = options.other_release = lua_tostring(lua, 2);
-    }
     lua_pushvalue(lua, 1);
     json_t *objects = sim_lua_to_json(lua);
-    json_t *model = import_model_of_objects(objects, &options, &result);
+    json_t *model = import_model_of_objects(objects, host_of(lua)->import_options, &result);
     sim_lua_push_json(lua, model);
-    lua_pushstring(lua, result.error);
     json_decref(model);
     json_decref(objects);
-    return 2;
+    return 1;
 }
 
 /* One call of native.run. */

@@ -21,7 +21,6 @@ local problems = require "sim.search.preflight.problems"
 ---@field ignored preflight.Note[]
 
 ---@class preflight.Setting
----@field key? string the name in `replisim describe`; nil if the setting is not simulated
 ---@field value? string nil if it is unknown, comes from a Secret, or may be a credential
 ---@field private_value? string a known value that `value` withholds; it may be compared, but never printed
 ---@field pair? string the Lua fragment "key = value", if the setting is simulated
@@ -33,7 +32,7 @@ local problems = require "sim.search.preflight.problems"
 ---@field name? string its name in `volumes` or `volumeClaimTemplates`
 ---@field bytes? integer nil if the manifests give no size
 ---@field is_pinned boolean it ties its pod to one Node
----@field directory? string where Arc stores its files, if the input shows that
+---@field directory? string where the node stores its files, if the input shows that
 
 ---@class preflight.Pod
 ---@field name string such as "arc-reader-1"; the pods of a Deployment are numbered in the same way
@@ -83,7 +82,7 @@ local problems = require "sim.search.preflight.problems"
 ---@field seed integer
 
 ---@class preflight.Native
----@field import_objects fun(objects: preflight.Object[], release?: string): table|false, string see native.import
+---@field import_objects fun(objects: preflight.Object[]): table|false see native.import
 --- Returns bytes, bytes a second or nanoseconds, or nil if the text is not a quantity of that kind.
 ---@field parse_quantity fun(kind: "size"|"rate"|"duration", text: string): integer?
 --- Runs the tasks on all cores, and returns their results (docs/results.md) in the same order. A worker that crashes or
@@ -95,12 +94,11 @@ local native = {}
 
 --- Returns the line of a field, or of its nearest parent that exists.
 ---@param object preflight.Object
----@param path string|(string|integer)[] such as "spec.template.spec.containers.1.image"; list indexes begin at 1
+---@param path string such as "spec.template.spec.containers.1.image"; list indexes begin at 1
 ---@return integer
 function native.line_of(object, path)
   local lines = object.lines or {}
-  ---@type string?
-  local key = type(path) == "table" and table.concat(path, ".") or tostring(path)
+  local key = path ---@type string?
   while key and not lines[key] do key = key:match("^(.*)%.") end
   return lines[key] or object.line
 end
@@ -133,15 +131,14 @@ end
 --- Imports the objects with the user's --release, --config, --select and similar options, so the model needs no further
 --- options to run. --release applies only to the images of the checked manifests, and --to-release to any other.
 ---@param objects preflight.Object[] a new object may lack `file` and `line`
----@param release? string overrides those options and the images
----@return preflight.Model?, string? the error has the form "FILE:LINE: cause"
-function native.import(objects, release)
+---@return preflight.Model? model nil if the importer refuses the objects
+function native.import(objects)
   local without_lines = {}
   for index, object in ipairs(objects) do
     without_lines[index] = { file = object.file, line = object.line, value = object.value }
   end
-  local document, cause = native.import_objects(without_lines, release)
-  if not document then return nil, cause end
+  local document = native.import_objects(without_lines)
+  if not document then return nil end
   document.objects = objects
   return native.complete_model(document)
 end

@@ -214,7 +214,7 @@ local function inspect_manifests(model, load, operation_name)
     if model.pod_count > 1 or not problem.text:find("^%a+ is off") then
       add("cannot_start", "/" .. problem.text:sub(1, 60):lower():gsub("%W+", "-"), {
         workload = problem.workload, file = problem.file, line = problem.line,
-        variable = problem.variable, advice = problem.remedy,
+        advice = problem.remedy,
         sentence = ("The pods of %s would not work as configured."):format(problem.workload),
         cause = (problem.text:gsub("^%l", string.upper)),
       })

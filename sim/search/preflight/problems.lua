@@ -1,4 +1,6 @@
 -- Finds the place in the manifests of each severe note of the importer.
+local patch = require "sim.search.preflight.patch"
+
 local problems = {}
 
 --- A reason why the pods of one workload would not start, would stay alone or would copy no files.
@@ -7,16 +9,9 @@ local problems = {}
 ---@field workload string
 ---@field file string
 ---@field line integer
----@field variable? string the environment variable of the last setting that the text names
 ---@field remedy string one sentence that says what to change
 ---@field field? string the path of the mistake: from the container, unless it begins with "spec."
 ---@field value? string the value that the field should have
-
-local function index_of_name(list, name)
-  for index, item in ipairs(type(list) == "table" and list or {}) do
-    if type(item) == "table" and item.name == name then return index end
-  end
-end
 
 --- Returns the variables of the settings that a note names, in forms such as ARC_CLUSTER_ROLE, cluster.role and
 --- raft_bootstrap.
@@ -36,7 +31,8 @@ local function find_variable(model, workload, variables, container_path)
   local controller = model.objects[workload.object]
   local container = controller.value.spec.template.spec.containers[workload.container_index]
   for index = #variables, 1, -1 do
-    local entry, key = index_of_name(container.env, variables[index]), "data." .. variables[index]
+    local entry = patch.find(container.env, "name", variables[index])
+    local key = "data." .. variables[index]
     if entry then return controller, container_path .. ".env." .. entry end
     for _, source in ipairs(model.objects) do
       if source.lines and source.lines[key] then return source, key end
@@ -66,7 +62,7 @@ local function locate_problem(model, workload, text, line_of)
   object = object or model.objects[workload.object]
   path = path or container_path .. "." .. (text:match("%l+Probe") or "name")
   return {
-    text = text, workload = workload.name, variable = variables[#variables],
+    text = text, workload = workload.name,
     file = object.file, line = line_of(object, path),
     remedy = details.remedy, field = details.field, value = details.value,
   }

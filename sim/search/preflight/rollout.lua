@@ -51,12 +51,6 @@ local function are_equal(left, right)
   return true
 end
 
-local function by_name(items)
-  local found = {}
-  for _, item in ipairs(items) do found[item.name] = item end
-  return found
-end
-
 --- Returns all simulated settings of a workload, so that those of the cluster cannot outlast its old pods.
 local function whole_config(workload)
   local fragments = {}
@@ -93,13 +87,25 @@ local function upgrade_cluster_keys(model, target)
   return keys
 end
 
+--- Returns the fields of claim templates in a form that is the same before and after the API server adds its defaults.
+local function normalize_claims(claims)
+  local normal = {}
+  for index, claim in ipairs(claims) do
+    local metadata, spec = claim.metadata or {}, claim.spec or {}
+    local size = tostring(((spec.resources or {}).requests or {}).storage)
+    normal[index] = { metadata.name, metadata.labels or {}, metadata.annotations or {},
+      spec.accessModes, spec.storageClassName, spec.selector, spec.volumeMode or "Filesystem",
+      native.parse_quantity("size", size) or size }
+  end
+  return normal
+end
+
 --- Returns the name of a field that the API server refuses to change.
-local function find_refused_field(old, new, old_spec, new_spec)
+local function find_refused_field(old_spec, new_spec)
   for key, default in pairs(IMMUTABLE_DEFAULTS) do
     local before, after = old_spec[key] or default, new_spec[key] or default
-    -- Claims that were read from a cluster have defaulted fields, so only what matters is compared.
-    if key == "volumeClaimTemplates" and #before > 0 and #after > 0 then
-      before, after = { #before, old.volume }, { #after, new.volume }
+    if key == "volumeClaimTemplates" then
+      before, after = normalize_claims(before), normalize_claims(after)
     end
     if not are_equal(before, after) then return key end
   end
@@ -111,7 +117,8 @@ local function describe_refusal(target, workload, field)
   local path = "spec." .. field
   local namespace = workload.namespace ~= "" and " --namespace " .. word(workload.namespace) or ""
   local rest = field == "volumeClaimTemplates"
-      and " Existing claims keep their size, so expand each of them too."
+      and " Existing claims keep their size, so expand each of them too. For a new claim, delete \z
+        the pods one at a time, beginning with ordinal 0."
     or field == "selector" and " Delete the old pods that the new selector does not match." or ""
   return {
     id = "upgrade/refused/" .. workload.name, operation = "upgrade", kind = "refused",
@@ -199,16 +206,15 @@ end
 ---@return preflight.Draft?, string?
 function rollout.draft_upgrade(context)
   local model, target = context.model, assert(context.target)
-  local old_workloads, new_workloads = by_name(model.workloads), by_name(target.workloads)
   local steps, rolled, fields, refusals = {}, {}, {}, {}
   for _, old in ipairs(model.workloads) do
-    local new, set = new_workloads[old.name], scenario.set(old)
+    local _, new = patch.find(target.workloads, "name", old.name)
+    local set = scenario.set(old)
     local old_spec = model.objects[old.object].value.spec
     local new_spec = new and target.objects[new.object].value.spec
-    local refused = new and old.kind == new.kind
-      and find_refused_field(old, new, old_spec, new_spec)
+    local refused = new and old.kind == new.kind and find_refused_field(old_spec, new_spec)
     local unsupported = new and find_unsupported_change(context, old, new, refused)
-    if unsupported then
+    if new and unsupported then
       local object = target.objects[new.object]
       return nil, ("%s:%d: a change of the %s of %s cannot be simulated%s"):format(object.file,
         object.line, unsupported, old.name, unsupported ~= "shared secret" and ""
@@ -219,7 +225,7 @@ function rollout.draft_upgrade(context)
     fields[old], changes = split_fields(old, not refused and new or old)
     if refused then
       refusals[#refusals + 1] = describe_refusal(target, new, refused)
-    elseif new and not (are_equal(old_spec.template, new_spec.template)
+    elseif new and new_spec and not (are_equal(old_spec.template, new_spec.template)
       and old.release == new.release and whole_config(old) == whole_config(new)) then
       steps[#steps + 1], rolled[#rolled + 1] = scenario.call(set .. ":rollout", changes), new
     else
@@ -227,7 +233,7 @@ function rollout.draft_upgrade(context)
     end
   end
   for _, new in ipairs(target.workloads) do
-    if not old_workloads[new.name] then
+    if not patch.find(model.workloads, "name", new.name) then
       local added = scenario.fields(new)
       added.nodes, added.config, added.release = nil, whole_config(new), scenario.quote(new.release)
       steps[#steps + 1] = scenario.controller(new, added)

@@ -237,7 +237,8 @@ local function pairs_of(singles, symptom)
   for _, single in ipairs(singles) do
     local first = single.steps[1].change
     is_done[first] = true
-    for _, pair in ipairs(extensions(single, symptom, (single.side_effect or symptom).kind, false)) do
+    local kind = (single.side_effect or symptom).kind
+    for _, pair in ipairs(extensions(single, symptom, kind, false)) do
       local second = pair.steps[2].change
       if not is_done[second] then
         found[#found + 1], pair.is_promising = pair, single.is_promising
@@ -256,8 +257,8 @@ local function describe_failure(state, symptom, candidates, has_fixes)
   end
   local control = symptom.control
   if control and not control.is_enough then
-    return { is_cut_short = true, is_rare = true, text = ("%s%d of %d fresh seeds show this, which \z
-      is too few to tell a fix from luck. Check again with --only %s --seeds %d."):format(
+    return { is_cut_short = true, is_rare = true, text = ("%s%d of %d fresh seeds show this, \z
+      which is too few to tell a fix from luck. Check again with --only %s --seeds %d."):format(
       has_fixes and "With the fixes above, " or "", control.failures, control.seeds,
       symptom.operation, 4 * control.seeds) }
   end
@@ -330,8 +331,10 @@ local function removed_by(state, fixed, lead)
   trial.run(state, jobs)
   for _, symptom in ipairs(state.open) do
     local job = symptom ~= lead and jobs[jobs[symptom]]
-    -- A rare symptom takes many runs, so it waits for its turn unless it has the same kind.
-    if job and (symptom.rate >= RARE or symptom.kind == lead.kind)
+    -- A rare symptom takes many runs, so it waits for its turn unless it has the same kind. One that
+    -- was too rare for its control could vanish by luck.
+    local is_testable = not symptom.control or symptom.control.is_enough
+    if job and is_testable and (symptom.rate >= RARE or symptom.kind == lead.kind)
       and not trial.failures(state, job)[symptom.id] then
       local seeds = trial.fresh_seeds(fixed, symptom, OTHER_SEEDS)
       local seed = trial.failing_seed(state, fixed, symptom, seeds)
@@ -400,7 +403,8 @@ local function add_unfixed(state, findings, candidates)
       and describe_failure(state, symptom, candidates[symptom], has_fixes)
     if no_fix then no_fix.defect = defect_of(state, symptom) end
     local key = ("%s %s %s %s"):format(symptom.seed and symptom.kind or symptom.id,
-      symptom.is_accepted, no_fix and no_fix.defect, no_fix and (no_fix.is_rare and "rare" or no_fix.is_cut_short))
+      symptom.is_accepted, no_fix and no_fix.defect,
+      no_fix and (no_fix.is_rare and "rare" or no_fix.is_cut_short))
     if groups[key] then
       table.insert(groups[key].symptoms, symptom)
     else

@@ -104,12 +104,14 @@ end
 
 --- Runs the unchanged candidate as a control, on fresh seeds, until it has shown the symptom CONTROL_FAILURES times. A
 --- useless change then passes as many seeds with a probability below 1/16. Returns false if the symptom is too rare.
+--- The control's rate replaces that of the table, which may rest on few seeds and precedes the fixes so far.
 ---@param work preflight.Work
 ---@param base preflight.Candidate
 ---@param symptom preflight.Symptom
 ---@return boolean
 function trial.control(work, base, symptom)
-  local control, count_max = { seeds = 0, failures = 0 }, math.max(CONTROL_SEEDS, #base.context.seeds)
+  local control = { seeds = 0, failures = 0 }
+  local count_max = math.max(CONTROL_SEEDS, #base.context.seeds)
   local seeds = trial.fresh_seeds(base, symptom, count_max)
   while control.failures < CONTROL_FAILURES and control.seeds < math.min(#seeds, count_max) do
     control.seeds = math.min(control.seeds + CHUNK, count_max)
@@ -118,7 +120,7 @@ function trial.control(work, base, symptom)
     control.failures = failure and #failure.failed_seeds or 0
   end
   control.is_enough = control.failures >= CONTROL_FAILURES
-  symptom.control = control
+  symptom.control, symptom.rate = control, control.failures / math.max(control.seeds, 1)
   return control.is_enough
 end
 
