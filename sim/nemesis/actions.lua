@@ -353,7 +353,7 @@ local function capture(self, node)
   for _ = 1, 2 do
     self.c:go(function()
       local seen = attacker:capture{ type = self.rng:pick(MESSAGE_TYPES) }
-      message = message or seen
+      if not seen.to:find("^attacker") then message = message or seen end
     end)
   end
   self:await(2 * self:period(), function() return message end)
