@@ -578,9 +578,21 @@ void sim_pod_cancel_boot(struct sim_pod *pod)
     }
 }
 
+/* A successor has no volume before its predecessor has ended, and then boots by itself. */
+static bool awaits_predecessor(const struct sim_pod *pod)
+{
+    for (size_t index = 0; pod->life == 0 && index < pod->world->pod_count; index += 1) {
+        const struct sim_pod *other = pod->world->pods[index];
+        if (other->successor == pod && !other->is_gone) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sim_pod_start(struct sim_pod *pod)
 {
-    if (pod->keeper == NULL) {
+    if (pod->keeper == NULL && !awaits_predecessor(pod)) {
         sim_pod_boot_at(pod, 0);
     }
 }

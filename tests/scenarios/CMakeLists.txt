@@ -44,7 +44,7 @@ endforeach()
 
 # In these scenarios a correct node looks faulty. No check may fail.
 foreach(name merged_file_removed_by_hand stop_behind_a_refusing_leader no_leader_to_learn_from
-    paused_during_a_presence_check load_follows_a_failover)
+    paused_during_a_presence_check load_follows_a_failover successor_started_early)
     seeds_test(scenarios.quiet.${name} tests/scenarios/quiet/${name}.lua 1 ${few} sim)
 endforeach()
 
