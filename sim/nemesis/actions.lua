@@ -102,7 +102,7 @@ action("rollout", "all pods are replaced, one at a time", { takes_down = true, i
   local is_volume_lost = options.volume ~= "keep"
   options.identity = options.identity or "new"
   for _, node in ipairs(self.rng:shuffle(self.c:nodes())) do
-    if self:exists(node) then
+    if node:ready("/ready") then -- It runs, and is not being replaced already.
       options.volume = is_volume_lost and self.native.may_lose_volume(node) and "lost" or "keep"
       local successor = node:replace(options)
       self:await(PATIENCE_S, function() return not node:ready() end)
@@ -215,10 +215,12 @@ action("restore_all", "all nodes go back to snapshots of their volumes, which lo
   local snapshots = {}
   for _, node in ipairs(self.c:nodes()) do snapshots[node] = node:snapshot_volume() end
   self.c:sleep(self:period())
+  -- A pod that is being replaced has a second process or volume, which would escape the restore.
+  local function is_restorable(node) return snapshots[node] and node:ready("/ready") end
+  if not self:await(PATIENCE_S, function()
+    return #self.draw.some(self.rng, self.c:nodes(), is_restorable) == #self.c:nodes()
+  end) then return false end
   local nodes = self.c:nodes()
-  if #self.draw.some(self.rng, nodes, function(n) return snapshots[n] end) < #nodes then
-    return false
-  end
   for _, node in ipairs(nodes) do node:kill() end
   for _, node in ipairs(nodes) do node:restore_volume(snapshots[node]) end
   for _, node in ipairs(nodes) do node:start() end
