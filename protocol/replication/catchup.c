@@ -7,7 +7,7 @@
 #define BARRIER_RETRY_NS (1 * RP_NS_PER_S)
 /* A repeated barrier has at least this time limit. */
 #define BARRIER_REPEAT_MIN_NS (10 * RP_NS_PER_S)
-#define ACTION_MAX       8
+#define ACTION_MAX            8
 
 enum walk_state {
     WALK_NEW,
