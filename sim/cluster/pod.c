@@ -373,6 +373,7 @@ int sim_pod_put(struct sim_pod *pod, struct rp_view path, uint64_t size_bytes)
     struct sim_world *world = pod->world;
     sim_body_key key =
         sim_body_key_make(world->spec.seed, rp_view_text("put"), ++world->run->flush_number, false);
+    sim_truth_put(world->truth, path, key, size_bytes);
     return sim_store_put(pod->store, path, key, size_bytes, sim_clock_wall(pod->clock));
 }
 

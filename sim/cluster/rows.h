@@ -16,6 +16,7 @@ struct sim_version {
     uint64_t length_bytes;
     uint64_t origin_pod;   /* the pod's number */
     uint64_t repeat_count; /* later flushes of the same bytes under the same path */
+    uint64_t flusher_bits; /* the pods that flushed it, by their numbers modulo 64 */
     /* False if a member registered this version directly, without a flush. */
     bool is_known;
     bool was_registered;      /* the version was registered at some time */

@@ -25,6 +25,12 @@ struct version_record {
     uint8_t sha256[];
 };
 
+struct put_file {
+    struct put_file *former; /* the previous one of this path, or NULL */
+    sim_body_key key;
+    uint64_t length_bytes;
+};
+
 struct sim_truth {
     struct sim_world *world;
     const struct rp_alloc *alloc;
@@ -35,9 +41,10 @@ struct sim_truth {
     bool has_sources;                    /* some version was made from others */
     struct sim_dense latest_of, file_of; /* the same by number of the path; borrowed */
     struct sim_alloc_scope rows;         /* all of them, and who holds them */
-    struct rp_view command;              /* that is being applied; empty: none */
-    const struct rp_command *decoded;    /* the same, once somebody asked what is in it */
-    size_t operation_next;               /* in it: those before have been heard of */
+    struct sim_dense puts;  /* the latest put_file by number of the path, allocated in `rows` */
+    struct rp_view command; /* that is being applied; empty: none */
+    const struct rp_command *decoded; /* the same, once somebody asked what is in it */
+    size_t operation_next;            /* in it: those before have been heard of */
     size_t registered_count;
     size_t gone_count;   /* registered, and on no disk */
     uint64_t last_index; /* of the last command taken over */
@@ -149,6 +156,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     if (known != NULL) { /* the same bytes under the same name again, maybe by somebody else */
         known->origin_pod = sim_pod_number(flushed->pod);
         known->repeat_count += 1;
+        known->flusher_bits |= UINT64_C(1) << (known->origin_pod % 64);
         return 0;
     }
     struct version_record *record =
@@ -160,12 +168,51 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
         .key = flushed->key,
         .length_bytes = flushed->length_bytes,
         .origin_pod = sim_pod_number(flushed->pod),
+        .flusher_bits = UINT64_C(1) << (sim_pod_number(flushed->pod) % 64),
         .is_known = true,
     };
     sim_loss_version(&record->version.copies, flushed->pod, SIM_LOSS_ABSENT);
     give_rows(truth, record, flushed);
     add_version(truth, record);
     return 0;
+}
+
+static struct put_file *latest_put(const struct sim_truth *truth, struct rp_view path)
+{
+    return sim_dense_get(&truth->puts, sim_paths_get(truth->paths, path)->number);
+}
+
+void sim_truth_put(struct sim_truth *truth, struct rp_view path, sim_body_key key,
+                   uint64_t length_bytes)
+{
+    struct put_file *put = sim_allocate(&truth->rows.alloc, sizeof *put);
+    *put = (struct put_file){latest_put(truth, path), key, length_bytes};
+    sim_dense_put(&truth->rows.alloc, &truth->puts, sim_paths_get(truth->paths, path)->number, put);
+}
+
+bool sim_truth_was_put(const struct sim_truth *truth, struct rp_view path)
+{
+    return latest_put(truth, path) != NULL;
+}
+
+/* Makes a version of a file that the scenario has put on the disk and that the node recovers (behaviour.md 2). */
+static void adopt_put_file(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path)
+{
+    const struct sim_content *content = sim_store_content(sim_pod_store(pod), path);
+    const struct put_file *put = content == NULL ? NULL : latest_put(truth, path);
+    while (put != NULL && !sim_content_is(content, put->key, put->length_bytes)) {
+        put = put->former;
+    }
+    if (put != NULL) {
+        char sha256[RP_SHA256_HEX];
+        sim_content_sha256(content, sha256);
+        const struct sim_flushed flushed = {.path = path,
+                                            .sha256 = rp_view_make(sha256, sizeof sha256),
+                                            .key = put->key,
+                                            .length_bytes = put->length_bytes,
+                                            .pod = pod};
+        RP_ASSERT(sim_truth_flushed(truth, &flushed) == 0);
+    }
 }
 
 const struct sim_version *sim_truth_next_version(const struct sim_truth *truth, size_t *cursor)
@@ -522,6 +569,9 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
                        const struct rp_observation *observation)
 {
     if (observation->kind == RP_SEE_FLUSH_QUEUED) {
+        if (version_of(truth, observation->path, observation->sha256) == NULL) {
+            adopt_put_file(truth, pod, observation->path);
+        }
         on_accepted(truth, observation);
         return;
     }

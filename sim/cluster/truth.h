@@ -43,6 +43,10 @@ struct sim_flushed {
     size_t source_count;
 };
 RP_MUST_USE int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed);
+/* Records a file that the scenario has put on a disk. It counts as a flush once a node queues its registration. */
+void sim_truth_put(struct sim_truth *truth, struct rp_view path, sim_body_key key,
+                   uint64_t length_bytes);
+bool sim_truth_was_put(const struct sim_truth *truth, struct rp_view path);
 /* NULL: no flush ever made it. */
 const struct sim_version *sim_truth_version(const struct sim_truth *truth, struct rp_view path,
                                             struct rp_view sha256);

@@ -58,13 +58,24 @@ static bool is_known(struct check_pod *pod, struct rp_view path)
            check_entry(pod, path) != NULL || check_reconcile_is_running(pod);
 }
 
-/* What an orderly stop left unregistered, the next life looks for on its disk (behaviour.md 2). */
+/* Returns true for database/measurement/year/month/day/hour/name.parquet. */
+static bool has_flush_layout(struct rp_view path)
+{
+    size_t slash_count = 0;
+    for (size_t index = 0; index < path.length_bytes; index += 1) {
+        slash_count += path.bytes[index] == '/';
+    }
+    return slash_count == 6 && ends_in(path, ".parquet");
+}
+
+/* Recovery reads unregistered flushes, and other files that look like one (behaviour.md 2). */
 static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
                           struct rp_view path)
 {
     return call != SIM_STORE_CALL_REMOVE &&
            check_traits(pod)->registration == RP_REGISTER_UNTIL_SEEN &&
-           sim_truth_was_flushed(CHECK_TRUTH(pod), path);
+           (sim_truth_was_flushed(CHECK_TRUTH(pod), path) ||
+            (sim_truth_was_put(CHECK_TRUTH(pod), path) && has_flush_layout(path)));
 }
 
 /* A compaction's record has a name that is never registrable; whoever keeps one has outputs that are

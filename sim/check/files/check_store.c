@@ -180,9 +180,16 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
     }
 }
 
-static bool is_own_flush(const struct check_pod *pod, const struct sim_version *version)
+/* Several writers may flush the same version, when a client repeats its request. Each may also pull it. */
+static bool is_own_flush(struct check_pod *pod, const struct sim_version *version)
 {
-    return version != NULL && version->is_known && version->origin_pod == sim_pod_number(pod->pod);
+    if (version == NULL || !version->is_known) {
+        return false;
+    }
+    uint64_t number = sim_pod_number(pod->pod);
+    const struct check_path *record = check_path_find(pod, version->path);
+    return version->origin_pod == number || ((version->flusher_bits >> (number % 64) & 1) != 0 &&
+                                             (record == NULL || !record->is_publishing));
 }
 
 static bool is_expected(struct check_pod *pod, struct rp_view path, struct rp_view sha256,

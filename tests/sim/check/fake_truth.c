@@ -62,6 +62,13 @@ bool sim_truth_was_flushed(const struct sim_truth *truth, struct rp_view path)
     return false;
 }
 
+bool sim_truth_was_put(const struct sim_truth *truth, struct rp_view path)
+{
+    (void)truth;
+    (void)path;
+    return false;
+}
+
 bool sim_truth_shares_rows(const struct sim_truth *truth, struct rp_view path)
 {
     for (size_t row = 0; row < truth->version_count; row += 1) {

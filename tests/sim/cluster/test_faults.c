@@ -63,6 +63,8 @@ static const char *const stories[] = {
     "stand_in_removed_under_a_check",
     "successors_without_a_majority",
     "../../../scenarios/consensus/forced_before_a_merge has_output=false",
+    "registration story=put",
+    "registration story=two_writers",
     "written_over",
     "written_over identity=new",
     "stuck_in_backoff",
