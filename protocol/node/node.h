@@ -206,6 +206,8 @@ struct rp_node_inspection {
     /* Nothing queued, active, in flight or awaited: at rest (invariants.md, quiescence). Health
      * checks, heartbeats, discovery and an unneeded rescan do not count. */
     bool is_idle;
+    /* The node would be idle but for its scrub or a scheduled reconciliation. */
+    bool has_only_periodic_work;
     uint64_t cluster_id;          /* 0: the cluster has none yet (behaviour.md 17.1) */
     uint64_t query_refused_count; /* by the gate, in this life */
     bool is_missing_any;          /* a rescan is pending because something is missing */

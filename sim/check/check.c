@@ -238,12 +238,12 @@ static bool is_judged(struct check_pod *pod)
            !sim_world_is_outside(pod->checks->world, pod->pod);
 }
 
-void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end)
+void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end,
+                     bool (*await_idle)(struct sim_pod *pod))
 {
-    struct check_idle rest = {.is_late = end == SIM_REST_LATE,
-                              .is_live = end != SIM_REST_EXCUSED,
-                              .entry_budget = ENTRY_BUDGET};
+    struct check_idle rest = {.is_live = end != SIM_REST_EXCUSED, .entry_budget = ENTRY_BUDGET};
     for (struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        rest.is_late = end == SIM_REST_LATE || (await_idle != NULL && !await_idle(pod->pod));
         if (is_judged(pod)) {
             rp_node_inspect(sim_pod_node(pod->pod), &rest.inspection);
             rest.missing_count = sim_truth_missing_count(sim_world_truth(checks->world), pod->pod);

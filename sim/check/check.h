@@ -28,8 +28,10 @@ void sim_checks_disable(struct sim_checks *checks, enum sim_property property);
 /* For the cluster (sim/cluster/world_state.h): what happens in it. */
 extern const struct sim_check_port SIM_CHECK_PORT;
 
-/* At quiescence, or when it did not come. */
-void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end);
+/* Runs the checks at quiescence, or when it did not come. `await_idle`, which may be NULL, is called before each pod is
+ * checked. It may advance the simulation, and returns false if that pod has not become idle in time. */
+void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end,
+                     bool (*await_idle)(struct sim_pod *pod));
 /* After the stop of everything, while pods' resources can still be counted. */
 void sim_checks_end(struct sim_checks *checks);
 /* No node of the run is left, and so many blocks of their memory are. */

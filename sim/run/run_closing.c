@@ -11,6 +11,8 @@
  * again, because a restart hides many defects of liveness; stop of all, check. */
 
 #define REST_POLL_NS RP_NS_PER_S
+/* A scrub pauses for at least this long between two files. */
+#define PAUSE_POLL_NS RP_NS_PER_MS
 /* T_conv grows with the square of what can go wrong in a big cluster; nobody waits for days. */
 #define REST_BOUND_NS (2 * 60 * 60 * RP_NS_PER_S)
 #define GRACE_NS      (30 * RP_NS_PER_S)
@@ -83,7 +85,7 @@ static enum quiet judge_pod(struct sim_pod *pod)
     if (may_find_more) { /* a rescan is pending: will it find anything? */
         return waits_for_file(pod->world, pod) ? BUSY : BUSY_IN_VAIN;
     }
-    return inspection.is_idle ? QUIET : BUSY;
+    return inspection.is_idle || inspection.has_only_periodic_work ? QUIET : BUSY;
 }
 
 /* The busiest of all. */
@@ -167,6 +169,32 @@ static bool come_to_rest(struct sim_run *run)
     return false;
 }
 
+static bool has_only_periodic_work(struct sim_pod *pod)
+{
+    struct rp_node_inspection inspection = {0};
+    if (pod->state == SIM_POD_UP) {
+        rp_node_inspect(pod->node, &inspection);
+    }
+    return inspection.has_only_periodic_work;
+}
+
+/* Several checks need an idle node, and the scrubs of all nodes may never pause at once. So each node is checked in a
+ * pause of its own, after any work that the periodic work has caused. */
+static bool await_pause_of_periodic_work(struct sim_pod *pod)
+{
+    struct sim_run *run = pod->world->run;
+    if (!has_only_periodic_work(pod)) {
+        return true;
+    }
+    const rp_time_ns end_ns = begin_rest(run).end_ns;
+    while (has_only_periodic_work(pod) || judge_run(run) == BUSY) {
+        if (sim_run_now(run) >= end_ns || !sim_run_until(run, sim_run_now(run) + PAUSE_POLL_NS)) {
+            return run->is_interrupted;
+        }
+    }
+    return true;
+}
+
 static void rest_and_check(struct sim_run *run)
 {
     bool is_quiet = come_to_rest(run);
@@ -175,7 +203,9 @@ static void rest_and_check(struct sim_run *run)
         enum sim_rest_end end =
             is_quiet || judge_world(world) == QUIET ? SIM_REST_QUIET : SIM_REST_LATE;
         sim_recover_note(world);
-        sim_checks_rest(world->checks, can_have_leader(world) ? end : SIM_REST_EXCUSED);
+        end = can_have_leader(world) ? end : SIM_REST_EXCUSED;
+        sim_checks_rest(world->checks, end,
+                        end == SIM_REST_QUIET ? await_pause_of_periodic_work : NULL);
     }
 }
 

@@ -329,17 +329,21 @@ int rp_node_start(struct rp_node *node)
 
 /* ---- Inspection ------------------------------------------------------------------------------------ */
 
-bool rp_node_is_idle(const struct rp_node *node)
+static bool is_idle_besides_periodic_work(const struct rp_node *node)
 {
-    if (node->manifest == NULL) {
-        return true;
-    }
     return node_pull_is_idle(node) && node_walk_is_idle(node) && node_lost_is_idle(node) &&
            node_flush_is_idle(node) && node_propose_is_idle(node) && node_delete_is_idle(node) &&
-           node_leftovers_is_idle(node) && node_scrub_is_idle(node) && node_vouch_is_idle(node) &&
-           node_compact_is_idle(node) && node_reconcile_is_idle(node) &&
-           !rp_timer_is_armed(&node->work_timer) && node_membership_is_idle(node) &&
-           node_progress_is_idle(node) && !rp_timer_is_armed(&node->repair_timer);
+           node_leftovers_is_idle(node) && !node_scrub_is_requested(node) &&
+           node_vouch_is_idle(node) && node_compact_is_idle(node) &&
+           !node_reconcile_is_requested(node) && !rp_timer_is_armed(&node->work_timer) &&
+           node_membership_is_idle(node) && node_progress_is_idle(node) &&
+           !rp_timer_is_armed(&node->repair_timer);
+}
+
+bool rp_node_is_idle(const struct rp_node *node)
+{
+    return node->manifest == NULL || (is_idle_besides_periodic_work(node) &&
+                                      node_scrub_is_idle(node) && node_reconcile_is_idle(node));
 }
 
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)
@@ -371,6 +375,8 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->is_joined = node->is_joined;
     inspection_out->cluster_id = node_folder_cluster_id(node);
     inspection_out->is_idle = rp_node_is_idle(node);
+    inspection_out->has_only_periodic_work =
+        !inspection_out->is_idle && is_idle_besides_periodic_work(node);
     inspection_out->query_refused_count = node_query_refused_count(node);
     inspection_out->is_missing_any = rp_puller_is_missing_any(node_puller(node));
     inspection_out->is_rescan_due = rp_puller_is_rescan_due(node_puller(node));

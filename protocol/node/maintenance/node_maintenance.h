@@ -12,6 +12,8 @@ extern const struct node_part NODE_SCRUB_PART;
 void node_scrub_start(struct rp_node *node);
 void node_scrub_stop(struct rp_node *node);
 bool node_scrub_is_idle(const struct rp_node *node);
+/* Returns true while a file is verified for rp_node_scrub, and not because its turn has come. */
+bool node_scrub_is_requested(const struct rp_node *node);
 
 /* Removes what earlier processes left on the disk. */
 extern const struct node_part NODE_LEFTOVERS_PART;
@@ -43,6 +45,8 @@ void node_reconcile_start(struct rp_node *node);
 void node_reconcile_run(struct rp_node *node);
 void node_reconcile_stop(struct rp_node *node);
 bool node_reconcile_is_idle(const struct rp_node *node);
+/* Returns true while a caller waits for a run. */
+bool node_reconcile_is_requested(const struct rp_node *node);
 /* Called from within apply. Cancels a pending removal of that path. */
 void node_reconcile_registered(struct rp_node *node, struct rp_view path);
 

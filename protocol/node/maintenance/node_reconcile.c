@@ -439,7 +439,12 @@ void node_reconcile_stop(struct rp_node *node)
 
 bool node_reconcile_is_idle(const struct rp_node *node)
 {
-    return rp_reconcile_is_idle(node->reconcile->machine) && node->reconcile->waiting == NULL;
+    return rp_reconcile_is_idle(node->reconcile->machine);
+}
+
+bool node_reconcile_is_requested(const struct rp_node *node)
+{
+    return node->reconcile->waiting != NULL;
 }
 
 static int make_machine(struct node_reconcile *reconcile)

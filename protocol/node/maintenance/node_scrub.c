@@ -291,6 +291,11 @@ bool node_scrub_is_idle(const struct rp_node *node)
     return node->scrub->entry == NULL && !node->scrub->names_call.is_in_flight;
 }
 
+bool node_scrub_is_requested(const struct rp_node *node)
+{
+    return node->scrub->entry != NULL && node->scrub->is_hurried;
+}
+
 static int init_part(struct rp_node *node, void *state)
 {
     struct node_scrub *scrub = state;
