@@ -447,12 +447,12 @@ void rp_node_propose(struct rp_node *node, struct rp_node_proposal *proposal,
                      struct rp_view command)
 {
     struct node_proposals *proposals = node->proposals;
+    bool is_accepted =
+        node->phase == NODE_RUNNING || (node->phase == NODE_STOPPING && !proposals->is_stopped);
     struct node_pending_proposal *pending =
-        node->phase == NODE_RUNNING || node->phase == NODE_STOPPING
-            ? rp_allocate_zeroed(node->ports.alloc, sizeof *pending)
-            : NULL;
+        is_accepted ? rp_allocate_zeroed(node->ports.alloc, sizeof *pending) : NULL;
     if (pending == NULL) {
-        int error = node->phase == NODE_RUNNING ? RP_ERR_NOMEM : RP_ERR_STOPPED;
+        int error = is_accepted ? RP_ERR_NOMEM : RP_ERR_STOPPED;
         answer(proposal, error, "", rp_strerror(error));
         return;
     }
@@ -504,6 +504,7 @@ void node_propose_rename(struct rp_node *node)
 void node_propose_stop(struct rp_node *node)
 {
     struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_CANCEL_ALL};
+    node->proposals->is_stopped = true;
     step_forward(node, &event);
     node_link_close(&node->proposals->link);
     node_disarm(node, &node->proposals->forward_timer);

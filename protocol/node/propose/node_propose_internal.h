@@ -12,6 +12,7 @@ struct node_proposals {
     /* The search for concluded proposals starts here, because no newer one is concluded. NULL if none is. */
     struct node_pending_proposal *newest_done;
     uint64_t next_request;
+    bool is_stopped;              /* new proposals are refused, since nothing would cancel them */
     struct rp_timer answer_timer; /* delivers answers outside the caller's stack */
     struct rp_forward_client *forward;
     struct node_link link;
