@@ -82,7 +82,7 @@ static const struct row ROWS[] = {
              "address under which peers reach the node"),
     ROW_S("health_check_interval", health_check_interval_ns, "5",
           "time between heartbeats, and between health checks"),
-    ROW_S("health_check_timeout", health_check_timeout_ns, "3", "time limit of one heartbeat"),
+    ROW_UNUSED("health_check_timeout", "3"),
     ROW_COUNT("unhealthy_threshold", unhealthy_threshold, "3", 1000000,
               "failed checks after which a peer is unhealthy; after twice as many it is dead"),
     ROW_UNUSED("heartbeat_interval", "1"),

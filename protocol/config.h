@@ -15,7 +15,7 @@ struct rp_config {
     char *node_id, *role, *cluster_name;
     char *seeds; /* comma list of host:port */
     char *coordinator_addr, *advertise_addr;
-    rp_time_ns health_check_interval_ns, health_check_timeout_ns;
+    rp_time_ns health_check_interval_ns;
     uint32_t unhealthy_threshold;
     char *raft_data_dir, *raft_bind_addr, *raft_advertise_addr;
     bool is_raft_bootstrap;

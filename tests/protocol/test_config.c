@@ -62,7 +62,6 @@ TEST(defaults_are_the_documented_ones)
     ck_assert_str_eq(config.raft_bind_addr, ":9200");
     ck_assert_str_eq(config.shared_secret, "");
     ck_assert_uint_eq(config.health_check_interval_ns, 5 * RP_NS_PER_S);
-    ck_assert_uint_eq(config.health_check_timeout_ns, 3 * RP_NS_PER_S);
     ck_assert_uint_eq(config.unhealthy_threshold, 3);
     ck_assert_uint_eq(config.raft_election_timeout_ns, RP_NS_PER_S);
     ck_assert_uint_eq(config.raft_heartbeat_timeout_ns, 500 * RP_NS_PER_MS);
