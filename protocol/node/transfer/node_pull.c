@@ -435,9 +435,10 @@ bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
     return true;
 }
 
+/* The local copy has turned out to be the wrong one, so a node that is not ready yet waits for this pull. */
 static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
 {
-    node_pull_announce(node, entry, RP_ANNOUNCE_APPLIED);
+    node_pull_announce(node, entry, RP_ANNOUNCE_SCRUB);
     node_kick(node);
 }
 

@@ -36,6 +36,7 @@ struct node_download {
     size_t peer_id_bytes; /* who sent them, and alone may go on */
     bool is_promising;    /* it is only slow, and no other would be sooner: it is asked first */
     bool has_moved;       /* in this pull: the next one may begin at once */
+    bool was_broken_off;  /* a peer has ended a body early */
     uint64_t rival_bytes; /* what the peer that was left before it sent in one try; 0: none was */
 };
 

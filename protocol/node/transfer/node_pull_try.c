@@ -490,6 +490,16 @@ static void judge_peer(struct node_worker *worker, const struct rp_fetch_action 
     }
 }
 
+/* behaviour.md 7.6: one body that breaks off suggests a failed peer, so the next one is asked. From the second on, the
+ * likely cause is the peers' replication_serve_timeout_ms, and starting again at each peer would never finish. */
+static bool is_broken_off_again(struct node_worker *worker, const struct rp_fetch_action *action)
+{
+    bool is_broken_off = action->class == RP_FETCH_CLASS_BODY_STREAM && action->sunk_bytes > 0;
+    bool is_again = is_broken_off && worker->progress.was_broken_off;
+    worker->progress.was_broken_off = worker->progress.was_broken_off || is_broken_off;
+    return is_again;
+}
+
 static void on_client_finish(struct node_worker *worker, const struct rp_fetch_action *action)
 {
     see_fetch_end(worker, action);
@@ -498,7 +508,7 @@ static void on_client_finish(struct node_worker *worker, const struct rp_fetch_a
         worker->node->traits->presence == RP_PRESENT_VERIFIED && !worker->node->is_stopping) {
         node_ask_report(&worker->report, worker->entry, node_try_peer(worker));
     }
-    worker->has_run_out = is_out_of_time(worker, action);
+    worker->has_run_out = is_out_of_time(worker, action) || is_broken_off_again(worker, action);
     node_disarm(worker->node, &worker->fetch.timer);
     node_try_finished(worker, action->outcome, action->class, is_body_begun(worker));
 }

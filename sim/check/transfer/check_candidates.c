@@ -65,7 +65,7 @@ static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 }
 
 /* A wrong checksum ends the attempt, but `current` asks that peer last from then on (behaviour.md 7.4). A download
- * that ran out of time ends it too, because it will be resumed at the same peer (7.6). */
+ * that ran out of time, here or at the peer, ends it too, because it will be resumed at the same peer (7.6). */
 static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
@@ -78,7 +78,9 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
         pull->may_skip_peers |=
             traits->after_mismatch != RP_MISMATCH_DEMOTES_PEER || peer != pull->mismatch_sender;
         pull->mismatch_sender = peer;
-    } else if (seen->error == RP_ERR_TIMEOUT || seen->error == RP_ERR_CANCELLED) {
+    } else if (seen->error == RP_ERR_TIMEOUT || seen->error == RP_ERR_CANCELLED ||
+               (seen->value2 > 0 &&
+                rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_BODY_STREAM)))) {
         pull->may_skip_peers |= traits->resume == RP_RESUME_SAME_PEER && peer == pull->sender;
     }
 }
