@@ -76,6 +76,10 @@ bool sim_pod_is_kept(const struct sim_pod *pod); /* a kubelet decides when it st
 void sim_pod_set_release(struct sim_pod *pod, enum rp_release release); /* from the next life on */
 void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config);
 void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns);
+/* Returns false if the process is not frozen. Otherwise `run` is called from an event when it thaws or ends, before its
+ * overdue timers, like a request that has waited in a socket. */
+bool sim_pod_defer_if_frozen(struct sim_pod *pod, void (*run)(void *context, uint64_t argument),
+                             void *context);
 
 struct sim_replace_spec {
     bool is_new_identity;

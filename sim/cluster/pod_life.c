@@ -404,6 +404,26 @@ static void tell_soon(struct sim_world *world, const struct sim_wait *wait)
     (void)sim_event_queue_add(world->queue, 0, SIM_EVENT_POD, tell_wait, told, 0);
 }
 
+bool sim_pod_defer_if_frozen(struct sim_pod *pod, sim_event_fn run, void *context)
+{
+    if (sim_pod_state(pod) != SIM_POD_PAUSED) {
+        return false;
+    }
+    *SIM_APPEND_IN(&pod->world->held.alloc, pod->deferred, pod->deferred_count, pod->deferred_max) =
+        (struct sim_deferred){run, context};
+    return true;
+}
+
+static void unfreeze(struct sim_pod *pod)
+{
+    pod->is_frozen = false;
+    for (size_t row = 0; row < pod->deferred_count; row += 1) {
+        (void)sim_world_after(pod->world, 0, SIM_EVENT_WORKLOAD, pod->deferred[row].run,
+                              pod->deferred[row].context, 0);
+    }
+    pod->deferred_count = 0;
+}
+
 static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
 {
     struct sim_world *world = pod->world;
@@ -445,7 +465,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
         sim_pod_publish(pod, "");
     }
     pod->state = SIM_POD_DOWN;
-    pod->is_frozen = false;
+    unfreeze(pod);
     pod->is_stopped = false;
     pod->stop_at_event = 0;
     note_state(pod);
@@ -703,7 +723,7 @@ void sim_pod_thaw(struct sim_pod *pod)
     if (!pod->is_frozen) {
         return;
     }
-    pod->is_frozen = false;
+    unfreeze(pod);
     if (pod->state == SIM_POD_DOWN) {
         return;
     }

@@ -2,7 +2,8 @@
  * meanwhile.
  *
  * A disk request that follows hashing reaches the disk when the hashing is done. Not modelled: bytes that the node
- * sends in the same step leave at once, and the scenario's commands (a flush, a stop) arrive at once. */
+ * sends in the same step leave at once, and the scenario's commands arrive at once. Only flushes, proposals,
+ * reconciliations and stops wait for a frozen process. */
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/line.h"
 

@@ -56,6 +56,11 @@ struct sim_raft_connection {
 };
 #define SIM_RAFT_CONNECTION_MAX 16
 
+struct sim_deferred {
+    sim_event_fn run;
+    void *context;
+};
+
 struct sim_pod {
     struct sim_world *world;
     struct check_pod *checked; /* the checkers' record of this pod; borrowed */
@@ -142,6 +147,8 @@ struct sim_pod {
     struct rp_node *node;
     struct sim_wait *waits; /* callbacks to run when the current process ends */
     size_t wait_count, wait_max;
+    struct sim_deferred *deferred; /* requests that wait for a frozen process */
+    size_t deferred_count, deferred_max;
 
     /* The pod's hostile behaviour, which survives restarts. */
     bool is_hostile, was_hostile;
@@ -155,8 +162,8 @@ struct sim_pod {
         struct sim_rng random;
         sim_event end_event;
         uint64_t failed_life, failed_event; /* the pod's counters at the last failure */
-        bool was_set;               /* at any time in this run */
-        struct rp_entry_pool *pool; /* owned, or NULL */
+        bool was_set;                       /* at any time in this run */
+        struct rp_entry_pool *pool;         /* owned, or NULL */
     } memory_fault;
 
     /* The pull counters, summed over the pod's earlier processes. */

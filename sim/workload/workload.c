@@ -102,12 +102,9 @@ static void resume(void *context, uint64_t argument)
     flush_next(context);
 }
 
-/* For how long a file is offered again that cannot be stored now. A pause ends by itself. */
+/* For how long a file is offered again that cannot be stored now. */
 static rp_time_ns patience_of(const struct sim_flush *flush, int error)
 {
-    if (flush->pod->state == SIM_POD_PAUSED) {
-        return RP_TIME_NEVER;
-    }
     return error == RP_ERR_FULL && flush->spec.patience_ns < FULL_WAIT_NS ? FULL_WAIT_NS
                                                                           : flush->spec.patience_ns;
 }
@@ -290,6 +287,9 @@ static void flush_next(struct sim_flush *flush)
         return;
     }
     struct sim_pod *pod = flush->pod;
+    if (sim_pod_defer_if_frozen(pod, resume, flush)) {
+        return;
+    }
     if (!flush->is_refused) {
         name_file(flush);
         make_body(flush);
@@ -476,6 +476,10 @@ struct sim_deletion {
     struct rp_node_proposal proposal;
     struct sim_propose_wait wait;
     struct sim_propose_result result;
+    struct sim_pod *pod;
+    uint64_t life; /* of the process that the command was sent to */
+    size_t command_bytes;
+    uint8_t command[];
 };
 
 static void tell_deletion(void *context, uint64_t argument)
@@ -506,10 +510,12 @@ static void on_proposed(struct rp_node_proposal *proposal, int error)
     end_deletion(proposal->context, error, proposal->code, proposal->text);
 }
 
-static struct sim_deletion *deletion_new(struct sim_world *world,
+static struct sim_deletion *deletion_new(struct sim_world *world, struct rp_view command,
                                          const struct sim_propose_wait *wait)
 {
-    struct sim_deletion *deletion = sim_world_hold(world, sizeof *deletion);
+    struct sim_deletion *deletion = sim_world_hold(world, sizeof *deletion + command.length_bytes);
+    deletion->command_bytes = command.length_bytes;
+    rp_view_copy(deletion->command, command);
     deletion->world = world;
     deletion->wait = wait != NULL ? *wait : (struct sim_propose_wait){0};
     deletion->proposal.done = on_proposed;
@@ -517,16 +523,26 @@ static struct sim_deletion *deletion_new(struct sim_world *world,
     return deletion;
 }
 
+static void submit_command(void *context, uint64_t argument)
+{
+    struct sim_deletion *deletion = context;
+    struct sim_pod *pod = deletion->pod;
+    (void)argument;
+    if (pod->node == NULL || pod->life != deletion->life) {
+        end_deletion(deletion, RP_ERR_STOPPED, "", "the node is down");
+    } else if (!sim_pod_defer_if_frozen(pod, submit_command, deletion)) {
+        rp_node_propose(pod->node, &deletion->proposal,
+                        rp_view_make(deletion->command, deletion->command_bytes));
+    }
+}
+
 void sim_workload_propose(struct sim_pod *pod, struct rp_view command,
                           const struct sim_propose_wait *wait)
 {
-    struct sim_world *world = pod->world;
-    struct sim_deletion *deletion = deletion_new(world, wait);
-    if (pod->node == NULL) {
-        end_deletion(deletion, RP_ERR_STOPPED, "", "the node is down");
-        return;
-    }
-    rp_node_propose(pod->node, &deletion->proposal, command);
+    struct sim_deletion *deletion = deletion_new(pod->world, command, wait);
+    deletion->pod = pod;
+    deletion->life = pod->life;
+    submit_command(deletion, 0);
 }
 
 bool sim_workload_has_registrations(const struct sim_pod *pod)
@@ -566,7 +582,7 @@ void sim_workload_delete(struct sim_world *world, struct rp_view path, struct rp
     if (error == 0) {
         sim_workload_propose(pod, rp_buffer_view(&command), wait);
     } else {
-        end_deletion(deletion_new(world, wait), error, "", rp_strerror(error));
+        end_deletion(deletion_new(world, rp_view_text(""), wait), error, "", rp_strerror(error));
     }
     rp_buffer_clear(&command);
 }
@@ -575,6 +591,8 @@ void sim_workload_delete(struct sim_world *world, struct rp_view path, struct rp
 
 struct sim_reconciliation {
     struct sim_world *world;
+    struct sim_pod *pod;
+    uint64_t life; /* of the process that was asked */
     struct rp_node_reconcile request;
     struct sim_reconcile_wait wait;
     struct rp_reconcile_report report; /* without its sample, which is the node's */
@@ -599,6 +617,19 @@ static void on_reconciled(struct rp_node_reconcile *request,
                               tell_reconciliation, reconciliation, 0);
 }
 
+static void submit_reconciliation(void *context, uint64_t argument)
+{
+    struct sim_reconciliation *reconciliation = context;
+    struct sim_pod *pod = reconciliation->pod;
+    (void)argument;
+    if (pod->node == NULL || pod->life != reconciliation->life) {
+        struct rp_reconcile_report down = {.end = RP_RECONCILE_CANCELLED};
+        on_reconciled(&reconciliation->request, &down);
+    } else if (!sim_pod_defer_if_frozen(pod, submit_reconciliation, reconciliation)) {
+        rp_node_reconcile(pod->node, &reconciliation->request);
+    }
+}
+
 void sim_workload_reconcile(struct sim_pod *pod, bool is_act, const struct sim_reconcile_wait *wait)
 {
     struct sim_world *world = pod->world;
@@ -608,12 +639,9 @@ void sim_workload_reconcile(struct sim_pod *pod, bool is_act, const struct sim_r
     reconciliation->request.done = on_reconciled;
     reconciliation->request.context = reconciliation;
     reconciliation->request.is_act = is_act;
-    if (pod->node == NULL) {
-        struct rp_reconcile_report down = {.end = RP_RECONCILE_CANCELLED};
-        on_reconciled(&reconciliation->request, &down);
-        return;
-    }
-    rp_node_reconcile(pod->node, &reconciliation->request);
+    reconciliation->pod = pod;
+    reconciliation->life = pod->life;
+    submit_reconciliation(reconciliation, 0);
 }
 
 bool sim_workload_is_busy(const struct sim_pod *pod)
