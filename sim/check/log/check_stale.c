@@ -181,9 +181,29 @@ static bool was_delayed_by_fault(const struct check_pod *pod)
            now_ns - staleness->hindered_last_ns < bound_ns + SLACK_NS;
 }
 
+/* Returns true if the node lacks a file whose deletion it has not applied yet. Samples are too rare to show that it is
+ * behind if max_staleness is short. */
+static bool is_excused_by_deleted_file(struct check_pod *pod)
+{
+    if (max_staleness_of(pod) == 0 || max_staleness_of(pod) > SLACK_NS) {
+        return false;
+    }
+    bool is_excused = false;
+    struct check_files files;
+    check_files_begin(&files, check_manifest_of(pod));
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, entry->path);
+        is_excused =
+            is_excused || ((file == NULL || !file->is_registered || file->lsn != entry->lsn) &&
+                           !check_store_holds(pod, entry->path, entry->sha256));
+    }
+    return is_excused;
+}
+
 void check_stale_unready(struct check_pod *pod)
 {
-    if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod)) {
+    if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod) &&
+        !is_excused_by_deleted_file(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
                       "the node was ready and is not any more");
     }
@@ -232,6 +252,9 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     staleness->has_leader = seen->value != 0;
+    if (!staleness->has_leader) {
+        record_possible_fault_delay(pod, check_now(pod->checks));
+    }
 }
 
 /* Treats a scrub as a possible delay, because a node counts a file as missing while it verifies the copy again. */

@@ -83,11 +83,12 @@ static size_t max_idle_node_connections(struct check_pod *pod)
     return bound;
 }
 
+/* Connections that a healed fault has left without a request may outlast quiescence. every-wait-bounded judges those. */
 static void check_connections(struct check_pod *pod)
 {
     const struct connection_samples *connections = pod->process_state[CHECK_LEAKS];
     sample_connections(pod);
-    size_t bound = max_idle_node_connections(pod);
+    size_t bound = max_idle_node_connections(pod) + check_message_census(pod).awaiting_count;
     size_t count = fewest_connections(connections);
     if (connections->has_low && count > bound) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "rest/connections",

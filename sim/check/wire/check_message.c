@@ -207,6 +207,7 @@ struct check_census check_message_census(const struct check_pod *pod)
         census.open_count += 1;
         if (conn->is_inbound) {
             census.inbound_count += 1;
+            census.awaiting_count += !conn->has_request;
             census.fetch_count += conn->has_request && conn->head[4] == RP_MSG_FETCH_FILE;
         } else if (conn->head_count < sizeof conn->head) {
             census.silent_count += 1;
@@ -390,8 +391,8 @@ static void on_call_ends(struct check_pod *pod)
     }
     if (call->is_open && call->is_inbound && is_lone_refusal && !call->is_trusted) {
         if (!sim_pod_lacked_memory(pod->pod, false)) { /* An answer needs memory. */
- check_uniform(pod, call);
-}
+            check_uniform(pod, call);
+        }
         check_traces(pod, call);
     }
     call->is_open = false;

@@ -16,6 +16,7 @@ const struct check_frame *check_message_judged(struct check_pod *pod);
 struct check_census {
     size_t open_count, inbound_count;
     size_t fetch_count;    /* inbound connections whose fetch request was accepted or refused */
+    size_t awaiting_count; /* inbound connections that have not brought a request yet */
     size_t exchange_count; /* outbound connections that carry a join, heartbeat or leave notice */
     size_t silent_count;   /* outbound connections on which no frame has been sent yet */
 };

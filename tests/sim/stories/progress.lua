@@ -1,0 +1,113 @@
+-- Cases in which a cluster must make progress and become quiescent, most of them with unusual settings. The final checks
+-- of each run are part of the test.
+local cases = {}
+
+-- Each node verifies files nearly all the time, and no two pause at once.
+cases.constant_scrub = {
+  cluster = { readers = 3, config = { scrub_interval = 1 } },
+  storage = { latency = "1ms..10ms" },
+  run = function(c) c:flush{ files = 40, bytes = "1KiB" } end,
+}
+
+-- Three health intervals are longer than the time between two reconciliations.
+cases.frequent_reconciliation = {
+  cluster = {
+    config = { health_check_interval = 30, ["reconciliation.enabled"] = true, ["reconciliation.schedule"] = "* * * * *" },
+    limits = { page_size = 1 },
+  },
+  storage = { latency = "1s" },
+  run = function(c) c:flush{ files = 45, bytes = "1KiB" } end,
+}
+
+-- No peer sends the whole file within its time limit, so the reader has to resume at one of them.
+cases.short_serve_timeout = {
+  cluster = { readers = 1, config = { replication_serve_timeout_ms = 1000 } },
+  network = { bandwidth = "1MB/s" },
+  run = function(c)
+    local path = c:flush{ bytes = "6MB" }[1]
+    c:wait(function() return c:node("reader-1"):has(path) end, "5m", "the first reader has the file")
+    local reader = c:add{ role = "reader" }
+    c:wait(function() return reader:has(path) end, "30s", "a reader with two sources has the file")
+  end,
+}
+
+-- Proposals arrive in every phase of a stop.
+cases.propose_while_stopping = {
+  cluster = { writers = 3 },
+  run = function(c)
+    local writer = c:node("writer-2")
+    c:go(function() writer:stop() end)
+    for _ = 1, 100 do
+      c:go(function() writer:propose{ type = "DeleteFile", path = "db/none" } end)
+      c:sleep("500us")
+    end
+  end,
+}
+
+-- Heartbeats are still on their way when the cluster has been quiet for three health intervals.
+cases.late_heartbeats = {
+  cluster = { readers = 3, config = { health_check_interval = 1 } },
+  run = function(c)
+    c.net:late("reader-2", "reader-3", "8s")
+    c:sleep("5s")
+  end,
+}
+
+-- The reader becomes stale because of a file that the others have deleted already.
+cases.stale_by_deleted_file = {
+  cluster = { writers = 3, readers = 1, config = { max_staleness = 1 } },
+  run = function(c)
+    c:node("writer-1"):hostile{ kind = "not-found-lie", p = 1, for_ = "5s" }
+    c:sleep("0s..1s")
+    local path = c:node("writer-1"):flush()[1]
+    c:sleep("700ms")
+    c.net:isolate("reader-1", { for_ = "3s" })
+    c:delete(path)
+    c:sleep("4s")
+  end,
+}
+
+-- The walk's announcements fail for lack of memory, and not because it has overrun the queue.
+cases.walk_without_memory = {
+  cluster = { writers = 1, readers = 1 },
+  run = function(c)
+    local reader = c:node("reader-1")
+    c.net:isolate("reader-1", { for_ = "1s" })
+    c:node("writer-1"):hostile{ kind = "not-found-lie", p = 1, for_ = "20s" }
+    c:flush{ files = 20, bytes = "1KiB" }
+    c:sleep("30s")
+    reader:memory{ fail = 0.5, for_ = "60s" }
+    c:sleep("60s")
+  end,
+}
+
+-- A frozen process neither stores a file nor sends a command before it thaws.
+cases.frozen = {
+  cluster = { writers = 3, config = { raft_election_timeout = 5000 } },
+  run = function(c)
+    local leader, follower = c:node("writer-1"), c:node("writer-2")
+    local path = follower:flush()[1]
+    c:settle()
+    follower:pause("2s")
+    c:go(function() follower:flush{ path = "db/new" } end)
+    c:go(function() follower:propose{ type = "DeleteFile", path = path } end)
+    c:sleep("1900ms")
+    c:check(leader:has(path) and not follower:sha256("db/new"), "nothing happens during the pause")
+    c:sleep("2s")
+    c:check(not leader:sha256(path) and leader:has("db/new"), "both requests take effect after the pause")
+  end,
+}
+
+local function section(name)
+  return function(params) return cases[params.case][name] or {} end
+end
+
+return {
+  name = "progress",
+  about = "A cluster makes progress and becomes quiescent.",
+  params = { case = "constant_scrub" },
+  cluster = section "cluster",
+  network = section "network",
+  storage = section "storage",
+  run = function(c) cases[c.params.case].run(c) end,
+}
