@@ -64,10 +64,10 @@ is_code { next }
     by++
     delete promised[$4 " " id]
 }
-/^found by: (conform|listen|scenario|sanitized) ./ {
+/^found by: (conform|listen|scenario|sanitized|sweep) ./ {
     by++
     for (at = 4; at <= NF; at++) {
-        item = ($3 == "sanitized" ? "scenario" : $3) " " $at
+        item = ($3 == "sanitized" || $3 == "sweep" ? "scenario" : $3) " " $at
         if (!(item in needed)) { print patch ": there is no " item }
         named[item] = 1
     }

@@ -1,12 +1,15 @@
 """Checks the claims under "found by" in the header of a patch."""
+from pathlib import Path
 from typing import Iterator, Sequence
 
 from defect import FOLDER, ROOT, Refusal
 from process import call
 from search import Library, Plan, first_round
+from seeds import Scenario
 from trial import Run, Trial
 
 SEEDS = (1, 2)  # the seeds of the ordinary tests
+SWEEP_SECONDS = 60
 # These depend on a scenario's own checks, so they cannot replace a property in users' scenarios.
 OF_THE_STORY = ("scenario-check", "liveness")
 
@@ -21,6 +24,13 @@ def judge_scenarios(trial: Trial, stage: str, names: tuple[str, ...]) -> Iterato
             yield False, f"{name} with seed {' and '.join(blind)}"
         else:
             yield True, f"{name}: {' '.join(causes[SEEDS[0]])}"
+
+
+def judge_sweep(trial: Trial, name: str, folder: Path) -> tuple[bool, str]:
+    """Checks a scenario whose seeds change their meaning, so that no patch can rely on particular ones."""
+    for notice in Scenario(name, trial.builds.plain, folder).search(trial, trial.seconds + SWEEP_SECONDS):
+        return True, f"{name}, seed {notice.seed}: {' '.join(notice.causes)}"
+    return False, f"{name} within {SWEEP_SECONDS} s"
 
 
 def judge_real_node(trial: Trial, kind: str, items: tuple[str, ...]) -> tuple[bool, str]:
@@ -47,6 +57,8 @@ def judge(trial: Trial, library: Library, kinds: Sequence[str]) -> Iterator[tupl
             continue
         if kind == "only":
             yield judge_only(trial, library, names[0])
+        elif kind == "sweep":
+            yield from (judge_sweep(trial, name, trial.scratch) for name in names)
         elif kind in ("conform", "listen"):
             yield judge_real_node(trial, kind, names)
         else:

@@ -80,12 +80,13 @@ class Scenario:
         """Stops at the first seed that fails for a cause which it lacks without the defect. With one job a sweep
         uses no more CPU time than real time, so the real time of each sweep is limited to the remaining budget."""
         program = trial.plain.program()
+        seed = 0
         while trial.seconds < budget_seconds:
-            swept = sweep(program, self.file, f"{trial.count + 1}..{SEED_MAX}",
+            swept = sweep(program, self.file, f"{seed + 1}..{SEED_MAX}",
                           min(budget_seconds - trial.seconds, SWEEP_SECONDS))
             trial.seconds += swept.seconds
             trial.counts["random"] += swept.count
-            seed = trial.count
+            seed += swept.count
             if causes := [cause for cause in swept.causes if cause not in self.unpatched_causes(seed)]:
                 return [Notice("random", self.name, seed, causes, trial.count, trial.seconds)]
         return []
