@@ -78,6 +78,7 @@
 ---@class (exact) replisim.Scenario.expect
 ---@field violates? string
 ---@field accept? any[]
+---@field judge? "all"|"current"
 ---@field lost? replisim.Count
 ---@field at_most? table<string, number|string>
 ---@field lag_tolerance? replisim.Duration

@@ -57,6 +57,18 @@ local function draw_cluster(rng, drawn)
   return cluster, ids
 end
 
+-- Only `arc` and `current` accept each other's MACs. A cluster therefore begins with any other release on all nodes,
+-- and the action `upgrade` mixes it.
+local function draw_releases(rng, drawn, ids)
+  local older = draw.some(rng, tables.releases, function(name) return name ~= "current" end)
+  local release = rng:chance(0.6) and "arc" or rng:pick(older)
+  local share = release == "arc" and rng:pick{ 0.3, 0.6 } or 1
+  drawn.cluster.releases, drawn.cluster.leader = by_node(rng, ids, share, { release }), nil
+  drawn.cluster.releases[rng:pick(ids)] = release
+  drawn.has_kubernetes = drawn.has_kubernetes and release == "arc"
+  drawn.expect.judge = "current"
+end
+
 --- Draws the table that the scenario's sections and its `run` function receive.
 ---@param params { mixed: number, kubernetes: number }
 ---@param rng replisim.Rng
@@ -82,11 +94,7 @@ function setup.draw(params, rng)
     no_timestamps = rng:chance(0.08) or nil, reorder = rng:chance(0.12) and "10ms" or nil }
   local cluster, ids = draw_cluster(rng, drawn)
   drawn.cluster, drawn.expect = cluster, {}
-  if rng:chance(params.mixed) then
-    local release = rng:pick(draw.some(rng, tables.releases, function(name) return name ~= "current" end))
-    cluster.releases, cluster.leader = by_node(rng, ids, rng:pick{ 0.3, 0.6, 1 }, { release }), nil
-    drawn.expect.accept = { release }
-  end
+  if rng:chance(params.mixed) then draw_releases(rng, drawn, ids) end
   return drawn
 end
 

@@ -15,7 +15,7 @@ return {
   about = "The seed draws the cluster, its configuration, the workload, operators' actions, faults and attackers.",
   -- `mixed` and `kubernetes` are the shares of the seeds with nodes of Arc's releases, and with controllers.
   -- `faults` replaces the swarm by a fixed list of kinds, as in --set faults=kill,twin.
-  params = { mixed = 0, kubernetes = 0.2, faults = "everything" },
+  params = { mixed = 0.125, kubernetes = 0.2, faults = "everything" },
   limit = "3h",
   draw = setup.draw,
   cluster = section "cluster",

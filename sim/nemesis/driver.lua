@@ -116,11 +116,13 @@ local function list_kinds(self, names)
   end)
 end
 
-local function draw_swarm(rng, kinds)
+local function draw_swarm(c, kinds)
+  local rng = c.rng
   local share = rng:pick(SWARM_SHARES)
   local basic = draw.any(rng, draw.some(rng, kinds, function(name) return BASIC[name] end))
   local swarm = draw.some(rng, kinds, function(name)
     local weight = WEIGHTS[name] or actions.by_name[name] and actions.by_name[name].weight or 1
+    if name == "upgrade" and #c:nodes{ release = "current" } == 0 then return true end
     return name == basic or rng:chance(math.min(1, share * weight))
   end)
   for row = 1, #swarm do
@@ -152,7 +154,7 @@ function driver.start(c, options, native)
   local self = setmetatable({ c = c, rng = rng, draw = draw, native = native, config = {},
     busy = {}, added = {}, forced_count = 0 }, Context)
   local kinds, events = list_kinds(self, options.faults or tables.nemesis), options.events or {}
-  if options.swarm ~= false then kinds = draw_swarm(rng, kinds) end
+  if options.swarm ~= false then kinds = draw_swarm(c, kinds) end
 
   local function inject(target)
     if #kinds == 0 or c:now() >= native.until_s or native.has_returned() then return end

@@ -20,6 +20,53 @@ static bool has_limit(const struct sim_expect *expect)
     return measure < SIM_MEASURE_COUNT;
 }
 
+/* A node can hold these properties only while its leader and its peers do their part. A row with a place covers only
+ * the checks whose place contains that text. */
+static const struct {
+    enum sim_property property;
+    const char *place;
+} SHARED_OUTCOMES[] = {
+    {SIM_PROP_INTACT_BYTES, "rest/visible"},
+    {SIM_PROP_NO_RESURRECTION, ""},
+    {SIM_PROP_MANIFEST_AGREEMENT, ""},
+    {SIM_PROP_QUERY_COMPLETE, "/missing"},
+    {SIM_PROP_NO_REPLAY, "/request"},
+    {SIM_PROP_CONVERGES, ""},
+    {SIM_PROP_BECOMES_READY, ""},
+    {SIM_PROP_REGISTERS_ALL, ""},
+    {SIM_PROP_CONSENSUS_SAFE, ""},
+    {SIM_PROP_ROWS_STAY, ""},
+    {SIM_PROP_MERGE_IS_CURRENT, ""},
+    {SIM_PROP_LAST_COPY, ""},
+    {SIM_PROP_NOTHING_FORGOTTEN, ""},
+    {SIM_PROP_STAYS_COMPLETE, ""},
+    {SIM_PROP_LISTS_MEMBERS, ""},
+    {SIM_PROP_KEEPS_MAJORITY, ""},
+    {SIM_PROP_FAILS_OVER, ""},
+    {SIM_PROP_OWN_FOLDER, ""},
+};
+
+/* `place` is NULL for a property that a timed-out wait names. */
+static bool is_shared_outcome(enum sim_property property, const char *place)
+{
+    for (size_t row = 0; row < sizeof SHARED_OUTCOMES / sizeof SHARED_OUTCOMES[0]; row += 1) {
+        if (SHARED_OUTCOMES[row].property == property) {
+            return place == NULL || strstr(place, SHARED_OUTCOMES[row].place) != NULL;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the scenario judges only `current`, and one of Arc's releases may have caused the violation. */
+static bool may_be_caused_by_arc(const struct sim_expect *expect, const struct sim_result *result,
+                                 enum rp_release release, enum sim_property property,
+                                 const char *place)
+{
+    const bool has_arc = (result->releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
+    return expect->is_judging_current_only && has_arc && property != SIM_PROP_SCENARIO_CHECK &&
+           (release != RP_RELEASE_CURRENT || is_shared_outcome(property, place));
+}
+
 /* Do nodes of that release break the property, by what the scenario accepts of them? */
 static bool is_exception(const struct sim_expect *expect, enum rp_release release,
                          enum sim_property property)
@@ -32,36 +79,39 @@ static bool is_exception(const struct sim_expect *expect, enum rp_release releas
 
 /* A wait that ended in vain is what a defect looks like from the story: it is judged by the invariants
  * that it names, on the releases that they did not hold on. */
-static bool is_explained(const struct sim_expect *expect, const struct sim_unmet *unmet)
+static bool is_explained(const struct sim_expect *expect, const struct sim_result *result,
+                         const struct sim_unmet *unmet)
 {
     if (expect->has_violates && unmet->property == expect->violates) {
         return true;
     }
     for (int release = 0; release < RP_RELEASE_COUNT; release += 1) {
         if ((unmet->releases & 1u << release) != 0 &&
-            !is_exception(expect, (enum rp_release)release, unmet->property)) {
+            !is_exception(expect, (enum rp_release)release, unmet->property) &&
+            !may_be_caused_by_arc(expect, result, (enum rp_release)release, unmet->property,
+                                  NULL)) {
             return false;
         }
     }
     return true;
 }
 
-static bool is_wait_tolerated(const struct sim_expect *expect,
+static bool is_wait_tolerated(const struct sim_expect *expect, const struct sim_result *result,
                               const struct sim_violation *violation)
 {
     bool is_any_named = false;
     for (size_t row = 0; row < SIM_UNMET_COUNT; row += 1) {
         const struct sim_unmet *unmet = &violation->unmet[row];
         is_any_named = is_any_named || unmet->releases != 0;
-        if (unmet->releases != 0 && !is_explained(expect, unmet)) {
+        if (unmet->releases != 0 && !is_explained(expect, result, unmet)) {
             return false;
         }
     }
     return is_any_named;
 }
 
-static bool is_tolerated(const struct sim_expect *expect, const struct sim_violation *violation,
-                         void *context,
+static bool is_tolerated(const struct sim_expect *expect, const struct sim_result *result,
+                         const struct sim_violation *violation, void *context,
                          enum rp_release (*release_of)(void *context, const char *node))
 {
     enum sim_property property;
@@ -72,18 +122,21 @@ static bool is_tolerated(const struct sim_expect *expect, const struct sim_viola
         return property != SIM_PROP_LIVENESS && property != SIM_PROP_SCENARIO_CHECK;
     }
     if (property == SIM_PROP_LIVENESS) {
-        return is_wait_tolerated(expect, violation);
+        return is_wait_tolerated(expect, result, violation);
     }
     if (violation->node == NULL || violation->node[0] == '\0') {
-        return false;
+        return may_be_caused_by_arc(expect, result, RP_RELEASE_CURRENT, property, violation->place);
+    }
+    enum rp_release release =
+        violation->has_release ? violation->release : release_of(context, violation->node);
+    if (may_be_caused_by_arc(expect, result, release, property, violation->place)) {
+        return true;
     }
     /* invariants, Releases: a crash is never tolerated. The closing restarts every node, though, and
      * whom that alone makes crash did so by no doing of the story. */
     if (property == SIM_PROP_MEMORY_SAFE && !violation->is_of_closing) {
         return false;
     }
-    enum rp_release release =
-        violation->has_release ? violation->release : release_of(context, violation->node);
     return is_exception(expect, release, property);
 }
 
@@ -323,7 +376,7 @@ void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result
             violation->is_awaited = true;
             continue;
         }
-        violation->is_tolerated = is_tolerated(expect, violation, context, release_of);
+        violation->is_tolerated = is_tolerated(expect, result, violation, context, release_of);
         is_failed = is_failed || !violation->is_tolerated;
     }
     if (expect->has_violates && !is_seen && result->verdict != SIM_VERDICT_ERROR) {

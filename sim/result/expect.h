@@ -15,6 +15,7 @@ struct sim_expect {
     bool accepts[RP_RELEASE_COUNT]; /* exceptions of these releases are no failures */
     bool
         is_reporting_properties; /* `properties = "report"`: their violations do not fail the run */
+    bool is_judging_current_only; /* `judge = "current"`: see invariants.md, Releases */
     struct sim_limit at_most[SIM_MEASURE_COUNT]; /* by measure */
 };
 

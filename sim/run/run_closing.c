@@ -106,6 +106,14 @@ struct rest {
     rp_time_ns since_ns;   /* when it became quiet */
 };
 
+/* Arc's nodes may never converge. A scenario that accepts this waits for two minutes at most. */
+static rp_time_ns longest_wait_ns(const struct sim_run *run)
+{
+    const bool has_arc = (run->result.releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
+    return has_arc && run->worlds[0]->spec.is_judging_current_only ? 2 * RP_RESCAN_FIRST_NS
+                                                                   : REST_BOUND_NS;
+}
+
 static struct rest begin_rest(struct sim_run *run)
 {
     rp_time_ns t_conv_ns = 0, health_ns = 0;
@@ -118,9 +126,10 @@ static struct rest begin_rest(struct sim_run *run)
     run->result.t_conv_s = (double)t_conv_ns / 1e9;
     /* While faults last, rescans come ever more rarely: one may be due only after so long. */
     rp_time_ns bound_ns = t_conv_ns + RP_RESCAN_MAX_NS - RP_RESCAN_FIRST_NS;
+    const rp_time_ns longest_ns = longest_wait_ns(run);
     return (struct rest){
         .needed_ns = health_ns,
-        .end_ns = sim_run_now(run) + (bound_ns < REST_BOUND_NS ? bound_ns : REST_BOUND_NS),
+        .end_ns = sim_run_now(run) + (bound_ns < longest_ns ? bound_ns : longest_ns),
         .in_vain_ns = sim_run_now(run) + 3 * RP_RESCAN_FIRST_NS,
         .since_ns = RP_TIME_NEVER,
     };

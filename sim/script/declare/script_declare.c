@@ -327,6 +327,16 @@ static void read_properties(const struct script_value *value)
     *(bool *)value->target = word[0] == 'r';
 }
 
+static void read_judge(const struct script_value *value)
+{
+    const char *word = script_take_text(value->lua, -1, value->what);
+    if (strcmp(word, "all") != 0 && strcmp(word, "current") != 0) {
+        luaL_error(value->lua, "%s: '%s' is neither \"all\" nor \"current\"", value->what, word);
+    }
+    *(bool *)value->target = word[0] == 'c';
+    script_of(value->lua)->spec.is_judging_current_only = word[0] == 'c';
+}
+
 static void read_lag_tolerance(const struct script_value *value)
 {
     script_of(value->lua)->spec.lag_tolerance_ns =
@@ -338,6 +348,8 @@ static const struct script_option expect_options[] = {
     {"violates", SCRIPT_TEXT, .to = EXPECT(violates), .given = EXPECT(has_violates),
      .read = read_violates},
     {"accept", SCRIPT_LIST, .given = EXPECT(is_accepting), .read = read_accept, .pass = 1},
+    {"judge", SCRIPT_TEXT, .to = EXPECT(is_judging_current_only), .read = read_judge,
+     .annotation = "\"all\"|\"current\""},
     {"lost", SCRIPT_COUNT, .read = read_lost, .max = SCRIPT_FILE_COUNT_MAX},
     {"at_most", SCRIPT_TABLE, .read = read_at_most, .annotation = "table<string, number|string>"},
     {"lag_tolerance", SCRIPT_DURATION, .read = read_lag_tolerance},

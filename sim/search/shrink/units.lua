@@ -179,6 +179,8 @@ function units.fields(tree, depth)
     return node.kind == "field" and node.table_depth == depth + 1
       and not (node.parent == tree.returned and REQUIRED_FIELDS[node.name])
       and not CLUSTER_SIZE_FIELDS[node.name]
+      -- Without `expect.judge`, a known defect of Arc could take the place of the failure.
+      and not lua_tree.source(tree, node):find("%f[%w_]judge =")
   end)
 end
 

@@ -268,6 +268,33 @@ TEST(limit_tolerates_a_majority_lost_by_arc, .end = 2)
     free_violations(&result);
 }
 
+static const struct {
+    const char *name, *property, *node;
+    bool has_arc;
+    enum sim_verdict verdict;
+} judge_rows[] = {
+    {"any violation of Arc", "retry-budget", "old", true, SIM_VERDICT_PASS},
+    {"an effect on current", "converges", "new", true, SIM_VERDICT_PASS},
+    {"an effect on the cluster", "last-copy", "", true, SIM_VERDICT_PASS},
+    {"an action of current", "atomic-publish", "new", true, SIM_VERDICT_FAIL},
+    {"a check of current's own readiness", "query-complete", "new", true, SIM_VERDICT_FAIL},
+    {"a check of the scenario", "scenario-check", "old", true, SIM_VERDICT_FAIL},
+    {"a wait that names no property", "liveness", "", true, SIM_VERDICT_FAIL},
+    {"Arc never ran", "converges", "new", false, SIM_VERDICT_FAIL},
+};
+
+/* The scenario has `expect = { judge = "current" }`. */
+TEST(judging_current_tolerates_only_what_arc_may_cause, .end = ROWS(judge_rows))
+{
+    const struct sim_expect expect = {.is_judging_current_only = true};
+    struct sim_result result = {.releases = 1U << RP_RELEASE_CURRENT};
+    result.releases |= judge_rows[_i].has_arc ? 1U << RP_RELEASE_ARC : 0;
+    add_violation(&result, judge_rows[_i].property, judge_rows[_i].node);
+    sim_expect_apply(&expect, &result, NULL, release_of);
+    ck_assert_msg(result.verdict == judge_rows[_i].verdict, "%s", judge_rows[_i].name);
+    free_violations(&result);
+}
+
 /* `current` has no exceptions at all. */
 TEST(current_has_no_exceptions, .end = SIM_PROPERTY_COUNT)
 {
