@@ -151,6 +151,9 @@ static void see_output(const struct rp_compaction_watcher *compaction,
     const struct rp_file_entry *entry = rp_manifest_file(manifest, output->path);
     struct rp_file_record record = record_of(compaction, output);
     bool is_here = entry != NULL && rp_view_equal(entry->sha256, output->sha256);
+    /* The manifest refuses an output whose name a file in force has taken. */
+    sight->is_outdated |=
+        entry != NULL && !is_here && !rp_manifest_is_waiting(manifest, output->path);
     sight->here_count += is_here;
     sight->waiting_count += is_here && rp_manifest_is_waiting(manifest, output->path);
     sight->known_count += is_here || rp_manifest_was_registered(manifest, &record);

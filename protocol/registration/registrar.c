@@ -5,6 +5,7 @@
 #include "protocol/base/multimap.h"
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
+#include "protocol/manifest/command_decode.h"
 #include "protocol/wire/json.h"
 
 #define RETRY_FIRST_NS    RP_BACKOFF_FIRST_NS
@@ -29,6 +30,7 @@ enum state {
     RESTING,  /* waits for `until_ns`, then DUE */
     HELD,     /* recovered: waits for a manifest that is current */
     FINISHED, /* waits to be told of */
+    RESERVED, /* its file is not stored yet */
     STATE_COUNT
 };
 
@@ -160,7 +162,8 @@ static const struct item *find_pending(const struct rp_registrar *registrar, str
     const struct item *found = NULL;
     for (const struct item *item = latest_of(registrar, path); item != NULL;
          item = older_than(item)) {
-        if (!item->is_superseded && (found == NULL || item->state <= found->state)) {
+        if (!item->is_superseded && item->state != RESERVED &&
+            (found == NULL || item->state <= found->state)) {
             found = item;
         }
     }
@@ -319,9 +322,14 @@ static struct item *new_item(struct rp_registrar *registrar, const struct rp_fil
  * the newer one waits for that. True: there was any. */
 static bool supersede(struct rp_registrar *registrar, const struct item *newer)
 {
-    bool was_any = older_than(newer) != NULL;
-    for (struct item *item = older_than(newer), *older; item != NULL; item = older) {
+    bool was_any = false;
+    for (struct item *item = latest_of(registrar, newer->file.path), *older; item != NULL;
+         item = older) {
         older = older_than(item);
+        if (item == newer || item->state == RESERVED) {
+            continue;
+        }
+        was_any = true;
         item->is_superseded = true;
         if (!is_under_way(item)) {
             finish(registrar, item, RP_REGISTER_SUPERSEDED);
@@ -346,6 +354,28 @@ bool rp_registrar_has_room(const struct rp_registrar *registrar, size_t coming_c
     return open_count + coming_count < registrar->traits->limits.registrar_queue;
 }
 
+struct rp_registrar_reservation *rp_registrar_reserve(struct rp_registrar *registrar,
+                                                      const struct rp_file_record *file)
+{
+    struct item *item = new_item(registrar, file);
+    if (item != NULL) {
+        link_item(registrar, item, RESERVED);
+    }
+    return (struct rp_registrar_reservation *)item;
+}
+
+void rp_registrar_unreserve(struct rp_registrar *registrar,
+                            struct rp_registrar_reservation *reservation)
+{
+    struct item *item = (struct item *)reservation;
+    if (item != NULL) {
+        RP_ASSERT(item->state == RESERVED);
+        unlink_item(registrar, item);
+        rp_multimap_remove(&registrar->by_path, &item->by_path);
+        rp_release(registrar->alloc, item);
+    }
+}
+
 static int take_flushed(struct rp_registrar *registrar, const struct rp_registrar_event *event)
 {
     if (registrar->is_stopping && keeps_until_seen(registrar)) {
@@ -355,13 +385,19 @@ static int take_flushed(struct rp_registrar *registrar, const struct rp_registra
         registrar->counters.dropped += 1;
         return RP_ERR_STOPPED;
     }
+    struct item *item = (struct item *)event->reservation;
     /* What an earlier life left came without asking, and takes nobody's room. */
-    if (waiting_count(registrar) - count_of(registrar, HELD) >=
-        registrar->traits->limits.registrar_queue) {
+    if (item == NULL && waiting_count(registrar) - count_of(registrar, HELD) >=
+                            registrar->traits->limits.registrar_queue) {
         registrar->counters.dropped += 1;
         return RP_ERR_FULL;
     }
-    struct item *item = new_item(registrar, event->file);
+    if (item != NULL) {
+        unlink_item(registrar, item);
+        item->file.created_at = event->file->created_at;
+    } else {
+        item = new_item(registrar, event->file);
+    }
     if (item == NULL) {
         return RP_ERR_NOMEM;
     }
@@ -441,7 +477,7 @@ static void take_seen(struct rp_registrar *registrar, const struct rp_file_entry
     for (struct item *item = latest_of(registrar, entry->path), *older; item != NULL;
          item = older) {
         older = older_than(item);
-        if (rp_file_entry_is_of(entry, &item->file)) {
+        if (item->state != RESERVED && rp_file_entry_is_of(entry, &item->file)) {
             registrar->quiet_ns = 0;       /* somebody leads */
             if (item->state == PROPOSED) { /* a leader sees its own before it gets the answer */
                 widen_window(registrar);
@@ -449,6 +485,17 @@ static void take_seen(struct rp_registrar *registrar, const struct rp_file_entry
             finish(registrar, item, RP_REGISTER_DONE);
         }
     }
+}
+
+/* Returns true if a recovered version cannot have been registered, whatever was forgotten: its path has not changed
+ * since the flush, or still holds a version that it rewrites. */
+static bool is_surely_new(const struct item *item, const struct rp_manifest *manifest)
+{
+    const struct rp_file_entry *entry = rp_manifest_file(manifest, item->file.path);
+    const struct rp_file_entry *last =
+        entry != NULL ? entry : rp_manifest_last_deletion(manifest, item->file.path);
+    return (last != NULL && last->lsn <= item->known_index) ||
+           rp_lineage_since(item->file.lineage.hashes, entry).length_bytes != 0;
 }
 
 /* One that no life has proposed yet is neither there nor deleted. Of one that was recovered nobody knows that; if
@@ -461,7 +508,7 @@ static void compare_item(struct rp_registrar *registrar, struct item *item,
         item->is_recovered && rp_manifest_forgotten_index(manifest) > item->known_index;
     if (rp_manifest_was_registered(manifest, &item->file) || is_deleted) {
         finish(registrar, item, RP_REGISTER_DONE);
-    } else if (is_forgotten && item->try_count == 0) {
+    } else if (is_forgotten && item->try_count == 0 && !is_surely_new(item, manifest)) {
         finish(registrar, item, RP_REGISTER_SUPERSEDED);
     }
 }

@@ -44,6 +44,8 @@ enum rp_registrar_event_kind {
     RP_REGISTRAR_EV_STOP_BATCHED
 };
 
+struct rp_registrar_reservation;
+
 struct rp_registrar_event {
     enum rp_registrar_event_kind kind;
     rp_time_ns now_ns;                 /* monotonic, never below the previous event's */
@@ -51,6 +53,8 @@ struct rp_registrar_event {
     enum rp_command_type command_type; /* RP_CMD_REGISTER_FILE or RP_CMD_UPDATE_FILE */
     /* Copied. A creation time of zero (or the zero time) is stamped; another is kept. */
     const struct rp_file_record *file;
+    /* EV_FLUSHED: NULL, or the reservation for this file. The step consumes it unless it returns an error. */
+    struct rp_registrar_reservation *reservation;
     uint64_t applied_index; /* of the own manifest */
     bool is_rewrite;        /* EV_FLUSHED: an older version of that path is registered, or may be */
     uint64_t known_index;   /* EV_RECOVERED: what the log had told when the file was flushed */
@@ -105,6 +109,14 @@ RP_MUST_USE int rp_registrar_new(const struct rp_traits *traits, const struct rp
                                  struct rp_registrar **registrar_out);
 /* Frees what is left without actions. */
 void rp_registrar_free(struct rp_registrar *registrar);
+
+/* Copies the record of a file that is about to be stored, so that its EV_FLUSHED needs neither memory nor room in the
+ * queue. That event supplies the creation time. Returns NULL if memory is short. */
+struct rp_registrar_reservation *rp_registrar_reserve(struct rp_registrar *registrar,
+                                                      const struct rp_file_record *file);
+/* Frees an unused reservation, which may be NULL. */
+void rp_registrar_unreserve(struct rp_registrar *registrar,
+                            struct rp_registrar_reservation *reservation);
 
 /* Errors, all for EV_FLUSHED and EV_RECOVERED only: RP_ERR_FULL (EV_FLUSHED; counted as dropped; warn when
  * that count is a power of two), RP_ERR_NOMEM, RP_ERR_STOPPED (counted as dropped after STOP_BATCHED). */

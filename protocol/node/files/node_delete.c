@@ -33,7 +33,7 @@ struct node_deletes {
     struct node_delete *first;
     struct rp_multimap by_path; /* the same */
     struct rp_table stand_ins;  /* path -> owned struct stand_ins, none of them empty */
-    struct rp_table outdated;   /* path -> owned reference to its deletion: rp_node_has_outdated */
+    struct rp_table outdated;   /* path -> owned entry with that path: rp_node_has_outdated */
     size_t count, standing_count;
     struct delete_worker workers[RP_DELETE_WORKERS];
     struct queued_delete *queue, **queue_end;
@@ -49,15 +49,25 @@ bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path)
     return rp_table_count(outdated) != 0 && rp_table_get(outdated, path) != NULL;
 }
 
-/* Ends the doubt about a path if the manifest's version is here, or the manifest has none. */
+/* Ends the doubt about a path if the version in force is here, or the manifest has none. */
 static void clear_outdated(struct rp_node *node, struct rp_view path)
 {
     if (rp_node_has_outdated(node, path)) {
         const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
-        if (entry == NULL || node_file_is_here(node, entry)) {
+        if (entry == NULL ||
+            (node_file_is_here(node, entry) && !rp_manifest_is_waiting(node->manifest, path))) {
             rp_file_entry_release(rp_table_remove(&node->deletes->outdated, path));
         }
     }
+}
+
+/* Returns true if the output of a merge may lie at this path. If a flush takes the name before the merge is in force,
+ * that copy duplicates the rows of the sources. */
+static bool may_hold_output(const struct rp_node *node, struct rp_view path)
+{
+    return rp_manifest_is_waiting(node->manifest, path) ||
+           (rp_manifest_knows_merges(node->manifest) && node_is_manifest_current(node) &&
+            node->file_facts[NODE_FILE_IS_OUTPUT](node, path));
 }
 
 /* A snapshot may show a deletion and a new file as one replacement. */
@@ -65,11 +75,12 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
                             const struct rp_file_entry *replaced)
 {
     const struct rp_file_entry *deletion = rp_manifest_last_deletion(node->manifest, entry->path);
-    if (deletion != NULL && (replaced == NULL || replaced->lsn < deletion->lsn) &&
+    bool is_reused = deletion != NULL && (replaced == NULL || replaced->lsn < deletion->lsn);
+    if ((is_reused || may_hold_output(node, entry->path)) &&
         !rp_node_has_outdated(node, entry->path) &&
-        rp_table_put(&node->deletes->outdated, deletion->path, rp_file_entry_counted(deletion),
-                     NULL) == 0) {
-        (void)rp_file_entry_retain(deletion);
+        rp_table_put(&node->deletes->outdated, entry->path, rp_file_entry_counted(entry), NULL) ==
+            0) {
+        (void)rp_file_entry_retain(entry);
     }
     clear_outdated(node, entry->path);
 }

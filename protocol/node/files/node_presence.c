@@ -308,6 +308,9 @@ static void end_reading(struct node_check *check)
     rp_hash_finish(check->hash, hex);
     enum rp_presence_verdict verdict = rp_presence_hashed(
         node->presence, check->entry, &check->stat, rp_view_make(hex, sizeof hex));
+    if (verdict == RP_PRESENCE_ABSENT && rp_presence_holds(node->presence, check->entry)) {
+        verdict = RP_PRESENCE_PRESENT; /* a repeated flush has stored the same bytes meanwhile */
+    }
     if (verdict == RP_PRESENCE_PRESENT) {
         rp_presence_stamp(node->presence, check->entry->path, node_now(node));
     }
@@ -358,6 +361,12 @@ static void on_second_stat(void *owner, int error)
     bool is_same = error == 0 && again->is_present && again->identity == check->stat.identity &&
                    again->size_bytes == check->stat.size_bytes &&
                    again->mtime_unix_ns == check->stat.mtime_unix_ns;
+    if (!is_over(check, error) && !is_same &&
+        rp_presence_judge(check->node->presence, check->entry, again) == RP_PRESENCE_PRESENT) {
+        conclude(check,
+                 RP_PRESENCE_PRESENT); /* a repeated flush has stored the same bytes meanwhile */
+        return;
+    }
     if (is_over(check, error) || !is_same) {
         conclude(check, RP_PRESENCE_ABSENT);
         return;
@@ -508,6 +517,8 @@ void node_presence_stored(struct rp_node *node, const struct rp_file_record *fil
     if (rp_file_entry_new(node->ports.alloc, file, 0, &entry) == 0) {
         node_presence_published(node, entry, stat);
         rp_file_entry_release(entry);
+    } else {
+        rp_presence_forget(node->presence, file->path);
     }
 }
 

@@ -20,8 +20,9 @@ struct node_flush {
     bool is_room_coming;  /* the disk was full: stored again when space has been freed */
     bool has_asked_room;  /* at most once for each flush */
     bool is_cancelled;
-    struct rp_lineage lineage; /* views into `texts` */
-    struct rp_chunk chunk;     /* being written; holds a reference */
+    struct rp_registrar_reservation *reservation; /* owned; NULL outside the publication */
+    struct rp_lineage lineage;                    /* views into `texts` */
+    struct rp_chunk chunk;                        /* being written; holds a reference */
     struct node_flush *previous, *next;
     uint8_t texts[];
 };
@@ -142,6 +143,8 @@ static void give_up(struct node_flush *flush, int error)
     rp_store_handle writer = flush->writer;
     rp_block_release(flush->chunk.block);
     flush->chunk = (struct rp_chunk){0};
+    rp_registrar_unreserve(node->flushes->registrar, flush->reservation);
+    flush->reservation = NULL;
     flush->offset_bytes = 0;
     flush->writer = 0;
     flush->error = error;
@@ -240,7 +243,8 @@ static void on_published(void *owner, int error)
         /* As a later life would tell it (node_recovery.c). */
         record.created_at = node_wall_time_of(flush->call.request.stat.mtime_unix_ns);
     }
-    finish(flush, node_registrar_queue(node, &record, flush->request->is_update));
+    finish(flush, node_registrar_queue_reserved(node, &record, flush->request->is_update,
+                                                flush->reservation));
     node_registrar_run(node);
 }
 
@@ -261,10 +265,26 @@ static void on_written(void *owner, int error)
     write_more(flush);
 }
 
+/* Once the file is visible, it may have replaced another one, and its registration must not fail. */
+static bool reserve_registration(struct node_flush *flush)
+{
+    struct rp_node *node = flush->node;
+    if (flush->is_unregistered || node->traits->registration != RP_REGISTER_UNTIL_SEEN) {
+        return true;
+    }
+    struct rp_file_record record = record_of(flush);
+    flush->reservation = rp_registrar_reserve(node->flushes->registrar, &record);
+    return flush->reservation != NULL;
+}
+
 static void write_more(struct node_flush *flush)
 {
     struct rp_node *node = flush->node;
     struct rp_flush_request *request = flush->request;
+    if (flush->offset_bytes == request->size_bytes && !reserve_registration(flush)) {
+        give_up(flush, RP_ERR_NOMEM);
+        return;
+    }
     if (flush->chunk.length_bytes == 0) {
         if (flush->offset_bytes == request->size_bytes) {
             node_delete_cancel(node, request->path);
@@ -353,6 +373,20 @@ static bool must_wait(const struct rp_node *node, const struct rp_flush_request 
     return (is_rewrite && node->file_facts[NODE_FILE_IS_UNLISTED](node, request->path)) ||
            (parent != NULL && parent->lineage.hashes.length_bytes / RP_SHA256_HEX >=
                                   node->traits->limits.rewrite_chain);
+}
+
+/* A flush does not overtake the output of a merge at its path. Nor does it overtake a flush of the same bytes, such as
+ * a repeated request, because both would write the same note and staging object. */
+static bool collides(const struct rp_node *node, const struct rp_flush_request *request)
+{
+    const struct node_flush *flush = node->flushes->first;
+    while (flush != NULL &&
+           !(rp_view_equal(flush->request->path, request->path) &&
+             (flush->is_unregistered ||
+              memcmp(flush->request->sha256, request->sha256, RP_SHA256_HEX) == 0))) {
+        flush = flush->next;
+    }
+    return flush != NULL && rp_manifest_knows_merges(node->manifest);
 }
 
 static struct rp_view join(uint8_t **at, struct rp_view first, struct rp_view second)
@@ -463,6 +497,7 @@ static int judge(struct rp_node *node, struct rp_flush_request *request)
 void node_flush_accept(struct rp_node *node, struct rp_flush_request *request)
 {
     int error = judge(node, request);
+    error = error == 0 && collides(node, request) ? RP_ERR_FULL : error;
     if (error != 0) {
         request->done(request, error);
         return;

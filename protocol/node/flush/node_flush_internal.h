@@ -24,9 +24,13 @@ RP_MUST_USE int node_registrar_init(struct rp_node *node);
 /* Returns true if the registrar's queue has room. Ask before storing a flush, because a stored file must be
  * registered. */
 bool node_registrar_has_room(const struct rp_node *node, size_t coming_count);
-/* Queues a stored file. The caller then calls node_registrar_run. Errors: as rp_registrar_step. */
+/* Queues a file that recovery has found. The caller then calls node_registrar_run. Errors: as rp_registrar_step. */
 RP_MUST_USE int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record,
                                      bool is_update);
+/* Does the same for a flush, and consumes its reservation, which may be NULL. */
+RP_MUST_USE int node_registrar_queue_reserved(struct rp_node *node,
+                                              const struct rp_file_record *record, bool is_update,
+                                              struct rp_registrar_reservation *reservation);
 /* Queues a file that an earlier process left on the disk. Errors: RP_ERR_NOMEM, RP_ERR_STOPPED. */
 RP_MUST_USE int node_registrar_queue_recovered(struct rp_node *node,
                                                const struct rp_file_record *record,

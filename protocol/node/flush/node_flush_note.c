@@ -205,7 +205,7 @@ static void discard_current_note(struct node_flush_notes *notes)
     }
 }
 
-static void queue_file_for_registration(struct node_flush_notes *notes)
+static int queue_file_for_registration(struct node_flush_notes *notes)
 {
     const struct rp_flush_note *left = &notes->left;
     struct rp_file_record record = {
@@ -221,11 +221,13 @@ static void queue_file_for_registration(struct node_flush_notes *notes)
         .lineage = left->lineage,
         .request_id = left->request_id,
     };
-    if (node_registrar_queue_recovered(notes->node, &record, left->known_index) != 0) {
+    int error = node_registrar_queue_recovered(notes->node, &record, left->known_index);
+    if (error != 0 && error != RP_ERR_NOMEM) {
         node_log(notes->node, RP_LOG_WARN,
                  "postponed the registration of a file to the next start: the queue is full or the "
                  "node is stopping");
     }
+    return error;
 }
 
 /* Cancels a running checksum check of this path, which would keep reading the overwritten version. */
@@ -253,7 +255,10 @@ static void on_file_verified(void *owner, bool is_present)
         return;
     }
     if (is_present) {
-        queue_file_for_registration(notes);
+        if (queue_file_for_registration(notes) == RP_ERR_NOMEM) {
+            retry_reading_notes(notes);
+            return;
+        }
     } else {
         discard_current_note(notes);
     }

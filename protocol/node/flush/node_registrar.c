@@ -39,15 +39,21 @@ static bool may_have_older_versions(const struct rp_node *node, struct rp_view p
 
 int node_registrar_queue(struct rp_node *node, const struct rp_file_record *record, bool is_update)
 {
+    return node_registrar_queue_reserved(node, record, is_update, NULL);
+}
+
+int node_registrar_queue_reserved(struct rp_node *node, const struct rp_file_record *record,
+                                  bool is_update, struct rp_registrar_reservation *reservation)
+{
     struct rp_registrar_event event = make_registrar_event(node, RP_REGISTRAR_EV_FLUSHED);
     event.command_type = is_update ? RP_CMD_UPDATE_FILE : RP_CMD_REGISTER_FILE;
     event.file = record;
+    event.reservation = reservation;
     event.is_rewrite = may_have_older_versions(node, record->path);
     int error = rp_registrar_step(node->flushes->registrar, &event);
     if (error == RP_ERR_STOPPED && retries_until_in_manifest(node)) {
+        rp_registrar_unreserve(node->flushes->registrar, reservation);
         error = 0; /* the next process registers it */
-    } else if (error == RP_ERR_NOMEM) {
-        node_repair_soon(node);
     }
     emit_flush_queued_event(node, record, error);
     return error;
@@ -167,8 +173,8 @@ static void propose_registration(struct rp_node *node, const struct rp_registrar
 }
 
 /* Discards a file whose registration was refused. The manifest's version is pulled over it. If there is none, the file
- * is removed (by the next start, if memory is short), unless a forced new cluster has never known the path: then the
- * file is the only copy of its rows. */
+ * is removed, unless a forced new cluster has never known the path: then the file is the only copy of its rows. A
+ * request that has taken effect shows that the path was known, even if its deletion is forgotten. */
 static void discard_refused_version(struct rp_node *node, const struct rp_file_record *record)
 {
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, record->path);
@@ -176,11 +182,14 @@ static void discard_refused_version(struct rp_node *node, const struct rp_file_r
              "a rewrite or repeated request is dropped: its file was replaced, merged or deleted");
     if (entry != NULL) {
         node->pull_again(node, entry);
-    } else if (node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, record->path)) {
+    } else if (node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, record->path) &&
+               !rp_manifest_has_request(node->manifest, record->request_id)) {
         node_recovery_again(node);
     } else if (rp_file_entry_new(node->ports.alloc, record, 0, &entry) == 0) {
         node_delete_take(node, entry);
         rp_file_entry_release(entry);
+    } else {
+        node_repair_soon(node);
     }
 }
 

@@ -122,8 +122,21 @@ static int encode_note(struct node_job *job, struct rp_buffer *json)
 
 static void on_output(struct rp_flush_request *request, int error);
 
+/* Returns true if a flush has taken the name of the output, which must not overwrite that file. */
+static bool is_name_taken(const struct rp_node *node, struct rp_view path)
+{
+    return rp_manifest_knows_merges(node->manifest) &&
+           (node->file_facts[NODE_FILE_IS_FLUSHED](node, path) ||
+            (rp_manifest_file(node->manifest, path) != NULL &&
+             !rp_manifest_is_waiting(node->manifest, path)));
+}
+
 static void store_output(struct node_job *job)
 {
+    if (is_name_taken(job->compaction->node, job->output.path)) {
+        on_output(&job->output, RP_ERR_CANCELLED);
+        return;
+    }
     job->is_storing = true;
     node_flush_store(job->compaction->node, &job->output);
 }
@@ -426,6 +439,10 @@ static void remove_output(struct node_compaction *compaction,
                           const struct rp_compaction_action *action)
 {
     struct rp_node *node = compaction->node;
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, action->path);
+    if (entry != NULL && !node_file_is_here(node, entry)) {
+        node->pull_again(node, entry); /* the output may have overwritten it */
+    }
     if (node_file_ask(node, NODE_USE_REMOVE_OUTPUT, action->path) != NODE_FILE_FREE) {
         return;
     }

@@ -5,6 +5,55 @@
 /* Beyond the grace: the removal itself takes a moment of the disk. */
 #define REMOVAL_NS (10 * RP_NS_PER_S)
 
+/* ---- Forgotten deletions ---------------------------------------------------------------------- */
+
+/* The state for a process is a struct check_marks with these bits. */
+enum { WAS_QUEUED = 1, WAS_DELETED = 2 };
+
+static void change_marks(struct check_pod *pod, struct rp_view path, unsigned added,
+                         unsigned removed)
+{
+    struct check_marks *marks = pod->process_state[CHECK_DELETE];
+    check_marks_set(pod, marks, path,
+                    (uint8_t)((check_marks_get(pod, marks, path) | added) & ~removed));
+}
+
+static bool has_mark(struct check_pod *pod, struct rp_view path, unsigned mark)
+{
+    return (check_marks_get(pod, pod->process_state[CHECK_DELETE], path) & mark) != 0;
+}
+
+static void on_queued(struct check_pod *pod, const struct rp_observation *seen)
+{
+    change_marks(pod, seen->path, WAS_QUEUED, WAS_DELETED);
+}
+
+static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    change_marks(pod, seen->path, WAS_DELETED, 0);
+}
+
+static uint64_t forgotten_index_of(struct check_pod *pod)
+{
+    const struct rp_manifest *manifest = pod->process.is_open ? check_manifest_of(pod) : NULL;
+    return manifest == NULL || check_traits(pod)->deletion_memory != RP_DELETIONS_TOMBSTONES
+               ? 0
+               : rp_manifest_forgotten_index(manifest);
+}
+
+bool check_delete_is_in_doubt(struct check_pod *pod, struct rp_view path)
+{
+    return forgotten_index_of(pod) != 0 && !has_mark(pod, path, WAS_QUEUED);
+}
+
+bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    return file != NULL && !file->is_registered && forgotten_index_of(pod) > file->lsn &&
+           rp_manifest_last_deletion(check_manifest_of(pod), file->path) == NULL;
+}
+
+/* ---- Removals --------------------------------------------------------------------------------- */
+
 /* invariants.md, no-wrong-delete: at the unlink itself, not when it was asked for. Whoever merges may give an output
  * up that waits: it holds no rows that are not in other files. */
 static void on_removed(struct check_pod *pod, struct rp_view path,
@@ -56,6 +105,9 @@ static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
         stands_in(pod, file->path)) {
         return; /* behind in its log: another property */
     }
+    if (check_delete_is_forgotten(pod, file) && !has_mark(pod, file->path, WAS_DELETED)) {
+        return;
+    }
     if (sim_store_content(store, file->path) != NULL) {
         check_violate(pod, SIM_PROP_NO_RESURRECTION, "rest/visible",
                       "%.*s is still on the disk, though it was deleted", CHECK_TEXT(file->path));
@@ -84,4 +136,10 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     }
 }
 
-const struct checker checker_delete = {.idle = rest, .removed = on_removed};
+const struct checker checker_delete = {
+    .process_bytes = sizeof(struct check_marks),
+    .on[RP_SEE_FLUSH_QUEUED] = on_queued,
+    .on[RP_SEE_FILE_DELETED] = on_deleted,
+    .idle = rest,
+    .removed = on_removed,
+};

@@ -177,6 +177,7 @@ bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path)
 {
     const struct flush *flush = own_flush(pod, path);
     return flush != NULL && !flush->is_waived && !flush->is_registered &&
+           !check_delete_is_in_doubt(pod, path) &&
            rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN;
 }
 
@@ -273,7 +274,7 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     const struct flush *flush;
     while (is_live && (flush = rp_table_next(latest_of(checks), &cursor)) != NULL) {
         if (!flush->is_registered && !flush->is_waived && !is_put_off(flush) &&
-            !is_in_truth(checks, flush)) {
+            !is_in_truth(checks, flush) && !check_delete_is_in_doubt(flush->by, flush->path)) {
             char detail[256];
             (void)snprintf(detail, sizeof detail, "%.*s was flushed and is not in the manifest",
                            CHECK_TEXT(flush->path));

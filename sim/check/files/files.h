@@ -20,6 +20,12 @@ bool check_flush_is_owed(struct check_pod *pod, struct rp_view path);
  * retries until a node does. */
 bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path);
 
+/* These two report what a node cannot know because its manifest has forgotten deletions (behaviour.md 1.7). */
+/* Returns true if an earlier process left the file at this path, which may have been registered and deleted since. */
+bool check_delete_is_in_doubt(struct check_pod *pod, struct rp_view path);
+/* Returns true if the file has left the manifest, and the pod's manifest no longer records that. */
+bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_file *file);
+
 bool check_reconcile_is_running(const struct check_pod *pod);
 
 #endif

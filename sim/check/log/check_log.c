@@ -33,7 +33,7 @@ struct log {
     /* Registrations, each as a hash of what makes it this very one. */
     uint64_t *latest; /* by the number of the path; 0: it has none */
     size_t latest_max;
-    struct rp_table past; /* that were replaced or deleted -> struct rp_view */
+    struct rp_table past; /* that were replaced or deleted -> struct past_registration */
 };
 
 /* ---- Votes ------------------------------------------------------------------------------------ */
@@ -256,6 +256,11 @@ static void check_one_cluster(struct check_pod *pod, const struct rp_observation
 
 /* ---- Registrations that come twice ------------------------------------------------------------ */
 
+struct past_registration {
+    struct rp_view key;
+    uint64_t index; /* of the log entry that replaced or deleted it */
+};
+
 static uint64_t identity_of(const struct rp_observation *seen)
 {
     struct rp_mixer mixer;
@@ -277,7 +282,7 @@ static bool must_be_recognised(const struct sim_checks *checks, const struct rp_
 }
 
 /* invariants.md, stays-deleted: a registration that was replaced or deleted is not committed again, however often
- * its sender repeats it. `identity` 0: the file is deleted. */
+ * its sender repeats it, as long as the manifest remembers it. `identity` 0: the file is deleted. */
 static void note_latest(struct check_pod *pod, const struct rp_observation *seen, uint64_t identity)
 {
     struct sim_checks *checks = pod->checks;
@@ -288,10 +293,14 @@ static void note_latest(struct check_pod *pod, const struct rp_observation *seen
     const uint64_t former = log->latest[number];
     log->latest[number] = identity;
     if (former != 0 && former != identity) {
-        (void)check_record(&log->past, checks->alloc, rp_view_make(&former, sizeof former),
-                           sizeof(struct rp_view));
+        struct past_registration *ended = check_record(
+            &log->past, checks->alloc, rp_view_make(&former, sizeof former), sizeof *ended);
+        ended->index = seen->value;
     }
-    if (rp_table_get(&log->past, rp_view_make(&identity, sizeof identity)) != NULL &&
+    const struct past_registration *past =
+        rp_table_get(&log->past, rp_view_make(&identity, sizeof identity));
+    if (past != NULL && former != identity &&
+        past->index > rp_manifest_forgotten_index(check_manifest_of(pod)) &&
         must_be_recognised(checks, seen)) {
         check_violate(pod, SIM_PROP_STAYS_DELETED, "applied/again",
                       "log entry %llu repeats a registration of %.*s that was replaced or deleted",
