@@ -11,6 +11,9 @@ return {
     writer:hostile{ kind = "short-body", after_bytes = "100KiB" }
     local path = writer:flush{ bytes = "1MiB" }[1]
     c:wait(function() return reader:stats().failed > 0 end, "30s", "the pull uses up its attempts")
+    c.net:refuse(writer) -- A pull that has made progress is repeated at once, and this one must make none.
+    c:wait(function() return reader:stats().failed > 1 end, "30s", "the next pull fails too")
+    c.net:refuse(writer, false)
     local before = reader:stats()
     c:check(before.resumed > 0, "no part was kept: nothing is shown")
     writer:hostile(nil)
