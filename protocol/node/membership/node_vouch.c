@@ -240,6 +240,7 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
     if (node->auth == NULL) {
         return;
     }
+    const struct rp_heartbeat_ack plain = *ack;
     if (!node->is_stopping && node->config.is_replication_enabled) {
         /* A node that has just joined has applied nothing, but index 0 in the ack would mean that it accepts no
          * files. */
@@ -250,10 +251,12 @@ void node_vouch_answer(struct rp_node *node, const struct rp_heartbeat *question
         }
         list_missing_files(node, ack);
     }
-    rp_ignore(sign_heartbeat_ack(node, ack));
     node_room_hold(node);
     if (ack->has_lacking) {
         node_pull_hope(node); /* the last chance to retry pulls that were given up */
+    }
+    if (sign_heartbeat_ack(node, ack) != 0) {
+        *ack = plain; /* the peer asks again */
     }
 }
 
