@@ -26,7 +26,8 @@ struct applied {
     uint64_t barrier_index;
     bool has_registered; /* since the last apply */
     uint64_t registered_low, registered_high;
-    struct rp_table given_up; /* -> struct given_up: what it says that nobody has */
+    struct rp_table given_up;  /* -> struct given_up: what it says that nobody has */
+    struct check_marks harmed; /* files that a fault has damaged or removed during this process */
 };
 
 struct given_up {
@@ -199,12 +200,22 @@ bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_ent
     return false;
 }
 
-/* A ready node found that the file has gone, and pulls it again. */
-static bool is_pulled_again(struct check_pod *pod, struct rp_view path)
+static void on_harmed(struct check_pod *pod, struct rp_view path)
 {
-    const struct check_path *record =
-        pod->process.has_caught_up ? check_path_find(pod, path) : NULL;
-    return record != NULL && record->owed_count != 0;
+    struct applied *applied = pod->process_state[CHECK_MANIFEST];
+    if (pod->process.is_open) {
+        check_marks_set(pod, &applied->harmed, path, 1);
+    }
+}
+
+/* Returns true if the node has caught up, and has lost the file or pulls it again. That does not end readiness
+ * (behaviour.md 11), and stays-complete limits how long it may last. */
+static bool is_lost_after_catchup(struct check_pod *pod, struct rp_view path)
+{
+    const struct applied *applied = pod->process_state[CHECK_MANIFEST];
+    const struct check_path *record = check_path_find(pod, path);
+    return pod->process.has_caught_up && ((record != NULL && record->owed_count != 0) ||
+                                          check_marks_get(pod, &applied->harmed, path) != 0);
 }
 
 /* Before it is ready the node has to say that it goes without the file; later it may not have missed it. */
@@ -225,7 +236,7 @@ static bool is_owed(struct check_pod *pod, const struct rp_file_entry *entry, ui
 {
     return is_in_force_by(pod, entry, index) && !check_store_is_exempt(pod, entry->path) &&
            !check_store_holds(pod, entry->path, entry->sha256) &&
-           !check_flush_is_here(pod, entry->path) && !is_pulled_again(pod, entry->path) &&
+           !check_flush_is_here(pod, entry->path) && !is_lost_after_catchup(pod, entry->path) &&
            !is_excused(pod, entry);
 }
 
@@ -355,5 +366,7 @@ const struct checker checker_manifest = {
     .process_begins = life_begins,
     .idle_all = rest_all,
     .query = on_query,
+    .damaged = on_harmed,
+    .removed_by_fault = on_harmed,
     .history_changed = on_history_changed,
 };

@@ -43,18 +43,24 @@ static rp_time_ns max_staleness_of(const struct check_pod *pod)
 }
 
 /* Returns true if queries on the node miss these rows. Rows do not count if their file is damaged without the node's
- * knowledge, is the node's own pending flush, or is a file that the node has given up fetching. */
+ * knowledge, is the node's own pending flush, is a file that the node has given up fetching, or was lost and then
+ * deleted by a reconciliation. */
 static bool are_rows_missing(struct check_pod *pod, const struct sim_rows *rows)
 {
     const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    bool is_registered = false;
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view path = rows->holders[row]->path;
+        const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
+        is_registered = is_registered || (file != NULL && file->is_registered &&
+                                          file->version == rows->holders[row]);
         if (check_store_is_exempt(pod, path) || check_flush_is_here(pod, path) ||
             check_marks_get(pod, &staleness->given_up, path) != 0) {
             return false;
         }
     }
-    return sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0;
+    return is_registered && sim_rows_must_be_retained(rows) &&
+           sim_pod_read_count(pod->pod, rows) == 0;
 }
 
 /* Returns the first rows of this version that queries on the node miss, or NULL. */

@@ -98,6 +98,47 @@ cases.frozen = {
   end,
 }
 
+-- A ready node stays ready when it loses a file, even if its first pull of that file fails.
+cases.lost_after_catch_up = {
+  cluster = { writers = 1, readers = 1 },
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    local path = writer:flush()[1]
+    c:settle()
+    reader:kill()
+    reader:start()
+    c:wait(function() return reader:ready() end, "10s", "the reader is ready")
+    c.net:refuse("writer-1")
+    reader:remove(path)
+    c:sleep("10ms")
+    for _ = 1, 5 do
+      reader:query()
+      c:sleep("1s")
+    end
+  end,
+}
+
+-- Reconciliation deletes the entry of a lost file, so the readers are no longer stale.
+cases.lost_file_reconciled = {
+  cluster = { writers = 1, readers = 2, config = { max_staleness = 2, ["reconciliation.enabled"] = true,
+    ["reconciliation.manifest_only_dry_run"] = false, ["reconciliation.grace_window_seconds"] = 1,
+    ["reconciliation.clock_skew_allowance_seconds"] = 1 } },
+  run = function(c)
+    local writer = c:node("writer-1")
+    c.net:refuse("writer-1")
+    local path = writer:flush()[1]
+    c:wait(function() return #c:manifest() == 1 end, "1s", "the file is registered")
+    writer:remove(path)
+    c:sleep("3s")
+    c.net:refuse("writer-1", false)
+    for _ = 1, 20 do
+      c:reconcile(writer, { act = true })
+      c:sleep("1s")
+    end
+    c:check(#c:manifest() == 0, "the entry is deleted")
+  end,
+}
+
 local function section(name)
   return function(params) return cases[params.case][name] or {} end
 end
