@@ -29,7 +29,7 @@ struct rp_readiness {
     bool is_started, is_stopped, has_puller;
     bool is_walk_complete, has_barrier, is_vote_settled, is_walking_without;
     bool was_ready; /* in this life */
-    bool is_ready_told, is_contradicted;
+    bool is_ready_told, is_contradicted, is_held;
     struct rp_catchup_counters catchup;
 };
 
@@ -111,7 +111,18 @@ const char *rp_readiness_staleness(const struct rp_readiness *readiness)
 
 bool rp_readiness_is_ready(const struct rp_readiness *readiness)
 {
-    return rp_readiness_has_caught_up(readiness) && rp_readiness_staleness(readiness) == NULL;
+    return rp_readiness_has_caught_up(readiness) && rp_readiness_staleness(readiness) == NULL &&
+           !readiness->is_held;
+}
+
+void rp_readiness_set_held(struct rp_readiness *readiness, bool is_held)
+{
+    readiness->is_held = is_held && !readiness->has_puller;
+}
+
+bool rp_readiness_is_held(const struct rp_readiness *readiness)
+{
+    return readiness->is_held;
 }
 
 /* The rules that follow what happens to a path, not only to its pull. */

@@ -106,6 +106,10 @@ const char *rp_readiness_staleness(const struct rp_readiness *readiness);
 /* The node is ready, or stale. */
 bool rp_readiness_has_caught_up(const struct rp_readiness *readiness);
 bool rp_readiness_is_ready(const struct rp_readiness *readiness);
+/* Keeps a node without catch-up unready while its data folder is checked (behaviour.md 17.3). Call it after
+ * rp_readiness_start. It has no effect on other nodes, because their barrier needs an accepted folder. */
+void rp_readiness_set_held(struct rp_readiness *readiness, bool is_held);
+bool rp_readiness_is_held(const struct rp_readiness *readiness);
 /* The barrier of this life has passed. */
 bool rp_readiness_has_barrier(const struct rp_readiness *readiness);
 /* The walk goes on, or went on, without its barrier. */

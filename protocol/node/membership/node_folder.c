@@ -76,6 +76,14 @@ bool node_folder_is_in_doubt(struct rp_node *node)
            (refusal_ns != 0 && node_now(node) < refusal_ns + 2 * RP_DISCOVERY_INTERVAL_NS);
 }
 
+void node_folder_release_readiness(struct rp_node *node)
+{
+    if (rp_readiness_is_held(node->readiness) && !node_folder_is_in_doubt(node)) {
+        rp_readiness_set_held(node->readiness, false);
+        node_kick(node);
+    }
+}
+
 uint64_t node_folder_cluster_id(const struct rp_node *node)
 {
     return node->membership->folder.applied_id;

@@ -4,8 +4,9 @@
 /* Keeps this node's own record in the node table: discovers the leader and asks it to join (wire.md 5.1,
  * behaviour.md 5.4, 13.3). node_admit.c answers. */
 
-#define REDIRECT_MAX     5
-#define LOADING_PAUSE_NS (10 * RP_NS_PER_MS)
+#define REDIRECT_MAX           5
+#define LOADING_PAUSE_NS       (10 * RP_NS_PER_MS)
+#define FORMER_DIAL_TIMEOUT_NS RP_NS_PER_S
 
 /* ---- Our own record --------------------------------------------------------------------------- */
 
@@ -251,17 +252,20 @@ static struct rp_view seed_at(const struct rp_node *node, size_t index)
     return rp_view_make(place, length);
 }
 
-/* The members that the folder knows follow the seeds, if there are no seeds or one of them has refused the folder. */
-static struct rp_view address_at(const struct rp_node *node, size_t index)
+/* The members that the folder knows follow the seeds, if there are no seeds or one of them has refused the folder.
+ * A node on hold asks at least its own former address: if it is a copy, the original answers there. */
+static struct rp_view address_at(struct rp_node *node, size_t index)
 {
     size_t count = 0;
     while (count <= index && seed_at(node, count).length_bytes != 0) {
         count += 1;
     }
-    if (index < count || (count > 0 && node->membership->folder.rounds_due == 0)) {
+    if (index < count) {
         return seed_at(node, index);
     }
-    for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX; row += 1) {
+    const bool asks_all = count == 0 || node->membership->folder.rounds_due != 0;
+    const size_t member_count = asks_all ? RP_FOLDER_MEMBER_MAX : node_folder_is_on_hold(node);
+    for (size_t row = 0; row < member_count; row += 1) {
         const char *address = node->membership->folder.members[row].address;
         if (address[0] != '\0' && strcmp(address, node->config.advertise_addr) != 0 &&
             count++ == index) {
@@ -283,6 +287,7 @@ static void ask_next_seed(struct rp_node *node)
     if (seed.length_bytes == 0) {
         node->membership->next_seed = 0;
         rp_folder_check_round_ended(&node->membership->folder);
+        node_folder_release_readiness(node);
         return; /* all were asked: again at the next tick */
     }
     node->membership->next_seed += 1;
@@ -454,6 +459,14 @@ static int encode_request(struct rp_node *node, struct rp_view *frame_out)
     return error != 0 ? error : node_encode(node, &message, frame_out);
 }
 
+/* A pod's former address is mostly gone, and must not prolong the hold for long. */
+static rp_time_ns dial_timeout(const struct rp_node *node)
+{
+    const bool is_former = rp_view_is(rp_buffer_view(&node->membership->asked_address),
+                                      node->membership->folder.members[0].address);
+    return is_former ? FORMER_DIAL_TIMEOUT_NS : RP_JOIN_DIAL_TIMEOUT_NS;
+}
+
 /* Sends a join or a probe to the asked address. */
 static void send_frame(struct rp_node *node, struct rp_view frame, rp_time_ns reply_timeout_ns,
                        void (*done)(void *owner, int error, const struct rp_frame *reply))
@@ -461,7 +474,7 @@ static void send_frame(struct rp_node *node, struct rp_view frame, rp_time_ns re
     struct node_exchange_spec spec = {
         .address = rp_buffer_view(&node->membership->asked_address),
         .frame = frame,
-        .dial_timeout_ns = RP_JOIN_DIAL_TIMEOUT_NS,
+        .dial_timeout_ns = dial_timeout(node),
         .reply_timeout_ns = reply_timeout_ns,
         .done = done,
         .let_go = on_ask_gone,
@@ -577,6 +590,7 @@ static void on_discovery_timer(void *context)
         return;
     }
     node_alias_check(node);
+    node_folder_release_readiness(node);
     bool is_settled = status.is_leader || is_listed(node, &status);
     node->is_joined = node->is_joined || is_settled;
     bool is_eager = !is_settled && node->traits->discovery == RP_DISCOVERY_UNTIL_RECORDED;
@@ -607,6 +621,7 @@ bool node_join_is_with_leader(const struct rp_node *node)
 void node_discovery_start(struct rp_node *node)
 {
     node->membership->began_ns = node_now(node);
+    rp_readiness_set_held(node->readiness, node_folder_is_in_doubt(node));
     node_timer_init(&node->membership->discovery_timer, on_discovery_timer, node);
     node_arm_after(node, &node->membership->discovery_timer, 0);
 }

@@ -173,6 +173,7 @@ void node_membership_run(struct rp_node *node)
 {
     node_alias_check(node);
     node_self_record_check(node);
+    node_folder_release_readiness(node);
     if (node->membership->has_new_peer && node->phase == NODE_RUNNING) {
         node->membership->has_new_peer = false;
         node_health_greet(node);

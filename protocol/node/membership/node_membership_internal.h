@@ -80,6 +80,8 @@ void node_join_handle_request(struct node_inbound *inbound, const struct rp_mess
 
 /* node_folder.c */
 bool node_folder_is_checked(const struct rp_node *node);
+/* Lets a node without catch-up become ready once its data folder is no longer in doubt. */
+void node_folder_release_readiness(struct rp_node *node);
 /* Checks the data folder that a join request describes; the request's second MAC must be valid. Returns true after
  * writing a signed rejection into `info`, which `mac` must outlive. */
 bool node_folder_refuse_if_invalid(struct rp_node *node, const struct rp_join_request *request,
