@@ -87,11 +87,27 @@ static void adopt_leader_log_as_history(struct sim_pod *leader)
     rp_entry_pool_free(pool);
 }
 
-/* A pod restored from a volume snapshot stops counting as restored once it has seen a leader. */
+/* Returns the pod that has the log of this member, or NULL. */
+static struct sim_pod *find_member(const struct sim_world *world, uint64_t raft_id)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        struct sim_pod *pod = world->pods[index];
+        if (has_own_cluster_log(pod) && sim_raft_folder_raft_id(pod->folder) == raft_id) {
+            return pod;
+        }
+    }
+    return NULL;
+}
+
+/* A pod restored from a volume snapshot stops counting as restored once it has seen a leader. A follower may see it
+ * first, because an only voter reports its leadership only after its hold (behaviour.md 17.3). */
 static void on_leader(struct sim_pod *pod, const struct rp_observation *seen)
 {
-    if (pod->is_restored && seen->value2 != 0 && are_all_volumes_restored(pod->world)) {
-        adopt_leader_log_as_history(pod);
+    if (pod->is_restored && seen->value != 0 && are_all_volumes_restored(pod->world)) {
+        struct sim_pod *leader = seen->value2 != 0 ? pod : find_member(pod->world, seen->value);
+        if (leader != NULL) {
+            adopt_leader_log_as_history(leader);
+        }
     }
     pod->is_restored = pod->is_restored && seen->value == 0;
 }

@@ -71,15 +71,35 @@ void sim_pod_send_message(void *context, uint64_t target_raft_id, struct rp_view
     rp_block_release(block);
 }
 
+/* Returns the pod of this cluster that has another cluster's volume with this raft id, or NULL. */
+static const struct sim_pod *find_foreign_pod(const struct sim_world *world, uint64_t raft_id)
+{
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (sim_pod_is_foreign(pod) && sim_raft_folder_raft_id(pod->folder) == raft_id) {
+            return pod;
+        }
+    }
+    return NULL;
+}
+
 /* A leader speaks first to a member that it admits, so it is enough to look at what foreign pods receive. */
 static bool is_across_folders(const struct sim_pod *pod, uint64_t source)
 {
-    bool is_across = sim_pod_is_foreign(pod);
-    for (size_t index = 0; is_across && index < pod->world->pod_count; index += 1) {
-        const struct sim_pod *other = pod->world->pods[index];
-        is_across = !sim_pod_is_foreign(other) || sim_raft_folder_raft_id(other->folder) != source;
+    return sim_pod_is_foreign(pod) && find_foreign_pod(pod->world, source) == NULL;
+}
+
+/* A new node belongs to the cluster that admits it, which may be that of a pod on a foreign volume. */
+static void follow_foreign_leader(struct sim_pod *pod, const struct sim_raft_message *message)
+{
+    if (pod->world->run->world_count == 1 || sim_raft_folder_end(pod->folder).index != 0) {
+        return;
     }
-    return is_across;
+    const struct sim_raft_envelope envelope = sim_raft_envelope_of(message);
+    const struct sim_pod *leader = find_foreign_pod(pod->world, envelope.source);
+    if (leader != NULL && envelope.target == sim_raft_folder_raft_id(pod->folder)) {
+        sim_raft_folder_set_cluster(pod->folder, sim_raft_folder_cluster(leader->folder));
+    }
 }
 
 /* Truth about a message that the library was given. */
@@ -117,6 +137,7 @@ void sim_pod_receive_message(void *context, const struct sim_net_arrival *arriva
         !sim_pod_accepts_connection(pod, holder->message, arrival->from)) {
         return;
     }
+    follow_foreign_leader(pod, holder->message);
     struct sim_raft_arrival told = {holder->is_authentic, arrival->is_resent, arrival->session};
     if (sim_consensus_raft_deliver(pod->raft, holder->message, &told,
                                    pod->world->run->is_consensus_trusting)) {

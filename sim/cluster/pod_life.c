@@ -824,6 +824,7 @@ static void hand_on_volume(struct sim_pod *old, struct sim_pod *successor)
     successor->folder = old->folder;
     old->store = store;
     old->folder = folder;
+    successor->is_restored = old->is_restored;
     sim_pod_mark(successor, "volume-taken", sim_pod_label(old));
     sim_store_set_owner(successor->store, successor);
     sim_store_set_owner(old->store, old);

@@ -148,7 +148,7 @@ static uint64_t record_pod(struct sim_service_pod *pod, rp_time_ns now_ns)
 static const char *leader_name(struct sim_world *world)
 {
     const struct sim_pod *leader = sim_world_leader(world);
-    if (leader == NULL || leader->is_frozen || sim_pod_is_foreign(leader)) {
+    if (leader == NULL || leader->is_frozen) {
         return NULL;
     }
     return leader->service_pod != NULL ? leader->service_pod->name : leader->label;

@@ -451,6 +451,8 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     if (version != NULL) {
         version->undoing.cause = SIM_LOSS_NONE;
         version->was_registered = true;
+        version->was_recovered = version->was_undone && seen->value2 == 0;
+        version->lsn = seen->lsn;
     }
     bool is_renewed = version == record->file.version;
     record->file.former = was_registered ? record->file.version : NULL;
@@ -663,12 +665,33 @@ static void take_in(struct sim_truth *truth, const struct rp_file_entry *entry)
     }
 }
 
+/* Marks each version that was registered after the last change of its path that the manifest knows. The output of a
+ * merge may have been registered without coming into force. */
+static void mark_undone_versions(struct sim_truth *truth, const struct rp_manifest *manifest)
+{
+    size_t cursor = 0;
+    for (struct version_record *record;
+         (record = sim_dense_next(&truth->versions, &cursor)) != NULL;) {
+        struct sim_version *version = &record->version;
+        const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
+        const uint64_t known_lsn =
+            entry != NULL ? entry->lsn : rp_manifest_deletion(manifest, version->path);
+        const bool is_unknown = version->was_registered
+                                    ? version->lsn > known_lsn
+                                    : sim_version_is_merge(version) && known_lsn == 0;
+        if (is_unknown && (entry == NULL || !rp_view_equal(entry->sha256, version->sha256))) {
+            version->was_undone = true;
+        }
+    }
+}
+
 void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
                       const struct rp_manifest *manifest)
 {
     size_t cursor = 0;
     truth->last_index = rp_manifest_applied_index(manifest);
     truth->last_pod = UINT64_MAX; /* nobody's callbacks of that index are news */
+    mark_undone_versions(truth, manifest);
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         compare_with(truth, record, pod, manifest);
     }

@@ -89,6 +89,23 @@ const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod)
     return is_heard ? other : NULL;
 }
 
+bool sim_pod_meets_working_cluster(const struct sim_pod *pod)
+{
+    size_t peer_count = 0;
+    for (size_t index = 0; index < pod->world->pod_count; index += 1) {
+        const struct sim_pod *other = pod->world->pods[index];
+        if (other == pod || other->node == NULL) {
+            continue;
+        }
+        if (!sim_recover_could_serve(pod->world, pod, other) ||
+            !other->ports.consensus.status(other->ports.consensus.state).has_leader) {
+            return false;
+        }
+        peer_count += 1;
+    }
+    return peer_count >= 2;
+}
+
 int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, struct rp_view name)
 {
     struct sim_world *world = pod->world;

@@ -26,6 +26,9 @@ bool sim_pod_has_double(const struct sim_pod *pod);
 /* Returns the other pod that has a clone of this pod's volume, if that pod is ready and both pods reach the leader,
  * so that the leader can detect the duplicate. Otherwise returns NULL. */
 const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod);
+/* Returns true if any peer that this pod asks could refuse another cluster's volume (behaviour.md 17.2): at least two
+ * run, each of them has a leader, and no fault is in the way. */
+bool sim_pod_meets_working_cluster(const struct sim_pod *pod);
 void sim_pod_free_snapshots(struct sim_pod *pod);
 
 /* ---- Damage to the manifest's snapshots on the volume (n:corrupt_snapshot) ------------------- */

@@ -188,7 +188,8 @@ struct sim_pod *sim_world_leader(struct sim_world *world)
             continue;
         }
         struct rp_consensus_status status = pod->ports.consensus.status(pod->ports.consensus.state);
-        if (status.is_leader && (leader == NULL || status.term > highest_term)) {
+        if (status.is_leader && !sim_pod_is_foreign(pod) &&
+            (leader == NULL || status.term > highest_term)) {
             leader = pod;
             highest_term = status.term;
         }

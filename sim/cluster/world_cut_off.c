@@ -8,6 +8,7 @@
 #include "protocol/release.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/result/cut_off.h"
 
@@ -56,7 +57,7 @@ bool sim_world_is_outside(struct sim_world *world, const struct sim_pod *pod)
     if (pod->node == NULL || pod->state != SIM_POD_UP) {
         return false;
     }
-    if (pod->judgement == RP_CONFIG_STANDALONE) {
+    if (pod->judgement == RP_CONFIG_STANDALONE || sim_pod_is_foreign(pod)) {
         return true;
     }
     if (!world->has_mixed_macs) {

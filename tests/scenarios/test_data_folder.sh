@@ -49,6 +49,50 @@ c:wait(function() return not original:up() end, "2m", "the original ends")
 LUA
 grep -q 'warning .*stranded on the volume of writer-2' out.txt || fail "no warning: $(cat out.txt)"
 
+passes copy-without-catch-up 'writers = 2, readers = 1, config = { replication_catchup_enabled = false }' <<'LUA'
+local original, copy = c:node("reader-1"), c:add()
+copy:kill()
+copy:restore_volume(original:snapshot_volume(), { from = original })
+copy:start()
+c:sleep("20s")
+original:restart{ down = 0 }
+c:wait(function() return original:ready() end, "2s", "a node on its own volume is ready")
+LUA
+
+# The only seed knows nothing, so only the original can refuse the copy.
+passes copy-asks-the-original 'writers = 1, readers = 2, voters = 1, seeds = { "reader-1" }' <<'LUA'
+local original, copy, seed = c:node("writer-1"), c:node("reader-2"), c:node("reader-1")
+seed:kill()
+copy:kill()
+copy:restore_volume(original:snapshot_volume(), { from = original })
+copy:start()
+c:sleep("20s")
+c:check(not copy:up() and original:ready(), "the copy was not refused")
+seed:start()
+LUA
+
+passes copy-is-gone-before-the-verdict 'writers = 2, readers = 2' <<'LUA'
+local original, copy = c:node("writer-2"), c:node("reader-1")
+copy:stop()
+copy:restore_volume(original:snapshot_volume(), { from = original })
+c.net:isolate(original, { for_ = "20s" })
+copy:start()
+c:sleep("15s")
+copy:replace{ volume = "lost", grace = 0 }
+c:wait(function() return not original:up() end, "2m", "the original ends")
+LUA
+
+passes foreign-beside-one-node 'writers = 1, readers = 0' <<'LUA'
+local source, node = c:cluster{ name = "former", readers = 0 }:node("writer-1"), c:add{ role = "writer" }
+node:kill()
+node:restore_volume(source:snapshot_volume(), { from = source })
+node:start()
+c:wait(function() return node:ready() end, "1m", "the node goes on as its own cluster")
+for _ = 1, 3 do c:add() end -- Each joins either cluster.
+c:sleep("10s")
+LUA
+grep -q 'warning .*ready on a volume of another cluster' out.txt || fail "no warning: $(cat out.txt)"
+
 # A restored majority loses committed entries, so the run fails. A forced cluster ends the contradiction.
 simulate contradicted 'writers = 1, readers = 4' <<'LUA'
 local kept = { c:node("reader-3"), c:node("reader-4") }

@@ -116,16 +116,19 @@ static bool is_known_damaged_last_copy(struct check_pod *pod, const struct sim_t
            !reachable_peer_has_file(pod, file);
 }
 
-/* Returns true if the disk has an earlier version of the file, and the node cannot catch up for lack of a leader. */
-static bool is_outdated_for_lack_of_leader(struct check_pod *pod, const struct check_idle *idle,
-                                           const struct sim_truth_file *file,
-                                           const struct sim_content *content)
+/* Returns true if the disk has another version of the file for lack of a leader: an earlier one, because the node cannot
+ * catch up, or its own newer one, which it cannot register. */
+static bool differs_for_lack_of_leader(struct check_pod *pod, const struct check_idle *idle,
+                                       const struct sim_truth_file *file,
+                                       const struct sim_content *content)
 {
-    if (idle->is_live || (pod->process.has_barrier && pod->process.applied_index >= file->lsn)) {
+    const struct sim_version *shown = idle->is_live ? NULL : CHECK_SHOWN(pod, file->path, content);
+    if (shown == NULL) {
         return false;
     }
-    const struct sim_version *shown = CHECK_SHOWN(pod, file->path, content);
-    return shown != NULL && shown->was_registered;
+    return shown->was_registered
+               ? !pod->process.has_barrier || pod->process.applied_index < file->lsn
+               : pod_may_have_written_file(pod, shown->origin_pod);
 }
 
 static void check_missing_file(struct check_pod *pod, const struct check_idle *idle,
@@ -145,7 +148,7 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *i
     if (content != NULL && version != NULL && version->is_known &&
         !sim_content_is(content, version->key, version->length_bytes) &&
         !is_only_copy_overwritten(pod, file, content) && !is_known_damaged_last_copy(pod, file) &&
-        !is_outdated_for_lack_of_leader(pod, idle, file, content)) {
+        !differs_for_lack_of_leader(pod, idle, file, content)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
                       "%.*s has other bytes than its version in the manifest",
                       CHECK_TEXT(file->path));

@@ -1,4 +1,5 @@
 /* Checks the property `nothing-forgotten`: reports files that were flushed to disk but that no manifest lists. */
+#include "protocol/registration/partition.h"
 #include "sim/check/files/files.h"
 
 static bool are_rows_unregistered(const struct sim_rows *rows)
@@ -6,11 +7,21 @@ static bool are_rows_unregistered(const struct sim_rows *rows)
     return !rows->is_committed || (rows->is_undone && !rows->is_deleted);
 }
 
+/* Returns true if the version was undone, and the cluster's history has another version of its path or a deletion.
+ * The disk does not show which is newer, so that history prevails (behaviour.md 15.5). */
+static bool is_undone_and_superseded(const struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
+    return version->was_undone && file != NULL && file->version != version &&
+           (file->is_registered || file->departure != SIM_UNDONE);
+}
+
 static void on_file_removed(struct check_pod *pod, struct rp_view path,
                             const struct sim_content *content)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
-    if (version != NULL && version->part_count == 1 && are_rows_unregistered(version->parts[0])) {
+    if (version != NULL && version->part_count == 1 && are_rows_unregistered(version->parts[0]) &&
+        !is_undone_and_superseded(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "vanished",
                       "the node removes %.*s, which was flushed and never registered",
                       CHECK_TEXT(path));
@@ -37,11 +48,14 @@ static bool are_rows_in_manifest(struct sim_checks *checks, const struct sim_row
     return false;
 }
 
-/* Returns true if the file version's registration was undone and this pod is a reader, which is not allowed to register
- * the file again. The run's result lists the file as lost. */
-static bool is_undone_on_reader(const struct check_pod *pod, const struct sim_version *version)
+/* Returns true if the version's registration was undone and this pod cannot repeat it. A reader is not allowed to, and
+ * only a path in the layout of the database shows what to register. The run's result lists the file as lost. */
+static bool is_undone_for_good(const struct check_pod *pod, const struct sim_version *version)
 {
-    return version->undoing.cause != SIM_LOSS_NONE && strcmp(pod->config->role, "reader") == 0;
+    struct rp_partition partition;
+    return is_undone_and_superseded(pod, version) ||
+           (version->was_undone && (strcmp(pod->config->role, "reader") == 0 ||
+                                    !rp_partition_parse_path(version->path, &partition)));
 }
 
 /* Returns true if the pod has this unregistered file version on its disk. Ignores files that the current process
@@ -49,7 +63,7 @@ static bool is_undone_on_reader(const struct check_pod *pod, const struct sim_ve
 static bool holds_unregistered_version(struct check_pod *pod, const struct sim_version *version)
 {
     const bool *is_checked = pod->state[CHECK_FORGOTTEN];
-    return *is_checked && !is_undone_on_reader(pod, version) &&
+    return *is_checked && !is_undone_for_good(pod, version) &&
            check_store_holds(pod, version->path, version->sha256) &&
            sim_store_is_durable(sim_pod_store(pod->pod), version->path) &&
            !check_flush_is_owed(pod, version->path) && !check_store_is_exempt(pod, version->path);

@@ -24,6 +24,31 @@ static bool may_be_read_twice(const struct check_pod *pod, struct rp_view path)
     return is_serving_queries(pod) && sim_truth_shares_rows(CHECK_TRUTH(pod), path);
 }
 
+/* Returns the merge from which the version descends through rewrites. */
+static const struct sim_version *find_ancestor_merge(const struct sim_version *version)
+{
+    while (version->source_count > 0 && !sim_version_is_merge(version)) {
+        version = version->sources[0];
+    }
+    return version;
+}
+
+/* behaviour.md 15.5: the output of a merge that a forced cluster has undone looks like a flush, and is registered beside
+ * its inputs. Returns true, and warns of it, if that has happened to these rows. */
+static bool warn_if_merge_was_recovered(struct check_pod *pod, const struct sim_rows *rows)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        if (rows->holders[row]->was_recovered &&
+            sim_version_is_merge(find_ancestor_merge(rows->holders[row]))) {
+            sim_world_warn(pod->checks->world,
+                           "Queries read rows twice: the output of a merge that a forced cluster "
+                           "has undone was registered again as a new file.");
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path,
                                       const struct sim_version *version)
 {
@@ -31,7 +56,7 @@ static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path
          part += 1) {
         const struct sim_rows *rows = version->parts[part];
         if (rows->holder_count > 1 && sim_rows_must_be_retained(rows) &&
-            sim_pod_read_count(pod->pod, rows) > 1) {
+            sim_pod_read_count(pod->pod, rows) > 1 && !warn_if_merge_was_recovered(pod, rows)) {
             check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "twice",
                           "%.*s is here beside a file with the same rows, which queries read twice",
                           CHECK_TEXT(path));
@@ -181,15 +206,6 @@ static bool is_registered_or_merged(struct sim_checks *checks, const struct sim_
            (file->is_registered || file->departure == SIM_MERGED);
 }
 
-/* Returns the merge from which the version descends through rewrites. */
-static const struct sim_version *find_ancestor_merge(const struct sim_version *version)
-{
-    while (version->source_count > 0 && !sim_version_is_merge(version)) {
-        version = version->sources[0];
-    }
-    return version;
-}
-
 static bool merge_has_source(const struct sim_version *holder, const struct sim_version *version)
 {
     const struct sim_version *merge = find_ancestor_merge(holder);
@@ -237,7 +253,7 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file == NULL || file->version == NULL || file->version->source_count == 0 ||
-        file->former == file->version) {
+        file->former == file->version || file->version->was_recovered) {
         return;
     }
     check_reached(pod, SIM_PROP_MERGE_IS_CURRENT);

@@ -2,20 +2,37 @@
  * copy of a running node's volume. A node must not refuse any other data folder. check_consensus.c checks the Raft
  * messages of such nodes. */
 #include "sim/check/log/log.h"
+#include "sim/cluster/recover.h"
 
 /* State for one process. */
 struct copied_volume_state {
     const struct sim_pod
         *original; /* the owner of the copied volume, if it ran when this process began */
     uint64_t original_incarnation;
+    bool began_foreign;  /* otherwise a foreign node may have admitted this one since */
+    bool had_double;     /* a clone of the volume existed at some time during this process */
+    bool missed_verdict; /* when the node asked for a verdict, its peers could not give one */
 };
+
+static void on_foreign_ready(struct check_pod *pod)
+{
+    const struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
+    if (copied->missed_verdict || !copied->began_foreign) {
+        sim_world_warn(pod->checks->world, "A node became ready on a volume of another cluster, "
+                                           "because no peer was able to refuse it.");
+    } else {
+        check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/ready",
+                      "the node reports ready on a volume of another cluster");
+    }
+}
 
 bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observation *seen)
 {
     switch (seen->kind) {
     case RP_SEE_READY:
-        check_violate(pod, SIM_PROP_OWN_FOLDER, "foreign/ready",
-                      "the node reports ready on a volume of another cluster");
+        if (seen->value != 0) {
+            on_foreign_ready(pod);
+        }
         return true;
     case RP_SEE_SIGNED:
     case RP_SEE_REQUEST_ACCEPTED:
@@ -40,8 +57,30 @@ static void on_started(struct check_pod *pod, const struct rp_observation *seen)
     struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *other = sim_pod_running_original(pod->pod);
     (void)seen;
+    copied->began_foreign = sim_pod_is_foreign(pod->pod);
     if (other != NULL) {
-        *copied = (struct copied_volume_state){other, sim_pod_life(other)};
+        copied->original = other;
+        copied->original_incarnation = sim_pod_life(other);
+    }
+    if (!sim_pod_has_double(pod->pod)) {
+        return;
+    }
+    for (struct check_pod *each = pod->checks->pods; each != NULL; each = each->next) {
+        struct copied_volume_state *state = each->process_state[CHECK_FOLDER];
+        state->had_double |= each->process.is_open && sim_pod_has_double(each->pod);
+    }
+}
+
+/* behaviour.md 17.3: only a peer can refuse a data folder. */
+static void on_join(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
+    (void)seen;
+    if (sim_pod_is_foreign(pod->pod)) {
+        copied->missed_verdict |= !sim_pod_meets_working_cluster(pod->pod);
+    } else if (copied->original != NULL) {
+        copied->missed_verdict |=
+            !sim_recover_could_serve(pod->checks->world, pod->pod, copied->original);
     }
 }
 
@@ -50,7 +89,7 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
     const struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *original = copied->original;
     check_reached(pod, SIM_PROP_OWN_FOLDER);
-    if (seen->value != 0 && original != NULL &&
+    if (seen->value != 0 && original != NULL && !copied->missed_verdict &&
         sim_pod_life(original) == copied->original_incarnation &&
         sim_pod_running_original(pod->pod) == original) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "copy/ready",
@@ -61,7 +100,8 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (!sim_pod_is_foreign(pod->pod) && !sim_pod_has_double(pod->pod)) {
+    const struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
+    if (!sim_pod_is_foreign(pod->pod) && !copied->had_double) {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "refused", "the node ends on its own volume: %.*s",
                       CHECK_TEXT(seen->code));
     }
@@ -70,6 +110,8 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 const struct checker checker_folder = {
     .process_bytes = sizeof(struct copied_volume_state),
     .on[RP_SEE_STARTED] = on_started,
+    .on[RP_SEE_JOIN_BEGIN] = on_join,
+    .on[RP_SEE_JOIN_END] = on_join,
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_FOLDER_REFUSED] = on_refused,
 };

@@ -58,6 +58,12 @@ struct graceful_stop_state {
     bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
 };
 
+/* State for a pod's volume, until its next process. */
+struct stranded_volume {
+    /* A last copy that the stop could not hand over, because no successor could join; or NULL. */
+    const struct sim_version *version;
+};
+
 static bool release_hands_over_files(const struct check_pod *pod)
 {
     return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
@@ -259,17 +265,17 @@ static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view pat
     const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
     if (reached_deadline_needlessly(pod)) {
         const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
-        if (holds_last_copy(pod, version)) {
-            check_violate(pod, SIM_PROP_LAST_COPY,
-                          stop->was_stranded ? "stopped/no-majority" : "stopped/idle",
-                          "%s, and still only its disk has %.*s",
-                          stop->was_stranded
-                              ? "graceful stops have left no majority to admit the node's successor"
-                              : "the stop has waited beside idle peers",
-                          CHECK_TEXT(path));
-            return true;
+        if (!holds_last_copy(pod, version)) {
+            return false;
         }
-        return false;
+        if (stop->was_stranded) {
+            ((struct stranded_volume *)pod->state[CHECK_COPIES])->version = version;
+        } else {
+            check_violate(pod, SIM_PROP_LAST_COPY, "stopped/idle",
+                          "the stop has waited beside idle peers, and still only its disk has %.*s",
+                          CHECK_TEXT(path));
+        }
+        return true;
     }
     if (holds_last_copy(pod, version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped",
@@ -323,6 +329,25 @@ static void process_ends(struct check_pod *pod, bool is_crash)
             }
         }
     }
+}
+
+static void process_begins(struct check_pod *pod)
+{
+    *(struct stranded_volume *)pod->state[CHECK_COPIES] = (struct stranded_volume){NULL};
+}
+
+/* A node that has waited in vain for a majority could do no more, so its rows count only if its volume then goes. */
+static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
+{
+    struct stranded_volume *stranded = pod->state[CHECK_COPIES];
+    if (stranded->version != NULL && successor == NULL &&
+        !disk_has_version(pod, stranded->version)) {
+        check_violate(pod, SIM_PROP_LAST_COPY, "stopped/no-majority",
+                      "graceful stops have left no majority to admit the node's successor, and "
+                      "only its lost volume had %.*s",
+                      CHECK_TEXT(stranded->version->path));
+    }
+    stranded->version = NULL;
 }
 
 /* ---- Removals ------------------------------------------------------------------------------------- */
@@ -398,12 +423,15 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
 
 const struct checker checker_copies = {
     .process_bytes = sizeof(struct graceful_stop_state),
+    .pod_bytes = sizeof(struct stranded_volume),
     .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
     .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .process_begins = process_begins,
     .process_ends = process_ends,
+    .disk_moved = on_disk_moved,
     .removed = on_removed,
 };

@@ -37,6 +37,7 @@ static void see(struct sim_world *world, enum rp_observation_kind kind)
 static void ready_on_a_foreign_volume(struct sim_world *world)
 {
     world->pods[READER].is_foreign = true;
+    see(world, RP_SEE_STARTED);
     see(world, RP_SEE_READY);
 }
 

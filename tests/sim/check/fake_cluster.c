@@ -243,6 +243,18 @@ const struct sim_pod *sim_pod_running_original(const struct sim_pod *pod)
     return pod->original;
 }
 
+bool sim_pod_meets_working_cluster(const struct sim_pod *pod)
+{
+    (void)pod;
+    return true;
+}
+
+void sim_world_warn(struct sim_world *world, const char *text)
+{
+    (void)world;
+    (void)text;
+}
+
 bool sim_pod_is_hostile(const struct sim_pod *pod)
 {
     return pod->is_hostile;

@@ -37,7 +37,12 @@ static const struct {
     {{"unknown_file", {"with=reader-1"}}, "undone", "a disk still has the file"},
     {{"unknown_file", {"with=nobody"}}, "undone", "from the log of writer-2"},
     {{"unknown_rewrite", {NULL}}, "undone", "no disk has it any more"},
+    {{"unknown_odd_file", {NULL}}, "undone", "a disk still has the file"},
+    {{"unknown_rewritten_file", {NULL}}, NULL, NULL},
+    {{"unknown_version_deleted", {NULL}}, "undone", "no disk has it any more"},
     {{"unknown_merge", {"with=reader-1"}}, NULL, NULL},
+    {{"unknown_merge", {"with=writer-1"}}, NULL, NULL},
+    {{"all_restored_at_once", {"voters=1"}}, NULL, NULL},
     {{"uncommitted_deletion", {NULL}}, NULL, NULL},
     {{"superseded_majority", {NULL}}, NULL, NULL},
     {{"superseded_only_voter", {"voters=1"}}, NULL, NULL},
@@ -77,8 +82,6 @@ static const struct {
     const char *property, *detail;
 } violations[] = {
     {{"two_clusters", {NULL}}, "consensus-safe", "there are two clusters"},
-    {{"unknown_odd_file", {NULL}}, "nothing-forgotten", "odd/name.parquet is whole on the disk"},
-    {{"unknown_merge", {"with=writer-1"}}, "rows-stay", "which queries read twice"},
     {{"majority_restored", {NULL}}, "consensus-safe", "the log of the leader"},
     {{"majority_restored", {NULL}}, "manifest-agreement", "different manifests"},
     {{"one_restored", {"release=arc", "with=truncated"}}, "no-resurrection", "still on the disk"},

@@ -60,6 +60,26 @@ function stories.unknown_rewrite(c)
   c:check(c:node("reader-1"):has(path), "the reader keeps the version that was undone")
 end
 
+-- Both the flush and its rewrite are undone. The writer registers the rewrite again, as a new file.
+function stories.unknown_rewritten_file(c)
+  behind_its_back(c, function() c:node("writer-1"):rewrite(c:node("writer-1"):flush(FILE)[1]) end)
+  force(c, { ["writer-1"] = true })
+end
+
+-- The reader removes its undone version when the former one is deleted.
+function stories.unknown_version_deleted(c)
+  local path = flush_and_settle(c)[1]
+  behind_its_back(c, function() c:node("writer-1"):flush{ path = path } end)
+  c:node("reader-1"):kill()
+  for _, id in ipairs{ "writer-1", "compactor-1" } do c:node(id):replace(LOST) end
+  c:node("writer-2"):restart{ force_new_cluster = true, grace = 0 }
+  c.net:heal()
+  c:sleep("10s")
+  c:delete(path)
+  c:node("reader-1"):start()
+  c:sleep("10s")
+end
+
 function stories.unknown_merge(c, keeps)
   flush_and_settle(c, { files = 3, bytes = "4KiB" })
   behind_its_back(c, function() c:compact{ inputs = 3 } end)
@@ -191,6 +211,19 @@ function stories.one_restored(c, log)
   reader:start()
   c:sleep("30s")
   c:check(reader:holds_all(), "the reader gets no entries")
+end
+
+-- The only voter is on hold when its followers first hear from it.
+function stories.all_restored_at_once(c)
+  snapshot_all_volumes(c)
+  c:delete(flush_and_settle(c)[1])
+  kill_and_restore_volumes(c, c:nodes(), "monday")
+  for _, n in ipairs(c:nodes()) do
+    if n.id ~= "writer-1" then n:start() end
+  end
+  c.net:link("writer-1", "all", { latency = "20ms" })
+  c:node("writer-1"):start()
+  c:sleep("10s")
 end
 
 function stories.last_copy_restored(c)
