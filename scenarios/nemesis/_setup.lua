@@ -2,6 +2,7 @@
 -- Kubernetes workloads. Keys, limits and fields come from the program's own tables.
 local draw = require "sim.nemesis.draw"
 local tables = require "replisim.tables"
+local themes = require "_themes"
 local workload = require "_workload"
 
 local setup = {}
@@ -24,6 +25,11 @@ end
 local function draw_config(rng, drawn)
   local share = rng:chance(0.35) and 0.3 or rng:pick{ 0.03, 0.15 }
   local config = draw.config(rng, share, "all")
+  for _, key in ipairs(tables.config) do
+    if themes.enables(rng, drawn.theme.keys, key.name) then
+      config[key.name] = draw.config(rng, 1, "all", key.name)[key.name]
+    end
+  end
   if drawn.operations.reconcile then
     for key, value in pairs(draw.config(rng, 0.2, "all", "reconciliation.")) do config[key] = value end
     config["reconciliation.enabled"] = true
@@ -46,8 +52,11 @@ local function draw_cluster(rng, drawn)
   if cluster.writers + cluster.compactors == 1 then cluster.readers = math.max(cluster.readers, 1) end
   local ids = node_ids(cluster)
   cluster.config, cluster.limits = draw_config(rng, drawn), {}
-  for _, limit in ipairs(rng:chance(0.5) and draw.some(rng, tables.limits, 0.4) or {}) do
-    cluster.limits[limit.name] = math.min(limit.min - 1 + draw.magnitude(rng, 1, 12), limit.default)
+  local limit_share = rng:pick{ 0, 0.4 }
+  for _, limit in ipairs(tables.limits) do
+    if themes.enables(rng, drawn.theme.limits, limit.name) or rng:chance(limit_share) then
+      cluster.limits[limit.name] = math.min(limit.min - 1 + draw.magnitude(rng, 1, 12), limit.default)
+    end
   end
   if rng:chance(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
   if rng:chance(0.2) then cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))] end
@@ -65,7 +74,8 @@ local function draw_releases(rng, drawn, ids)
   local share = release == "arc" and rng:pick{ 0.3, 0.6 } or 1
   drawn.cluster.releases, drawn.cluster.leader = by_node(rng, ids, share, { release }), nil
   drawn.cluster.releases[rng:pick(ids)] = release
-  drawn.has_kubernetes = drawn.has_kubernetes and release == "arc"
+  drawn.needs_upgrade = release ~= "arc"
+  drawn.has_kubernetes = drawn.has_kubernetes and not drawn.needs_upgrade
   drawn.expect.judge = "current"
 end
 
@@ -75,13 +85,14 @@ end
 function setup.draw(params, rng)
   -- A few runs are stretched, so that they reach the protocol's timers of one to ten minutes.
   local pace = rng:pick{ 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 4, 4, 16 }
+  local theme = themes.draw(rng)
   local drawn = {
-    pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * rng:int(15, 35),
+    theme = theme, pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * rng:int(15, 35),
     every = ("%dms..%dms"):format(10 * pace, rng:pick{ 1000, 2500, 5000 } * pace),
     heal = ("%dms..%dms"):format(50 * pace, rng:pick{ 1500, 6000, 6000, 20000 } * pace),
     max_down = rng:pick{ 1, 2, 2, 3, 9 }, is_recoverable = rng:chance(0.85), has_events = rng:chance(0.8),
-    has_kubernetes = rng:chance(params.kubernetes), is_slow = rng:chance(0.3),
-    operations = workload.draw_operations(rng), closing = rng:chance(0.5) and "full" or "short",
+    has_kubernetes = rng:chance(params.kubernetes), is_slow = rng:chance(theme.is_slow and 0.8 or 0.2),
+    operations = workload.draw_operations(rng, theme), closing = rng:chance(0.5) and "full" or "short",
   }
   drawn.network = { latency = rng:pick{ "200us..2ms", "200us..2ms", "100us", "1ms..20ms" },
     bandwidth = drawn.is_slow and draw.magnitude(rng, 200000, 2000000) or nil,

@@ -1,6 +1,7 @@
 -- The workload of everything.lua. Writers always flush. Each seed adds some of the other operations, which run by the
 -- clock and at protocol events, and prefer the files that are being worked on.
 local draw = require "sim.nemesis.draw"
+local themes = require "_themes"
 
 local workload = {}
 
@@ -41,19 +42,38 @@ local function flush(c, state, options)
 end
 
 -- May leave an entry without a file, a copy of a deleted file, or a file that the cluster has never known.
-local function make_orphan(c, node, path)
-  local choice = path and c.rng:int(1, 6)
+local function make_orphan(c, state, node, path)
+  local choice = path and c.rng:int(1, 5)
+  if choice then remember(state, path) end
   if choice == 1 or choice == 2 then
     for _, holder in ipairs(draw.some(c.rng, c:nodes(), c.rng:pick{ 0.6, 1, 1 })) do
       if holder:has(path) then holder:remove(path) end
     end
-  elseif choice == 3 and c:delete(path).status == "ok" then
+  elseif (choice == 3 or choice == 4) and c:delete(path).status == "ok" then
     c:sleep("1s")
     unless_refused({ "no space left" }, node.put, node, path, 100)
-  elseif choice == 4 then
+  elseif choice == 5 then
     path = c.rng:pick{ HOUR, "stray/" } .. "orphan-" .. c.rng:int(1, 1000000) .. ".parquet"
     unless_refused({ "no space left" }, node.put, node, path, 100)
   end
+end
+
+-- Draws a command that every node must refuse. One field of a valid command is made invalid.
+local function draw_bad_command(rng, path)
+  local cut, fragment = rng:int(0, #path), rng:pick{ "\0", ":", "/../", "\\..\\", "//", "/./", ("n"):rep(4097) }
+  local fields = rng:pick{
+    { path = path:sub(1, cut) .. fragment .. path:sub(cut + 1) },
+    { path = path .. rng:pick{ "\0", "\0/x", "/", "/..", "/.", ":" } },
+    { path = rng:pick{ "/", "../", "./", "s3://", "c:" } .. path },
+    { sha256 = rng:pick{ "", ("a"):rep(63), ("a"):rep(65), ("A"):rep(64), ("g"):rep(64) } },
+    { size_bytes = rng:pick{ -1, -(1 << 32), "10" } },
+    { created_at = rng:pick{ "0001-01-01T00:00:00Z", "yesterday" } },
+    { payload = rng:pick{ "", "{", "{}" } },
+    rng:pick{ { type = "UpdateNodeState", node_id = "nobody", new_state = "dead" },
+      { type = "PromoteWriter", node_id = "nobody" }, { type = rng:pick{ 0, 12, 39, 255 }, payload = "{}" } },
+  }
+  if not fields.type then fields.type, fields.path = rng:pick{ "RegisterFile", "UpdateFile" }, fields.path or path end
+  return fields
 end
 
 -- Each row has a name, the share of the seeds that enable it, and a function that performs the operation once.
@@ -67,8 +87,11 @@ local OPERATIONS = {
   end },
   { "delete_batch", 0.15, function(c, state)
     local writer, deletions = any_up(c, "writer"), {}
-    for _ = 1, c.rng:int(1, 6) do
-      local path = any_path(c, state)
+    -- Retention deletes a range of names.
+    local files = c.rng:chance(0.4) and c:manifest() or {}
+    local first = c.rng:int(0, #files // 2)
+    for row = 1, c.rng:int(1, #files > 0 and 30 or 6) do
+      local path = (files[first + row] or {}).path or any_path(c, state)
       deletions[#deletions + 1] = path and { type = "DeleteFile", path = path, reason = "retention" }
     end
     if writer then writer:propose{ type = "BatchFileOps", ops = deletions } end
@@ -95,7 +118,11 @@ local OPERATIONS = {
   { "reconcile", 0.25, function(c, state, path)
     local node = any_up(c, c.rng:pick{ "writer", "writer", false } or nil)
     if not node then return end
-    make_orphan(c, node, any_path(c, state, path))
+    -- A node reconciles the entries of its own files.
+    local own = draw.some(c.rng, c:manifest(), function(file) return file.origin_node_id == node.goes_by end)
+    for _ = 1, c.rng:int(1, 3) do
+      make_orphan(c, state, node, c.rng:chance(0.7) and (draw.any(c.rng, own) or {}).path or any_path(c, state, path))
+    end
     if c.rng:chance(0.1) then c:go(function() c:reconcile(node) end) end
     c:reconcile(node, { act = true })
     c:sleep("1s..6s") -- An orphan is deleted only if this process has seen it a grace period earlier.
@@ -111,9 +138,7 @@ local OPERATIONS = {
   end },
   { "bad_command", 0.1, function(c, state)
     local node, path = any_up(c), any_path(c, state) or "db/none"
-    local bad = c.rng:pick{ { type = "RegisterFile", path = "../up" }, { type = "UpdateFile", path = path, sha256 = "x" },
-      { type = "RegisterFile", path = path, size_bytes = -1 }, { type = "RegisterFile", payload = "{" },
-      { type = "UpdateNodeState", node_id = "nobody", new_state = "dead" }, { type = 99, payload = "{}" } }
+    local bad = draw_bad_command(c.rng, path)
     local batch = { type = "BatchFileOps", ops = { { type = "DeleteFile", path = path }, bad } }
     if node then node:propose(c.rng:pick{ bad, batch }) end
   end },
@@ -121,10 +146,14 @@ local OPERATIONS = {
 
 --- Draws the set of the names of the operations that this seed enables.
 ---@param rng replisim.Rng
+---@param theme everything.Theme
 ---@return table<string, boolean>
-function workload.draw_operations(rng)
+function workload.draw_operations(rng, theme)
   local enabled = {}
-  for _, row in ipairs(OPERATIONS) do enabled[row[1]] = rng:chance(row[2]) end
+  for _, row in ipairs(OPERATIONS) do
+    local share = theme.operations and row[2] / 3 or row[2]
+    enabled[row[1]] = themes.enables(rng, theme.operations, row[1]) or rng:chance(share)
+  end
   return enabled
 end
 
@@ -142,7 +171,7 @@ function workload.start(c)
     -- Each operation runs concurrently with the earlier ones, which may be waiting for a node or a leader.
     for _ = 1, 2 do c:every(("1ms..%dms"):format(4000 * pause_s * drawn.pace // 1), perform) end
     if rng:chance(0.6) then
-      draw.at_events(c, draw.some(rng, c:protocol_events(), 0.06), 6 * pause_s * drawn.pace,
+      draw.at_events(c, themes.draw_events(c, 0.06), 6 * pause_s * drawn.pace,
         function(_, path) perform(path) end)
     end
   end
@@ -150,10 +179,13 @@ function workload.start(c)
     flush(c, state, { files = rng:pick{ 1, 1, 2, 3 }, measurement = rng:pick{ "cpu", "cpu", "mem" },
       database = rng:pick{ "db", "db", "db", "logs" } })
   end
-  c:flush{ files = rng:chance(0.3) and rng:int(10, 40) or 2, bytes = "1B..4KiB" }
+  local count_max = drawn.theme.is_large and rng:pick{ 40, 40, 150, 150, 1500 } or rng:pick{ 2, 2, 40 }
+  c:go(function()
+    c:flush{ files = rng:int(count_max // 2 + 1, count_max), bytes = count_max > 40 and 100 or "1B..4KiB" }
+  end)
   start(flush_few, rng:pick{ 0.5, 1, 2 })
   for _, row in ipairs(OPERATIONS) do
-    if drawn.operations[row[1]] then start(row[3], rng:pick{ 1, 2, 4 }) end
+    if drawn.operations[row[1]] then start(row[3], rng:pick{ 1, 2, drawn.theme.operations and 1 or 4 }) end
   end
 end
 

@@ -1,10 +1,10 @@
 -- The seed draws everything: the cluster and its configuration (_setup.lua), the workload (_workload.lua), and through
--- c:nemesis the faults, the attackers and the actions of operators. Each seed enables a few features, and injects
--- faults densely, both by the clock and at protocol events. A run is short, so use many seeds:
+-- c:nemesis the faults, the attackers and the actions of operators. Each seed enables a few features, often those of
+-- one subsystem (_themes.lua), and injects faults densely, both by the clock and at protocol events. A run is short, so
+-- use many seeds:
 --
 --   replisim sweep scenarios/nemesis/everything.lua --seeds 1..20000
-local draw = require "sim.nemesis.draw"
-local setup, workload = require "_setup", require "_workload"
+local setup, themes, workload = require "_setup", require "_themes", require "_workload"
 
 local function section(name)
   return function(_, drawn) return drawn[name] end
@@ -27,13 +27,17 @@ return {
   run = function(c)
     local drawn, faults = c.drawn, {}
     for kind in c.params.faults:gmatch("[^,]+") do faults[#faults + 1] = kind end
+    local is_swarm = c.params.faults == "everything"
+    if is_swarm and drawn.theme.faults and not drawn.needs_upgrade then
+      faults, is_swarm = themes.draw_faults(c.rng, drawn.theme), false
+    end
     for _, node in ipairs(next(drawn.disk) and c:nodes() or {}) do node:disk(drawn.disk) end
     setup.create_controllers(c)
     workload.start(c)
     c:sleep(drawn.warm_up_s)
     c:nemesis{
-      faults = faults, swarm = c.params.faults == "everything", every = drawn.every, heal = drawn.heal,
-      events = drawn.has_events and draw.some(c.rng, c:protocol_events(), 0.2) or nil,
+      faults = faults, swarm = is_swarm, every = drawn.every, heal = drawn.heal,
+      events = drawn.has_events and themes.draw_events(c, 0.2) or nil,
       until_ = drawn.until_s, max_down = drawn.max_down, recoverable = drawn.is_recoverable,
     }
     c:sleep(drawn.until_s - c:now())

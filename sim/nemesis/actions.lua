@@ -9,6 +9,7 @@
 ---@field on? "pod"|"bare" needs a node with a controller, or a cluster without controllers
 ---@field takes_down? boolean begins only while `max_down` allows the node to be down
 ---@field is_exclusive? boolean never runs concurrently with another exclusive action
+---@field is_attack? boolean may begin while another action works on the node
 ---@field weight? number multiplies the probability that a swarm includes the action
 
 local actions = { list = {}, by_name = {} }
@@ -244,6 +245,16 @@ action("wrong_volume", "a new pod starts on a copy of a peer's volume, or on ano
   if await_exit(self, node) and self:exists(node) then node:replace(EMPTY_VOLUME) end
 end)
 
+action("neighbour", "another cluster starts on the network, perhaps without a licence",
+  { weight = 0.5 }, function(self)
+  if self.added.neighbour then return false end
+  self.added.neighbour = 1
+  local is_licensed = self.rng:chance(0.5)
+  local other = self.c:cluster{ name = "neighbour", readers = 1,
+    share_secret = self.rng:chance(0.5), license = { clustering = is_licensed } }
+  if is_licensed then other:flush{ bytes = "1KiB" } end
+end)
+
 action("force", "all nodes but one are lost, and a new cluster is forced on the survivor",
   { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, survivor)
   if not survivor:ready() or #self.c:nodes{ release = "current" } < #self.c:nodes() then
@@ -328,7 +339,9 @@ end)
 
 action("resize", "a volume is nearly too small for its files for a while", {}, function(self, node)
   local used_bytes = 0
-  for _, file in ipairs(self.c:manifest()) do used_bytes = used_bytes + file.size_bytes end
+  for _, file in ipairs(self.c:manifest()) do
+    used_bytes = used_bytes + math.max(0, file.size_bytes) -- Arc registers negative sizes.
+  end
   node:resize(1 + used_bytes * self.rng:int(90, 150) // 100)
   self.c:sleep(2 * self:period())
   -- A successor has a volume of the same size.
@@ -376,7 +389,7 @@ local function forge_field(self, message)
 end
 
 action("replay", "an attacker sends a message again: later, changed, or to another node",
-  { weight = 1.5 }, function(self, node)
+  { is_attack = true, weight = 1.5 }, function(self, node)
   local attacker, message = capture(self, node)
   if not message then return false end
   attacker:replay(message)
@@ -388,7 +401,8 @@ action("replay", "an attacker sends a message again: later, changed, or to anoth
   attacker:send(node, message.bytes:sub(1, self.rng:int(1, #message.bytes)))
 end)
 
-action("tamper", "an attacker changes a field of passing messages", {}, function(self, node)
+action("tamper", "an attacker changes a field of passing messages", { is_attack = true },
+  function(self, node)
   local attacker, message = capture(self, node)
   local fields = message and forge_field(self, message)
   if not (message and fields) then return false end
@@ -396,7 +410,8 @@ action("tamper", "an attacker changes a field of passing messages", {}, function
     { type = message.type, fields = fields, for_ = self:period() }))
 end)
 
-action("drop", "an attacker discards the messages of one type", { weight = 2 }, function(self, node)
+action("drop", "an attacker discards the messages of one type", { is_attack = true, weight = 2 },
+  function(self, node)
   local attacker = self.c:attacker{ on_path = { node, "all" } }
   attacker:drop(self:options("a:drop",
     { type = self.rng:pick(MESSAGE_TYPES), for_ = self.draw.NEVER }))

@@ -70,7 +70,7 @@ end
 --- Returns whether the action can be applied to the node now.
 local function is_eligible(self, action, node)
   local pod = node:pod()
-  return node:up() and not self.busy[node]
+  return node:up() and (action.is_attack or not self.busy[node])
     and (action.on ~= "pod" or pod and pod.machine)
     and (not action.takes_down or self.native.may_take_down(node))
 end
@@ -86,7 +86,7 @@ local function start_action(self, name, target)
   local node = draw.some(self.rng, nodes, function(each) return each == target end)[1]
     or self.rng:pick(nodes)
   local is_done = false
-  self.busy[lock], self.busy[node] = true, action.takes_down
+  self.busy[lock], self.busy[node] = true, self.busy[node] or action.takes_down
   -- The end of the scenario must not cut an action off while it has a node stopped.
   c:eventually("the action " .. name .. " ends", function() return is_done end, "1h")
   c:go(function()
@@ -94,7 +94,8 @@ local function start_action(self, name, target)
       self.native.note_action()
       c:sometimes("action " .. name, true)
     end
-    self.busy[lock], self.busy[node], is_done = nil, nil, true
+    if action.takes_down then self.busy[node] = nil end
+    self.busy[lock], is_done = nil, true
   end)
 end
 
@@ -156,8 +157,13 @@ function driver.start(c, options, native)
   local kinds, events = list_kinds(self, options.faults or tables.nemesis), options.events or {}
   if options.swarm ~= false then kinds = draw_swarm(c, kinds) end
 
+  -- Faults interact when they meet on one node, so in some runs a fault often follows the previous one to its node.
+  local stickiness, previous = rng:pick{ 0, 0.5, 0.8 }, nil
   local function inject(target)
     if #kinds == 0 or c:now() >= native.until_s or native.has_returned() then return end
+    local is_sticking = previous and rng:chance(stickiness) and self:exists(previous)
+    target = target or is_sticking and previous or draw.any(rng, c:nodes{ up = true })
+    previous = target
     local kind = rng:pick(kinds)
     if actions.by_name[kind] then
       start_action(self, kind, target)
