@@ -28,8 +28,8 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
         node_pull_peer_ended(node, peer->id);
     }
     if (!peer->is_self && peer->state != RP_PEER_LEAVING && rp_peer_change_is_hopeful(change)) {
-        if (change != RP_PEER_RECOVERED) {
-            node->membership->has_new_peer = true;
+        node->membership->has_new_peer |= change != RP_PEER_RECOVERED;
+        if (change == RP_PEER_ADDED || change == RP_PEER_RESTARTED) {
             rp_puller_peer_started(node_puller(node), node_now(node));
         }
         node_pull_hope(node);
