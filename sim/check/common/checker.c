@@ -200,3 +200,13 @@ struct check_pod *check_pod_by_number(const struct sim_checks *checks, uint64_t 
 {
     return sim_dense_get(&checks->pod_by_number, number);
 }
+
+void check_switched_on(struct check_pod *pod, bool is_on, const char *work, const char *key)
+{
+    check_reached(pod, SIM_PROP_STAYS_OFF);
+    /* A killed node reports its cancelled calls while it is freed. */
+    if (!is_on && pod->process.is_open) {
+        check_violate(pod, SIM_PROP_STAYS_OFF, key, "the node %s, though %s switches that off",
+                      work, key);
+    }
+}

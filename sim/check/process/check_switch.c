@@ -7,16 +7,6 @@ struct switch_state {
     bool has_missed_a_file; /* a pull ended without its file, or found no place in the queue */
 };
 
-void check_switched_on(struct check_pod *pod, bool is_on, const char *work, const char *key)
-{
-    check_reached(pod, SIM_PROP_STAYS_OFF);
-    if (!is_on &&
-        pod->process.is_open) { /* A killed node reports its cancelled calls while it is freed. */
-        check_violate(pod, SIM_PROP_STAYS_OFF, key, "the node %s, though %s switches that off",
-                      work, key);
-    }
-}
-
 static void need_replication(struct check_pod *pod, const char *work)
 {
     check_switched_on(pod, pod->config->is_replication_enabled, work, "replication_enabled");
