@@ -122,7 +122,7 @@ jobs:
         run: |
           apt-get update -q
           apt-get install -y -q --no-install-recommends ./replisim_*.deb sqlite3
-      - name: sweep
+      - name: draw everything
         env:
           SEEDS: ${{ needs.build.outputs.seeds }}
         # The generator gets 200 seeds for each seed of the other scenarios. No run may fail or be vacuous.
