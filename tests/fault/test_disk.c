@@ -687,7 +687,8 @@ TEST(reorder_keeps_the_order_of_one_path)
 {
     int overtaken_count = 0;
     for (uint64_t seed = 1; seed <= 20; seed += 1) {
-        struct call opened, write, publish, stat, other = {.request = {on_done, &other}};
+        struct call opened, write, publish, stat,
+            other = {.request = {.done = on_done, .context = &other}};
         setup();
         random_state = seed;
         set((struct fault_disk_spec){.reorder_ns = 1000});
