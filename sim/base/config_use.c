@@ -2,7 +2,7 @@
 
 #define AS_DESCRIBED "as described"
 
-/* What releases up to `last` do with a key (behaviour.md 14). The first row that fits counts. */
+/* A row says how releases up to `last` use a key (behaviour.md 14). The first match counts. */
 static const struct {
     const char *prefix;
     enum rp_release last;

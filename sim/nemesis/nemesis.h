@@ -22,7 +22,7 @@ struct sim_nemesis_spec {
     struct sim_range every_ns, heal_ns; /* between decisions; until one is undone. At least 1 ms */
     rp_time_ns until_ns;                /* virtual time; RP_TIME_NEVER: until the story returns */
     uint32_t down_max;
-    bool is_driven; /* It has no schedule, and decides only in sim_nemesis_inject. */
+    bool is_driven; /* The nemesis has no schedule; only sim_nemesis_inject draws faults. */
 };
 
 /* All kinds, a swarm, 5s..30s, 5s..20s, until the story returns, one node down. */

@@ -10,7 +10,7 @@
 /* A peer that is too slow may be left for another one, and the disk may be slow besides. */
 #define COST_FACTOR 4
 
-/* What a missing file has cost over its pulls. */
+/* The cost of all pulls of one missing file. */
 struct cost {
     struct rp_view path;
     uint64_t came_bytes;

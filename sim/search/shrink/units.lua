@@ -42,7 +42,7 @@ local function summarize_subtree(node)
     if kind ~= "look" and kind ~= "time" then node.method = node.name end
     node.acts = node.acts or kind ~= "look" and kind ~= "unknown"
     node.has_fault = node.has_fault or kind == "fault" or kind == "random"
-    local is_wait = kind == "wait" and node.name ~= "wait_event" -- That one times a fault.
+    local is_wait = kind == "wait" and node.name ~= "wait_event" -- wait_event times a fault.
     node.has_work = node.has_work or kind == "work" or is_wait or kind == "judge"
     node.has_check = node.has_check or kind == "judge"
   elseif node.statement == "return" and node.last - node.first >= #"return ;" then

@@ -54,7 +54,7 @@ struct items {
     size_t count;
 };
 
-/* ---- What must occur ---- */
+/* ---- Required features ---- */
 
 static void add_item(struct items *items, struct item item, const char *name)
 {
@@ -126,7 +126,7 @@ static void list_items(struct items *items)
     }
 }
 
-/* ---- What did occur ---- */
+/* ---- Observed features ---- */
 
 /* A recording writes receivers as `c`, `c.net`, `attacker_1` or `c:attacker{}`, and `n` or `c:node("a")`. */
 static bool has_call(const char *record, const char *name)
