@@ -48,6 +48,13 @@ foreach(name merged_file_removed_by_hand stop_behind_a_refusing_leader no_leader
     seeds_test(scenarios.quiet.${name} tests/scenarios/quiet/${name}.lua 1 ${few} sim)
 endforeach()
 
+# These are reduced failures of scenarios/nemesis/everything.lua.
+file(GLOB regressions RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/regressions/*.lua)
+foreach(scenario IN LISTS regressions)
+    get_filename_component(name ${scenario} NAME_WE)
+    seeds_test(regressions.${name} ${scenario} 1 3 sim)
+endforeach()
+
 add_test(NAME scenarios.no_room_on_the_compactor
     COMMAND replisim run ${CMAKE_CURRENT_SOURCE_DIR}/quiet/no_room_on_the_compactor.lua --seed 1)
 set_tests_properties(scenarios.no_room_on_the_compactor PROPERTIES LABELS sim TIMEOUT 120
