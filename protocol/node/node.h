@@ -208,7 +208,8 @@ struct rp_node_inspection {
     bool is_idle;
     /* The node would be idle but for its scrub or a scheduled reconciliation. */
     bool has_only_periodic_work;
-    uint64_t cluster_id;          /* 0: the cluster has none yet (behaviour.md 17.1) */
+    const char *pending_work; /* names other work that keeps the node busy; NULL if there is none */
+    uint64_t cluster_id;      /* 0: the cluster has none yet (behaviour.md 17.1) */
     uint64_t query_refused_count; /* by the gate, in this life */
     bool is_missing_any;          /* a rescan is pending because something is missing */
     bool is_rescan_due;           /* one comes in any case, and finds what nobody told the node */

@@ -329,21 +329,31 @@ int rp_node_start(struct rp_node *node)
 
 /* ---- Inspection ------------------------------------------------------------------------------------ */
 
-static bool is_idle_besides_periodic_work(const struct rp_node *node)
+/* Names a part of the node that has work to do, or returns NULL. Periodic work does not count. */
+static const char *pending_work(const struct rp_node *node)
 {
-    return node_pull_is_idle(node) && node_walk_is_idle(node) && node_lost_is_idle(node) &&
-           node_flush_is_idle(node) && node_propose_is_idle(node) && node_delete_is_idle(node) &&
-           node_leftovers_is_idle(node) && !node_scrub_is_requested(node) &&
-           node_vouch_is_idle(node) && node_compact_is_idle(node) &&
-           !node_reconcile_is_requested(node) && !rp_timer_is_armed(&node->work_timer) &&
-           node_membership_is_idle(node) && node_progress_is_idle(node) &&
-           !rp_timer_is_armed(&node->repair_timer);
+    return !node_pull_is_idle(node)                 ? "a download"
+           : !node_walk_is_idle(node)               ? "catch-up or a rescan"
+           : !node_lost_is_idle(node)               ? "a search for lost files"
+           : !node_flush_is_idle(node)              ? "a flush or its registration"
+           : !node_propose_is_idle(node)            ? "a proposal"
+           : !node_delete_is_idle(node)             ? "a deletion"
+           : !node_leftovers_is_idle(node)          ? "a search for copies of deleted files"
+           : node_scrub_is_requested(node)          ? "a requested scrub"
+           : !node_vouch_is_idle(node)              ? "a verification for a peer"
+           : !node_compact_is_idle(node)            ? "a merge"
+           : node_reconcile_is_requested(node)      ? "a requested reconciliation"
+           : rp_timer_is_armed(&node->work_timer)   ? "deferred work"
+           : !node_membership_is_idle(node)         ? "a change of membership"
+           : !node_progress_is_idle(node)           ? "a note of its progress"
+           : rp_timer_is_armed(&node->repair_timer) ? "a retry after a lack of memory"
+                                                    : NULL;
 }
 
 bool rp_node_is_idle(const struct rp_node *node)
 {
-    return node->manifest == NULL || (is_idle_besides_periodic_work(node) &&
-                                      node_scrub_is_idle(node) && node_reconcile_is_idle(node));
+    return node->manifest == NULL ||
+           (pending_work(node) == NULL && node_scrub_is_idle(node) && node_reconcile_is_idle(node));
 }
 
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request)
@@ -375,8 +385,9 @@ void rp_node_inspect(struct rp_node *node, struct rp_node_inspection *inspection
     inspection_out->is_joined = node->is_joined;
     inspection_out->cluster_id = node_folder_cluster_id(node);
     inspection_out->is_idle = rp_node_is_idle(node);
+    inspection_out->pending_work = pending_work(node);
     inspection_out->has_only_periodic_work =
-        !inspection_out->is_idle && is_idle_besides_periodic_work(node);
+        !inspection_out->is_idle && inspection_out->pending_work == NULL;
     inspection_out->query_refused_count = node_query_refused_count(node);
     inspection_out->is_missing_any = rp_puller_is_missing_any(node_puller(node));
     inspection_out->is_rescan_due = rp_puller_is_rescan_due(node_puller(node));

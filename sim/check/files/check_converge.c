@@ -245,7 +245,8 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     if (!inspection->is_idle && idle->is_late) {
         check_violate(
             pod, SIM_PROP_CONVERGES, "rest/not-idle",
-            "the node still has work to do after the time within which it must have finished");
+            "the node still has work to do after the time within which it must have finished: %s",
+            inspection->pending_work != NULL ? inspection->pending_work : "periodic work");
     }
 }
 
