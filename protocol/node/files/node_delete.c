@@ -38,7 +38,8 @@ struct node_deletes {
     struct delete_worker workers[RP_DELETE_WORKERS];
     struct queued_delete *queue, **queue_end;
     size_t queue_count;
-    bool is_closed; /* by the stop */
+    bool is_closed;    /* by the stop */
+    bool has_replayed; /* see has_replayed_log */
 };
 
 /* ---- Names that are used again (behaviour.md 12.1) --------------------------------------------- */
@@ -244,6 +245,19 @@ static void on_removed(void *owner, int error)
     destroy(deletion);
 }
 
+/* A starting node applies old deletions again. An earlier process may have seen the name registered anew, and the copy
+ * may be the only one of that file. A node without catch-up has no barrier, and goes by the leader's commit index. */
+static bool has_replayed_log(struct rp_node *node)
+{
+    if (!node->deletes->has_replayed && node_is_manifest_current(node)) {
+        struct rp_consensus_status status = node_consensus_status(node);
+        node->deletes->has_replayed = rp_readiness_has_barrier(node->readiness) ||
+                                      (status.has_leader && status.commit_index != 0 &&
+                                       status.applied_index >= status.commit_index);
+    }
+    return node->deletes->has_replayed;
+}
+
 static void on_grace(void *context)
 {
     struct node_delete *deletion = context;
@@ -258,7 +272,7 @@ static void on_grace(void *context)
     if (merged.length_bytes > 0 && stand_in(deletion, merged)) {
         return;
     }
-    if (answer == NODE_FILE_LATER) {
+    if (answer == NODE_FILE_LATER || !has_replayed_log(node)) {
         node_arm_after(node, &deletion->timer, RP_DELETE_GRACE_NS);
         return;
     }
@@ -520,7 +534,8 @@ void node_delete_stop(struct rp_node *node)
 
 bool node_delete_is_idle(const struct rp_node *node)
 {
-    bool is_idle = node->deletes->count == node->deletes->standing_count;
+    bool is_idle = node->deletes->count == node->deletes->standing_count ||
+                   (!node->deletes->has_replayed && !node_consensus_status(node).has_leader);
     for (size_t index = 0; index < RP_DELETE_WORKERS; index += 1) {
         is_idle = is_idle && node->deletes->workers[index].batch == NULL;
     }

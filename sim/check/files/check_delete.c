@@ -127,8 +127,12 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
     size_t cursor = 0;
     const struct sim_truth_file *file;
     while ((file = sim_truth_deleted(truth, &cursor)) != NULL) {
-        /* A node whose log ends before the registration needs a leader to learn of the deletion. */
-        bool can_know = rest->is_live || pod->process.applied_index >= file->lsn;
+        /* A node whose log ends before the registration needs a leader to learn of the deletion. So does a starting node
+         * of `current`, to learn that the name was not used again. */
+        bool can_know =
+            rest->is_live || (pod->process.applied_index >= file->lsn &&
+                              (pod->process.has_barrier ||
+                               check_traits(pod)->local_deletes != RP_DELETES_RECHECKED));
         if (file->departure != SIM_UNDONE && can_know &&
             now_ns - file->delete_ns > RP_DELETE_GRACE_NS + REMOVAL_NS) {
             check_gone(pod, file);
