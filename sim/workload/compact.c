@@ -410,6 +410,10 @@ int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeou
         (void)snprintf(note_out, 160, "no compactor and no writer is up");
         return RP_ERR_STOPPED;
     }
+    if (sim_pod_state(pod) == SIM_POD_PAUSED) {
+        (void)snprintf(note_out, 160, "%.60s is frozen", pod->id);
+        return RP_ERR_STOPPED;
+    }
     struct sim_compaction *compaction = sim_allocate(&world->alloc, sizeof *compaction);
     compaction->world = world;
     compaction->pod = pod;
