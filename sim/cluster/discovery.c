@@ -32,6 +32,7 @@ void sim_pod_publish(struct sim_pod *pod, const char *host)
 {
     struct sim_world *world = pod->world;
     const struct sim_cluster_spec *cluster = &world->spec.cluster;
+    pod->is_name_withdrawn = cluster->advertises_names && host[0] == '\0';
     set_dns_record(world, pod->label,
                    world->is_formed && cluster->seeds != NULL ? "" : cluster->name, host);
     if (cluster->seeds != NULL || cluster->advertises_names || strcmp(pod->role, "writer") == 0) {

@@ -332,7 +332,7 @@ static bool has_taker(struct sim_world *world, struct sim_pod *pod, bool is_newc
         index += 1;
     }
     return index < world->pod_count && sim_store_is_healthy(pod->store) && !is_set_back(pod) &&
-           sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
+           !pod->is_name_withdrawn && sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
 }
 
 bool sim_recover_has_taker(struct sim_world *world, struct sim_pod *pod)

@@ -82,6 +82,9 @@ static bool were_rows_lost_to_fault(const struct check_pod *pod, struct rp_view 
 static void check_rows_still_readable(struct check_pod *pod, struct rp_view path,
                                       const struct sim_version *version)
 {
+    if (check_delete_is_forgotten(pod, CHECK_TRUE_FILE(pod, path))) {
+        return; /* The manifest no longer says which file this one stands in for. */
+    }
     for (size_t part = 0; version != NULL && is_serving_queries(pod) && part < version->part_count;
          part += 1) {
         const struct sim_rows *rows = version->parts[part];

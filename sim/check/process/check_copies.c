@@ -18,10 +18,23 @@ static bool disk_has_version(struct check_pod *pod, const struct sim_version *ve
     return check_store_holds(pod, version->path, version->sha256);
 }
 
+static bool release_hands_over_files(const struct check_pod *pod)
+{
+    return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
+}
+
+/* behaviour.md 1.8: no query reads the output of a merge before it is in force, so it is not a copy of its rows. */
+static bool is_waiting_output(const struct check_pod *pod, const struct sim_version *version)
+{
+    return sim_version_is_merge(version) && !version->was_registered &&
+           release_hands_over_files(pod);
+}
+
 static bool disk_has_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     size_t row = 0;
-    while (row < rows->holder_count && !disk_has_version(pod, rows->holders[row])) {
+    while (row < rows->holder_count && (is_waiting_output(pod, rows->holders[row]) ||
+                                        !disk_has_version(pod, rows->holders[row]))) {
         row += 1;
     }
     return row < rows->holder_count;
@@ -44,11 +57,11 @@ static bool exists_on_any_disk(const struct sim_checks *checks, const struct sim
 /* State for one process. Times are true virtual time, unless noted otherwise. */
 struct graceful_stop_state {
     rp_time_ns started_ns, began_ns; /* when the process started, and when its stop began */
-    rp_time_ns deadline_ns;          /* the handover's deadline, by check_clock */
+    rp_time_ns deadline_ns;          /* the handover's deadline, by the node's clock */
     /* `busy_ns` is the last time when the file handover was sending data or was blocked. `free_ns` is the last time
      * when peers could have fetched files at once. */
     rp_time_ns busy_ns, free_ns;
-    /* When the time allowed for verifying peers' copies ends, by check_clock. */
+    /* When the time allowed for verifying peers' copies ends, by the node's clock. */
     rp_time_ns verified_ns;
     bool has_used_its_time;
     bool has_given_time; /* the handover lasted for the whole verification period (verified_ns) */
@@ -63,11 +76,6 @@ struct stranded_volume {
     /* A last copy that the stop could not hand over, because no successor could join; or NULL. */
     const struct sim_version *version;
 };
-
-static bool release_hands_over_files(const struct check_pod *pod)
-{
-    return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
-}
 
 /* Returns true if `other` was already stopping when the stop of `pod` began. */
 static bool began_stopping_earlier(const struct check_pod *other, const struct check_pod *pod)
@@ -113,6 +121,22 @@ static unsigned damaged_copy_weight(const struct check_pod *other, const struct 
     return weight;
 }
 
+/* Returns true if a client has flushed other rows over the copy on `other` since the stop began. That flush is about to
+ * replace the rows on every node. */
+static bool was_copy_flushed_over(struct check_pod *other, const struct sim_rows *rows,
+                                  const struct graceful_stop_state *stop)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        struct rp_view path = rows->holders[row]->path;
+        const struct sim_version *shown = CHECK_SHOWN(other, path, check_stored(other, path));
+        if (shown != NULL && shown->source_count == 0 && !shown->was_registered &&
+            shown->parts[0]->promised_ns >= stop->began_ns) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns true if the node may stop although it holds these rows. A node that hands over its files must not rely on
  * a copy on a peer that began to stop earlier. */
 static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_rows *rows)
@@ -126,7 +150,7 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
         if (other == pod || sim_pod_is_gone(other->pod) || began_stopping_earlier(other, pod)) {
             continue;
         }
-        if (disk_has_rows(other, rows)) {
+        if (disk_has_rows(other, rows) || was_copy_flushed_over(other, rows, stop)) {
             return true;
         }
         damage_weight += damaged_copy_weight(other, rows, stop);
@@ -134,12 +158,13 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
     return damage_weight >= 2 || stop->has_lost_a_peer;
 }
 
-/* A version that a rewrite has replaced is not a copy of the new one, and nobody fetches it. */
-static bool is_fetchable(const struct check_pod *pod, const struct sim_version *version)
+/* Nobody fetches a version that a rewrite has replaced, or a merge source that the manifest has forgotten. */
+static bool is_fetchable(struct check_pod *pod, const struct sim_version *version)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
     return file != NULL && file->version == version &&
-           (file->is_registered || file->departure == SIM_MERGED);
+           (file->is_registered ||
+            (file->departure == SIM_MERGED && !check_delete_is_forgotten(pod, file)));
 }
 
 static bool holds_last_copy(struct check_pod *pod, const struct sim_version *version)
@@ -183,9 +208,9 @@ static void on_handover_begin(struct check_pod *pod, const struct rp_observation
 {
     struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     rp_time_ns half_ns = seen->value / 2;
-    stop->deadline_ns = check_clock(pod) + seen->value;
-    stop->verified_ns =
-        check_clock(pod) + (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
+    stop->deadline_ns = sim_pod_clock_ns(pod->pod) + seen->value;
+    stop->verified_ns = sim_pod_clock_ns(pod->pod) +
+                        (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
 }
 
 /* Returns true if all nodes would fetch any file at once: they run `current`, reach a leader, and are idle. */
@@ -252,8 +277,8 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
 {
     struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     (void)seen;
-    stop->has_given_time = check_clock(pod) >= stop->verified_ns;
-    stop->has_used_its_time = check_clock(pod) >= stop->deadline_ns;
+    stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
+    stop->has_used_its_time = sim_pod_clock_ns(pod->pod) >= stop->deadline_ns;
     stop->was_stranded = stop->has_used_its_time &&
                          pod->config->shutdown_timeout_ns >= IDLE_MAX_NS &&
                          is_successor_without_quorum(pod);
@@ -401,22 +426,45 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
     }
 }
 
+/* Returns true if a fault has damaged or removed a file that took the place of `source`, and its node has not noticed
+ * yet. */
+static bool is_successor_damaged_unnoticed(const struct sim_checks *checks,
+                                           const struct sim_version *source,
+                                           const struct sim_rows *rows)
+{
+    for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+        for (size_t row = rows->holder_count - 1; rows->holders[row] != source; row -= 1) {
+            if (rows->holders[row]->was_registered &&
+                check_store_is_exempt(pod, rows->holders[row]->path)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
-    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+    const bool is_source = file != NULL && file->version == version && !file->is_registered &&
+                           file->departure == SIM_MERGED;
+    if (version == NULL || is_waiting_output(pod, version) ||
+        (is_source && check_delete_is_forgotten(pod, file))) {
+        return;
+    }
+    for (size_t part = 0; part < version->part_count; part += 1) {
+        const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_LAST_COPY);
-        if (sim_rows_must_be_retained(version->parts[part]) &&
-            !exists_on_any_disk(pod->checks, version->parts[part], NULL)) {
+        if (sim_rows_must_be_retained(rows) && !exists_on_any_disk(pod->checks, rows, NULL) &&
+            !(is_source && is_successor_damaged_unnoticed(pod->checks, version, rows))) {
             check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
                           "the node removes %.*s, and nobody else has its rows", CHECK_TEXT(path));
             return;
         }
-        if (file != NULL && file->version == version && !file->is_registered &&
-            file->departure == SIM_MERGED) {
-            check_merge_source_removal(pod, version->parts[part], path, file->delete_ns);
+        if (is_source) {
+            check_merge_source_removal(pod, rows, path, file->delete_ns);
         }
     }
 }
