@@ -24,7 +24,6 @@ static const struct ack_row ACKS[] = {
     {"ok", "", 0, ""},
     {"ok", "auth", 0, ""},
     {"error", "not_leader", RP_ERR_NO_LEADER, ":not_leader"},
-    {"error", "auth", RP_ERR_AUTH, ":auth"},
     {"error", "invalid_command", RP_ERR_INVALID, ":invalid_command"},
     {"error", "apply_failed", RP_ERR_LEADERSHIP_LOST, ":apply_failed"},
     {"error", "raft_unavailable", RP_ERR_UNREACHABLE, ":raft_unavailable"},
@@ -33,7 +32,7 @@ static const struct ack_row ACKS[] = {
     {"OK", "", RP_ERR_TYPE, ":unknown"},
 };
 
-/* Every answer ends the request and keeps the connection. */
+/* Every answer but `auth` ends the request and keeps the connection. */
 TEST(ack_ends_request_and_keeps_connection, .end = ROWS(ACKS))
 {
     char expected[128];
@@ -42,6 +41,18 @@ TEST(ack_ends_request_and_keeps_connection, .end = ROWS(ACKS))
     client_ack(ACKS[_i].status, ACKS[_i].code);
     submit(2, DELETE_COMMAND);
     snprintf(expected, sizeof expected, "end 1=%d%s send ", ACKS[_i].error, ACKS[_i].told);
+    ck_assert_str_eq(story, expected);
+}
+
+/* The connection may have reached another process at the leader's address. */
+TEST(failed_authentication_dials_again)
+{
+    char expected[128];
+    request(DELETE_COMMAND);
+    story[0] = '\0';
+    client_ack("error", "auth");
+    submit(2, DELETE_COMMAND);
+    snprintf(expected, sizeof expected, "close end 1=%d:auth connect l:1 ", RP_ERR_AUTH);
     ck_assert_str_eq(story, expected);
 }
 
