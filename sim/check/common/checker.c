@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "sim/cluster/room.h"
+#include "sim/cluster/volume_snapshot.h"
 
 /* ---- Verdicts --------------------------------------------------------------------------------- */
 
@@ -32,10 +33,25 @@ static void format_violation_location(const struct check_pod *pod, const char *w
                    process_state_name(&pod->process), what);
 }
 
+/* The checkers do not know the log and the files of a node on another cluster's volume. */
+static bool is_judged(const struct check_pod *pod, enum sim_property property)
+{
+    static const bool IS_JUDGED_IF_FOREIGN[SIM_PROPERTY_COUNT] = {
+        [SIM_PROP_OWN_FOLDER] = true,         [SIM_PROP_CONSENSUS_AUTHENTICATED] = true,
+        [SIM_PROP_AUTH_BEFORE_EFFECT] = true, [SIM_PROP_MAC_BINDS_ALL] = true,
+        [SIM_PROP_NO_REPLAY] = true,          [SIM_PROP_FRESHNESS_WINDOW] = true,
+        [SIM_PROP_UNIFORM_REFUSAL] = true,    [SIM_PROP_FAIL_CLOSED_START] = true,
+        [SIM_PROP_BOUNDED_ALLOCATION] = true, [SIM_PROP_STOPS_IN_TIME] = true,
+        [SIM_PROP_NO_LEAKS] = true,           [SIM_PROP_MEMORY_SAFE] = true,
+    };
+    return !pod->checks->is_disabled[property] &&
+           (IS_JUDGED_IF_FOREIGN[property] || !sim_pod_is_foreign(pod->pod));
+}
+
 void check_violate(struct check_pod *pod, enum sim_property property, const char *what,
                    const char *format, ...)
 {
-    if (pod->checks->is_disabled[property]) {
+    if (!is_judged(pod, property)) {
         return;
     }
     char detail[512];
@@ -57,7 +73,7 @@ void check_violate_as(struct check_pod *pod, enum rp_release release, enum sim_p
                       const char *what, const char *detail)
 {
     char place[128];
-    if (!pod->checks->is_disabled[property]) {
+    if (is_judged(pod, property)) {
         format_violation_location(pod, what, place);
         sim_world_violate_as(pod->checks->world, sim_property_name(property), pod->pod, release,
                              place, detail);
