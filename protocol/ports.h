@@ -270,11 +270,12 @@ struct rp_consensus_request {
     int apply_error;      /* propose: 0, or RP_ERR_* of a command refused by every state machine */
 };
 
-/* How far a member is kept out of consensus until it first receives a message (behaviour.md 17). */
+/* How far a member is kept out of consensus (behaviour.md 17). A received message ends the first two holds. */
 enum rp_hold {
     RP_HOLD_NONE,
     RP_HOLD_LEADERSHIP, /* an only voter does not report that it leads */
-    RP_HOLD_MESSAGES    /* in addition, the member sends nothing */
+    RP_HOLD_MESSAGES,   /* in addition, the member sends nothing */
+    RP_HOLD_ISOLATED    /* in addition, the member ignores all messages */
 };
 
 struct rp_consensus_status {

@@ -6,8 +6,10 @@
 /* After a peer rejects the data folder, finish this round of seed addresses and try three more, so that one failed
  * connection cannot make another cluster's folder pass the check. */
 #define ROUNDS_AFTER_VERDICT 4u
-#define ID_RANDOM_BITS       20u
-#define NUMBER_DIGITS        16u
+/* A node that may be a duplicate stays out of consensus for this round and the next. */
+#define ROUNDS_AFTER_DUPLICATE 2u
+#define ID_RANDOM_BITS         20u
+#define NUMBER_DIGITS          16u
 
 #define CHECK_SIDES                                                                                \
     "check which side has the right files, since a node with --bootstrap that has lost its "       \
@@ -148,6 +150,9 @@ bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder
                                    bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns)
 {
     check->rounds_due = ROUNDS_AFTER_VERDICT;
+    if (verdict == RP_FOLDER_IN_USE || verdict == RP_FOLDER_REPLACED) {
+        check->duplicate_rounds_due = ROUNDS_AFTER_DUPLICATE;
+    }
     if (verdict == RP_FOLDER_UNRELATED || (verdict == RP_FOLDER_FOREIGN && is_active)) {
         return false;
     }
@@ -159,6 +164,8 @@ bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder
 
 void rp_folder_check_round_ended(struct rp_folder_check *check)
 {
+    check->has_asked_all = true;
+    check->duplicate_rounds_due -= check->duplicate_rounds_due > 0;
     if (check->rounds_due > 1) {
         check->rounds_due -= 1;
     } else {
@@ -168,7 +175,15 @@ void rp_folder_check_round_ended(struct rp_folder_check *check)
 
 void rp_folder_check_clear(struct rp_folder_check *check)
 {
-    check->is_cleared = true;
-    check->rounds_due = 0;
+    check->is_cleared = check->has_asked_all = true;
+    check->rounds_due = check->duplicate_rounds_due = 0;
     check->refusal_ns = 0;
+}
+
+void rp_folder_check_member_asked(struct rp_folder_check *check)
+{
+    if (check->refusal_ns == 0) {
+        check->is_cleared = true;
+        check->rounds_due = 0;
+    }
 }

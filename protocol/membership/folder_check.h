@@ -56,6 +56,9 @@ struct rp_folder_check {
         char address[RP_FOLDER_ADDRESS_BYTES_MAX];
     } members[RP_FOLDER_MEMBER_MAX];
     bool has_records, is_cleared;
+    bool has_asked_all; /* the node has joined, or a pass over the seed addresses has ended */
+    /* The passes that must still end without a report of another process with this raft id. */
+    uint32_t duplicate_rounds_due;
     /* A node whose folder has no cluster id ignores redirects on its first pass over the seed addresses, then tries
      * again. */
     enum {
@@ -87,8 +90,10 @@ struct rp_data_folder_identity rp_folder_identity_parse(struct rp_view version);
 bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder_verdict verdict,
                                    bool is_active, rp_time_ns now_ns, rp_time_ns patience_ns);
 void rp_folder_check_round_ended(struct rp_folder_check *check);
-/* Marks the data folder as accepted, because the node has joined or a member of its own cluster has asked to join. */
+/* Marks the data folder as accepted, because the node has joined or leads. */
 void rp_folder_check_clear(struct rp_folder_check *check);
+/* Notes that a member of the folder's own cluster has asked to join. That rules out a foreign folder, but not a copy. */
+void rp_folder_check_member_asked(struct rp_folder_check *check);
 
 /* These return a verdict's name on the wire (wire.md 5.1), and the advice to show to the operator. */
 const char *rp_folder_verdict_name(enum rp_folder_verdict verdict);

@@ -266,8 +266,10 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
 {
     struct rp_bridge *bridge = bridge_of(io);
     RP_ASSERT(!bridge->is_close_called); /* the library may have freed its log */
-    bridge->has_contact = true;
-    if (is_of_earlier_history(&bridge->raft, message) || is_contradicted(bridge, message)) {
+    const bool is_isolated = rp_bridge_hold(bridge) == RP_HOLD_ISOLATED;
+    bridge->has_contact |= !is_isolated;
+    if (is_isolated || is_of_earlier_history(&bridge->raft, message) ||
+        is_contradicted(bridge, message)) {
         rp_guards_drop(message);
         return;
     }
@@ -302,7 +304,7 @@ static int send_between(struct raft_io *io, struct raft_io_send *request,
         return RAFT_CORRUPT;
     }
     struct raft_message copy = *message;
-    if (rp_bridge_hold(bridge) == RP_HOLD_MESSAGES) {
+    if (rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES) {
         copy.server_id = 0; /* the io completes a message without an address, and drops it */
         copy.server_address = "";
     }
@@ -666,7 +668,9 @@ static uint64_t host_command(void *context)
 static void host_send_aux(void *context, uint64_t target_raft_id, struct rp_view bytes)
 {
     struct rp_bridge *bridge = context;
-    bridge->params.world.send_aux(bridge->params.world.context, target_raft_id, bytes);
+    if (rp_bridge_hold(bridge) != RP_HOLD_ISOLATED) {
+        bridge->params.world.send_aux(bridge->params.world.context, target_raft_id, bytes);
+    }
 }
 
 static void host_finish(void *context, struct rp_consensus_request *request, int error)

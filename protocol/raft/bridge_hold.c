@@ -23,9 +23,9 @@ int rp_bridge_load(struct raft_io *io, raft_term *term, raft_id *vote,
 
 enum rp_hold rp_bridge_hold(const struct rp_bridge *bridge)
 {
-    return bridge->has_contact || bridge->events.hold == NULL
-               ? RP_HOLD_NONE
-               : bridge->events.hold(bridge->events.context);
+    const enum rp_hold hold =
+        bridge->events.hold == NULL ? RP_HOLD_NONE : bridge->events.hold(bridge->events.context);
+    return bridge->has_contact && hold != RP_HOLD_ISOLATED ? RP_HOLD_NONE : hold;
 }
 
 uint64_t rp_bridge_peer_session(void *state, uint64_t raft_id, bool *is_active_out)

@@ -44,23 +44,31 @@ void node_folder_preview(void *context, uint64_t index, struct rp_view command)
     }
 }
 
-/* Returns what consensus must hold back until the data folder is accepted. A folder at a new address may be a clone,
- * and sends nothing: its first message would make peers ignore the original node. */
+/* Returns what consensus must hold back until the data folder is accepted. A folder at a new address may be a copy,
+ * whose first message would make peers ignore the original, and whose vote would count for entries that it lacks.
+ * A message of a peer does not dispel that doubt, since the peer may be cut off from the original. */
 enum rp_hold node_folder_hold(void *context)
 {
     const struct rp_node *node = context;
-    const char *recorded = node->membership->folder.members[0].address;
-    if (node->membership->folder.is_cleared || !node->membership->folder.has_records) {
+    const struct rp_folder_check *folder = &node->membership->folder;
+    const char *recorded = folder->members[0].address;
+    if (folder->duplicate_rounds_due > 0) {
+        return RP_HOLD_ISOLATED;
+    }
+    if ((folder->is_cleared && folder->has_asked_all) || !folder->has_records) {
         return RP_HOLD_NONE;
     }
-    return strcmp(recorded, node->config.advertise_addr) == 0 || recorded[0] == '\0'
-               ? RP_HOLD_LEADERSHIP
-               : RP_HOLD_MESSAGES;
+    if (strcmp(recorded, node->config.advertise_addr) != 0 && recorded[0] != '\0') {
+        return folder->has_asked_all ? RP_HOLD_MESSAGES : RP_HOLD_ISOLATED;
+    }
+    return folder->is_cleared ? RP_HOLD_NONE : RP_HOLD_LEADERSHIP;
 }
 
 bool node_folder_is_on_hold(struct rp_node *node)
 {
-    return node_folder_hold(node) != RP_HOLD_NONE && !node_consensus_status(node).has_contact;
+    const enum rp_hold hold = node_folder_hold(node);
+    return hold == RP_HOLD_ISOLATED ||
+           (hold != RP_HOLD_NONE && !node_consensus_status(node).has_contact);
 }
 
 /* A rejection keeps the folder in doubt only until the next one is overdue, because a node that has become the leader
@@ -143,9 +151,7 @@ static enum rp_folder_verdict check_joiner_data_folder(struct rp_node *node,
     if (heard > claim.session) {
         return RP_FOLDER_REPLACED;
     }
-    if (folder->refusal_ns == 0) {
-        rp_folder_check_clear(folder); /* the peer belongs to this node's own cluster */
-    }
+    rp_folder_check_member_asked(folder);
     return heard < claim.session && is_active && record != NULL &&
                    !rp_view_equal(record->address, request->coord_addr)
                ? RP_FOLDER_IN_USE
