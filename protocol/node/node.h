@@ -101,9 +101,22 @@ struct rp_flush_request {
         request_id; /* of a signed request, which takes effect once (behaviour.md 1.10); 0: none */
 };
 void rp_node_flush(struct rp_node *node, struct rp_flush_request *request);
-/* Returns true while the node has, or may have, a version of `path` that it has not seen registered, and while a pull
- * publishes the path. */
-bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path);
+
+/* A signed flush or deletion, which must be admitted before it is carried out (behaviour.md 1.10). The caller owns it
+ * until `done`, which is called once, possibly from within the call. Given 0, the caller acts from within `done`.
+ * Errors: RP_ERR_OVERTAKEN (the request has taken effect before), RP_ERR_NO_LEADER, RP_ERR_TIMEOUT (the path stayed
+ * busy), RP_ERR_NOMEM, RP_ERR_STOPPED. */
+struct rp_signed_request {
+    void (*done)(struct rp_signed_request *request, int error);
+    void *context;
+    struct rp_view path;
+    uint64_t request_id;
+    bool is_delete;
+    bool skips_barrier; /* a new file does not wait for a read barrier */
+};
+/* Releases that do not remember request ids admit a flush at once. */
+void rp_node_admit_request(struct rp_node *node, struct rp_signed_request *request);
+
 /* Reports that the caller could not stage a file of that size, with RP_ERR_IO or RP_ERR_NO_SPACE. The node probes its
  * volume (behaviour.md 9.6), and removes partial downloads from a full one. Returns true if there were any. */
 bool rp_node_write_failed(struct rp_node *node, int error, uint64_t size_bytes);

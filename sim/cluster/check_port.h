@@ -59,6 +59,7 @@ struct sim_check_port {
                       const struct rp_observation *seen);
     void (*query)(struct check_pod *pod);                    /* the node admits a query now */
     void (*flush_refused)(struct check_pod *pod, int error); /* a client's flush has failed */
+    void (*request_received)(struct check_pod *pod, struct rp_view path); /* a signed flush */
 
     /* ---- Disks ---- */
     /* A file has become visible with this content. `sha256` is the hash for which it was staged. */

@@ -17,12 +17,20 @@ static void tell_call(struct sim_store *store, enum sim_store_call call, struct 
     }
 }
 
+/* The key of a staging object begins with the hash of its file. */
+static struct rp_view hash_of(const struct store_stage *stage)
+{
+    size_t length_bytes = stage->sha256.length_bytes;
+    return rp_view_make(stage->sha256.bytes,
+                        length_bytes < RP_SHA256_HEX ? length_bytes : RP_SHA256_HEX);
+}
+
 static void tell_staged(struct sim_store *store, const struct store_stage *stage,
                         uint64_t from_bytes)
 {
     const struct sim_store_watch *watch = &store->disks->spec.watch;
     if (watch->staged != NULL) {
-        watch->staged(watch->context, store, stage->path, stage->sha256, &stage->content,
+        watch->staged(watch->context, store, stage->path, hash_of(stage), &stage->content,
                       from_bytes);
     }
 }
@@ -311,7 +319,7 @@ static int publish(struct sim_store *store, struct store_stage *stage,
     object->durable_ns = store_durable_ns(store, store->names == NULL);
     object->content = stage->content;
     sim_content_init(&stage->content, store->disks->spec.bodies);
-    int error = store_show(store, stage->path, stage->sha256, object, true);
+    int error = store_show(store, stage->path, hash_of(stage), object, true);
     if (error == 0) {
         *stat_out = store_object_stat(object);
     }

@@ -38,6 +38,7 @@ struct sim_flush {
     uint64_t life;   /* in which it began: without patience it dies with it */
     struct sim_rng rng;
     struct rp_flush_request request;
+    struct rp_signed_request admission;
     bool is_busy;               /* the node has the request */
     bool is_asking, is_refused; /* within the call; and the node's queue is full */
     rp_time_ns failed_ns;       /* since when nothing could be stored; 0: the last file was */
@@ -271,29 +272,10 @@ static struct rp_view shown_sha256(const struct sim_pod *pod, struct rp_view pat
 
 /* Truth hears of the version when its hash is known, which is within the node's call and before the
  * store can show anything. */
-static void flush_next(struct sim_flush *flush)
+static void submit_file(struct sim_flush *flush)
 {
     struct sim_world *world = flush->world;
-    bool is_over =
-        world->run->phase == SIM_PHASE_CLOSING; /* the story's workload ends with the story */
-    bool has_process = !is_over && finds_process(flush);
-    if (is_over ||
-        (!has_process && !flush->spec.is_for_any_writer && sim_pod_is_gone(flush->pod))) {
-        end_flush(flush, RP_ERR_STOPPED);
-        return;
-    }
-    if (!has_process) {
-        offer_later(flush, RP_ERR_STOPPED);
-        return;
-    }
     struct sim_pod *pod = flush->pod;
-    if (sim_pod_defer_if_frozen(pod, resume, flush)) {
-        return;
-    }
-    if (!flush->is_refused) {
-        name_file(flush);
-        make_body(flush);
-    }
     struct rp_flush_request *request = &flush->request;
     request->done = on_flushed;
     request->context = flush;
@@ -326,6 +308,59 @@ static void flush_next(struct sim_flush *flush)
         };
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
     }
+}
+
+/* A request that has taken effect before succeeds, and stores nothing. */
+static void on_admitted(struct rp_signed_request *admission, int error)
+{
+    struct sim_flush *flush = admission->context;
+    flush->is_busy = false;
+    if (error == 0) {
+        submit_file(flush);
+    } else if (error == RP_ERR_OVERTAKEN) {
+        end_flush(flush, 0);
+    } else {
+        offer_later(flush, error);
+    }
+}
+
+static void flush_next(struct sim_flush *flush)
+{
+    struct sim_world *world = flush->world;
+    bool is_over =
+        world->run->phase == SIM_PHASE_CLOSING; /* the story's workload ends with the story */
+    bool has_process = !is_over && finds_process(flush);
+    if (is_over ||
+        (!has_process && !flush->spec.is_for_any_writer && sim_pod_is_gone(flush->pod))) {
+        end_flush(flush, RP_ERR_STOPPED);
+        return;
+    }
+    if (!has_process) {
+        offer_later(flush, RP_ERR_STOPPED);
+        return;
+    }
+    struct sim_pod *pod = flush->pod;
+    if (sim_pod_defer_if_frozen(pod, resume, flush)) {
+        return;
+    }
+    if (!flush->is_refused) {
+        name_file(flush);
+        make_body(flush);
+    }
+    if (flush->request.request_id == 0) {
+        submit_file(flush);
+        return;
+    }
+    flush->admission = (struct rp_signed_request){
+        .done = on_admitted,
+        .context = flush,
+        .path = rp_view_make(flush->path, flush->path_bytes),
+        .request_id = flush->request.request_id,
+        .skips_barrier = sim_rng_below(&flush->rng, 2) == 0, /* the client's choice */
+    };
+    flush->is_busy = true;
+    world->check->request_received(pod->checked, flush->admission.path);
+    rp_node_admit_request(pod->node, &flush->admission);
 }
 
 /* ---- Real files ---------------------------------------------------------------------------------------- */

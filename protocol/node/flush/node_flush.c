@@ -12,6 +12,7 @@ struct node_flush {
     struct rp_flush_request *request;
     struct node_call call;
     rp_store_handle writer;
+    char stage_key[RP_SHA256_HEX + 1];
     uint64_t offset_bytes;
     bool needs_note; /* node_flush_note.c */
     struct node_note note;
@@ -94,8 +95,11 @@ static void store_body(struct node_flush *flush)
         write_more(flush);
         return;
     }
+    /* A pull of the same bytes may hold the staging object whose key is the hash alone. */
+    memcpy(flush->stage_key, request->sha256, RP_SHA256_HEX);
+    flush->stage_key[RP_SHA256_HEX] = 'f';
     NODE_STORE(stage_open, &flush->call, on_staged, request->path,
-               rp_view_make(request->sha256, RP_SHA256_HEX), RP_STAGE_TRUNCATE);
+               rp_view_make(flush->stage_key, sizeof flush->stage_key), RP_STAGE_TRUNCATE);
 }
 
 static void end_try(struct node_flush *flush)
@@ -214,6 +218,19 @@ static void note_presence(struct node_flush *flush)
     node_presence_stored(node, &record, &flush->call.request.stat);
 }
 
+/* A pull that has found these bytes absent would fetch them in vain. */
+static void restart_pull(struct node_flush *flush)
+{
+    struct rp_node *node = flush->node;
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, flush->request->path);
+    if (entry != NULL && !node->is_dead && node->traits->presence == RP_PRESENT_VERIFIED &&
+        node_file_is_here(node, entry) &&
+        node->file_facts[NODE_FILE_IS_PULLED](node, entry->path)) {
+        node->drop_pull(node, entry->path);
+        node->pull_again(node, entry);
+    }
+}
+
 static void on_published(void *owner, int error)
 {
     struct node_flush *flush = owner;
@@ -233,6 +250,7 @@ static void on_published(void *owner, int error)
         .value = 1, /* an own flush */
     };
     node_see(flush->node, &seen);
+    restart_pull(flush);
     if (flush->is_unregistered) {
         finish(flush, 0);
         return;
@@ -353,26 +371,30 @@ static bool names_version(const struct rp_node *node, const struct rp_flush_requ
 }
 
 /* A rewrite has to know which version it overwrites. So it waits for the notes of earlier processes, and never runs
- * concurrently with another flush of its path. No flush begins while a pull publishes the path (node_files.c). */
+ * concurrently with another flush of its path. A signed request keeps its path until it is registered or dropped: a
+ * later flush would keep its id out of the log. No flush begins while a pull publishes the path (node_files.c). */
 static bool must_wait(const struct rp_node *node, const struct rp_flush_request *request)
 {
-    bool is_rewrite = names_version(node, request);
-    if (rp_manifest_knows_merges(node->manifest) &&
-        node->file_facts[NODE_FILE_IS_ARRIVING](node, request->path)) {
-        return true;
+    if (!rp_manifest_knows_merges(node->manifest)) {
+        return false;
     }
     for (const struct node_flush *flush = node->flushes->first; flush != NULL;
          flush = flush->next) {
-        if ((is_rewrite || names_version(node, flush->request)) &&
+        if ((request->is_update || flush->request->is_update || flush->request->request_id != 0) &&
             rp_view_equal(flush->request->path, request->path)) {
             return true;
         }
     }
     const struct rp_file_record *parent =
-        is_rewrite ? rp_registrar_pending(node->flushes->registrar, request->path) : NULL;
-    return (is_rewrite && node->file_facts[NODE_FILE_IS_UNLISTED](node, request->path)) ||
-           (parent != NULL && parent->lineage.hashes.length_bytes / RP_SHA256_HEX >=
-                                  node->traits->limits.rewrite_chain);
+        rp_registrar_pending(node->flushes->registrar, request->path);
+    if (node->file_facts[NODE_FILE_IS_ARRIVING](node, request->path) ||
+        (parent != NULL && parent->request_id != 0)) {
+        return true;
+    }
+    return request->is_update &&
+           (node->file_facts[NODE_FILE_IS_UNLISTED](node, request->path) ||
+            (parent != NULL && parent->lineage.hashes.length_bytes / RP_SHA256_HEX >=
+                                   node->traits->limits.rewrite_chain));
 }
 
 /* A flush does not overtake the output of a merge at its path. Nor does it overtake a flush of the same bytes, such as
@@ -512,6 +534,7 @@ void node_flush_store(struct rp_node *node, struct rp_flush_request *request)
 
 void node_flush_cancel(struct rp_node *node)
 {
+    node_requests_cancel(node);
     for (struct node_flush *flush = node->flushes->first; flush != NULL; flush = flush->next) {
         flush->is_cancelled = true;
         node_call_cancel(&flush->call);
@@ -528,8 +551,9 @@ bool node_flush_is_storing(const struct rp_node *node)
 
 bool node_flush_is_idle(const struct rp_node *node)
 {
-    return node->flushes->first == NULL && rp_registrar_is_idle(node->flushes->registrar) &&
-           node_flush_notes_are_idle(node) && node_recovery_is_idle(node);
+    return node->flushes->first == NULL && node->flushes->requests == NULL &&
+           rp_registrar_is_idle(node->flushes->registrar) && node_flush_notes_are_idle(node) &&
+           node_recovery_is_idle(node);
 }
 
 static bool has_flush(const struct rp_node *node, struct rp_view path)
@@ -552,7 +576,7 @@ static bool is_pending(const struct rp_node *node, struct rp_view path)
     return has_flush(node, path) || rp_registrar_is_pending(node->flushes->registrar, path);
 }
 
-bool rp_node_is_flushing(const struct rp_node *node, struct rp_view path)
+bool node_flush_is_path_busy(const struct rp_node *node, struct rp_view path)
 {
     return is_pending(node, path) || node->file_facts[NODE_FILE_IS_ARRIVING](node, path) ||
            node->file_facts[NODE_FILE_IS_UNLISTED](node, path);
@@ -587,6 +611,7 @@ static int init_part(struct rp_node *node, void *state)
 
 static void clear_part(struct rp_node *node)
 {
+    node_requests_cancel(node);
     rp_registrar_free(node->flushes->registrar);
     rp_hash_close(node->flushes->hash);
 }

@@ -7,7 +7,8 @@
 #include "protocol/registration/flush_note.h"
 
 struct node_flushes {
-    struct node_flush *first; /* flushes that are being stored */
+    struct node_flush *first;      /* flushes that are being stored */
+    struct node_request *requests; /* signed requests that wait for their admission */
     struct rp_hash *hash;
     struct rp_registrar *registrar;
     struct rp_timer registrar_timer;
@@ -17,6 +18,17 @@ struct node_flushes {
     struct node_flush_notes *notes;
     struct node_recovery *recovery;
 };
+
+/* ---- node_flush.c ---- */
+
+/* Returns true while the node has, or may have, a version of `path` that it has not seen registered, and while a pull
+ * publishes the path. */
+bool node_flush_is_path_busy(const struct rp_node *node, struct rp_view path);
+
+/* ---- node_request.c ---- */
+
+/* Ends all waiting requests. One that waits for a port ends with the port's answer. */
+void node_requests_cancel(struct rp_node *node);
 
 /* ---- node_registrar.c ---- */
 

@@ -1,10 +1,7 @@
 /* Carries out a signed request, a flush or a deletion, on the node of this process (behaviour.md 1.10).
  *
- *   stat -> read barrier -> wait for the node's own flushes of the path -> flush
- *                                                                       -> propose the deletion -> see it applied
- *
- * After the barrier the manifest shows whether the request has taken effect before. Without a barrier only a new file
- * is accepted, which overwrites nothing. If that request is a duplicate, its registration is dropped later. */
+ *   admission (rp_node_admit_request) -> flush
+ *                                     -> propose the deletion -> see it applied */
 #ifndef REPLISIM_PROTOCOL_UV_CONTROL_REQUEST_H
 #define REPLISIM_PROTOCOL_UV_CONTROL_REQUEST_H
 
@@ -26,11 +23,9 @@ struct real_request {
     /* The remaining members are private. */
     struct rp_node *node;
     const struct rp_ports *ports;
-    rp_time_ns begun_ns;
-    bool is_current, is_proposed;
+    rp_time_ns proposed_ns;
     struct rp_timer timer;
-    struct rp_store_request stat;
-    struct rp_consensus_request barrier;
+    struct rp_signed_request admission;
     struct rp_node_proposal proposal;
 };
 

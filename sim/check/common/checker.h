@@ -97,6 +97,7 @@ struct check_idle {
     X(step, (pod), CHECK_POD)                                                                      \
     X(query, (pod), CHECK_POD)                                                                     \
     X(flush_refused, (pod, error), CHECK_POD, int error)                                           \
+    X(request_received, (pod, path), CHECK_POD, struct rp_view path)                               \
     X(signed_as, (pod, signer, secret, seen), CHECK_POD, struct rp_view signer, uint64_t secret,   \
       const struct rp_observation *seen)                                                           \
     X(damaged, (pod, path), CHECK_POD, struct rp_view path)                                        \
@@ -203,6 +204,7 @@ struct check_pull {
     uint64_t size_bytes, offset_bytes, end_bytes;
     bool has_ack, is_ack_ok, has_tried;
     bool is_offset_refused;
+    bool was_found_absent;        /* since the last attempt */
     bool is_write_refused;        /* the disk refused a write of the last fetch */
     uint64_t sender;              /* hash of the id of the last peer that sent an ok ack, or 0 */
     enum check_ack_says ack_says; /* the ack's content, parsed by check_intake.c */

@@ -68,10 +68,15 @@ static bool has_flush_layout(struct rp_view path)
     return slash_count == 6 && ends_in(path, ".parquet");
 }
 
-/* Recovery reads unregistered flushes, and other files that look like one (behaviour.md 2). */
+/* Recovery reads unregistered flushes, and other files that look like one (behaviour.md 2). The admission of a signed
+ * request looks for its file (1.10). */
 static bool is_looked_for(const struct check_pod *pod, enum sim_store_call call,
                           struct rp_view path)
 {
+    const struct check_marks *requested = pod->process_state[CHECK_ACCESS];
+    if (call == SIM_STORE_CALL_STAT && check_marks_get(pod, requested, path) != 0) {
+        return true;
+    }
     return call != SIM_STORE_CALL_REMOVE &&
            check_traits(pod)->registration == RP_REGISTER_UNTIL_SEEN &&
            (sim_truth_was_flushed(CHECK_TRUTH(pod), path) ||
@@ -169,6 +174,11 @@ static void check_distinct(struct check_pod *pod, struct rp_view path)
 }
 
 /* ---- Calls ------------------------------------------------------------------------------------ */
+
+static void on_request_received(struct check_pod *pod, struct rp_view path)
+{
+    check_marks_set(pod, pod->process_state[CHECK_ACCESS], path, 1);
+}
 
 static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
 {
@@ -281,6 +291,8 @@ static void life_begins(struct check_pod *pod)
 
 const struct checker checker_access = {
     .pod_bytes = sizeof(struct access),
+    .process_bytes = sizeof(struct check_marks), /* the paths of signed requests */
+    .request_received = on_request_received,
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_COMPACTION] = on_compaction,
     .process_begins = life_begins,

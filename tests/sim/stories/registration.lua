@@ -37,13 +37,15 @@ end
 
 -- A request is repeated when the manifest remembers its id, but no longer the deletion of its file.
 function cases.late_repetition(c)
-  local writer, request = c:node("writer-1"), { path = HOUR .. "request.parquet", request_id = 1, bytes = 1000 }
-  writer:flush(request)
-  c:settle()
+  local writer, request = c:node("writer-2"), { path = HOUR .. "request.parquet", request_id = 1, bytes = 1000 }
+  c.net:isolate(writer)
+  c:node("writer-1"):flush(request)
+  c:sleep("10s")
   c:delete(request.path)
   exhaust_memory(c)
-  writer:flush(request)
-  c:sleep("3s")
+  c:check(#writer:flush(request) == 1, "the writer that is cut off has refused a new file")
+  c.net:heal()
+  c:settle("1m")
   c:check(not writer:has(request.path), "the repeated request has left its file")
 end
 
