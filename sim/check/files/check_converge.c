@@ -39,6 +39,7 @@ static void on_request_accepted(struct check_pod *pod, const struct rp_observati
     const struct rp_file_entry *entry = seen->value2 == 0 ? NULL : check_entry(pod, seen->path);
     if (entry != NULL && seen->value2 == (uint64_t)entry->size_bytes &&
         check_traits(pod)->presence == RP_PRESENT_VERIFIED && pod->config->is_replication_enabled &&
+        check_stored(pod, entry->path) != NULL &&
         !check_store_holds(pod, entry->path, entry->sha256) &&
         damage_state_of_path(pod, entry->path) == DAMAGE_UNKNOWN) {
         set_damage_state(pod, entry->path, DAMAGE_REPORTED);
@@ -47,8 +48,14 @@ static void on_request_accepted(struct check_pod *pod, const struct rp_observati
 
 static void on_file_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->value == 1 || damage_state_of_path(pod, seen->path) == DAMAGE_REPORTED) {
-        set_damage_state(pod, seen->path, seen->value == 1 ? DAMAGE_FOUND : DAMAGE_UNKNOWN);
+    bool has_copy = check_stored(pod, seen->path) != NULL;
+    set_damage_state(pod, seen->path, has_copy ? DAMAGE_FOUND : DAMAGE_UNKNOWN);
+}
+
+static void on_file_present(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (damage_state_of_path(pod, seen->path) == DAMAGE_FOUND) {
+        set_damage_state(pod, seen->path, DAMAGE_UNKNOWN);
     }
 }
 
@@ -108,8 +115,8 @@ static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_tru
     return written != NULL && pod_may_have_written_file(pod, written->origin_pod);
 }
 
-/* Returns true if the node found its copy corrupt and no reachable peer has the file. The node then keeps the copy for
- * salvage, and counts the file as missing. */
+/* Returns true if the node found its copy corrupt or outdated, and no reachable peer has the file. The node then keeps
+ * the copy for salvage, and counts the file as missing. */
 static bool is_known_damaged_last_copy(struct check_pod *pod, const struct sim_truth_file *file)
 {
     return damage_state_of_path(pod, file->path) == DAMAGE_FOUND &&
@@ -254,6 +261,7 @@ const struct checker checker_converge = {
     .process_bytes = sizeof(struct converge_process_state),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_request_accepted,
     .on[RP_SEE_ABSENT] = on_file_absent,
+    .on[RP_SEE_PRESENT] = on_file_present,
     .on[RP_SEE_PUBLISHED] = on_file_published,
     .on[RP_SEE_LEADER] = on_leader_changed,
     .idle = on_idle,

@@ -86,7 +86,9 @@ static bool is_from_memory(const struct check_pod *pod, const struct rp_observat
 static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_damage *damage = check_store_damage(pod, seen->path);
-    if (damage == NULL) {
+    bool may_have_failed =
+        seen->kind == RP_SEE_ABSENT && seen->value == 0 && check_has_disk_fault(pod);
+    if (damage == NULL || may_have_failed) {
         return;
     }
     if (is_from_memory(pod, seen)) {

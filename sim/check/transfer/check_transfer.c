@@ -40,6 +40,7 @@ static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
+        pull->was_found_absent = true;
         pull->is_doubtful = pull->is_doubtful || check_has_disk_fault(pod);
     }
 }
@@ -52,8 +53,11 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     if (pull == NULL) {
         return;
     }
-    bool was_doubtful = pull->is_doubtful;
-    pull->is_doubtful = false; /* the next attempt looks again */
+    /* A node gives up the check of its copy when a busy disk takes longer than a fetch may. */
+    bool has_timed_out = !pull->was_found_absent && check_now(pod->checks) - pull->began_ns >=
+                                                        pod->config->replication_fetch_timeout_ns;
+    bool was_doubtful = pull->is_doubtful || has_timed_out;
+    pull->is_doubtful = pull->was_found_absent = false; /* the next attempt looks again */
     if (was_doubtful || !check_store_holds(pod, seen->path, seen->sha256)) {
         return;
     }
