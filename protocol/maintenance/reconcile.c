@@ -354,8 +354,10 @@ static enum rp_reconcile_end refusal(const struct rp_reconcile *reconcile)
     if (!reconcile->is_started || reconcile->is_stopped) {
         return RP_RECONCILE_CANCELLED;
     }
-    bool is_running =
-        reconcile->phase != RECONCILE_IDLE ? !is_look(reconcile) : reconcile->outstanding_count > 0;
+    /* A run lasts until its calls have returned and the host has taken its last action. */
+    bool is_running = reconcile->phase != RECONCILE_IDLE
+                          ? !is_look(reconcile)
+                          : reconcile->outstanding_count > 0 || reconcile->marker_count > 0;
     if (is_running) {
         return RP_RECONCILE_RUNNING;
     }
