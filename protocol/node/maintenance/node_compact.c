@@ -626,8 +626,14 @@ void node_compact_start(struct rp_node *node)
     }
 }
 
-int node_compact_found(struct rp_node *node, struct rp_view completion)
+/* The scan also meets the files of jobs that this process has begun, and may have read an outdated state. */
+int node_compact_found(struct rp_node *node, struct rp_view job_id, struct rp_view completion)
 {
+    for (const struct node_job *job = node->compaction->jobs; job != NULL; job = job->next) {
+        if (rp_view_equal(job->request->job_id, job_id)) {
+            return 0;
+        }
+    }
     return rp_compaction_put(node->compaction->watcher, completion, true);
 }
 

@@ -139,8 +139,11 @@ static void job_failed(struct node_leftovers *leftovers)
 static void on_job_read(void *owner, int error)
 {
     struct node_leftovers *leftovers = owner;
+    struct rp_view job_id;
     const int refusal =
-        error != 0 ? 0 : node_compact_found(leftovers->node, rp_buffer_view(&leftovers->job.text));
+        error != 0 || !rp_completion_parse_name(rp_buffer_view(&leftovers->job_cursor), &job_id)
+            ? 0
+            : node_compact_found(leftovers->node, job_id, rp_buffer_view(&leftovers->job.text));
     if ((error != 0 && error != RP_ERR_TOO_LARGE) || refusal == RP_ERR_NOMEM) {
         job_failed(leftovers);
         return;

@@ -34,7 +34,8 @@ bool node_compact_is_stopped(const struct rp_node *node);
 void node_compact_cancel(struct rp_node *node);
 bool node_compact_is_idle(const struct rp_node *node);
 /* Errors: as rp_completion_decode. */
-RP_MUST_USE int node_compact_found(struct rp_node *node, struct rp_view completion);
+RP_MUST_USE int node_compact_found(struct rp_node *node, struct rp_view job_id,
+                                   struct rp_view completion);
 void node_compact_has_all(struct rp_node *node);
 /* Called while a log entry is applied, when a compaction output becomes pending or replaces its sources. */
 void node_compact_changed(struct rp_node *node, const struct rp_file_entry *output);
