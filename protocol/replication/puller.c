@@ -490,7 +490,7 @@ static bool make_room(struct rp_puller *puller, rp_time_ns now_ns)
 static enum rp_announce_result enqueue(struct rp_puller *puller, const struct rp_file_entry *entry,
                                        rp_time_ns now_ns)
 {
-    if (rp_puller_waiting_count(puller) >= puller->queue_max && !make_room(puller, now_ns)) {
+    if (rp_puller_is_full(puller) && !make_room(puller, now_ns)) {
         puller->has_refused = true;
         return drop(puller, now_ns);
     }
@@ -572,6 +572,11 @@ const struct rp_pull_counters *rp_puller_counters(struct rp_puller *puller)
 size_t rp_puller_queue_depth(const struct rp_puller *puller)
 {
     return puller->queue.count;
+}
+
+bool rp_puller_is_full(const struct rp_puller *puller)
+{
+    return rp_puller_waiting_count(puller) >= puller->queue_max;
 }
 
 uint32_t rp_puller_worker_count(const struct rp_puller *puller)

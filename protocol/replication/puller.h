@@ -238,6 +238,8 @@ uint64_t rp_pull_counter_value(const struct rp_pull_counters *counters, size_t i
 
 /* Without those in backoff, which make room where there is none. */
 size_t rp_puller_queue_depth(const struct rp_puller *puller);
+/* Returns true if another file would be dropped, or would displace one that is between two attempts. */
+bool rp_puller_is_full(const struct rp_puller *puller);
 uint32_t rp_puller_worker_count(const struct rp_puller *puller);
 uint32_t rp_puller_busy_count(const struct rp_puller *puller);
 /* Queued or with a worker. */

@@ -439,8 +439,10 @@ static bool rescan_page(struct rp_node *node)
         if (!may_be_missing(node, node->catchup->page[taken])) {
             continue;
         }
-        /* The walk goes first: both poll at one interval, so a rescan could take every free place. */
-        if (!node_walk_has_room(node) || rp_catchup_is_throttled(node->catchup->machine)) {
+        /* The walk goes first: both poll at one interval, so a rescan could take every free place. A rescan
+         * that displaced files between two attempts would displace the same ones each time. */
+        if (!node_walk_has_room(node) || rp_catchup_is_throttled(node->catchup->machine) ||
+            rp_puller_is_full(node_puller(node))) {
             break;
         }
         node->catchup->missing_count += 1;
