@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "sim/check/files/files.h"
 #include "sim/check/log/log.h"
 
 /* Entries of manifests looked at in one check at rest. */
@@ -270,6 +271,11 @@ void sim_checks_end(struct sim_checks *checks)
 }
 
 /* A leaked block has no known owner, so the violation names the whole cluster. */
+bool sim_checks_is_damage_unnoticed(const struct check_pod *pod, struct rp_view path)
+{
+    return check_traits(pod)->presence == RP_PRESENT_VERIFIED && check_store_is_exempt(pod, path);
+}
+
 void sim_checks_memory(struct sim_checks *checks, uint64_t block_count)
 {
     if (block_count != 0 && !checks->is_disabled[SIM_PROP_NO_LEAKS]) {

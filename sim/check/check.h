@@ -32,6 +32,9 @@ extern const struct sim_check_port SIM_CHECK_PORT;
  * checked. It may advance the simulation, and returns false if that pod has not become idle in time. */
 void sim_checks_rest(struct sim_checks *checks, enum sim_rest_end end,
                      bool (*await_idle)(struct sim_pod *pod));
+/* Returns true if the scenario has damaged or removed the pod's copy, and a rescan would not notice that, since it
+ * relies on an earlier verification. */
+bool sim_checks_is_damage_unnoticed(const struct check_pod *pod, struct rp_view path);
 /* After the stop of everything, while pods' resources can still be counted. */
 void sim_checks_end(struct sim_checks *checks);
 /* No node of the run is left, and so many blocks of their memory are. */

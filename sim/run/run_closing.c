@@ -34,8 +34,7 @@ static void heal_all(struct sim_run *run)
 
 /* ---- Quiescence ------------------------------------------------------------------------------ */
 
-/* Does the pod lack a file that somebody who is up could give it? One that lacks nothing may not know
- * it before its next rescan. */
+/* Returns true if the next rescan can bring a file, or will find that none is missing. */
 static bool waits_for_file(struct sim_world *world, struct sim_pod *pod)
 {
     const struct sim_truth_file *files[1024];
@@ -43,11 +42,13 @@ static bool waits_for_file(struct sim_world *world, struct sim_pod *pod)
         return true;
     }
     size_t count = sim_truth_missing(world->truth, pod, files, 1024);
-    size_t row = 0;
-    while (row < count && sim_recover_file_for(world, pod, files[row]) != SIM_RECOVER_FILE_HELD) {
-        row += 1;
+    for (size_t row = 0; row < count; row += 1) {
+        if (sim_recover_file_for(world, pod, files[row]) == SIM_RECOVER_FILE_HELD &&
+            !sim_checks_is_damage_unnoticed(pod->checked, files[row]->path)) {
+            return true;
+        }
     }
-    return row < count;
+    return false;
 }
 
 /* A leader that sent a snapshot while its follower was making one of its own tries again after half a

@@ -361,11 +361,11 @@ static void check_goodbye(struct check_pod *pod, const struct call *call)
 }
 
 /* wire.md 1.2: a frame is awaited in any pieces, and then judged as a request or answered by closing. Without a secret
- * no request is judged. */
+ * no request is judged. A node that has no memory for the frame closes the connection. */
 static void check_first_frame(struct check_pod *pod, const struct call *call)
 {
     bool has_acted = call->is_closed || call->request_count != 0;
-    if (call->first == FIRST_PARTIAL && has_acted) {
+    if (call->first == FIRST_PARTIAL && has_acted && !sim_pod_lacked_memory(pod->pod, false)) {
         check_violate(
             pod, SIM_PROP_EXACT_STREAM, "received/partial",
             "the node does not wait for the rest of a frame of which %llu bytes have come",
