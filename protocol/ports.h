@@ -160,7 +160,8 @@ struct rp_store_request {
 struct rp_store_port {
     void *state;
     void (*stat)(void *state, struct rp_store_request *request, struct rp_view path);
-    /* A writer on the staging object of (path, hash). One writer at a time. */
+    /* Opens a writer on the staging object of (path, key). The key is usually the hash, to which the caller may append
+     * a suffix. An object has one writer at a time. */
     void (*stage_open)(void *state, struct rp_store_request *request, struct rp_view path,
                        struct rp_view sha256_hex, enum rp_stage_mode mode);
     void (*stage_write)(void *state, struct rp_store_request *request, rp_store_handle writer,

@@ -102,13 +102,13 @@ static bool is_transport(enum rp_fetch_class class)
            class == RP_FETCH_CLASS_CANCELLED;
 }
 
-/* The try brought nothing; what was staged before it may stay. A peer that cannot be reached may be back in
- * a moment, and whoever is asked instead begins anew: so that is left to the last attempt. */
+/* The try brought nothing, so what was staged before it may stay. A peer that cannot be reached, or that refuses the
+ * request as such, may be back in a moment. Any other peer begins anew, which is left to the last attempt. */
 static bool keeps_former(struct node_worker *worker)
 {
     bool is_last = worker->attempt >= worker->node->config.replication_retry_max_attempts;
-    if (worker->progress.kept_bytes == 0 ||
-        (worker->byte_offset > 0 && !is_transport(worker->class))) {
+    bool is_passing = is_transport(worker->class) || worker->class == RP_FETCH_CLASS_REJECTED;
+    if (worker->progress.kept_bytes == 0 || (worker->byte_offset > 0 && !is_passing)) {
         return false;
     }
     if (worker->byte_offset > 0 && worker->progress.is_promising && !is_last) {
