@@ -48,10 +48,13 @@ bool sim_version_is_stale(const struct sim_version *version, const struct sim_ve
 {
     bool is_stale = false;
     while (version != current && version->source_count > 0 && !sim_version_is_merge(version)) {
+        if (version->repeat_count > 0) {
+            return false; /* the same bytes may have been made from another version */
+        }
         version = version->sources[0];
         is_stale = is_stale || version->was_registered;
     }
-    return is_stale && version != current;
+    return is_stale && version != current && version->repeat_count == 0;
 }
 
 bool sim_rows_are_shared(const struct sim_version *version)

@@ -114,6 +114,23 @@ static void check_not_overwritten(struct check_pod *pod, const struct sim_versio
     }
 }
 
+/* A repeated request is refused only after it is stored, if its writer did not know of the first one. */
+static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct sim_truth_file *file =
+        seen->error == RP_ERR_OVERTAKEN ? CHECK_TRUE_FILE(pod, seen->path) : NULL;
+    const struct sim_version *version =
+        file == NULL ? NULL : CHECK_VERSION(pod, seen->path, seen->sha256);
+    if (version != NULL && version->source_count == 0 && file->is_registered &&
+        file->copies.count == 0 && file->copies.cause == SIM_LOSS_OVERWRITTEN &&
+        file->copies.pod == pod->pod) {
+        check_violate(
+            pod, SIM_PROP_LAST_COPY, "overwritten/request",
+            "a repeated request has overwritten the last copy of the current version of %.*s",
+            CHECK_TEXT(seen->path));
+    }
+}
+
 static void on_published(struct check_pod *pod, struct rp_view path,
                          const struct sim_content *content)
 {
@@ -236,11 +253,24 @@ static bool has_rolled_back_source(const struct sim_version *version)
     return version->undoing.cause != SIM_LOSS_NONE;
 }
 
+/* behaviour.md 1.9: a rewrite of the node's own flush counts as a plain flush unless the manifest remembers the
+ * registration of that one. Returns true if the manifest may have forgotten it. */
+static bool has_forgotten_source(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_version *source = version->sources[0];
+    while (!source->was_registered && source->source_count > 0) {
+        source = source->sources[0];
+    }
+    return source->origin_pod == version->origin_pod &&
+           rp_manifest_forgotten_index(check_manifest_of(pod)) > source->lsn;
+}
+
 /* Reports a registered stale rewrite. A node of an older release applies any rewrite, whichever node made it. */
 static void check_rewrite_not_stale(struct check_pod *pod, const struct sim_truth_file *file)
 {
     const struct sim_version *version = file->version;
-    if (sim_version_is_stale(version, file->former) && !has_rolled_back_source(version)) {
+    if (sim_version_is_stale(version, file->former) && !has_rolled_back_source(version) &&
+        !has_forgotten_source(pod, version)) {
         struct check_pod *maker = check_pod_by_number(pod->checks, version->origin_pod);
         bool is_maker_to_blame =
             maker != NULL && sim_pod_release(maker->pod) <= sim_pod_release(pod->pod);
@@ -311,6 +341,7 @@ static void on_file_registered_or_deleted(struct check_pod *pod, const struct rp
 const struct checker checker_rows = {
     .on[RP_SEE_FILE_REGISTERED] = on_file_registered_or_deleted,
     .on[RP_SEE_FILE_DELETED] = on_file_registered_or_deleted,
+    .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .published = on_published,
     .removed = on_removed,
 };

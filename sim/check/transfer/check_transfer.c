@@ -252,13 +252,16 @@ static void check_try(struct check_pod *pod, const struct rp_observation *seen)
 
 /* A try whose time is over leaves bytes behind. A node that asks for them again, each time, receives
  * gigabytes for a file that never comes, and no single fetch or pull shows it. Bytes that a broken
- * connection, a full disk or a lie cost are not counted: they were truly lost. The older releases begin
+ * connection, a full disk or a lie cost are not counted: they were truly lost. Nor are those for which the limit on
+ * partial files leaves no place (behaviour.md 7.6). The older releases begin
  * anew as the reference does; a member that lies costs what hostile-contained admits. */
 static bool is_counted(const struct check_pod *pod, const struct rp_observation *seen)
 {
     bool is_out_of_time = seen->error == RP_ERR_TIMEOUT || seen->error == RP_ERR_CANCELLED;
     return is_out_of_time && seen->value2 != 0 && !pod->checks->has_hostile &&
-           check_traits(pod)->resume == RP_RESUME_SAME_PEER;
+           check_traits(pod)->resume == RP_RESUME_SAME_PEER &&
+           sim_store_staged_count(sim_pod_store(pod->pod)) <=
+               check_traits(pod)->limits.partial_files;
 }
 
 static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
