@@ -24,6 +24,7 @@ local function action(name, about, traits, run)
 end
 
 local PATIENCE_S = 20 -- how long an operator waits for a node before the next step
+local GENERATION_INDEXES = 100000000000 -- the log indexes of each generation (behaviour.md 15.5)
 local NODES_MAX = 2 -- how many nodes each action may add to the cluster
 local MESSAGE_TYPES = { "FetchFile", "FetchFile", "FetchFileAck", "ForwardApply", "ForwardApply",
   "ForwardApplyAck", "Heartbeat", "HeartbeatAck", "JoinRequest", "JoinResponse", "LeaveNotify",
@@ -87,6 +88,25 @@ local function roll_out(self, keys, release)
   end
 end
 
+--- Starts a node with an outdated log, and keeps it down whenever `may_run` is false, until `has_caught_up` is true.
+--- An operator who has waited in vain gives the node an empty volume.
+local function supervise_start(self, node, may_run, has_caught_up)
+  local deadline_s, has_started = self.c:now() + 3 * PATIENCE_S + self.native.heal_max_s, false
+  while self:exists(node) and not (has_started and has_caught_up()) do
+    local is_late = self.c:now() >= deadline_s
+    if may_run() then
+      if not node:up() then node:start() end
+      if is_late then return end
+      has_started = true
+    else
+      if node:up() then node:kill{ host = false } end
+      if is_late then return node:replace(EMPTY_VOLUME) end
+      has_started = false
+    end
+    self.c:sleep("20ms")
+  end
+end
+
 --- Adds a node, unless this action has added enough.
 local function add(self, name, options)
   self.added[name] = (self.added[name] or 0) + 1
@@ -104,7 +124,7 @@ action("rollout", "all pods are replaced, one at a time", { takes_down = true, i
   options.identity = options.identity or "new"
   for _, node in ipairs(self.rng:shuffle(self.c:nodes())) do
     if node:ready("/ready") then -- It runs, and is not being replaced already.
-      options.volume = is_volume_lost and self.native.may_lose_volume(node) and "lost" or "keep"
+      options.volume = is_volume_lost and self.native.may_discard_volume(node) and "lost" or "keep"
       local successor = node:replace(options)
       self:await(PATIENCE_S, function() return not node:ready() end)
       await_ready(self, successor)
@@ -171,7 +191,7 @@ end)
 action("scale_in", "a node is removed with its volume, and may be added again",
   { takes_down = true, on = "bare" }, function(self, node)
   local is_last_writer = node.role == "writer" and #self.c:nodes{ role = "writer", up = true } < 2
-  if not self.native.may_lose_volume(node) then return false end
+  if not self.native.may_discard_volume(node) then return false end
   node:stop{ volume = "lost", grace = self.rng:pick{ 3, 30, 30 } }
   self.c:sleep(self:period())
   local leader = self.c:leader()
@@ -197,17 +217,35 @@ action("twin", "a second pod starts with the id of one that still runs",
   end
 end)
 
+-- behaviour.md 15.6: restore one voter at a time, while the others run. The only voter has no others.
 action("restore", "a node goes back to an earlier snapshot of its volume",
   { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, node)
-  local snapshot = node:snapshot_volume()
+  local function other_voters()
+    return self.draw.some(self.rng, self.c:nodes(), function(n)
+      return n ~= node and self.native.is_voter(n)
+    end)
+  end
+  if #other_voters() == 0 then return false end
+  local snapshot, was_voter = node:snapshot_volume(), self.native.is_voter(node)
   self.c:sleep(self:period())
   if not self:await(PATIENCE_S, function() return self.native.may_lose_volume(node) end) then
     return false
   end
   halt(self, node)
   if not self:exists(node) or node:up() then return false end
+  if #other_voters() == 0 then
+    node:start()
+    return false
+  end
+  local log_end = self.native.log_end(node)
+  was_voter = was_voter or self.native.is_voter(node)
   node:restore_volume(snapshot)
-  node:start()
+  supervise_start(self, node, function()
+    for _, voter in ipairs(was_voter and other_voters() or {}) do
+      if not self.native.reaches(node, voter) then return false end
+    end
+    return true
+  end, function() return self.native.log_end(node) >= log_end end)
   await_ready(self, node)
 end)
 
@@ -255,6 +293,7 @@ action("neighbour", "another cluster starts on the network, perhaps without a li
   if is_licensed then other:flush{ bytes = "1KiB" } end
 end)
 
+-- node.md, "When the majority is lost": keep the lost nodes down if they cannot reach the survivor.
 action("force", "all nodes but one are lost, and a new cluster is forced on the survivor",
   { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, survivor)
   if not survivor:ready() or #self.c:nodes{ release = "current" } < #self.c:nodes() then
@@ -268,16 +307,30 @@ action("force", "all nodes but one are lost, and a new cluster is forced on the 
   self.forced_count = self.forced_count + 1
   if not (self:exists(survivor) and survivor:ready()) or self.forced_count > 3 then return false end
   local nodes = self.c:nodes()
+  if self.native.log_end(survivor) == 0 then return false end
   for _, node in ipairs(nodes) do node:kill(self:options("n:kill")) end
   local option = { force_new_cluster = self.forced_count + 1 }
   survivor:start(option)
+  local function is_forced(node)
+    return self.native.log_end(node) >= self.forced_count * GENERATION_INDEXES
+  end
   concurrently(self, nodes, function(node)
-    self.c:sleep(self:period())
-    if not self:exists(node) or node:up() then return end
-    if node ~= survivor and self.rng:chance(0.3) then
-      node:replace(EMPTY_VOLUME)
+    local delay_s = self:period()
+    local due_s = self.c:now() + delay_s
+    if node == survivor then
+      while not self:await(delay_s + 1, function() return is_forced(node) end) and self:exists(node)
+        and self.native.log_end(node) > 0 and self.c:now() < due_s + 2 * PATIENCE_S do
+        node:kill{ host = false } -- A fault has interrupted the start.
+        node:start(option)
+      end
+      self.c:sleep(delay_s)
+      self:start(node)
+    elseif self.rng:chance(0.3) then
+      if self:exists(node) then node:replace(merged(EMPTY_VOLUME, { start_delay = delay_s })) end
     else
-      node:start()
+      supervise_start(self, node, function()
+        return self.c:now() >= due_s and is_forced(survivor) and self.native.reaches(node, survivor)
+      end, function() return is_forced(node) end)
     end
   end)
   if self.rng:chance(0.3) and self:exists(survivor) and survivor:ready() then

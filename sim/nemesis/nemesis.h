@@ -41,6 +41,8 @@ void sim_nemesis_inject(struct sim_nemesis *nemesis, enum sim_trouble kind, stru
 /* These functions return whether the limits of the nemesis allow that now. */
 bool sim_nemesis_may_take_down(const struct sim_nemesis *nemesis, const struct sim_pod *pod);
 bool sim_nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod);
+/* This one applies to a volume that is deleted after a graceful stop. */
+bool sim_nemesis_may_discard_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod);
 /* Counts an action of the driver as an effect of the nemesis, so that the run is not vacuous. */
 void sim_nemesis_note_action(struct sim_nemesis *nemesis);
 /* Returns true if any nemesis of the cluster has performed an action. */

@@ -151,6 +151,19 @@ bool sim_nemesis_may_lose_volume(const struct sim_nemesis *nemesis, struct sim_p
             sim_recover_can_spare(world, &pod, 1, SIM_RECOVER_LOSS_VOLUME));
 }
 
+/* behaviour.md 15.3: volumes that do not outlive their pods need at least three nodes. */
+bool sim_nemesis_may_discard_volume(const struct sim_nemesis *nemesis, struct sim_pod *pod)
+{
+    size_t member_count = 0;
+    for (size_t index = 0; index < nemesis->world->pod_count; index += 1) {
+        const struct sim_pod *each = nemesis->world->pods[index];
+        struct sim_pod_log log;
+        member_count += !each->is_gone && sim_pod_log(each, &log) && log.last_index != 0;
+    }
+    return (!nemesis->spec.may_destroy || member_count >= 3) &&
+           sim_nemesis_may_lose_volume(nemesis, pod);
+}
+
 static bool may_lose_power(const struct sim_nemesis *nemesis, struct sim_pod *pod)
 {
     return nemesis->spec.may_destroy || sim_store_is_all_durable(pod->store) ||
@@ -200,7 +213,7 @@ static bool has_any_trouble(const struct sim_world *world, const struct sim_pod 
 static bool may_be_rotated(struct sim_nemesis *nemesis, struct sim_pod *pod, uint32_t variant)
 {
     return !has_any_trouble(nemesis->world, pod) &&
-           (!nemesis_is_volume_lost(variant) || sim_nemesis_may_lose_volume(nemesis, pod));
+           (!nemesis_is_volume_lost(variant) || sim_nemesis_may_discard_volume(nemesis, pod));
 }
 
 static uint32_t hostile_count(const struct sim_world *world)

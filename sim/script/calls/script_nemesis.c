@@ -1,6 +1,8 @@
 /* c:nemesis (docs/scenario-api.md, Random trouble). A nemesis with actions or events is scheduled by
  * sim/nemesis/driver.lua, and this file gives that module what the ordinary calls do not offer. */
 #include "protocol/base/error.h"
+#include "sim/cluster/recover.h"
+#include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_state.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/nemesis/nemesis.h"
@@ -31,6 +33,43 @@ static int native_may_take_down(lua_State *lua)
 static int native_may_lose_volume(lua_State *lua)
 {
     lua_pushboolean(lua, sim_nemesis_may_lose_volume(native_nemesis(lua), script_self_node(lua)));
+    return 1;
+}
+
+static int native_may_discard_volume(lua_State *lua)
+{
+    lua_pushboolean(lua,
+                    sim_nemesis_may_discard_volume(native_nemesis(lua), script_self_node(lua)));
+    return 1;
+}
+
+static int native_is_voter(lua_State *lua)
+{
+    lua_pushboolean(lua, sim_recover_is_voter(script_world(lua), script_self_node(lua)));
+    return 1;
+}
+
+/* Returns the last index of the node's stored log, or 0 if it has no log of this cluster. */
+static int native_log_end(lua_State *lua)
+{
+    const struct sim_pod *pod = script_self_node(lua);
+    struct sim_pod_log log;
+    const bool has_log = !sim_pod_is_foreign(pod) && sim_pod_log(pod, &log);
+    lua_pushinteger(lua, has_log ? (lua_Integer)log.durable_index : 0);
+    return 1;
+}
+
+/* Returns true if the second node runs, and can exchange messages with the first, which may be down. */
+static int native_reaches(lua_State *lua)
+{
+    const struct sim_pod *pod = script_self_node(lua);
+    const struct sim_pod *other = script_to_handle(lua, 2, SCRIPT_OBJECT_NODE)->subject;
+    struct sim_net *net = sim_world_net(script_world(lua));
+    lua_pushboolean(lua, other->state == SIM_POD_UP && !other->is_frozen &&
+                             sim_store_faults(other->store).stuck_ns == 0 &&
+                             sim_world_can_talk(pod, other) &&
+                             sim_net_is_clear(net, pod->site, other->site) &&
+                             sim_net_is_clear(net, other->site, pod->site));
     return 1;
 }
 
@@ -85,6 +124,10 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
     static const luaL_Reg natives[] = {{"inject", native_inject},
                                        {"may_take_down", native_may_take_down},
                                        {"may_lose_volume", native_may_lose_volume},
+                                       {"may_discard_volume", native_may_discard_volume},
+                                       {"is_voter", native_is_voter},
+                                       {"log_end", native_log_end},
+                                       {"reaches", native_reaches},
                                        {"note_action", native_note_action},
                                        {"secret", native_secret},
                                        {"controllers", native_controllers},
