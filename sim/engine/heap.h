@@ -5,6 +5,9 @@
  * When the system has no more memory, the process ends (sim/base/memory.h). A node that saw that failure would make
  * the run depend on the host.
  *
+ * Released blocks are overwritten, so that a use after release changes the run. A write after release, a write just
+ * past the end of a block and a second release abort the process when the heap next handles that block.
+ *
  * Under AddressSanitizer every block comes from libc, so that overruns, uses after release and leaks
  * are found. */
 #ifndef REPLISIM_SIM_ENGINE_HEAP_H

@@ -1,3 +1,5 @@
+#include <signal.h>
+
 #include "sim/engine/heap.h"
 #include "sim/engine/rng.h"
 #include "tests/lib/rounds.h"
@@ -95,6 +97,24 @@ TEST(absurd_size_is_refused)
     ck_assert_uint_eq(*block, 7);
     rp_release(alloc, block);
     sim_heap_free(heap);
+}
+
+/* The cases are a second release, a write after the release, and overruns of a small and of a large block. */
+TEST(misuse_aborts, .end = 4, .signal = SIGABRT)
+{
+    const struct rp_alloc *alloc = sim_heap_alloc(sim_heap_new());
+    const size_t size_bytes = _i == 3 ? 5000 : 100;
+    uint8_t *block = rp_allocate(alloc, size_bytes);
+    if (_i >= 2) {
+        block[size_bytes] = 0;
+    }
+    rp_release(alloc, block);
+    if (_i == 0) {
+        rp_release(alloc, block);
+    } else if (_i == 1) {
+        block[50] = 0;
+        (void)rp_allocate(alloc, size_bytes);
+    }
 }
 
 #endif
