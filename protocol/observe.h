@@ -86,6 +86,7 @@ enum rp_observation_kind { RP_OBSERVATION_TABLE(RP_OBSERVATION_ENUM) RP_OBSERVAT
 #undef RP_OBSERVATION_ENUM
 
 struct rp_join_request;
+struct rp_reconcile_report;
 
 struct rp_observation {
     enum rp_observation_kind kind;
@@ -102,7 +103,8 @@ struct rp_observation {
     uint64_t value2;
     /* registered, waits: when the origin made the registration, by its wall clock. 0: none. Not in fingerprints */
     int64_t stamp_unix_ns;
-    const struct rp_join_request *join; /* borrowed like the views; not in traces */
+    const struct rp_join_request *join;       /* borrowed like the views; not in traces */
+    const struct rp_reconcile_report *report; /* reconcile-listed, reconcile-end; likewise */
 };
 
 struct rp_observer {

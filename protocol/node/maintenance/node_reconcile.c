@@ -84,12 +84,6 @@ static int64_t host_wall_unix_ns(void *context)
 
 /* ---- Observations ------------------------------------------------------------------------------- */
 
-static void see(struct rp_node *node, enum rp_observation_kind kind, uint64_t value,
-                uint64_t value2, const char *code)
-{
-    NODE_SEE(node, .kind = kind, .value = value, .value2 = value2, .code = rp_view_text(code));
-}
-
 static void see_entry(struct rp_node *node, const struct rp_file_entry *entry, rp_time_ns age_ns)
 {
     NODE_SEE(node, .kind = RP_SEE_RECONCILE_DELETE, .path = entry->path, .sha256 = entry->sha256,
@@ -380,24 +374,26 @@ static void carry_out(struct node_reconcile *reconcile, const struct rp_reconcil
     const struct rp_reconcile_report *report = action->report;
     switch (action->kind) {
     case RP_RECONCILE_DO_BEGIN:
-        see(node, RP_SEE_RECONCILE_BEGIN, report->number, report->is_act ? 1 : 0, "");
+        NODE_SEE(node, .kind = RP_SEE_RECONCILE_BEGIN, .value = report->number,
+                 .value2 = report->is_act ? 1 : 0);
         break;
     case RP_RECONCILE_DO_LIST: list(reconcile, action); break;
     case RP_RECONCILE_DO_LISTED:
-        see(node, RP_SEE_RECONCILE_LISTED, report->listed_count, report->is_partial ? 0 : 1, "");
+        NODE_SEE(node, .kind = RP_SEE_RECONCILE_LISTED, .value = report->listed_count,
+                 .value2 = report->is_partial ? 0 : 1, .report = report);
         break;
     case RP_RECONCILE_DO_STAT:
     case RP_RECONCILE_DO_ASK:
     case RP_RECONCILE_DO_REMOVE: begin_call(reconcile, action); break;
     case RP_RECONCILE_DO_PROPOSE: propose(reconcile, action); break;
     case RP_RECONCILE_DO_SWEPT:
-        see(node, RP_SEE_RECONCILE_SWEPT, (uint64_t)action->sweep, 0, "");
+        NODE_SEE(node, .kind = RP_SEE_RECONCILE_SWEPT, .value = (uint64_t)action->sweep);
         break;
     case RP_RECONCILE_DO_CANCEL: cancel_calls(reconcile); break;
     case RP_RECONCILE_DO_END:
-        see(node, RP_SEE_RECONCILE_END, report->number,
-            report->deleted_manifest_count + report->deleted_storage_count,
-            rp_reconcile_end_name(report->end));
+        NODE_SEE(node, .kind = RP_SEE_RECONCILE_END, .value = report->number,
+                 .value2 = report->deleted_manifest_count + report->deleted_storage_count,
+                 .code = rp_view_text(rp_reconcile_end_name(report->end)), .report = report);
         tell(reconcile, report);
         break;
     }

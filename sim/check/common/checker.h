@@ -73,6 +73,10 @@
     X(SCRUB, scrub)           /* the background verification of files */                           \
     X(DELETED, deleted)       /* deleted files that are registered again */                        \
     X(STANDBY, standby)       /* roles and votes of nodes that are gone */                         \
+    X(ORPHANS, orphans)       /* the counts that a reconciliation reports */                       \
+    X(REFUSAL, refusal)       /* reasons for refusing a flush */                                   \
+    X(RESCAN, rescan)         /* when a node looks for missing files again */                      \
+    X(HANDOVER, handover)     /* how long a stop waits beside healthy peers */                     \
     X(ALONE, alone)           /* flushes on a writer without a leader */
 
 #define CHECKER_ENUM(row, file) CHECK_##row,

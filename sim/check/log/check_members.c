@@ -11,6 +11,7 @@
 
 /* Finding a peer takes a search, so a large registry is judged by its first peers. */
 #define SEARCHED_PEERS_MAX 64u
+#define AMPLE_BYTES        (UINT64_C(64) << 30)
 
 /* State for one process: the leave notices that it accepted, and the peers that are silent. */
 struct membership_check_state {
@@ -237,6 +238,43 @@ static void check_peer_membership_status(struct check_pod *pod, const struct che
     }
 }
 
+/* Returns the field of a healthy peer's record that is not true of that peer, or NULL. A peer with little free space may
+ * be unable to write. */
+static const char *false_field_of(const struct check_pod *pod, const struct rp_peer *peer,
+                                  const struct check_pod *other)
+{
+    const struct sim_store *store = sim_pod_store(other->pod);
+    const char *zone = pod->config->zone;
+    if (!rp_view_is(peer->address, other->config->advertise_addr)) {
+        return "address";
+    }
+    if (peer->is_near != (zone[0] != '\0' && strcmp(zone, other->config->zone) == 0)) {
+        return "zone";
+    }
+    bool has_room = sim_store_capacity(store) > sim_store_used_bytes(store) + AMPLE_BYTES;
+    return peer->is_unwritable && has_room && sim_store_is_healthy(store) ? "state of the disk"
+                                                                          : NULL;
+}
+
+static void check_peer_records(struct check_pod *pod)
+{
+    size_t cursor = 0;
+    const struct rp_peer *peer;
+    while (cursor < SEARCHED_PEERS_MAX &&
+           (peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL) {
+        const struct sim_pod *named = sim_pod_means(pod->pod, peer->id);
+        struct check_pod *other =
+            named == NULL ? pod : check_pod_by_number(pod->checks, sim_pod_number(named));
+        bool is_judged = other != pod && peer->state == RP_PEER_HEALTHY && peer->is_reached &&
+                         !sim_pod_has_twin(named) && is_reachable(pod, other);
+        const char *field = is_judged ? false_field_of(pod, peer, other) : NULL;
+        if (field != NULL) {
+            check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/record",
+                          "the node has the wrong %s for %.*s", field, CHECK_TEXT(peer->id));
+        }
+    }
+}
+
 /* behaviour.md 9.2: if its registry has room, `current` knows each node of the manifest, even one that did not fit
  * earlier. */
 static void check_registry_has_all_nodes(struct check_pod *pod, size_t peer_count)
@@ -258,6 +296,9 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
     const struct check_pod *leader = current_leader_pod(pod->checks);
     check_reached(pod, SIM_PROP_LISTS_MEMBERS);
     check_registry_has_all_nodes(pod, idle->inspection.peer_count);
+    if (!idle->is_late && pod->checks->releases == 1U << RP_RELEASE_CURRENT) {
+        check_peer_records(pod);
+    }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         if (other != pod) {
             check_peer_membership_status(pod, leader, other);

@@ -236,6 +236,64 @@ static void vote_stays_with_an_absent_node(struct sim_world *world)
     story_rest(world);
 }
 
+static void flush_refused_while_idle(struct sim_world *world)
+{
+    story_all_ready(world);
+    fake_pass(world, SECONDS(1));
+    SIM_CHECK_PORT.flush_refused(world->pods[WRITER].checked, RP_ERR_FULL);
+}
+
+static void flush_refused_beside_a_partial_file(struct sim_world *world)
+{
+    story_all_ready(world);
+    fake_pass(world, SECONDS(1));
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    fake_pass(world, SECONDS(2));
+    world->pods[READER].node.has_tally = true;
+    world->pods[READER].node.tally.kept_count = 1;
+    SIM_CHECK_PORT.flush_refused(world->pods[READER].checked, RP_ERR_NO_SPACE);
+}
+
+static void dropped_file_not_looked_for(struct sim_world *world)
+{
+    fake_see_file(world, READER, RP_SEE_ANNOUNCED, story_flushed(world, "db/cpu/a"),
+                  RP_ANNOUNCE_DROPPED, 0);
+    fake_pass(world, SECONDS(3));
+    fake_see_value(world, READER, RP_SEE_HEARTBEAT, 0, 0);
+}
+
+static void orphan_overlooked(struct sim_world *world)
+{
+    config_of(world, WRITER)->is_reconciliation_enabled = true;
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    ck_assert_int_eq(sim_store_remove(world->pods[WRITER].store, file->version.path), 0);
+    fake_pass(world, SECONDS(1));
+    struct rp_reconcile_report report = {.number = 3, .began_ns = world->now_ns, .entry_count = 1};
+    fake_see(world, WRITER,
+             &(struct rp_observation){.kind = RP_SEE_RECONCILE_LISTED, .report = &report});
+}
+
+static void stop_waits_beside_a_healthy_peer(struct sim_world *world)
+{
+    story_all_ready(world);
+    story_list_peer(world, READER, "reader-2")->is_reached = true;
+    world->pods[READER].node.inspection.has_leader = true;
+    fake_see_value(world, READER, RP_SEE_HANDOVER_BEGIN, SECONDS(25), 0);
+    for (int second = 0; second < 10; second += 1) {
+        fake_pass(world, SECONDS(1));
+        fake_see_value(world, READER, RP_SEE_SIGNED, 0, 0);
+    }
+}
+
+static void peer_listed_at_another_address(struct sim_world *world)
+{
+    static char address[] = "elsewhere:9100";
+    config_of(world, OTHER)->advertise_addr = address;
+    story_list_peer(world, READER, "reader-2")->is_reached = true;
+    story_all_ready(world);
+    story_rest(world);
+}
+
 const struct bad_story bad_of_config[] = {
     {"failed at the origin alone", SIM_PROP_ASKS_EVERY_PEER, failed_at_the_origin_alone},
     {"wrong sender asked first again", SIM_PROP_ASKS_EVERY_PEER, wrong_sender_asked_first_again},
@@ -262,5 +320,12 @@ const struct bad_story bad_of_config[] = {
     {"stopped without a leave notice", SIM_PROP_LISTS_MEMBERS, stopped_without_a_leave_notice},
     {"role stays vacant", SIM_PROP_FAILS_OVER, role_stays_vacant},
     {"vote stays with an absent node", SIM_PROP_KEEPS_MAJORITY, vote_stays_with_an_absent_node},
+    {"flush refused while idle", SIM_PROP_STAYS_AVAILABLE, flush_refused_while_idle},
+    {"flush refused beside a partial file", SIM_PROP_STAYS_AVAILABLE,
+     flush_refused_beside_a_partial_file},
+    {"dropped file not looked for", SIM_PROP_CONVERGES, dropped_file_not_looked_for},
+    {"orphan overlooked", SIM_PROP_RECONCILE_CONSERVATIVE, orphan_overlooked},
+    {"stop waits beside a healthy peer", SIM_PROP_STOPS_IN_TIME, stop_waits_beside_a_healthy_peer},
+    {"peer listed at another address", SIM_PROP_LISTS_MEMBERS, peer_listed_at_another_address},
 };
 const size_t bad_of_config_count = sizeof bad_of_config / sizeof bad_of_config[0];

@@ -1,0 +1,69 @@
+/* Checks that a ready node of `current` refuses a flush only for a reason (stays-available). check_alone.c judges
+ * refusals for lack of a leader. */
+#include "protocol/base/error.h"
+#include "protocol/limits.h"
+#include "sim/check/common/checker.h"
+
+/* behaviour.md 17.3: the answer to a join may put the data folder in doubt for this long. */
+#define DOUBT_NS (2 * RP_DISCOVERY_INTERVAL_NS + RP_NS_PER_S)
+/* A refused flush removes its staged bytes within this time, unless the disk is delayed. */
+#define DISCARD_NS RP_NS_PER_S
+
+/* State for one process. */
+struct refusal_state {
+    rp_time_ns doubt_until_ns; /* by the node's clock */
+    rp_time_ns fetched_ns;     /* the true time at which a fetch last ended */
+};
+
+static void on_join_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct refusal_state *state = pod->process_state[CHECK_REFUSAL];
+    state->doubt_until_ns = sim_pod_clock_ns(pod->pod) + DOUBT_NS;
+}
+
+static void on_fetch_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct refusal_state *state = pod->process_state[CHECK_REFUSAL];
+    state->fetched_ns = check_now(pod->checks);
+}
+
+/* Returns what speaks against the refusal, or NULL. */
+static const char *objection_to(struct check_pod *pod, int error, bool is_idle)
+{
+    const struct refusal_state *state = pod->process_state[CHECK_REFUSAL];
+    struct rp_node_tally tally = {0};
+    if (error == RP_ERR_FULL && is_idle && sim_pod_clock_ns(pod->pod) > state->doubt_until_ns) {
+        return "it has no work to do";
+    }
+    /* behaviour.md 7.6. A pull may have left a partial file while the refused flush was being discarded. */
+    if (error == RP_ERR_NO_SPACE && pod->process.active_count == 0 &&
+        check_now(pod->checks) > state->fetched_ns + DISCARD_NS &&
+        sim_store_held_up_until(sim_pod_store(pod->pod)) < state->fetched_ns &&
+        rp_node_tally(sim_pod_node(pod->pod), &tally) && tally.kept_count > tally.freeing_count) {
+        return "it keeps partial downloads that it could remove";
+    }
+    return NULL;
+}
+
+static void on_flush_refused(struct check_pod *pod, int error)
+{
+    if (!pod->process.is_ready || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
+        return;
+    }
+    struct rp_node_inspection inspection;
+    rp_node_inspect(sim_pod_node(pod->pod), &inspection);
+    const char *objection = objection_to(pod, error, inspection.is_idle);
+    if (inspection.is_ready && objection != NULL) {
+        check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "flush",
+                      "the node refuses a flush (%s), though %s", rp_strerror(error), objection);
+    }
+}
+
+const struct checker checker_refusal = {
+    .process_bytes = sizeof(struct refusal_state),
+    .on[RP_SEE_JOIN_END] = on_join_end,
+    .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .flush_refused = on_flush_refused,
+};
