@@ -450,6 +450,9 @@ static void drop_pull(struct rp_node *node, struct rp_view path)
         node_pull_run(node);
         node_kick(node);
     }
+    /* The partial file of a stand-in becomes obsolete when the merged file arrives, at the same log index. */
+    node->pulls->partial_index = 0;
+    node_partial_tidy(node);
 }
 
 void node_pull_deleted(struct rp_node *node, struct rp_view path)
