@@ -75,6 +75,21 @@ TEST(run_passes_and_tells_what_is_lost, .end = ROWS(passes))
     script_outcome_clear(&outcome);
 }
 
+/* The manual tells the operator to remove the output of an undone merge. A run in which nobody does must say so. */
+TEST(undone_merge_that_is_registered_again_gives_a_warning)
+{
+    struct script_outcome outcome;
+    run_history_case(&(struct history_case){"unknown_merge", {"with=writer-1"}}, &outcome);
+    ck_assert_msg(outcome.result != NULL, "%s", outcome.error);
+    const struct sim_warnings *warnings = &outcome.result->warnings;
+    size_t row = 0;
+    while (row < warnings->count && strstr(warnings->texts[row], "read rows twice") == NULL) {
+        row += 1;
+    }
+    ck_assert_uint_lt(row, warnings->count);
+    script_outcome_clear(&outcome);
+}
+
 /* ---- What stays a violation -------------------------------------------------------------------- */
 
 static const struct {
