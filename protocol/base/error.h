@@ -32,7 +32,8 @@
     X(RP_ERR_UNKNOWN_TYPE, -24, "unknown message type")                                            \
     X(RP_ERR_AUTH, -25, "authentication failed")                                                   \
     X(RP_ERR_UNSUPPORTED, -26, "not supported by this store")                                      \
-    X(RP_ERR_OVERTAKEN, -27, "the version that was changed is no longer current")
+    X(RP_ERR_OVERTAKEN, -27, "the version that was changed is no longer current")                  \
+    X(RP_ERR_FORGOTTEN, -28, "the manifest no longer records whether it was deleted")
 
 #define RP_ERROR_ENUM(name, value, text) name = (value),
 enum rp_error { RP_ERROR_TABLE(RP_ERROR_ENUM) };

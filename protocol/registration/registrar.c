@@ -509,7 +509,7 @@ static void compare_item(struct rp_registrar *registrar, struct item *item,
     if (rp_manifest_was_registered(manifest, &item->file) || is_deleted) {
         finish(registrar, item, RP_REGISTER_DONE);
     } else if (is_forgotten && item->try_count == 0 && !is_surely_new(item, manifest)) {
-        finish(registrar, item, RP_REGISTER_SUPERSEDED);
+        refuse(registrar, item, RP_ERR_FORGOTTEN);
     }
 }
 
@@ -717,6 +717,7 @@ static void tell(struct rp_registrar_action *action, enum rp_registrar_action_ki
     action->try_number = item->try_count;
     action->outcome = item->outcome;
     action->error = item->last_error;
+    action->known_index = item->last_error == RP_ERR_FORGOTTEN ? item->known_index : 0;
 }
 
 static void tell_proposal(const struct rp_registrar *registrar, struct rp_registrar_action *action,

@@ -89,7 +89,8 @@ struct rp_registrar_action {
     uint64_t ticket;
     struct rp_view command;              /* borrowed until the next call of the registrar */
     const struct rp_file_record *record; /* likewise; of a batch, its first */
-    uint64_t try_number;                 /* 1 for the first */
+    uint64_t known_index; /* with RP_ERR_FORGOTTEN: the log index at the time of the flush */
+    uint64_t try_number;  /* 1 for the first */
     enum rp_register_outcome outcome;
     int error;            /* of the last try; 0 if none failed */
     rp_time_ns waited_ns; /* DO_PROPOSE: since the file was flushed or recovered */

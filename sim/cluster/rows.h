@@ -17,6 +17,9 @@ struct sim_version {
     uint64_t origin_pod;   /* the pod's number */
     uint64_t repeat_count; /* later flushes of the same bytes under the same path */
     uint64_t flusher_bits; /* the pods that flushed it, by their numbers modulo 64 */
+    /* These two are from the writer's manifest at the latest flush: how much it had forgotten, and its applied index if
+     * it did not know the path. `unused_until_index` is 0 if it did. */
+    uint64_t forgotten_index, unused_until_index;
     /* False if a member registered this version directly, without a flush. */
     bool is_known;
     bool was_registered;      /* the version was registered at some time */

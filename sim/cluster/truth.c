@@ -145,6 +145,18 @@ static void give_rows(struct sim_truth *truth, struct version_record *record,
     rp_release(alloc, (void *)sources);
 }
 
+static void record_writer_knowledge(struct sim_version *version, struct sim_pod *pod)
+{
+    const struct rp_node *node = sim_pod_node(pod);
+    const struct rp_manifest *manifest = node == NULL ? NULL : rp_node_manifest(node);
+    if (manifest != NULL) {
+        bool is_unused = rp_manifest_file(manifest, version->path) == NULL &&
+                         rp_manifest_deletion(manifest, version->path) == 0;
+        version->forgotten_index = rp_manifest_forgotten_index(manifest);
+        version->unused_until_index = is_unused ? rp_manifest_applied_index(manifest) : 0;
+    }
+}
+
 int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed)
 {
     const struct rp_view sha256 = flushed->sha256;
@@ -157,6 +169,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
         known->origin_pod = sim_pod_number(flushed->pod);
         known->repeat_count += 1;
         known->flusher_bits |= UINT64_C(1) << (known->origin_pod % 64);
+        record_writer_knowledge(known, flushed->pod);
         return 0;
     }
     struct version_record *record =
@@ -172,6 +185,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
         .is_known = true,
     };
     sim_loss_version(&record->version.copies, flushed->pod, SIM_LOSS_ABSENT);
+    record_writer_knowledge(&record->version, flushed->pod);
     give_rows(truth, record, flushed);
     add_version(truth, record);
     return 0;

@@ -198,6 +198,7 @@ static void write_note(struct node_flush *flush)
     struct rp_flush_note note = note_of(flush);
     struct rp_buffer json;
     rp_flush_note_name(&note, name);
+    node_flush_note_keep(flush->node, name);
     rp_buffer_init(&json, flush->node->ports.alloc, RP_FRAME_LENGTH_MAX);
     int error = rp_flush_note_encode(&note, &json);
     if (error == 0) {
@@ -563,6 +564,20 @@ static bool has_flush(const struct rp_node *node, struct rp_view path)
         flush = flush->next;
     }
     return flush != NULL;
+}
+
+bool node_flush_has_version(const struct rp_node *node, const struct rp_file_record *record)
+{
+    for (const struct node_flush *flush = node->flushes->first; flush != NULL;
+         flush = flush->next) {
+        if (rp_view_equal(flush->request->path, record->path) &&
+            rp_view_equal(rp_view_make(flush->request->sha256, RP_SHA256_HEX), record->sha256)) {
+            return true;
+        }
+    }
+    const struct rp_file_record *pending =
+        rp_registrar_pending(node->flushes->registrar, record->path);
+    return pending != NULL && rp_view_equal(pending->sha256, record->sha256);
 }
 
 /* Pulls of older releases pay no attention to flushes. */

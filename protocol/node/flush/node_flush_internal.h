@@ -30,6 +30,11 @@ bool node_flush_is_path_busy(const struct rp_node *node, struct rp_view path);
 /* Ends all waiting requests. One that waits for a port ends with the port's answer. */
 void node_requests_cancel(struct rp_node *node);
 
+/* ---- node_flush.c ---- */
+
+/* Returns true if these bytes are being stored at this path, or wait for their registration. */
+bool node_flush_has_version(const struct rp_node *node, const struct rp_file_record *record);
+
 /* ---- node_registrar.c ---- */
 
 RP_MUST_USE int node_registrar_init(struct rp_node *node);
@@ -56,17 +61,18 @@ bool node_flush_notes_are_idle(const struct rp_node *node);
 bool node_flush_recovers_on_restart(const struct rp_node *node);
 /* Returns true if the next process could not recover this flush without a note, which is then written first. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request);
+/* Cancels the removal of this note, which is about to be written again. */
+void node_flush_note_keep(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES]);
 /* Reports that a flush has stored a new version at `path`. */
 void node_flush_note_stored(struct rp_node *node, struct rp_view path);
-/* Reports that this version no longer needs a note. */
+/* Reports that a flush no longer needs its note. The note stays if the same version was flushed again. */
 void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_record *record);
 
 /* ---- node_recovery.c ---- */
 
 /* Starts recovery once the manifest and notes are read. */
 void node_recovery_run(struct rp_node *node);
-void node_recovery_on_restore(struct rp_node *node); /* called during a snapshot restore */
 void node_recovery_stop(struct rp_node *node);
 /* Returns true once the manifest has everything that was committed before this process started. */
 bool node_recovery_has_replayed_log(const struct rp_node *node);

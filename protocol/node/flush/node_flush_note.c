@@ -2,6 +2,7 @@
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
+#include "protocol/node/flush/node_recovery.h"
 #include "protocol/registration/partition.h"
 #include "protocol/wire/path.h"
 
@@ -51,13 +52,14 @@ struct node_flush_notes {
 /* ---- Notes of this process ------------------------------------------------------------------------ */
 
 /* A note is needed if the path is or may be in the manifest already, because the path alone then does not show which
- * version is on the disk. It is also needed if the path does not name the file's database and measurement, or if the
- * file came in a signed control request. */
+ * version is on the disk. It is also needed if the path does not name the file's database and measurement, if the
+ * file came in a signed control request, or if it could be mistaken for the copy of a deleted file. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
 {
     struct rp_partition partition;
     return node->traits->registration == RP_REGISTER_UNTIL_SEEN &&
            (request->request_id != 0 || !rp_readiness_has_barrier(node->readiness) ||
+            !node_recovery_can_find_flushes(node) ||
             !node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, request->path) ||
             node->file_facts[NODE_FILE_IS_FLUSHED](node, request->path) ||
             !rp_partition_parse_path(request->path, &partition) ||
@@ -90,6 +92,19 @@ static struct tracked_flush_note *find_or_track_note(struct node_flush_notes *no
         RP_LIST_ADD(notes->noted, noted);
     }
     return noted;
+}
+
+void node_flush_note_keep(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES])
+{
+    struct node_flush_notes *notes = node->flushes->notes;
+    struct tracked_flush_note *noted = find_note_by_name(notes, name);
+    if (noted != NULL) {
+        noted->is_over = false;
+        noted->is_own = true;
+        if (noted == notes->tidied) {
+            node_call_cancel(&notes->tidy_call);
+        }
+    }
 }
 
 void node_flush_noted(struct rp_node *node, const char name[RP_FLUSH_NOTE_NAME_BYTES])
@@ -152,7 +167,7 @@ static void on_removal_retry_timer(void *context)
 void node_flush_note_mark_obsolete(struct rp_node *node, const struct rp_file_record *record)
 {
     struct node_flush_notes *notes = node->flushes->notes;
-    if (notes->noted != NULL) {
+    if (notes->noted != NULL && !node_flush_has_version(node, record)) {
         char name[RP_FLUSH_NOTE_NAME_BYTES];
         struct rp_flush_note note = {.path = record->path, .sha256 = record->sha256};
         rp_flush_note_name(&note, name);

@@ -1,3 +1,5 @@
+#include "protocol/node/flush/node_recovery.h"
+
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/files/node_presence.h"
 #include "protocol/node/flush/node_flush_internal.h"
@@ -14,38 +16,42 @@
  * neither names nor remembers as deleted was never in it, and is registered like a new
  * one.
  *
- *   wait -> list -> for each such file: open, hash, register -> done
+ *   wait -> list -> for each such file: open, hash, register -> save the clean index
  *
- * This is safe only if no deletion was forgotten since the snapshot on this disk was made: copies of what was
- * deleted before that are gone. If one was forgotten, or an older release kept the log, an unknown file may be
- * the copy of a deleted one. It stays as it is, and a saved cutoff mtime makes later starts skip such files
- * too. The mtimes come from clocks that may be wrong, but the cutoff can at worst keep a file from being
- * registered. */
+ * The copy of a file whose deletion the manifest has forgotten looks the same. So the node saves a *clean index*: the
+ * disk holds no copy of a file that was deleted up to that log index. While the manifest remembers all later
+ * deletions, an unknown file is a flush. Otherwise it stays as it is, and the clean index does not advance until the
+ * file is gone. New flushes get a note meanwhile (node_flush_note.c).
+ *
+ * To advance the clean index, the disk is listed again whenever a quarter of the manifest's memory has been used.
+ * These listings register nothing. */
 
-#define NOTE_NAME      "recovery:unknown"
+#define NOTE_NAME      "recovery:clean"
 #define NOTE_BYTES_MAX 64
 #define RETRY_NS       RP_NS_PER_S
 
-enum phase { WAITING, ASKING, LISTING, NOTING, READING, DONE };
+enum phase { WAITING, ASKING, LISTING, READING, SAVING, DONE };
 
 struct unregistered_file {
     struct unregistered_file *next;
     struct rp_view path;
-    int64_t mtime_unix_ns;
 };
 
 struct node_recovery {
     struct rp_node *node;
     enum phase phase;
-    bool is_again;  /* list the disk again: the manifest lost files during this listing */
+    bool is_again;       /* another listing must register files */
+    bool is_registering; /* the current listing registers files */
+    bool is_stopped;
     bool knows_log; /* the manifest has reached barrier_index */
     struct node_call call;
     struct node_note note;
     struct rp_timer retry_timer;
     struct node_consensus_call index_call;
-    uint64_t known_index;   /* the index of the snapshot at the start, or 0 */
     uint64_t barrier_index; /* the leader's read index, used if catch-up provides none */
-    int64_t left_unix_ns;   /* files with an mtime up to this are not recovered */
+    uint64_t clean_index;   /* as saved on the disk; 0 until it is read or written */
+    uint64_t listed_index;  /* the clean index that the current listing has found so far */
+    size_t removal_count;   /* entries that were deleted or replaced since the last listing began */
     struct rp_buffer cursor;
     struct rp_arena arena; /* holds the list of files */
     struct unregistered_file *first, **end;
@@ -55,22 +61,39 @@ struct node_recovery {
     uint64_t offset_bytes;
 };
 
-struct recovery_cutoff {
-    int64_t left_unix_ns;
+struct recovery_note {
+    uint64_t clean_index;
 };
 static const struct rp_json_field NOTE_FIELDS[] = {
-    {RP_JSON_FIELD(struct recovery_cutoff, left_unix_ns, "left_unix_ns", RP_JSON_INT)},
+    {RP_JSON_FIELD(struct recovery_note, clean_index, "clean_index", RP_JSON_UINT)},
 };
-static const struct rp_json_shape NOTE_SHAPE = RP_JSON_SHAPE(struct recovery_cutoff, NOTE_FIELDS);
+static const struct rp_json_shape NOTE_SHAPE = RP_JSON_SHAPE(struct recovery_note, NOTE_FIELDS);
 
 static bool is_done_or_stopped(const struct node_recovery *recovery)
 {
     return recovery->phase == DONE || recovery->node->phase != NODE_RUNNING;
 }
 
+static size_t removals_per_listing(const struct rp_node *node)
+{
+    return node->traits->limits.deletion_memory / 4;
+}
+
+/* The delay lets the copies of the latest deletions go first. */
+static void schedule_listing_if_due(struct node_recovery *recovery)
+{
+    struct rp_node *node = recovery->node;
+    if (recovery->phase == DONE && recovery->knows_log && !recovery->is_stopped &&
+        recovery->removal_count >= removals_per_listing(node) &&
+        !rp_timer_is_armed(&recovery->retry_timer)) {
+        node_arm_after(node, &recovery->retry_timer, 2 * RP_DELETE_GRACE_NS);
+    }
+}
+
 static void finish_recovery(struct node_recovery *recovery)
 {
     recovery->phase = DONE;
+    recovery->is_registering = false;
     recovery->first = NULL;
     rp_arena_clear(&recovery->arena);
     rp_buffer_clear(&recovery->cursor);
@@ -79,12 +102,49 @@ static void finish_recovery(struct node_recovery *recovery)
     if (recovery->is_again && recovery->node->phase == NODE_RUNNING) {
         node_recovery_again(recovery->node);
     }
+    schedule_listing_if_due(recovery);
 }
 
 /* Retries soon from the same position, after a disk error or while the registrar's queue is full. */
 static void schedule_retry(struct node_recovery *recovery)
 {
     node_arm_after(recovery->node, &recovery->retry_timer, RETRY_NS);
+}
+
+/* ---- Saving the clean index ----------------------------------------------------------------------- */
+
+/* After a failure the former index is still true. */
+static void on_clean_index_saved(void *owner, int error)
+{
+    struct node_recovery *recovery = owner;
+    if (!is_done_or_stopped(recovery)) {
+        recovery->clean_index = error == 0 ? recovery->listed_index : 0;
+        finish_recovery(recovery);
+    }
+}
+
+/* Nothing is written while the manifest is far from forgetting anything. */
+static void save_clean_index(struct node_recovery *recovery)
+{
+    struct rp_node *node = recovery->node;
+    if (recovery->is_registering && rp_manifest_forgotten_index(node->manifest) == 0 &&
+        rp_manifest_deletion_count(node->manifest) < removals_per_listing(node)) {
+        finish_recovery(recovery);
+        return;
+    }
+    struct rp_buffer json;
+    recovery->phase = SAVING;
+    rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
+    int error = rp_json_encode_object(&NOTE_SHAPE, 0,
+                                      &(struct recovery_note){recovery->listed_index}, &json);
+    if (error == 0) {
+        error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(&json),
+                                on_clean_index_saved);
+    }
+    rp_buffer_clear(&json);
+    if (error != 0) {
+        finish_recovery(recovery);
+    }
 }
 
 /* ---- Registering ---------------------------------------------------------------------------------- */
@@ -200,12 +260,11 @@ static bool ensure_hasher_open(struct node_recovery *recovery)
 static void open_next_unregistered_file(struct node_recovery *recovery)
 {
     struct rp_node *node = recovery->node;
-    while (recovery->first != NULL && (recovery->first->mtime_unix_ns <= recovery->left_unix_ns ||
-                                       !is_unregistered(node, recovery->first->path))) {
+    while (recovery->first != NULL && !is_unregistered(node, recovery->first->path)) {
         recovery->first = recovery->first->next;
     }
     if (recovery->first == NULL) {
-        finish_recovery(recovery);
+        save_clean_index(recovery);
     } else if (!node_registrar_has_room(node, 1) || !ensure_hasher_open(recovery)) {
         schedule_retry(recovery);
     } else {
@@ -213,85 +272,70 @@ static void open_next_unregistered_file(struct node_recovery *recovery)
     }
 }
 
-/* ---- The note ------------------------------------------------------------------------------------- */
+/* ---- Judging unknown files ------------------------------------------------------------------------ */
 
-/* Returns true if the manifest remembers every deletion since the snapshot at `known_index`. Older deletions do not
- * matter: their files were removed from this disk before that snapshot was written. */
+/* Returns true if the manifest remembers the deletion of every file that may still have a copy on this disk. */
 static bool has_full_deletion_history(const struct node_recovery *recovery)
 {
-    uint64_t forgotten_index = rp_manifest_forgotten_index(recovery->node->manifest);
-    return forgotten_index == 0 || forgotten_index < recovery->known_index;
+    return rp_manifest_forgotten_index(recovery->node->manifest) <= recovery->clean_index;
 }
 
-static void on_cutoff_saved(void *owner, int error)
+static void report_files_in_doubt(struct node_recovery *recovery)
 {
-    struct node_recovery *recovery = owner;
-    if (!is_done_or_stopped(recovery)) {
-        if (error != 0) {
-            schedule_retry(recovery);
-        } else {
-            finish_recovery(recovery);
-        }
-    }
-}
-
-static void skip_files_and_save_cutoff(struct node_recovery *recovery)
-{
-    struct rp_node *node = recovery->node;
-    struct rp_buffer json;
-    for (const struct unregistered_file *file = recovery->first; file != NULL; file = file->next) {
-        if (file->mtime_unix_ns > recovery->left_unix_ns) {
-            recovery->left_unix_ns = file->mtime_unix_ns;
-        }
-    }
-    node_log(node, RP_LOG_WARN,
+    node_log(recovery->node, RP_LOG_WARN,
              "files stay unregistered: the manifest no longer records whether they were deleted");
-    rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
-    int error = rp_json_encode_object(&NOTE_SHAPE, 0,
-                                      &(struct recovery_cutoff){recovery->left_unix_ns}, &json);
-    if (error == 0) {
-        error = node_note_write(&recovery->note, rp_view_text(NOTE_NAME), rp_buffer_view(&json),
-                                on_cutoff_saved);
-    }
-    rp_buffer_clear(&json);
-    if (error != 0) {
-        schedule_retry(recovery);
+    for (const struct unregistered_file *file = recovery->first; file != NULL; file = file->next) {
+        NODE_SEE(recovery->node, .kind = RP_SEE_REGISTER_DONE, .error = RP_ERR_FORGOTTEN,
+                 .path = file->path, .lsn = recovery->clean_index, .value = RP_REGISTER_REFUSED);
     }
 }
 
-/* Returns the saved mtime up to which files are not recovered, or INT64_MIN if the note cannot be decoded. */
-static int64_t decode_cutoff_time(struct node_recovery *recovery)
+/* A malformed note counts as index 0. Errors: RP_ERR_NOMEM. */
+static int decode_clean_index(struct node_recovery *recovery)
 {
-    struct recovery_cutoff note = {INT64_MIN};
+    struct recovery_note note = {0};
     struct rp_arena arena;
     rp_arena_init(&arena, recovery->node->ports.alloc);
     int error =
         rp_json_decode_object(&NOTE_SHAPE, 0, rp_buffer_view(&recovery->note.text), &arena, &note);
     rp_arena_clear(&arena);
-    return error == 0 ? note.left_unix_ns : INT64_MIN;
+    recovery->clean_index = error == 0 ? note.clean_index : 0;
+    return error == RP_ERR_NOMEM ? error : 0;
 }
 
-static void on_cutoff_file_read(void *owner, int error)
+static void on_clean_index_read(void *owner, int error)
 {
     struct node_recovery *recovery = owner;
     if (is_done_or_stopped(recovery)) {
         return;
     }
+    recovery->clean_index = 0;
+    error = error == 0 ? decode_clean_index(recovery) : error;
     if (error != 0 && error != RP_ERR_NOT_FOUND && error != RP_ERR_TOO_LARGE) {
         schedule_retry(recovery);
-        return;
-    }
-    recovery->left_unix_ns = error == 0 ? decode_cutoff_time(recovery) : INT64_MIN;
-    if (has_full_deletion_history(recovery)) {
+    } else if (!has_full_deletion_history(recovery)) {
+        if (recovery->is_registering) {
+            report_files_in_doubt(recovery);
+        }
+        finish_recovery(recovery);
+    } else if (recovery->is_registering) {
         recovery->phase = READING;
         open_next_unregistered_file(recovery);
     } else {
-        recovery->phase = NOTING;
-        skip_files_and_save_cutoff(recovery);
+        save_clean_index(recovery);
     }
 }
 
 /* ---- Listing -------------------------------------------------------------------------------------- */
+
+/* Keeps the clean index below the deletion of a path whose copy is on the disk, or may still be pulled. */
+static void account_for_copy(struct node_recovery *recovery, struct rp_view path)
+{
+    uint64_t index = rp_manifest_deletion(recovery->node->manifest, path);
+    if (index != 0 && index <= recovery->listed_index) {
+        recovery->listed_index = index - 1;
+    }
+}
 
 static int add_unregistered_file(struct node_recovery *recovery,
                                  const struct rp_store_list_item *item)
@@ -300,7 +344,7 @@ static int add_unregistered_file(struct node_recovery *recovery,
     if (file == NULL) {
         return RP_ERR_NOMEM;
     }
-    *file = (struct unregistered_file){.mtime_unix_ns = item->mtime_unix_ns};
+    *file = (struct unregistered_file){0};
     int error = rp_arena_copy(&recovery->arena, item->path, &file->path);
     if (error == 0) {
         *recovery->end = file;
@@ -314,6 +358,7 @@ static int collect_unregistered_files(struct node_recovery *recovery,
 {
     int error = 0;
     for (size_t i = 0; error == 0 && i < page->item_count; i += 1) {
+        account_for_copy(recovery, page->items[i].path);
         if (is_unregistered(recovery->node, page->items[i].path)) {
             error = add_unregistered_file(recovery, &page->items[i]);
         }
@@ -331,7 +376,14 @@ static void begin_disk_listing(struct node_recovery *recovery)
 {
     recovery->phase = LISTING;
     recovery->knows_log = true;
+    recovery->is_registering = recovery->is_registering || recovery->is_again;
     recovery->is_again = false;
+    recovery->removal_count = 0;
+    recovery->listed_index = rp_manifest_applied_index(recovery->node->manifest);
+    const struct rp_file_entry *source = NULL;
+    while ((source = node_file_next_stand_in(recovery->node, source)) != NULL) {
+        account_for_copy(recovery, source->path);
+    }
     recovery->first = NULL;
     recovery->end = &recovery->first;
     rp_arena_reset(&recovery->arena);
@@ -352,9 +404,9 @@ static void on_listed(void *owner, int error)
     } else if (page->has_more && page->item_count > 0) {
         list_next_page(recovery);
     } else if (recovery->first == NULL) {
-        finish_recovery(recovery);
+        save_clean_index(recovery);
     } else {
-        node_note_read(&recovery->note, rp_view_text(NOTE_NAME), on_cutoff_file_read);
+        node_note_read(&recovery->note, rp_view_text(NOTE_NAME), on_clean_index_read);
     }
 }
 
@@ -410,11 +462,11 @@ static void on_retry(void *context)
     struct node_recovery *recovery = context;
     switch (recovery->phase) {
     case WAITING: node_recovery_run(recovery->node); break;
+    case DONE:
     case LISTING: begin_disk_listing(recovery); break;
-    case NOTING: skip_files_and_save_cutoff(recovery); break;
     case READING: open_next_unregistered_file(recovery); break;
     case ASKING:
-    case DONE: break;
+    case SAVING: break;
     }
 }
 
@@ -425,6 +477,7 @@ void node_recovery_start(struct rp_node *node)
     struct node_recovery *recovery = node->flushes->recovery;
     if (node_flush_recovers_on_restart(node)) {
         recovery->phase = WAITING;
+        recovery->is_again = true;
     }
 }
 
@@ -442,17 +495,21 @@ void node_recovery_stop(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
     recovery->phase = DONE;
+    recovery->is_stopped = true;
     node_disarm(node, &recovery->retry_timer);
     node_call_cancel(&recovery->call);
     node_call_cancel(&recovery->note.call);
 }
 
-/* A restore before any leader is known comes from the snapshot on this disk. */
-void node_recovery_on_restore(struct rp_node *node)
+void node_recovery_count_removal(struct rp_node *node)
 {
-    if (!node_consensus_status(node).has_leader) {
-        node->flushes->recovery->known_index = rp_manifest_applied_index(node->manifest);
-    }
+    node->flushes->recovery->removal_count += 1;
+    schedule_listing_if_due(node->flushes->recovery);
+}
+
+bool node_recovery_can_find_flushes(const struct rp_node *node)
+{
+    return has_full_deletion_history(node->flushes->recovery);
 }
 
 bool node_recovery_has_replayed_log(const struct rp_node *node)
@@ -462,7 +519,8 @@ bool node_recovery_has_replayed_log(const struct rp_node *node)
 
 bool node_recovery_is_idle(const struct rp_node *node)
 {
-    return node->flushes->recovery->phase == DONE;
+    const struct node_recovery *recovery = node->flushes->recovery;
+    return recovery->phase == DONE || !(recovery->is_registering || recovery->is_again);
 }
 
 static int init_part(struct rp_node *node, void *state)
@@ -484,6 +542,7 @@ static void clear_part(struct rp_node *node)
 {
     struct node_recovery *recovery = node->flushes->recovery;
     recovery->is_again = false;
+    recovery->is_stopped = true;
     finish_recovery(recovery);
     node_note_clear(&recovery->note);
 }

@@ -199,9 +199,14 @@ static void handle_registration_result(struct rp_node *node,
     NODE_SEE(node, .kind = RP_SEE_REGISTER_DONE,
              .error = action->outcome == RP_REGISTER_DONE ? 0 : action->error,
              .path = action->record->path, .sha256 = action->record->sha256,
-             .size_bytes = action->record->size_bytes, .value = (uint64_t)action->outcome);
+             .size_bytes = action->record->size_bytes, .lsn = action->known_index,
+             .value = (uint64_t)action->outcome);
     if (action->error == RP_ERR_OVERTAKEN && action->outcome == RP_REGISTER_REFUSED) {
         discard_refused_version(node, action->record);
+    } else if (action->error == RP_ERR_FORGOTTEN) {
+        node_log(node, RP_LOG_WARN,
+                 "a flush of an earlier process is dropped: the manifest no longer records "
+                 "whether it was registered");
     }
     /* An abandoned registration resumes on restart. */
     if (action->outcome != RP_REGISTER_ABANDONED) {
@@ -270,7 +275,6 @@ void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry
 
 void node_registrar_restored(struct rp_node *node)
 {
-    node_recovery_on_restore(node);
     rp_registrar_compare(node->flushes->registrar, node->manifest, false);
 }
 

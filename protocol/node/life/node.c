@@ -140,7 +140,6 @@ static int take_role(struct rp_node *node)
 static void on_repair(void *node)
 {
     node_leftovers_begin(node);
-    node_recovery_again(node);
 }
 
 static int init_node(struct rp_node *node, const struct rp_node_options *options,

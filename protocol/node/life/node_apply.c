@@ -2,6 +2,7 @@
 
 #include "protocol/node/files/node_files.h"
 #include "protocol/node/flush/node_flush.h"
+#include "protocol/node/flush/node_recovery.h"
 #include "protocol/node/maintenance/node_maintenance.h"
 #include "protocol/node/membership/node_membership.h"
 #include "protocol/node/node_context.h"
@@ -49,6 +50,9 @@ static void on_registered(void *context, const struct rp_file_entry *entry,
     if (replaced != NULL && entry->lsn < replaced->lsn && node->are_callbacks_attached) {
         node_pull_undone(node, entry->path);
     }
+    if (replaced != NULL && !has_waited) {
+        node_recovery_count_removal(node);
+    }
     if (!has_waited) {
         take_registered(node, entry);
         return;
@@ -82,6 +86,7 @@ static void on_deleted(void *context, const struct rp_file_entry *removed, struc
     struct rp_node *node = context;
     (void)reason; /* input: traces carry the fact, not the text */
     see_file(node, RP_SEE_FILE_DELETED, removed, false);
+    node_recovery_count_removal(node);
     if (!node->are_callbacks_attached) {
         return;
     }

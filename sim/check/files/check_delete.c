@@ -7,30 +7,15 @@
 
 /* ---- Forgotten deletions ---------------------------------------------------------------------- */
 
-/* The state for a process is a struct check_marks with these bits. */
-enum { WAS_QUEUED = 1, WAS_DELETED = 2 };
-
-static void change_marks(struct check_pod *pod, struct rp_view path, unsigned added,
-                         unsigned removed)
-{
-    struct check_marks *marks = pod->process_state[CHECK_DELETE];
-    check_marks_set(pod, marks, path,
-                    (uint8_t)((check_marks_get(pod, marks, path) | added) & ~removed));
-}
-
-static bool has_mark(struct check_pod *pod, struct rp_view path, unsigned mark)
-{
-    return (check_marks_get(pod, pod->process_state[CHECK_DELETE], path) & mark) != 0;
-}
-
+/* The state for a process is a struct check_marks of the paths whose deletion it has applied since their last flush. */
 static void on_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
-    change_marks(pod, seen->path, WAS_QUEUED, WAS_DELETED);
+    check_marks_set(pod, pod->process_state[CHECK_DELETE], seen->path, 0);
 }
 
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    change_marks(pod, seen->path, WAS_DELETED, 0);
+    check_marks_set(pod, pod->process_state[CHECK_DELETE], seen->path, 1);
 }
 
 static uint64_t forgotten_index_of(struct check_pod *pod)
@@ -39,11 +24,6 @@ static uint64_t forgotten_index_of(struct check_pod *pod)
     return manifest == NULL || check_traits(pod)->deletion_memory != RP_DELETIONS_TOMBSTONES
                ? 0
                : rp_manifest_forgotten_index(manifest);
-}
-
-bool check_delete_is_in_doubt(struct check_pod *pod, struct rp_view path)
-{
-    return forgotten_index_of(pod) != 0 && !has_mark(pod, path, WAS_QUEUED);
 }
 
 bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_file *file)
@@ -105,7 +85,8 @@ static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
         stands_in(pod, file->path)) {
         return; /* behind in its log: another property */
     }
-    if (check_delete_is_forgotten(pod, file) && !has_mark(pod, file->path, WAS_DELETED)) {
+    if (check_delete_is_forgotten(pod, file) &&
+        check_marks_get(pod, pod->process_state[CHECK_DELETE], file->path) == 0) {
         return;
     }
     if (sim_store_content(store, file->path) != NULL) {

@@ -13,6 +13,7 @@ struct flush {
     enum rp_release release; /* of the life that flushed it, and owes it */
     char sha256[RP_SHA256_HEX];
     bool is_registered; /* somebody has seen it */
+    bool is_left;       /* the registrar of the process that flushed it has finished with it */
     bool is_waived;     /* its maker was killed, its file was taken away, or it came too late */
 };
 
@@ -89,7 +90,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush = check_record(latest_of(pod->checks), pod->checks->alloc, seen->path, sizeof *flush);
     flush->by = pod;
     flush->release = sim_pod_release(pod->pod);
-    flush->is_registered = flush->is_waived = false;
+    flush->is_registered = flush->is_left = flush->is_waived = false;
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
 }
 
@@ -154,10 +155,18 @@ static bool is_overtaken(struct check_pod *pod, const struct rp_observation *see
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct flush *flush = own_flush(pod, seen->path);
-    if (flush != NULL && is_version(flush, seen) &&
-        (is_gone(pod, seen) || is_overtaken(pod, seen))) {
-        flush->is_waived = true;
+    if (flush != NULL && is_version(flush, seen)) {
+        flush->is_left = true;
+        flush->is_waived = flush->is_waived || is_gone(pod, seen) || is_overtaken(pod, seen);
     }
+}
+
+static bool is_excused(const struct flush *flush)
+{
+    struct rp_view sha256 = rp_view_make(flush->sha256, RP_SHA256_HEX);
+    return flush->is_left &&
+           rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN &&
+           check_forgotten_is_excused(flush->by, CHECK_VERSION(flush->by, flush->path, sha256));
 }
 
 bool check_flush_is_here(struct check_pod *pod, struct rp_view path)
@@ -176,8 +185,7 @@ bool check_flush_is_owed(struct check_pod *pod, struct rp_view path)
 bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path)
 {
     const struct flush *flush = own_flush(pod, path);
-    return flush != NULL && !flush->is_waived && !flush->is_registered &&
-           !check_delete_is_in_doubt(pod, path) &&
+    return flush != NULL && !flush->is_waived && !flush->is_registered && !is_excused(flush) &&
            rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN;
 }
 
@@ -274,7 +282,7 @@ static void rest_all(struct sim_checks *checks, bool is_live)
     const struct flush *flush;
     while (is_live && (flush = rp_table_next(latest_of(checks), &cursor)) != NULL) {
         if (!flush->is_registered && !flush->is_waived && !is_put_off(flush) &&
-            !is_in_truth(checks, flush) && !check_delete_is_in_doubt(flush->by, flush->path)) {
+            !is_in_truth(checks, flush) && !is_excused(flush)) {
             char detail[256];
             (void)snprintf(detail, sizeof detail, "%.*s was flushed and is not in the manifest",
                            CHECK_TEXT(flush->path));

@@ -1,6 +1,91 @@
 /* Checks the property `nothing-forgotten`: reports files that were flushed to disk but that no manifest lists. */
+#include "protocol/base/error.h"
 #include "protocol/registration/partition.h"
 #include "sim/check/files/files.h"
+
+/* ---- Versions that a node cannot recover ---------------------------------------------------------- */
+
+/* The state for the cluster is a table of these, keyed by the address of the version. Most versions have none. */
+struct version_facts {
+    struct rp_view key;
+    bool
+        is_in_doubt; /* a node has rightly reported that it cannot tell whether the version was deleted */
+    bool
+        is_early; /* it was flushed before the barrier, so its writer knew that the name might be in use */
+};
+
+static struct version_facts *find_facts(struct check_pod *pod, const struct sim_version *version)
+{
+    uintptr_t key = (uintptr_t)version;
+    return rp_table_get(pod->checks->state[CHECK_FORGOTTEN], rp_view_make(&key, sizeof key));
+}
+
+static struct version_facts *record_facts(struct check_pod *pod, const struct sim_version *version)
+{
+    uintptr_t key = (uintptr_t)version;
+    return check_record(pod->checks->state[CHECK_FORGOTTEN], pod->checks->alloc,
+                        rp_view_make(&key, sizeof key), sizeof(struct version_facts));
+}
+
+/* behaviour.md 2: a node may give a version up if its manifest has forgotten a deletion after the index that the node
+ * names. A flush must stay recoverable at least until the manifest forgets more than it had at that time. */
+static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->error != RP_ERR_FORGOTTEN) {
+        return;
+    }
+    const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
+    uint64_t forgotten_index = rp_manifest_forgotten_index(check_manifest_of(pod));
+    if (version != NULL && forgotten_index > seen->lsn &&
+        (version->was_undone || forgotten_index != version->forgotten_index)) {
+        record_facts(pod, version)->is_in_doubt = true;
+        if (!version->was_registered) {
+            sim_world_warn(pod->checks->world,
+                           "A flush was not recovered, because its node had missed more deletions "
+                           "than the manifest remembers.");
+        }
+    }
+}
+
+static void on_flush_queued(struct check_pod *pod, const struct rp_observation *seen)
+{
+    bool is_early = !pod->process.has_barrier;
+    if (seen->error != 0 ||
+        (!is_early && rp_table_count(pod->checks->state[CHECK_FORGOTTEN]) == 0)) {
+        return;
+    }
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    struct version_facts *facts = is_early ? record_facts(pod, version) : find_facts(pod, version);
+    if (facts != NULL) {
+        facts->is_in_doubt = false;
+        facts->is_early = is_early;
+    }
+}
+
+/* Returns true if the version's writer took the name for a new one, while another writer's version got it. */
+static bool has_lost_its_name(const struct check_pod *pod, const struct sim_version *version)
+{
+    if (version->unused_until_index == 0 || version->source_count != 0) {
+        return false;
+    }
+    const struct sim_version *other = NULL;
+    do {
+        other = sim_truth_older(CHECK_TRUTH(pod), version->path, other);
+    } while (other != NULL && (other->origin_pod == version->origin_pod ||
+                               other->lsn <= version->unused_until_index));
+    return other != NULL;
+}
+
+bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct version_facts *facts = find_facts(pod, version);
+    if (version == NULL || (facts != NULL && facts->is_in_doubt)) {
+        return version != NULL;
+    }
+    return (facts == NULL || !facts->is_early) && has_lost_its_name(pod, version);
+}
+
+/* ---- Removals and quiescence ---------------------------------------------------------------------- */
 
 static bool are_rows_unregistered(const struct sim_rows *rows)
 {
@@ -21,7 +106,7 @@ static void on_file_removed(struct check_pod *pod, struct rp_view path,
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     if (version != NULL && version->part_count == 1 && are_rows_unregistered(version->parts[0]) &&
-        !is_undone_and_superseded(pod, version)) {
+        !is_undone_and_superseded(pod, version) && !check_forgotten_is_excused(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "vanished",
                       "the node removes %.*s, which was flushed and never registered",
                       CHECK_TEXT(path));
@@ -64,6 +149,7 @@ static bool holds_unregistered_version(struct check_pod *pod, const struct sim_v
 {
     const bool *is_checked = pod->state[CHECK_FORGOTTEN];
     return *is_checked && !is_undone_for_good(pod, version) &&
+           !check_forgotten_is_excused(pod, version) &&
            check_store_holds(pod, version->path, version->sha256) &&
            sim_store_is_durable(sim_pod_store(pod->pod), version->path) &&
            !check_flush_is_owed(pod, version->path) && !check_store_is_exempt(pod, version->path);
@@ -104,6 +190,9 @@ static void on_all_idle(struct sim_checks *checks, bool is_live)
 
 const struct checker checker_forgotten = {
     .pod_bytes = sizeof(bool),
+    .cluster_bytes = sizeof(struct rp_table),
+    .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
+    .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .idle = on_idle,
     .idle_all = on_all_idle,
     .removed = on_file_removed,

@@ -20,9 +20,9 @@ bool check_flush_is_owed(struct check_pod *pod, struct rp_view path);
  * retries until a node does. */
 bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path);
 
-/* These two report what a node cannot know because its manifest has forgotten deletions (behaviour.md 1.7). */
-/* Returns true if an earlier process left the file at this path, which may have been registered and deleted since. */
-bool check_delete_is_in_doubt(struct check_pod *pod, struct rp_view path);
+/* Returns true if no later process has to register this version, which may be NULL: a node could not tell whether it
+ * was deleted, or another writer took the same new name (behaviour.md 2). */
+bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version *version);
 /* Returns true if the file has left the manifest, and the pod's manifest no longer records that. */
 bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_file *file);
 

@@ -180,13 +180,12 @@ static bool holds_last_copy(struct check_pod *pod, const struct sim_version *ver
     return part < version->part_count;
 }
 
-static bool is_flushed_but_unregistered(const struct check_pod *pod,
-                                        const struct sim_version *version)
+static bool is_flushed_but_unregistered(struct check_pod *pod, const struct sim_version *version)
 {
     return version != NULL && version->source_count == 0 && version->part_count == 1 &&
            !version->has_others && !version->parts[0]->is_committed &&
            !rp_view_is(sim_pod_role(pod->pod), "reader") &&
-           !check_store_is_exempt(pod, version->path);
+           !check_store_is_exempt(pod, version->path) && !check_forgotten_is_excused(pod, version);
 }
 
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
