@@ -136,7 +136,7 @@ static int rehearse(struct sim_run *run, struct setup *took_out, char note_out[1
             error = sim_fill_begin(world, &fill, note_out);
             error = error == 0 ? RP_ERR_TIMEOUT : error;
         } else if (is_up) {
-            error = fill == NULL || sim_fill_is_over(fill) ? 0 : RP_ERR_TIMEOUT;
+            error = fill == NULL || sim_fill_is_over(fill, true) ? 0 : RP_ERR_TIMEOUT;
         }
         took_out->fill_ns = at_ns - took_out->up_ns;
     }
@@ -155,7 +155,7 @@ static int fill(struct sim_run *run, char note_out[160])
     if (!sim_run_until(run, run->zero_ns)) {
         return RP_ERR_CANCELLED;
     }
-    if (!sim_fill_is_over(fill)) {
+    if (!sim_fill_is_over(fill, false)) {
         (void)snprintf(note_out, 160, "cluster.files: not every node had them when set-up ended");
         return RP_ERR_TIMEOUT;
     }

@@ -263,14 +263,14 @@ int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char not
     return error;
 }
 
-bool sim_fill_is_over(const struct sim_fill *fill)
+bool sim_fill_is_over(const struct sim_fill *fill, bool must_be_idle)
 {
     struct sim_world *world = fill->world;
     bool is_over = fill->registered_count == fill->file_count;
     for (size_t index = 0; index < world->pod_count && is_over; index += 1) {
         const struct sim_pod *pod = world->pods[index];
         is_over = pod->node == NULL || sim_world_is_outside(world, pod) ||
-                  (pod->missing_count == 0 && rp_node_is_idle(pod->node) &&
+                  (pod->missing_count == 0 && (!must_be_idle || rp_node_is_idle(pod->node)) &&
                    rp_manifest_applied_index(rp_node_manifest(pod->node)) >=
                        sim_truth_last_index(world->truth));
     }

@@ -16,7 +16,8 @@ rp_time_ns sim_fill_length(const struct sim_cluster_spec *cluster);
  * RP_ERR_INVALID (not enough disk space, or no writer). */
 RP_MUST_USE int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out,
                                char note_out[160]);
-/* Returns true once every node has all files and is idle. */
-bool sim_fill_is_over(const struct sim_fill *fill);
+/* Returns true once every node has all files. Periodic work, such as a scrub, can keep a node busy at any given
+ * moment, so only a caller that polls should pass `must_be_idle`. */
+bool sim_fill_is_over(const struct sim_fill *fill, bool must_be_idle);
 
 #endif
