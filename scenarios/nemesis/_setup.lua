@@ -36,19 +36,30 @@ local function draw_config(rng, drawn)
     config["reconciliation.manifest_only_dry_run"] = rng:chance(0.15)
     config["reconciliation.grace_window_seconds"] = rng:int(1, 4)
     config["reconciliation.clock_skew_allowance_seconds"] = 1
-    if rng:chance(0.2) then config["reconciliation.schedule"] = "*/1 0-23 * jan-dec sun,mon-sat" end
+    if rng:chance(0.7) then config["reconciliation.max_manifest_size"] = nil end -- A small value aborts every run.
+    if rng:chance(0.3) then config["reconciliation.max_deletes_per_run"] = rng:int(1, 3) end
+    if rng:chance(drawn.pace > 1 and 0.8 or 0.2) then config["reconciliation.schedule"] = "*/1 0-23 * jan-dec sun,mon-sat" end
   end
   if drawn.is_slow and rng:chance(0.6) then -- Transfers then run out of time, and are resumed.
     config[rng:pick{ "replication_fetch_timeout_ms", "replication_serve_timeout_ms" }] = rng:int(1000, 3000)
   end
   if rng:chance(0.25) then config.raft_snapshot_threshold = draw.magnitude(rng, 2, 40) end
-  if rng:chance(0.35) then config.health_check_interval = 1 end -- Peers are then declared dead within a short run.
+  if drawn.pace > 4 then
+    config.health_check_interval = rng:pick{ 5, 10 } -- Heartbeats take most of the CPU time of a long run.
+    if rng:chance(0.3) then config.replication_retry_max_attempts = rng:int(9, 40) end
+  elseif rng:chance(0.35) then
+    config.health_check_interval = 1 -- Peers are then declared dead within a short run.
+  end
+  if drawn.theme.is_huge then config.replication_fetch_timeout_ms, config.replication_serve_timeout_ms = nil, nil end
   return config
 end
 
 local function draw_cluster(rng, drawn)
   local cluster = { writers = rng:pick{ 1, 1, 2, 2, 3 }, readers = rng:pick{ 0, 1, 1, 2, 2, 3 },
     compactors = rng:pick{ 0, 0, 0, 1, 1, 2 }, tls = rng:chance(0.1), advertise = rng:pick{ "address", "name" } }
+  if drawn.pace > 4 or drawn.theme.is_huge then -- The cost of these runs grows fastest with the nodes.
+    cluster.writers, cluster.readers = math.min(cluster.writers, 2), math.min(cluster.readers, 1)
+  end
   if cluster.writers + cluster.compactors == 1 then cluster.readers = math.max(cluster.readers, 1) end
   local ids = node_ids(cluster)
   cluster.config, cluster.limits = draw_config(rng, drawn), {}
@@ -58,8 +69,13 @@ local function draw_cluster(rng, drawn)
       cluster.limits[limit.name] = math.min(limit.min - 1 + draw.magnitude(rng, 1, 12), limit.default)
     end
   end
+  if drawn.theme.is_large or rng:chance(0.15) then
+    cluster.files = { count = drawn.theme.is_large and rng:pick{ 10, 40, 40, 150, 1200 } or rng:int(1, 20), bytes = 100 }
+  end
   if rng:chance(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
-  if rng:chance(0.2) then cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))] end
+  if rng:chance(0.25) and not cluster.files then -- Set-up can register files only through a writer that leads.
+    cluster.leader = ids[rng:int(1, math.min(#ids, cluster.voters or 5))]
+  end
   if rng:chance(0.2) then cluster.zones = by_node(rng, ids, 0.9, { "a", "b" }) end
   if rng:chance(0.1) then cluster.restart = draw.seconds(rng, 0, 1) end
   if rng:chance(0.15) then cluster.configs = { [rng:pick(ids)] = draw.config(rng, 0.2, "some") } end
@@ -73,7 +89,8 @@ local function draw_releases(rng, drawn, ids)
   local release = rng:chance(0.6) and "arc" or rng:pick(older)
   local share = release == "arc" and rng:pick{ 0.3, 0.6 } or 1
   drawn.cluster.releases, drawn.cluster.leader = by_node(rng, ids, share, { release }), nil
-  drawn.cluster.releases[rng:pick(ids)] = release
+  local first, second = table.unpack(rng:shuffle(ids))
+  drawn.cluster.releases[first], drawn.cluster.releases[second] = release, release ~= "arc" and release or nil
   drawn.needs_upgrade = release ~= "arc"
   drawn.has_kubernetes = drawn.has_kubernetes and not drawn.needs_upgrade
   drawn.expect.judge = "current"
@@ -84,8 +101,8 @@ end
 ---@param rng replisim.Rng
 function setup.draw(params, rng)
   -- A few runs are stretched, so that they reach the protocol's timers of one to ten minutes.
-  local pace = rng:pick{ 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2, 2, 4, 4, 16 }
   local theme = themes.draw(rng)
+  local pace = theme.is_long and 20 or rng:chance(0.03) and 16 or rng:pick{ 1, 1, 1, 1, 1, 1, 1, 2, 2, 4 }
   local drawn = {
     theme = theme, pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * rng:int(15, 35),
     every = ("%dms..%dms"):format(10 * pace, rng:pick{ 1000, 2500, 5000 } * pace),
@@ -95,7 +112,7 @@ function setup.draw(params, rng)
     operations = workload.draw_operations(rng, theme), closing = rng:chance(0.5) and "full" or "short",
   }
   drawn.network = { latency = rng:pick{ "200us..2ms", "200us..2ms", "100us", "1ms..20ms" },
-    bandwidth = drawn.is_slow and draw.magnitude(rng, 200000, 2000000) or nil,
+    bandwidth = drawn.is_slow and draw.magnitude(rng, 100000, 2000000) or nil,
     loss = rng:chance(0.05) and 0.005 or nil, redial = rng:chance(0.2) and "250ms" or nil }
   drawn.storage = { latency = rng:pick{ "50us..200us", "50us..200us", "1ms..10ms" },
     sync = rng:chance(0.3) and "1ms..20ms" or nil, hash = rng:chance(0.1) and "100MB/s" or nil,
@@ -103,9 +120,10 @@ function setup.draw(params, rng)
   -- These faults are properties of a disk, and seldom show, so they last for the whole run.
   drawn.disk = { torn = rng:chance(0.3) and 0.7 or nil, no_append = drawn.is_slow and rng:chance(0.25) or nil,
     no_timestamps = rng:chance(0.08) or nil, reorder = rng:chance(0.12) and "10ms" or nil }
+  if theme.is_huge then drawn.network, drawn.storage, drawn.disk, drawn.has_kubernetes = {}, {}, {}, false end
   local cluster, ids = draw_cluster(rng, drawn)
   drawn.cluster, drawn.expect = cluster, {}
-  if rng:chance(params.mixed) then draw_releases(rng, drawn, ids) end
+  if rng:chance(params.mixed) and not theme.is_huge then draw_releases(rng, drawn, ids) end
   return drawn
 end
 

@@ -13,6 +13,9 @@ local themes = {}
 ---@field events? string protocol events
 ---@field keys? string configuration keys
 ---@field limits? string compiled-in limits
+---@field background? string rows of _background.lua
+---@field is_long? boolean the run and its faults last minutes
+---@field is_huge? boolean a file exceeds 4 GiB. Only the theme's features occur, since others would hash gigabytes.
 ---@field is_slow? boolean transfers take seconds
 ---@field is_large? boolean the manifest has many pages
 
@@ -21,46 +24,62 @@ local THEMES = {
   { -- transfers
     operations = "rewrite delete reuse_name burst", events = "download- serve- pull-",
     faults = "hostile hostile hostile link link late segment disk stop pause refuse corrupt",
-    keys = "replication_retry replication_pull_workers", limits = "partial_files", is_slow = true },
+    keys = "replication_retry replication_pull_workers", limits = "partial_files", is_slow = true,
+    background = "hostile links disk_errors disk_delays" },
   { -- catch-up
     operations = "delete rewrite burst query merge", events = "barrier- walk- snapshot- started",
     faults = "kill stop rotate fall_behind crash_loop bad_disk_restart remove corrupt refuse hostile",
     keys = "replication_queue_size replication_pull_workers replication_catchup_queue query_gate max_staleness",
-    limits = "page_size", is_large = true },
+    limits = "page_size", is_large = true, background = "disk_delays leaders" },
   { -- registration and recovery
     operations = "rewrite reuse_name repeat_request delete odd_name",
     events = "file-stored flush-queued command- registration-done started",
     faults = "kill kill partition leader bad_disk_restart stat_error crash_loop drop late stop snapshot",
-    keys = "flush_leader_timeout shutdown_timeout", limits = "registrar_ forward_queue page_size" },
+    keys = "flush_leader_timeout shutdown_timeout", limits = "registrar_ forward_queue page_size",
+    background = "disk_errors disk_delays leaders" },
   { -- merges
     operations = "merge rewrite delete reuse_name query", events = "merge- file-removed file-deleted",
     faults = "kill stop rotate disk bad_disk_restart fall_behind refuse remove hostile",
-    keys = "max_staleness", limits = "merge_batch page_size" },
+    keys = "max_staleness", limits = "merge_batch page_size", background = "disk_errors disk_delays" },
   { -- full volumes
     operations = "merge rewrite reuse_name query", events = "merge- download-acked file-stored",
-    faults = "resize resize disk hostile link stop", keys = "replication_retry", is_slow = true },
+    faults = "resize resize disk hostile link stop", keys = "replication_retry", is_slow = true,
+    background = "disk_space links hostile" },
   { -- reconciliation
     operations = "reconcile reuse_name rewrite merge", events = "reconcile-",
-    faults = "clock disk disk link late partition stat_error pause drop", limits = "page_size" },
+    faults = "clock disk disk link late partition stat_error pause drop", limits = "page_size",
+    background = "disk_errors disk_delays" },
   { -- members and votes
     operations = "demote", events = "leader- join- stop- peer-changed alias-",
     faults = "stop stop rotate leader partition kill rollout stop_together scale_in scale_out twin force restore",
     keys = "health_check_interval unhealthy_threshold flush_leader_timeout max_staleness shutdown_timeout",
-    limits = "crowded_nodes" },
+    limits = "crowded_nodes", background = "leaders" },
   { -- hand-overs
     operations = "burst merge rewrite", events = "stop- handover- file-stored",
     faults = "stop stop rotate corrupt remove stat_error stop_together scale_in partition refuse drop",
-    keys = "shutdown_timeout", limits = "handover_files page_size" },
+    keys = "shutdown_timeout", limits = "handover_files page_size", background = "damage disk_errors" },
   { -- authentication and validation
     operations = "bad_command repeat_request odd_name", events = "join- stop- started",
     faults = "replay replay tamper rogue rogue flood clock misconfigure misconfigure secret neighbour stop" },
+  { -- lost, restored and copied volumes
+    operations = "rewrite delete reuse_name merge repeat_request", events = "snapshot- leader- alias- started",
+    faults = "force force restore restore restore_all twin wrong_volume rotate fall_behind snapshot",
+    limits = "deletion_memory page_size" },
+  { -- back-offs, rescans and other long timers
+    operations = "delete merge query", events = "pull-end file-given-up merge-committed",
+    faults = "refuse hostile hostile disk disk partition remove corrupt stop pause rotate drop firewall",
+    keys = "replication_retry scrub_interval raft_snapshot_interval max_staleness", limits = "crowded_nodes page_size",
+    is_long = true },
 }
+
+local HUGE = { operations = "delete query scrub", events = "download- serve-", is_huge = true,
+  faults = "kill stop stop partition pause rotate refuse remove" }
 
 --- Draws a theme. An empty one leaves all features independent.
 ---@param rng replisim.Rng
 ---@return everything.Theme
 function themes.draw(rng)
-  return rng:chance(0.6) and rng:pick(THEMES) or {}
+  return rng:chance(0.015) and HUGE or rng:chance(0.7) and rng:pick(THEMES) or {}
 end
 
 --- Returns true for most of the names that one of the words begins, and false for all other names.
@@ -92,9 +111,9 @@ end
 ---@return string[]
 function themes.draw_faults(rng, theme)
   -- The first of these takes effect in any cluster, so that no run is without a fault.
-  local faults = { rng:pick{ "kill", "stop", "partition", "pause", "disk" }, rng:pick(tables.nemesis),
-    rng:chance(0.5) and rng:pick(actions.list).name or nil }
-  for kind in theme.faults:gmatch("%S+") do faults[#faults + 1] = rng:chance(0.6) and kind or nil end
+  local faults = theme.is_huge and { "kill" } or { rng:pick{ "kill", "stop", "partition", "pause", "disk" },
+    rng:pick(tables.nemesis), rng:chance(0.5) and rng:pick(actions.list).name or nil }
+  for kind in (theme.faults or ""):gmatch("%S+") do faults[#faults + 1] = rng:chance(0.6) and kind or nil end
   return faults
 end
 

@@ -7,7 +7,9 @@ local workload = {}
 
 local HOUR = "db/cpu/2026/01/01/00/"
 local ODD_PATHS = { "db/a..b", "db/a_b", "db/x.parquet.part", "db/x.parquet", "db/quote\"\\\t\u{65e5}", "DB/a",
-  "db/" .. ("n"):rep(250), "/absolute", "db/../up", "no-folder", HOUR .. "named.parquet" }
+  "db/" .. ("n"):rep(250), "/absolute", "db/../up", "no-folder", HOUR .. "named.parquet",
+  "db/\b\r\1\u{e9}\u{2028}\u{1f600}<&>", "db/_hidden/2026/01/01/00/a.parquet", "db/cpu/2026/02/30/24/a.parquet",
+  "db/cpu/2026/1/1/x/a.parquet", "db2/cpu/2026/01/01/00/a.parquet" }
 
 -- Calls the function, and ignores only the errors that contain one of these texts.
 local function unless_refused(texts, call, ...)
@@ -46,7 +48,7 @@ local function make_orphan(c, state, node, path)
   local choice = path and c.rng:int(1, 5)
   if choice then remember(state, path) end
   if choice == 1 or choice == 2 then
-    for _, holder in ipairs(draw.some(c.rng, c:nodes(), c.rng:pick{ 0.6, 1, 1 })) do
+    for _, holder in ipairs(draw.some(c.rng, c:nodes(), c.rng:pick{ 0.6, 1, 1, 1, 1 })) do
       if holder:has(path) then holder:remove(path) end
     end
   elseif (choice == 3 or choice == 4) and c:delete(path).status == "ok" then
@@ -152,7 +154,7 @@ function workload.draw_operations(rng, theme)
   local enabled = {}
   for _, row in ipairs(OPERATIONS) do
     local share = theme.operations and row[2] / 3 or row[2]
-    enabled[row[1]] = themes.enables(rng, theme.operations, row[1]) or rng:chance(share)
+    enabled[row[1]] = themes.enables(rng, theme.operations, row[1]) or not theme.is_huge and rng:chance(share)
   end
   return enabled
 end
@@ -179,9 +181,10 @@ function workload.start(c)
     flush(c, state, { files = rng:pick{ 1, 1, 2, 3 }, measurement = rng:pick{ "cpu", "cpu", "mem" },
       database = rng:pick{ "db", "db", "db", "logs" } })
   end
-  local count_max = drawn.theme.is_large and rng:pick{ 40, 40, 150, 150, 1500 } or rng:pick{ 2, 2, 40 }
+  local count_max = drawn.theme.is_large and rng:pick{ 2, 40, 150 } or rng:pick{ 2, 2, 2, 40 }
   c:go(function()
     c:flush{ files = rng:int(count_max // 2 + 1, count_max), bytes = count_max > 40 and 100 or "1B..4KiB" }
+    if drawn.theme.is_huge then c:flush{ bytes = rng:int(4200, 7000) << 20 } end
   end)
   start(flush_few, rng:pick{ 0.5, 1, 2 })
   for _, row in ipairs(OPERATIONS) do

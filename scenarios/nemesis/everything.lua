@@ -1,10 +1,11 @@
 -- The seed draws everything: the cluster and its configuration (_setup.lua), the workload (_workload.lua), and through
 -- c:nemesis the faults, the attackers and the actions of operators. Each seed enables a few features, often those of
--- one subsystem (_themes.lua), and injects faults densely, both by the clock and at protocol events. A run is short, so
--- use many seeds:
+-- one subsystem (_themes.lua), and injects faults densely: by the clock, at protocol events, and at a low rate throughout
+-- (_background.lua). A run is short, so use many seeds:
 --
 --   replisim sweep scenarios/nemesis/everything.lua --seeds 1..20000
 local setup, themes, workload = require "_setup", require "_themes", require "_workload"
+local background = require "_background"
 
 local function section(name)
   return function(_, drawn) return drawn[name] end
@@ -28,13 +29,16 @@ return {
     local drawn, faults = c.drawn, {}
     for kind in c.params.faults:gmatch("[^,]+") do faults[#faults + 1] = kind end
     local is_swarm = c.params.faults == "everything"
-    if is_swarm and drawn.theme.faults and not drawn.needs_upgrade then
+    if is_swarm and (drawn.theme.faults or drawn.needs_upgrade) then
       faults, is_swarm = themes.draw_faults(c.rng, drawn.theme), false
+      -- Until the upgrade no node runs `current`, so the run can show nothing.
+      for _ = 1, drawn.needs_upgrade and #faults or 0 do faults[#faults + 1] = "upgrade" end
     end
     for _, node in ipairs(next(drawn.disk) and c:nodes() or {}) do node:disk(drawn.disk) end
     setup.create_controllers(c)
     workload.start(c)
     c:sleep(drawn.warm_up_s)
+    if c.params.faults == "everything" then background.start(c) end
     c:nemesis{
       faults = faults, swarm = is_swarm, every = drawn.every, heal = drawn.heal,
       events = drawn.has_events and themes.draw_events(c, 0.2) or nil,

@@ -1,0 +1,65 @@
+-- The background faults of everything.lua, which last for the whole run. A single fault seldom meets a short step, such as
+-- the third read of a recovery or the first resumed download. A fault that is always present, at a low rate, meets them all.
+local draw = require "sim.nemesis.draw"
+local themes = require "_themes"
+
+local background = {}
+
+local DISK_ERRORS = { "read_error", "write_error", "short_write", "sync_error", "stat_error", "list_error" }
+
+-- Calls the function for some nodes, and again every few seconds, since pods are replaced and other faults undo it.
+local function keep_applying(c, apply)
+  local role = c.rng:pick{ "writer", false, false } or nil
+  local function apply_to_some()
+    if c:now() >= c.drawn.until_s then return end
+    for _, node in ipairs(draw.some(c.rng, c:nodes{ role = role, up = true }, 0.6)) do apply(node) end
+  end
+  apply_to_some()
+  c:every(4 * c.drawn.pace, apply_to_some)
+end
+
+-- Starts a second nemesis, whose faults are short and follow each other quickly, so that one run has many of their variants.
+local function repeat_quickly(...)
+  local kinds = { ... }
+  return function(c)
+    local pace = c.drawn.pace
+    c:nemesis{ faults = kinds, swarm = false, until_ = c.drawn.until_s, max_down = c.drawn.max_down,
+      every = ("%dms..%dms"):format(50 * pace, 600 * pace), heal = ("%dms..%dms"):format(50 * pace, 1500 * pace) }
+  end
+end
+
+-- Each row has a name, the share of the seeds that enable it, and a function that starts it.
+local FAULTS = {
+  { "disk_errors", 0.12, function(c)
+    local faults = {}
+    for _, key in ipairs(draw.some(c.rng, DISK_ERRORS, 0.5)) do faults[key] = c.rng:pick{ 0.02, 0.1, 0.3 } end
+    if next(faults) then keep_applying(c, function(node) node:disk(faults) end) end
+  end },
+  { "disk_delays", 0.1, function(c) -- Other events then fit between the disk calls of one step.
+    local faults = { [c.rng:pick{ "slow", "uninterruptible", "reorder" }] = c.rng:pick{ "20ms", "60ms", "200ms" } }
+    keep_applying(c, function(node) node:disk(faults) end)
+  end },
+  { "disk_space", 0.03, function(c)
+    keep_applying(c, function(node) node:disk{ free = draw.magnitude(c.rng, 1 << 14, 1 << 21) } end)
+  end },
+  { "memory", 0.06, function(c)
+    local fail = c.rng:pick{ 0.001, 0.003, 0.01 }
+    keep_applying(c, function(node) node:memory{ fail = fail, for_ = 4 * c.drawn.pace } end)
+  end },
+  { "hostile", 0.04, repeat_quickly("hostile") },
+  { "links", 0.04, repeat_quickly("link", "link", "link", "late", "refuse") },
+  { "leaders", 0.04, repeat_quickly("leader", "snapshot") },
+  { "damage", 0.03, repeat_quickly("corrupt", "remove") },
+}
+
+--- Starts the background faults that this seed enables.
+---@param c replisim.Cluster
+function background.start(c)
+  local theme = c.drawn.theme
+  for _, row in ipairs(FAULTS) do
+    local is_themed = themes.enables(c.rng, theme.background, row[1]) and c.rng:chance(0.5)
+    if is_themed or not theme.is_huge and c.rng:chance(theme.faults and row[2] / 2 or row[2]) then row[3](c) end
+  end
+end
+
+return background
