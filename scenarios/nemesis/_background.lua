@@ -18,6 +18,22 @@ local function keep_applying(c, apply)
   c:every(4 * c.drawn.pace, apply_to_some)
 end
 
+-- Makes some of the next disk calls or allocations of a node fail, right after its protocol events.
+local function fail_after_events(c)
+  local rng, events = c.rng, themes.draw_events(c, 0.3)
+  local memory_share = rng:pick{ 0, 0.3, 1 }
+  draw.at_events(c, events, 0.3 * c.drawn.pace * #events, function(node)
+    local period_s = draw.magnitude(rng, 1, 500) / 1000
+    if c:now() >= c.drawn.until_s or not node:up() then return end
+    if rng:chance(memory_share) then return node:memory{ fail = rng:pick{ 0.02, 0.1, 0.3 }, for_ = period_s / 10 } end
+    local key = rng:chance(0.2) and "free" or rng:pick(DISK_ERRORS)
+    node:disk{ [key] = key == "free" and rng:int(1, 4096) or rng:pick{ 0.3, 0.6, 1 } }
+    c:sleep(period_s)
+    -- The volume may belong to a successor by now.
+    for _, each in ipairs(c:nodes()) do each:disk{ [key] = false } end
+  end)
+end
+
 -- Starts a second nemesis, whose faults are short and follow each other quickly, so that one run has many of their variants.
 local function repeat_quickly(...)
   local kinds = { ... }
@@ -30,9 +46,10 @@ end
 
 -- Each row has a name, the share of the seeds that enable it, and a function that starts it.
 local FAULTS = {
-  { "disk_errors", 0.12, function(c)
+  { "brief_errors", 0.2, fail_after_events },
+  { "disk_errors", 0.1, function(c)
     local faults = {}
-    for _, key in ipairs(draw.some(c.rng, DISK_ERRORS, 0.5)) do faults[key] = c.rng:pick{ 0.02, 0.1, 0.3 } end
+    for _, key in ipairs(draw.some(c.rng, DISK_ERRORS, 0.5)) do faults[key] = c.rng:pick{ 0.03, 0.15, 0.4 } end
     if next(faults) then keep_applying(c, function(node) node:disk(faults) end) end
   end },
   { "disk_delays", 0.1, function(c) -- Other events then fit between the disk calls of one step.
@@ -42,13 +59,14 @@ local FAULTS = {
   { "disk_space", 0.03, function(c)
     keep_applying(c, function(node) node:disk{ free = draw.magnitude(c.rng, 1 << 14, 1 << 21) } end)
   end },
-  { "memory", 0.06, function(c)
+  { "memory", 0.04, function(c)
     local fail = c.rng:pick{ 0.001, 0.003, 0.01 }
     keep_applying(c, function(node) node:memory{ fail = fail, for_ = 4 * c.drawn.pace } end)
   end },
   { "hostile", 0.04, repeat_quickly("hostile") },
   { "links", 0.04, repeat_quickly("link", "link", "link", "late", "refuse") },
   { "leaders", 0.04, repeat_quickly("leader", "snapshot") },
+  { "attacks", 0.04, repeat_quickly("tamper", "drop", "replay") },
   { "damage", 0.03, repeat_quickly("corrupt", "remove") },
 }
 
@@ -58,7 +76,7 @@ function background.start(c)
   local theme = c.drawn.theme
   for _, row in ipairs(FAULTS) do
     local is_themed = themes.enables(c.rng, theme.background, row[1]) and c.rng:chance(0.5)
-    if is_themed or not theme.is_huge and c.rng:chance(theme.faults and row[2] / 2 or row[2]) then row[3](c) end
+    if is_themed or not theme.is_huge and c.rng:chance(row[2]) then row[3](c) end
   end
 end
 

@@ -57,6 +57,7 @@ end
 local function draw_cluster(rng, drawn)
   local cluster = { writers = rng:pick{ 1, 1, 2, 2, 3 }, readers = rng:pick{ 0, 1, 1, 2, 2, 3 },
     compactors = rng:pick{ 0, 0, 0, 1, 1, 2 }, tls = rng:chance(0.1), advertise = rng:pick{ "address", "name" } }
+  cluster.writers = math.max(cluster.writers, drawn.theme.writers or 1)
   if drawn.pace > 4 or drawn.theme.is_huge then -- The cost of these runs grows fastest with the nodes.
     cluster.writers, cluster.readers = math.min(cluster.writers, 2), math.min(cluster.readers, 1)
   end

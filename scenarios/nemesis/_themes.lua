@@ -14,6 +14,7 @@ local themes = {}
 ---@field keys? string configuration keys
 ---@field limits? string compiled-in limits
 ---@field background? string rows of _background.lua
+---@field writers? integer the fewest writers
 ---@field is_long? boolean the run and its faults last minutes
 ---@field is_huge? boolean a file exceeds 4 GiB. Only the theme's features occur, since others would hash gigabytes.
 ---@field is_slow? boolean transfers take seconds
@@ -36,15 +37,15 @@ local THEMES = {
     events = "file-stored flush-queued command- registration-done started",
     faults = "kill kill partition leader bad_disk_restart stat_error crash_loop drop late stop snapshot",
     keys = "flush_leader_timeout shutdown_timeout", limits = "registrar_ forward_queue page_size",
-    background = "disk_errors disk_delays leaders" },
+    background = "brief_errors disk_errors disk_delays leaders" },
   { -- merges
     operations = "merge rewrite delete reuse_name query", events = "merge- file-removed file-deleted",
     faults = "kill stop rotate disk bad_disk_restart fall_behind refuse remove hostile",
-    keys = "max_staleness", limits = "merge_batch page_size", background = "disk_errors disk_delays" },
+    keys = "max_staleness", limits = "merge_batch page_size", background = "brief_errors disk_errors disk_delays" },
   { -- full volumes
     operations = "merge rewrite reuse_name query", events = "merge- download-acked file-stored",
     faults = "resize resize disk hostile link stop", keys = "replication_retry", is_slow = true,
-    background = "disk_space links hostile" },
+    background = "disk_space brief_errors links hostile", writers = 2 },
   { -- reconciliation
     operations = "reconcile reuse_name rewrite merge", events = "reconcile-",
     faults = "clock disk disk link late partition stat_error pause drop", limits = "page_size",
@@ -60,11 +61,12 @@ local THEMES = {
     keys = "shutdown_timeout", limits = "handover_files page_size", background = "damage disk_errors" },
   { -- authentication and validation
     operations = "bad_command repeat_request odd_name", events = "join- stop- started",
-    faults = "replay replay tamper rogue rogue flood clock misconfigure misconfigure secret neighbour stop" },
+    faults = "replay replay tamper rogue rogue flood clock misconfigure misconfigure secret neighbour stop",
+    background = "attacks" },
   { -- lost, restored and copied volumes
     operations = "rewrite delete reuse_name merge repeat_request", events = "snapshot- leader- alias- started",
     faults = "force force restore restore restore_all twin wrong_volume rotate fall_behind snapshot",
-    limits = "deletion_memory page_size" },
+    keys = "raft_snapshot_threshold", limits = "deletion_memory page_size", background = "leaders", writers = 2 },
   { -- back-offs, rescans and other long timers
     operations = "delete merge query", events = "pull-end file-given-up merge-committed",
     faults = "refuse hostile hostile disk disk partition remove corrupt stop pause rotate drop firewall",
