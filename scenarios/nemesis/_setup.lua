@@ -43,7 +43,9 @@ local function draw_config(rng, drawn)
   if drawn.is_slow and rng:chance(0.6) then -- Transfers then run out of time, and are resumed.
     config[rng:pick{ "replication_fetch_timeout_ms", "replication_serve_timeout_ms" }] = rng:int(1000, 3000)
   end
-  if rng:chance(0.25) then config.raft_snapshot_threshold = draw.magnitude(rng, 2, 40) end
+  if rng:chance(drawn.theme.has_snapshots and 0.7 or 0.25) then -- A snapshot needs both.
+    config.raft_snapshot_threshold, config.raft_snapshot_interval = draw.magnitude(rng, 2, 40), rng:int(1, 5)
+  end
   if drawn.pace > 4 then
     config.health_check_interval = rng:pick{ 5, 10 } -- Heartbeats take most of the CPU time of a long run.
     if rng:chance(0.3) then config.replication_retry_max_attempts = rng:int(9, 40) end

@@ -15,6 +15,7 @@ local themes = {}
 ---@field limits? string compiled-in limits
 ---@field background? string rows of _background.lua
 ---@field writers? integer the fewest writers
+---@field has_snapshots? boolean nodes take snapshots every few seconds
 ---@field is_long? boolean the run and its faults last minutes
 ---@field is_huge? boolean a file exceeds 4 GiB. Only the theme's features occur, since others would hash gigabytes.
 ---@field is_slow? boolean transfers take seconds
@@ -66,7 +67,7 @@ local THEMES = {
   { -- lost, restored and copied volumes
     operations = "rewrite delete reuse_name merge repeat_request", events = "snapshot- leader- alias- started",
     faults = "force force restore restore restore_all twin wrong_volume rotate fall_behind snapshot",
-    keys = "raft_snapshot_threshold", limits = "deletion_memory page_size", background = "leaders", writers = 2 },
+    limits = "deletion_memory page_size", has_snapshots = true, writers = 2 },
   { -- back-offs, rescans and other long timers
     operations = "delete merge query", events = "pull-end file-given-up merge-committed",
     faults = "refuse hostile hostile disk disk partition remove corrupt stop pause rotate drop firewall",
