@@ -74,6 +74,7 @@ local function draw_cluster(rng, drawn)
   end
   if drawn.theme.is_large or rng:chance(0.15) then
     cluster.files = { count = drawn.theme.is_large and rng:pick{ 10, 40, 40, 150, 1200 } or rng:int(1, 20), bytes = 100 }
+    if cluster.files.count > 40 then drawn.storage.latency = nil end -- Set-up allows a fixed time for each file.
   end
   if rng:chance(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
   if rng:chance(0.25) and not cluster.files then -- Set-up can register files only through a writer that leads.
