@@ -94,7 +94,7 @@ static void update_demand(struct sim_answers *answers, struct sim_rows *rows)
     /* Rows that are never registered have a measure of their own. Here they would hide all other missing rows. */
     enum sim_rows_demand demand =
         rows->is_overdue && rows->is_committed ? SIM_ROWS_DUE : SIM_ROWS_FRESH;
-    if (rows->promised_ns == 0 || rows->is_deleted || rows->is_undone ||
+    if (rows->promised_ns == 0 || rows->is_deleted || rows->is_undone || rows->is_untraceable ||
         !is_on_any_disk(world, rows, 0)) {
         demand = SIM_ROWS_EXEMPT;
     }

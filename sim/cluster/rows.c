@@ -44,16 +44,24 @@ void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
     }
 }
 
+void sim_rows_coincide(struct sim_version *version)
+{
+    for (size_t part = 0; part < version->part_count; part += 1) {
+        version->parts[part]->is_untraceable = true;
+    }
+    if (!sim_version_is_merge(version)) {
+        version->source_count = 0;
+    }
+}
+
 bool sim_version_is_stale(const struct sim_version *version, const struct sim_version *current)
 {
     bool is_stale = false;
     while (version != current && version->source_count > 0 && !sim_version_is_merge(version)) {
-        if (version->repeat_count > 0) {
-            return false; /* the same bytes may have been made from another version */
-        }
         version = version->sources[0];
         is_stale = is_stale || version->was_registered;
     }
+    /* Bytes that were flushed again may be those of a new file, which was not registered yet. */
     return is_stale && version != current && version->repeat_count == 0;
 }
 

@@ -54,10 +54,11 @@ enum sim_rows_demand {
 struct sim_rows {
     const struct sim_version **holders; /* oldest first */
     size_t holder_count;
-    bool is_accepted;  /* a node acknowledged the flush of the rows */
-    bool is_committed; /* some version that contains the rows was registered */
-    bool is_deleted;   /* the rows were deleted on purpose */
-    bool is_undone;    /* the rows' registration was rolled back and not repeated */
+    bool is_accepted;    /* a node acknowledged the flush of the rows */
+    bool is_committed;   /* some version that contains the rows was registered */
+    bool is_deleted;     /* the rows were deleted on purpose */
+    bool is_undone;      /* the rows' registration was rolled back and not repeated */
+    bool is_untraceable; /* see sim_rows_coincide */
     /* The true time at which the rows were first acknowledged or committed; 0 before that. */
     rp_time_ns promised_ns;
     /* The remaining members belong to answers.c. */
@@ -69,7 +70,7 @@ struct sim_rows {
 /* Returns true if the cluster must still have these rows. */
 static inline bool sim_rows_must_be_retained(const struct sim_rows *rows)
 {
-    return rows->is_committed && !rows->is_deleted && !rows->is_undone;
+    return rows->is_committed && !rows->is_deleted && !rows->is_undone && !rows->is_untraceable;
 }
 
 /* Returns true if the version is a rewrite that must not replace `current`, because it was derived from a different
@@ -82,6 +83,10 @@ bool sim_rows_are_shared(const struct sim_version *version);
 /* Gives the version its rows: those of its sources, or new ones if it has none. Call it once. */
 void sim_rows_begin(const struct rp_alloc *alloc, struct sim_version *version,
                     const struct sim_version *const *sources, size_t source_count);
+
+/* Records that an unrelated flush has produced the version's bytes under its path again, as happens with empty files.
+ * Nobody can tell the two apart, so the version's ancestry and rows are no longer judged. */
+void sim_rows_coincide(struct sim_version *version);
 
 /* Records that the version was registered in place of `replaced`, which may be NULL. Rows that the new version lacks
  * were replaced on purpose. */

@@ -168,6 +168,9 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
     if (known != NULL) { /* the same bytes under the same name again, maybe by somebody else */
         known->origin_pod = sim_pod_number(flushed->pod);
         known->repeat_count += 1;
+        if (known->key != flushed->key) {
+            sim_rows_coincide(known);
+        }
         known->flusher_bits |= UINT64_C(1) << (known->origin_pod % 64);
         record_writer_knowledge(known, flushed->pod);
         return 0;

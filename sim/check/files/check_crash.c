@@ -87,7 +87,8 @@ static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file 
            !sim_version_is_merge(source) && source->undoing.cause == SIM_LOSS_NONE) {
         source = source->sources[0];
     }
-    return shown != source && source == file->version &&
+    /* The source's bytes may have been flushed again, and then replace the rewrite. */
+    return shown != source && source == file->version && source->repeat_count == 0 &&
            shown->origin_pod == sim_pod_number(pod->pod);
 }
 
