@@ -135,7 +135,7 @@ size_t rp_puller_waiting_count(const struct rp_puller *puller)
 static bool has_place_for_retry(const struct rp_puller *puller)
 {
     uint32_t retry_count = 0;
-    for (uint32_t i = 0; i < puller->worker_count; i += 1) {
+    for (uint32_t i = 0; i < puller->busy_end; i += 1) {
         const struct job *job = puller->workers[i].job;
         retry_count += job != NULL && job->is_retry;
     }
@@ -163,6 +163,7 @@ static void take_job(struct rp_puller *puller, uint32_t index, struct job *job, 
     worker->abandonment = ABANDON_NOT;
     worker->has_begin = true;
     puller->busy_count += 1;
+    puller->busy_end = index < puller->busy_end ? puller->busy_end : index + 1;
     begin_attempt(puller, worker, now_ns);
 }
 
@@ -173,10 +174,14 @@ void rp_puller_employ(struct rp_puller *puller, rp_time_ns now_ns)
     }
     for (uint32_t i = 0; i < puller->worker_count && puller->busy_count < puller->worker_count;
          i += 1) {
-        struct job *job = puller->workers[i].state == WORKER_IDLE ? next_job(puller, now_ns) : NULL;
-        if (job != NULL) {
-            take_job(puller, i, job, now_ns);
+        if (puller->workers[i].state != WORKER_IDLE) {
+            continue;
         }
+        struct job *job = next_job(puller, now_ns);
+        if (job == NULL) {
+            break;
+        }
+        take_job(puller, i, job, now_ns);
     }
     rp_puller_note_room(puller, now_ns);
 }
@@ -198,6 +203,9 @@ static void dismiss(struct rp_puller *puller, struct worker *worker)
     worker->has_action = worker->has_cancel = worker->has_begin = false;
     rp_arena_reset(&worker->arena);
     puller->busy_count -= 1;
+    while (puller->busy_end > 0 && puller->workers[puller->busy_end - 1].job == NULL) {
+        puller->busy_end -= 1;
+    }
 }
 
 static void end_worker(struct rp_puller *puller, struct worker *worker,
@@ -592,7 +600,7 @@ bool rp_puller_may_publish(const struct rp_puller *puller, uint32_t index,
 rp_time_ns rp_puller_deadline(const struct rp_puller *puller)
 {
     rp_time_ns earliest = puller->rescan_deadline_ns;
-    for (uint32_t i = 0; i < puller->worker_count; i += 1) {
+    for (uint32_t i = 0; i < puller->busy_end; i += 1) {
         if (puller->workers[i].deadline_ns < earliest) {
             earliest = puller->workers[i].deadline_ns;
         }
@@ -616,7 +624,7 @@ static void on_backoff_over(struct rp_puller *puller, struct worker *worker, rp_
 
 void rp_puller_tick(struct rp_puller *puller, rp_time_ns now_ns)
 {
-    for (uint32_t i = 0; i < puller->worker_count; i += 1) {
+    for (uint32_t i = 0; i < puller->busy_end; i += 1) {
         struct worker *worker = &puller->workers[i];
         if (worker->deadline_ns > now_ns) {
             continue;
