@@ -237,13 +237,24 @@ static bool is_of_object(const struct record *record, const struct rp_store_stat
     return record->identity == stat->identity && record->mtime_unix_ns == stat->mtime_unix_ns;
 }
 
+/* The question may have been about another version than the one on the disk. The record of that one stays true. */
+static enum rp_presence_verdict judge_absent(struct rp_presence *presence, struct rp_view path,
+                                             const struct rp_store_stat *stat)
+{
+    const struct record *record = lookup(presence, path);
+    if (record != NULL &&
+        !(stat->is_present && is_of_object(record, stat) && is_right_size(record->entry, stat))) {
+        rp_presence_forget(presence, path);
+    }
+    return RP_PRESENCE_ABSENT;
+}
+
 static enum rp_presence_verdict judge_content(struct rp_presence *presence,
                                               const struct rp_file_entry *entry,
                                               const struct rp_store_stat *stat)
 {
     if (!stat->is_present || !is_right_size(entry, stat)) {
-        rp_presence_forget(presence, entry->path);
-        return RP_PRESENCE_ABSENT;
+        return judge_absent(presence, entry->path, stat);
     }
     const struct record *record = lookup_next(presence, entry->path);
     bool is_known =
@@ -301,8 +312,7 @@ enum rp_presence_verdict rp_presence_hashed(struct rp_presence *presence,
         return RP_PRESENCE_ABSENT;
     }
     if (!stat->is_present || !is_right_size(entry, stat)) {
-        rp_presence_forget(presence, entry->path);
-        return RP_PRESENCE_ABSENT;
+        return judge_absent(presence, entry->path, stat);
     }
     if (!rp_view_equal(sha256_hex, entry->sha256)) {
         rp_presence_forget(presence, entry->path);

@@ -78,6 +78,21 @@ TEST(verdict_is_kept_while_the_object_is_the_same)
     teardown();
 }
 
+/* A starting node asks for the versions that old notes name. If it forgot the version that it has verified, it would
+ * count that file as missing, and nothing would check it again. */
+TEST(question_about_another_version_keeps_the_verdict)
+{
+    setup(RP_RELEASE_CURRENT);
+    struct rp_file_entry entry = make_entry("db/a", "h1", 10), noted = make_entry("db/a", "h2", 20);
+    struct rp_store_stat stat = make_stat(10, 7, 70), truncated = make_stat(5, 7, 70);
+    rp_presence_verified(presence, &entry, &stat);
+    ck_assert_int_eq(rp_presence_judge(presence, &noted, &stat), RP_PRESENCE_ABSENT);
+    ck_assert(rp_presence_holds(presence, &entry));
+    ck_assert_int_eq(rp_presence_judge(presence, &noted, &truncated), RP_PRESENCE_ABSENT);
+    ck_assert(!rp_presence_holds(presence, &entry));
+    teardown();
+}
+
 /* Wrong bytes of the right size are damage, and whatever was known is forgotten. */
 TEST(wrong_bytes_are_damage)
 {
