@@ -10,6 +10,7 @@ struct query_state {
     bool is_due;          /* query the node before its next step */
     uint64_t ready_index; /* the applied index when the node first became ready */
     uint32_t damage_rank; /* the number of damaged files recorded for the pod by that time */
+    struct check_marks unverified; /* 1: the node's last look at the path did not find the file */
 };
 
 struct missing_count_bounds {
@@ -43,14 +44,16 @@ static bool is_intact_and_not_queued(struct check_pod *pod, const struct sim_ver
 
 /* Returns true if the node must have a copy of this merge source to read in place of the merge output. That is not
  * certain for a source merged before catch-up ended, which catch-up skips, nor after disk damage, when the node may
- * have dropped the source in favour of a merge output that is now gone. */
+ * have dropped the source in favour of a merge output that is now gone. Nor does it rely on a copy that it could not
+ * read. */
 static bool must_have_merge_source(struct check_pod *pod, const struct sim_version *source)
 {
     const struct query_state *query_state = pod->process_state[CHECK_QUERY];
     const struct rp_file_entry *replaced =
         rp_manifest_replaced(check_manifest_of(pod), source->path);
     return replaced != NULL && replaced->lsn > query_state->ready_index &&
-           pod->damage_rank == query_state->damage_rank;
+           pod->damage_rank == query_state->damage_rank &&
+           check_marks_get(pod, &query_state->unverified, source->path) == 0;
 }
 
 /* behaviour.md 12.1: queries read the rows from the file itself, or from all files that were merged into it. */
@@ -198,6 +201,15 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+static void on_verdict(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct query_state *query_state = pod->process_state[CHECK_QUERY];
+    const bool is_unverified = seen->kind == RP_SEE_ABSENT || seen->error != 0;
+    if (check_marks_get(pod, &query_state->unverified, seen->path) != is_unverified) {
+        check_marks_set(pod, &query_state->unverified, seen->path, is_unverified);
+    }
+}
+
 static void on_idle(struct check_pod *pod, struct check_idle *idle)
 {
     (void)idle;
@@ -208,6 +220,9 @@ const struct checker checker_query = {
     .process_bytes = sizeof(struct query_state),
     .on[RP_SEE_WALK_END] = on_catchup_walk_end,
     .on[RP_SEE_READY] = on_ready,
+    .on[RP_SEE_ABSENT] = on_verdict,
+    .on[RP_SEE_PRESENT] = on_verdict,
+    .on[RP_SEE_PUBLISHED] = on_verdict,
     .idle = on_idle,
     .step = on_step,
     .query = on_query,
