@@ -8,6 +8,7 @@
 #ifndef REPLISIM_SIM_SCRIPT_ATTACKER_SCRIPT_ATTACKER_H
 #define REPLISIM_SIM_SCRIPT_ATTACKER_SCRIPT_ATTACKER_H
 
+#include "protocol/base/table.h"
 #include "sim/attack/attacker.h"
 #include "sim/consensus/consensus_raft.h"
 #include "sim/net/net.h"
@@ -51,7 +52,7 @@ struct script_attacker {
     bool is_blind; /* what passes is encrypted */
     sim_site left, right;
     struct sim_net_tap tap;
-    struct script_stream *streams;   /* owned: one a direction of a connection */
+    struct rp_table streams; /* owned: a struct script_stream for each direction of a connection */
     struct script_rule *rules;       /* in Lua's memory; in order of the calls */
     struct script_capture *captures; /* on coroutines' stacks */
 };

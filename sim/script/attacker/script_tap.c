@@ -28,9 +28,7 @@ enum stream_mode {
 
 /* One direction of a connection. */
 struct script_stream {
-    struct script_stream *next;
-    uint64_t connection;
-    bool is_from_dialer;
+    uint64_t key; /* the connection and the direction */
     enum stream_mode mode;
     struct rp_buffer partial; /* the beginning of a frame */
     bool is_withheld;         /* and it was not passed on */
@@ -38,52 +36,49 @@ struct script_stream {
 
 /* ---- Streams -------------------------------------------------------------------------------------- */
 
-static void stream_free(struct script_stream *stream)
+static void stream_forget(struct script_attacker *attacker, struct script_stream *stream)
 {
-    rp_buffer_clear(&stream->partial);
-    free(stream);
+    if (stream != NULL) {
+        (void)rp_table_remove(&attacker->streams, rp_view_make(&stream->key, sizeof stream->key));
+        rp_buffer_clear(&stream->partial);
+        free(stream);
+    }
 }
 
-static struct script_stream **stream_find(struct script_attacker *attacker,
-                                          const struct sim_net_passage *passage)
+static uint64_t key_of(const struct sim_net_passage *passage)
 {
-    struct script_stream **link = &attacker->streams;
-    while (*link != NULL && ((*link)->connection != passage->connection ||
-                             (*link)->is_from_dialer != passage->is_from_dialer)) {
-        link = &(*link)->next;
-    }
-    return link;
+    return 2 * passage->connection + passage->is_from_dialer;
+}
+
+static struct script_stream *stream_find(const struct script_attacker *attacker,
+                                         const struct sim_net_passage *passage)
+{
+    const uint64_t key = key_of(passage);
+    return rp_table_get(&attacker->streams, rp_view_make(&key, sizeof key));
 }
 
 static void forget_oldest(struct script_attacker *attacker)
 {
-    size_t count = 0;
-    struct script_stream **link = &attacker->streams;
-    while (*link != NULL && count < STREAM_COUNT_MAX) {
-        link = &(*link)->next;
-        count += 1;
-    }
-    if (*link != NULL) {
-        stream_free(*link); /* the last of the list: one was added at its front */
-        *link = NULL;
-    }
+    size_t cursor = 0;
+    stream_forget(attacker, rp_table_next(&attacker->streams, &cursor));
 }
 
 static struct script_stream *stream_of(struct script_attacker *attacker,
                                        const struct sim_net_passage *passage)
 {
-    struct script_stream **link = stream_find(attacker, passage);
-    if (*link == NULL) {
-        struct script_stream *stream = sim_calloc(1, sizeof *stream);
-        stream->connection = passage->connection;
-        stream->is_from_dialer = passage->is_from_dialer;
-        rp_buffer_init(&stream->partial, sim_libc_alloc(), RP_FRAME_LENGTH_MAX + PREFIX_BYTES);
-        stream->next = attacker->streams;
-        attacker->streams = stream;
-        forget_oldest(attacker);
+    struct script_stream *stream = stream_find(attacker, passage);
+    if (stream != NULL) {
         return stream;
     }
-    return *link;
+    if (rp_table_count(&attacker->streams) == STREAM_COUNT_MAX) {
+        forget_oldest(attacker);
+    }
+    stream = sim_calloc(1, sizeof *stream);
+    stream->key = key_of(passage);
+    rp_buffer_init(&stream->partial, sim_libc_alloc(), RP_FRAME_LENGTH_MAX + PREFIX_BYTES);
+    sim_must_succeed(rp_table_put(&attacker->streams,
+                                  rp_view_make(&stream->key, sizeof stream->key), stream, NULL));
+    return stream;
 }
 
 static size_t frame_length(const uint8_t *bytes)
@@ -310,7 +305,7 @@ static void replace(struct rp_chunk *chunk, struct rp_view bytes)
 static bool is_taken_up(struct script_attacker *attacker, const struct sim_net_passage *passage,
                         struct rp_view bytes)
 {
-    return passage->offset_bytes == 0 || *stream_find(attacker, passage) != NULL ||
+    return passage->offset_bytes == 0 || stream_find(attacker, passage) != NULL ||
            (bytes.length_bytes >= HEADER_BYTES && is_frame_begin(bytes));
 }
 
@@ -327,12 +322,7 @@ static void see_passage(void *context, const struct sim_net_passage *passage,
         return;
     }
     if (passage->is_end) {
-        struct script_stream **link = stream_find(attacker, passage);
-        struct script_stream *stream = *link;
-        if (stream != NULL) {
-            *link = stream->next;
-            stream_free(stream);
-        }
+        stream_forget(attacker, stream_find(attacker, passage));
         return;
     }
     if (bytes.length_bytes == 0 || !is_taken_up(attacker, passage, bytes)) {
@@ -353,6 +343,7 @@ static void see_passage(void *context, const struct sim_net_passage *passage,
 
 void script_tap_begin(struct script_attacker *attacker)
 {
+    rp_table_init(&attacker->streams, sim_libc_alloc());
     if (attacker->is_blind) {
         return; /* nothing intelligible passes: captures wait for ever, rules meet nothing */
     }
@@ -370,9 +361,8 @@ void script_tap_end(struct script_attacker *attacker)
         attacker->is_tapped = false;
         sim_net_untap(sim_world_net(attacker->script->world), &attacker->tap);
     }
-    while (attacker->streams != NULL) {
-        struct script_stream *stream = attacker->streams;
-        attacker->streams = stream->next;
-        stream_free(stream);
+    while (rp_table_count(&attacker->streams) > 0) {
+        forget_oldest(attacker);
     }
+    rp_table_clear(&attacker->streams);
 }
