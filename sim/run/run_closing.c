@@ -107,12 +107,16 @@ struct rest {
     rp_time_ns since_ns;   /* when it became quiet */
 };
 
+static bool is_liveness_tolerated(const struct sim_run *run)
+{
+    const bool has_arc = (run->result.releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
+    return has_arc && run->worlds[0]->spec.is_judging_current_only;
+}
+
 /* Arc's nodes may never converge. A scenario that accepts this waits for two minutes at most. */
 static rp_time_ns longest_wait_ns(const struct sim_run *run)
 {
-    const bool has_arc = (run->result.releases & ~(1U << RP_RELEASE_CURRENT)) != 0;
-    return has_arc && run->worlds[0]->spec.is_judging_current_only ? 2 * RP_RESCAN_FIRST_NS
-                                                                   : REST_BOUND_NS;
+    return is_liveness_tolerated(run) ? 2 * RP_RESCAN_FIRST_NS : REST_BOUND_NS;
 }
 
 static struct rest begin_rest(struct sim_run *run)
@@ -248,7 +252,8 @@ static bool is_back(struct sim_world *world, struct sim_pod *pod)
 static void wait_for_back(struct sim_world *world, struct sim_pod *const *pods, size_t count)
 {
     struct sim_run *run = world->run;
-    rp_time_ns bound_ns = sim_run_now(run) + 5 * 60 * RP_NS_PER_S;
+    rp_time_ns bound_ns =
+        sim_run_now(run) + (is_liveness_tolerated(run) ? 30 : 5 * 60) * RP_NS_PER_S;
     while (sim_run_now(run) < bound_ns) {
         size_t back = 0;
         for (size_t row = 0; row < count; row += 1) {
