@@ -101,7 +101,7 @@ struct rp_node {
     /* Pulls: ends the pull of a stand-in whose copy is about to be removed. */
     void (*drop_pull)(struct rp_node *node, struct rp_view path);
     /* Pulls: for lack of space all partial downloads go. */
-    void (*drop_partials)(struct rp_node *node);
+    void (*drop_partials)(struct rp_node *node, uint64_t needed_bytes);
     size_t freeing_count; /* partial downloads that are being removed */
     /* Catch-up: looks for missing files from an event of its own. */
     void (*rescan)(struct rp_node *node);

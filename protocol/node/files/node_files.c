@@ -146,12 +146,12 @@ void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view
     NODE_STORE(remove, call, done, path);
 }
 
-bool node_file_make_room(struct rp_node *node, int error)
+bool node_file_make_room(struct rp_node *node, int error, uint64_t needed_bytes)
 {
     if (error != RP_ERR_NO_SPACE) {
         return false;
     }
-    node->drop_partials(node);
+    node->drop_partials(node, needed_bytes);
     return node->freeing_count > 0;
 }
 

@@ -55,9 +55,10 @@ const struct rp_file_entry *node_file_next_stand_in(const struct rp_node *node,
 void node_file_remove(struct node_call *call, node_done_fn *done, struct rp_view path,
                       const char *why);
 
-/* Handles a failed store call: if space ran out, removes all partial downloads. Returns true if a retry is
- * worthwhile once they are gone; node_flush_room_made then notifies the flushes. */
-bool node_file_make_room(struct rp_node *node, int error);
+/* Handles a failed store call: if space ran out, removes partial downloads. Those of running pulls go only if
+ * that frees `needed_bytes`. Returns true if a retry is worthwhile once they are gone; node_flush_room_made then
+ * notifies the flushes. */
+bool node_file_make_room(struct rp_node *node, int error, uint64_t needed_bytes);
 
 /* Returns true if the manifest is known to be at least as new as the start of this process. */
 bool node_is_manifest_current(const struct rp_node *node);

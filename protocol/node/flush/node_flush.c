@@ -135,7 +135,7 @@ static void on_discarded(void *owner, int error)
 static void ask_for_room(void *owner, int error)
 {
     struct node_flush *flush = owner;
-    if (node_file_make_room(flush->node, error)) {
+    if (node_file_make_room(flush->node, error, flush->request->size_bytes - flush->offset_bytes)) {
         flush->is_room_coming = !flush->has_asked_room;
         flush->has_asked_room = true;
     }
@@ -149,10 +149,10 @@ static void give_up(struct node_flush *flush, int error)
     flush->chunk = (struct rp_chunk){0};
     rp_registrar_unreserve(node->flushes->registrar, flush->reservation);
     flush->reservation = NULL;
-    flush->offset_bytes = 0;
     flush->writer = 0;
     flush->error = error;
     ask_for_room(flush, error);
+    flush->offset_bytes = 0;
     if (writer == 0 || node->is_dead) {
         end_try(flush);
         return;
@@ -601,7 +601,7 @@ bool rp_node_write_failed(struct rp_node *node, int error, uint64_t size_bytes)
 {
     node->has_store_error = true;
     node->refused_bytes = error == RP_ERR_NO_SPACE ? size_bytes : 0;
-    return node_file_make_room(node, error);
+    return node_file_make_room(node, error, size_bytes);
 }
 
 static bool is_newer(const struct rp_node *node, struct rp_view path)

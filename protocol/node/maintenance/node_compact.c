@@ -168,7 +168,7 @@ static void go_on(struct node_job *job)
 static void ask_for_room(void *owner, int error)
 {
     struct node_job *job = owner;
-    if (node_file_make_room(job->compaction->node, error)) {
+    if (node_file_make_room(job->compaction->node, error, job->request->size_bytes)) {
         job->is_room_coming = !job->has_asked_room;
         job->has_asked_room = true;
     }

@@ -51,17 +51,22 @@ static struct node_partial *unlink_partial(struct node_partial **link)
 
 /* ---- Going ------------------------------------------------------------------------------------- */
 
+void node_partial_freed(struct rp_node *node)
+{
+    RP_ASSERT(node->freeing_count > 0);
+    node->freeing_count -= 1;
+    if (node->freeing_count == 0) {
+        node_flush_room_made(node);
+    }
+}
+
 static void on_discarded(void *owner, int error)
 {
     (void)error; /* a staging object that could not go is the store's to tidy */
     struct node_partial *partial = owner;
     struct rp_node *node = partial->node;
     node_partial_free(partial);
-    RP_ASSERT(node->freeing_count > 0);
-    node->freeing_count -= 1;
-    if (node->freeing_count == 0) {
-        node_flush_room_made(node);
-    }
+    node_partial_freed(node);
 }
 
 static void discard(struct node_partial *partial)
@@ -103,6 +108,36 @@ void node_partial_drop_all(struct rp_node *node)
 {
     while (node->pulls->partials != NULL) {
         discard(unlink_partial(&node->pulls->partials));
+    }
+}
+
+/* Running pulls keep their bytes if the flush would not fit anyway, or repeated flushes would starve them. */
+void node_partial_make_room(struct rp_node *node, uint64_t needed_bytes)
+{
+    struct node_pulls *pulls = node->pulls;
+    uint64_t staged_bytes = 0;
+    for (const struct node_partial *kept = pulls->partials; kept != NULL; kept = kept->next) {
+        staged_bytes += kept->progress.kept_bytes;
+    }
+    const bool do_kept_suffice = staged_bytes >= needed_bytes && pulls->partials != NULL;
+    for (uint32_t row = 0; row < pulls->worker_count; row += 1) {
+        staged_bytes += pulls->workers[row].sink.size_bytes;
+    }
+    node_partial_drop_all(node);
+    if (do_kept_suffice || staged_bytes < needed_bytes || node->is_dead ||
+        node->traits->staging != RP_STAGING_PRIVATE) {
+        return;
+    }
+    for (uint32_t row = 0; row < pulls->worker_count; row += 1) {
+        struct node_worker *worker = &pulls->workers[row];
+        if (!node_sink_holds(&worker->sink)) {
+            continue;
+        }
+        if (worker->state == NODE_WORKER_FETCHING || worker->state == NODE_WORKER_ENDING) {
+            node_try_yield(worker);
+        } else if (!node_sink_is_busy(&worker->sink)) {
+            node_partial_leave(worker); /* The worker is between two tries. */
+        }
     }
 }
 

@@ -511,7 +511,7 @@ static int init_part(struct rp_node *node, void *state)
     node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
     node->pull_again = pull_again;
     node->drop_pull = drop_pull;
-    node->drop_partials = node_partial_drop_all;
+    node->drop_partials = node_partial_make_room;
     node_room_init(node);
     pulls->transfer = &NODE_TRANSFER_NETWORK;
     node_timer_init(&pulls->timer, on_puller_timer, node);

@@ -65,6 +65,7 @@ struct node_worker {
     enum rp_pull_try verdict;
     bool is_body_begun;
     bool is_cancelled;
+    bool is_yielding; /* see node_try_yield */
     bool has_run_out; /* set by the transfer: its time was over */
 
     struct rp_timer watch_timer; /* the peer has left or joined again: does it go on sending? */
@@ -138,6 +139,8 @@ bool node_try_is_unlisted(const struct rp_node *node, const struct rp_file_entry
 /* The puller's answer comes from here, soon or later. */
 void node_try_begin(struct node_worker *worker, const struct rp_pull_action *action);
 void node_try_cancel(struct node_worker *worker);
+/* Breaks the try off and discards what it has staged, because a flush needs the space. */
+void node_try_yield(struct node_worker *worker);
 /* The transfer is broken off unless bytes come within a second. */
 void node_try_watch(struct node_worker *worker);
 /* For the transfer: the end of a write into the staging. */
@@ -170,6 +173,10 @@ RP_MUST_USE bool node_partial_put(struct node_worker *worker, const struct rp_fi
 void node_partial_take(struct node_worker *worker);
 /* The pull is over: what the worker still has of it is removed. */
 void node_partial_leave(struct node_worker *worker);
+/* Implements node_file_make_room. */
+void node_partial_make_room(struct rp_node *node, uint64_t needed_bytes);
+/* Reports the end of a removal that counts in node->freeing_count. */
+void node_partial_freed(struct rp_node *node);
 /* This version is here, however it came. */
 void node_partial_forget(struct rp_node *node, const struct rp_file_entry *entry);
 /* Drops versions that the manifest has lost. Not from within apply. */

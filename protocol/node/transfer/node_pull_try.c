@@ -16,6 +16,10 @@ static void answer(struct node_worker *worker, enum rp_pull_try result)
     bool is_cancelled = worker->is_cancelled && result != RP_TRY_UNFINISHED;
     rp_puller_fetched(node->pulls->puller, worker->index, is_cancelled ? RP_TRY_CANCELLED : result,
                       node_now(node));
+    if (worker->is_yielding) {
+        worker->is_yielding = false;
+        node_partial_freed(node);
+    }
     node_settle(node);
 }
 
@@ -122,7 +126,7 @@ static bool keeps_former(struct node_worker *worker)
  * is. */
 static bool keeps_staged(struct node_worker *worker)
 {
-    if (worker->resume != RP_RESUME_SAME_PEER || worker->node->is_dead ||
+    if (worker->resume != RP_RESUME_SAME_PEER || worker->node->is_dead || worker->is_yielding ||
         worker->verdict == RP_TRY_OBSOLETE || worker->verdict == RP_TRY_CHECKSUM_MISMATCH) {
         return false;
     }
@@ -163,6 +167,18 @@ static void fail(struct node_worker *worker, enum rp_pull_try verdict)
 {
     worker->verdict = verdict;
     end_try(worker);
+}
+
+void node_try_yield(struct node_worker *worker)
+{
+    if (worker->is_yielding) {
+        return;
+    }
+    worker->is_yielding = true;
+    worker->node->freeing_count += 1;
+    if (worker->state == NODE_WORKER_FETCHING) {
+        node_fetch_break(&worker->fetch);
+    }
 }
 
 /* ---- Publishing ---------------------------------------------------------------------------------- */
