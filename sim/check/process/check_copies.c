@@ -23,18 +23,39 @@ static bool release_hands_over_files(const struct check_pod *pod)
     return check_traits(pod)->stop_order == RP_STOP_DRAINS_FIRST;
 }
 
-/* behaviour.md 1.8: no query reads the output of a merge before it is in force, so it is not a copy of its rows. */
-static bool is_waiting_output(const struct check_pod *pod, const struct sim_version *version)
+/* Returns true if a rewrite has replaced the version. */
+static bool is_rewritten(const struct check_pod *pod, const struct sim_version *version)
 {
-    return sim_version_is_merge(version) && !version->was_registered &&
-           release_hands_over_files(pod);
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
+    const struct sim_version *later = file == NULL ? NULL : file->version;
+    if (later == version || (later != NULL && later->undoing.cause != SIM_LOSS_NONE)) {
+        return false;
+    }
+    const struct sim_rows *rows = version->parts[0];
+    for (size_t row = rows->holder_count - 1; rows->holders[row] != version; row -= 1) {
+        later = rows->holders[row];
+        if (later->was_registered && !later->was_undone &&
+            rp_view_equal(later->path, version->path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* In `current`, no pull can restore committed rows from the output of a merge that is not in force yet, or from a version
+ * that a rewrite has replaced. */
+static bool counts_as_copy(const struct check_pod *pod, const struct sim_version *version)
+{
+    return !release_hands_over_files(pod) ||
+           !((sim_version_is_merge(version) && !version->was_registered) ||
+             is_rewritten(pod, version));
 }
 
 static bool disk_has_rows(struct check_pod *pod, const struct sim_rows *rows)
 {
     size_t row = 0;
-    while (row < rows->holder_count && (is_waiting_output(pod, rows->holders[row]) ||
-                                        !disk_has_version(pod, rows->holders[row]))) {
+    while (row < rows->holder_count && !(disk_has_version(pod, rows->holders[row]) &&
+                                         counts_as_copy(pod, rows->holders[row]))) {
         row += 1;
     }
     return row < rows->holder_count;
@@ -449,7 +470,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     const bool is_source = file != NULL && file->version == version && !file->is_registered &&
                            file->departure == SIM_MERGED;
-    if (version == NULL || is_waiting_output(pod, version) ||
+    if (version == NULL || !counts_as_copy(pod, version) ||
         (is_source && check_delete_is_forgotten(pod, file))) {
         return;
     }
