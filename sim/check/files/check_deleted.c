@@ -77,11 +77,17 @@ static void on_registered(struct check_pod *pod, const struct rp_observation *se
     }
 }
 
-/* Reconciliation deletes the entry of a file that seems lost, which is welcome back. */
+/* Reconciliation deletes the entry of a file that seems lost, which is welcome back. A snapshot also reports files that
+ * have left earlier, or that a forced cluster never had. */
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct sim_truth_file *file = committed_file(pod, seen);
-    if (file != NULL && file->version != NULL && file->departure != SIM_TIDIED_AWAY) {
+    if (file == NULL || file->version == NULL || file->departure == SIM_TIDIED_AWAY ||
+        file->departure == SIM_UNDONE) {
+        return;
+    }
+    const struct departure *known = find_departure(pod, file->version);
+    if (known == NULL || known->count == 0 || known->index <= file->lsn) {
         record_departure(pod, file->version, seen->value);
     }
 }

@@ -259,6 +259,27 @@ static void on_disk_moved(struct check_pod *from, struct check_pod *to)
     }
 }
 
+/* A restored disk has the flushes again that its log does not show as registered. The node may keep them. */
+static void on_disk_restored(struct check_pod *pod)
+{
+    struct sim_pod_log log = {0};
+    struct rp_view path = rp_view_make(NULL, 0);
+    (void)sim_pod_log(pod->pod, &log);
+    while (sim_store_names(sim_pod_store(pod->pod), path, &path, 1) == 1) {
+        const struct sim_version *version = CHECK_SHOWN(pod, path, check_stored(pod, path));
+        if (version != NULL && (!version->was_registered || version->lsn > log.last_index)) {
+            struct flush *flush = sim_allocate(pod->checks->alloc, sizeof *flush);
+            *flush = (struct flush){.path = version->path,
+                                    .by = pod,
+                                    .next = *overtaken_by_others(pod),
+                                    .release = sim_pod_release(pod->pod),
+                                    .is_waived = true};
+            memcpy(flush->sha256, version->sha256.bytes, RP_SHA256_HEX);
+            *overtaken_by_others(pod) = flush;
+        }
+    }
+}
+
 /* ---- At rest ------------------------------------------------------------------------------------ */
 
 static bool is_in_truth(struct sim_checks *checks, const struct flush *flush)
@@ -302,4 +323,5 @@ const struct checker checker_flush = {
     .process_ends = life_ends,
     .idle_all = rest_all,
     .disk_moved = on_disk_moved,
+    .disk_restored = on_disk_restored,
 };
