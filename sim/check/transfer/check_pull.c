@@ -329,8 +329,13 @@ static bool is_too_late(struct check_pod *pod, const struct check_pull *pull)
     if (pull->is_retry && pod->process.taken_ns > due_ns) {
         due_ns = pod->process.taken_ns;
     }
-    return !is_held_up && !pod->process.is_stopping &&
-           now_ns > due_ns + pull->look_took_ns + LATE_NS;
+    /* A look that times out has no verdict, and the attempt follows at once. */
+    rp_time_ns look_ns = pull->look_took_ns;
+    if (look_ns == 0 && pull->look_began_ns != 0 &&
+        now_ns - pull->look_began_ns >= pod->config->replication_fetch_timeout_ns) {
+        look_ns = now_ns - pull->look_began_ns;
+    }
+    return !is_held_up && !pod->process.is_stopping && now_ns > due_ns + look_ns + LATE_NS;
 }
 
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
