@@ -417,6 +417,13 @@ bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_vie
     return is_repetition;
 }
 
+/* Returns true if the operation deletes one version of a path, and is not part of a merge. */
+static bool is_deletion_of_version(const struct rp_command_operation *operation)
+{
+    return operation->entry == NULL && operation->sha256.length_bytes != 0 &&
+           operation->replaced_by.length_bytes == 0 && !operation->takes_back;
+}
+
 enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *manifest,
                                                   struct rp_view bytes)
 {
@@ -430,6 +437,14 @@ enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *mani
         only->lineage.hashes.length_bytes != 0) {
         bool is_stale = rp_state_is_overtaken(manifest->state, only->entry->path, &only->lineage);
         verdict = is_stale ? RP_REWRITE_STALE : RP_REWRITE_CURRENT;
+    }
+    for (size_t i = 0; i < command->operation_count && verdict != RP_REWRITE_STALE; i++) {
+        const struct rp_command_operation *operation = &command->operations[i];
+        if (is_deletion_of_version(operation)) {
+            const struct rp_file_entry *entry = rp_manifest_file(manifest, operation->path);
+            bool is_current = entry != NULL && rp_view_equal(entry->sha256, operation->sha256);
+            verdict = is_current ? RP_REWRITE_CURRENT : RP_REWRITE_STALE;
+        }
     }
     rp_command_release(command);
     return verdict;

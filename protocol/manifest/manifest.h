@@ -133,7 +133,8 @@ bool rp_manifest_has_request(const struct rp_manifest *manifest, uint64_t reques
 /* Returns true if the command has taken effect before: all of its registrations, or the signed request that it carries
  * out. Returns false for other commands. */
 bool rp_manifest_is_repetition(const struct rp_manifest *manifest, struct rp_view command);
-/* Returns whether the command is a single rewrite, and if so whether the manifest would refuse it now. */
+/* Returns whether the command is a single rewrite or deletes particular versions, and if so whether the manifest would
+ * refuse it now. */
 enum rp_rewrite_verdict { RP_REWRITE_NONE, RP_REWRITE_CURRENT, RP_REWRITE_STALE };
 enum rp_rewrite_verdict rp_manifest_judge_rewrite(const struct rp_manifest *manifest,
                                                   struct rp_view command);

@@ -209,6 +209,10 @@ static int encode(struct node_reconcile *reconcile, const struct rp_reconcile_ac
         operations[row].type = RP_CMD_DELETE_FILE;
         operations[row].delete_path = action->entries[row]->path;
         operations[row].delete_reason = rp_view_text(RP_RECONCILE_REASON);
+        if (rp_manifest_knows_merges(reconcile->node->manifest)) {
+            /* Another writer may register a new version before this command is applied. */
+            operations[row].delete_sha256 = action->entries[row]->sha256;
+        }
     }
     rp_buffer_reset(&reconcile->command);
     int error = rp_command_encode_batch(&reconcile->command, operations, action->entry_count);

@@ -19,6 +19,12 @@ struct dropped {
     uint64_t lsn;
 };
 
+/* The version of a path whose entry a reconciliation last decided to delete. The cluster's state is a table of them. */
+struct orphan {
+    struct rp_view path;
+    const struct sim_version *version;
+};
+
 /* State for a life of a pod: the run of anti-entropy. */
 struct run {
     bool is_running, is_act, is_listed, is_manifest_swept;
@@ -153,6 +159,30 @@ static void note_dropped(struct check_pod *pod, struct rp_view path)
     dropped->lsn = committed_lsn(pod, path);
 }
 
+static void note_orphan(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct orphan *orphan = check_record(pod->checks->state[CHECK_RECONCILE], pod->checks->alloc,
+                                         seen->path, sizeof *orphan);
+    orphan->version = CHECK_VERSION(pod, seen->path, seen->sha256);
+}
+
+/* The path may get a new version while the deletion is on its way to the log. Older releases then delete that one. */
+static void on_file_deleted(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct rp_table *orphans = pod->checks->state[CHECK_RECONCILE];
+    const struct orphan *orphan =
+        rp_table_count(orphans) == 0 ? NULL : rp_table_get(orphans, seen->path);
+    if (orphan == NULL || pod->checks->releases != 1U << RP_RELEASE_CURRENT ||
+        !sim_truth_is_from(CHECK_TRUTH(pod), pod->pod) ||
+        seen->value != sim_truth_last_index(CHECK_TRUTH(pod))) {
+        return;
+    }
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
+    if (file->departure == SIM_TIDIED_AWAY && file->version != orphan->version) {
+        VIOLATE(pod, "applied/other", "in another version than the orphan", seen);
+    }
+}
+
 /* The manifest sweep is complete when its deletions are committed, whatever the node says. */
 static bool are_all_dropped(struct check_pod *pod)
 {
@@ -176,6 +206,7 @@ static void on_delete(struct check_pod *pod, const struct rp_observation *seen)
     if (seen->value == RP_RECONCILE_ENTRY) {
         check_entry_gone(pod, seen);
         note_dropped(pod, seen->path);
+        note_orphan(pod, seen);
     } else if (check_entry(pod, seen->path) != NULL) {
         VIOLATE(pod, "confirm/file", "from the disk though the manifest holds it", seen);
     } else if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
@@ -248,7 +279,9 @@ static void on_end(struct check_pod *pod, const struct rp_observation *seen)
 }
 
 const struct checker checker_reconcile = {
+    .cluster_bytes = sizeof(struct rp_table),
     .pod_bytes = sizeof(struct rp_table),
+    .on[RP_SEE_FILE_DELETED] = on_file_deleted,
     .process_bytes = sizeof(struct run),
     .on[RP_SEE_RECONCILE_BEGIN] = on_begin,
     .on[RP_SEE_RECONCILE_LISTED] = on_listed,
