@@ -53,7 +53,7 @@ struct node_flush_notes {
 
 /* A note is needed if the path is or may be in the manifest already, because the path alone then does not show which
  * version is on the disk. It is also needed if the path does not name the file's database and measurement, if the
- * file came in a signed control request, or if it could be mistaken for the copy of a deleted file. */
+ * file came in a signed control request, or if it could be mistaken for a merge's output or a deleted file. */
 bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_request *request)
 {
     struct rp_partition partition;
@@ -62,6 +62,7 @@ bool node_flush_needs_note(const struct rp_node *node, const struct rp_flush_req
             !node_recovery_can_find_flushes(node) ||
             !node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, request->path) ||
             node->file_facts[NODE_FILE_IS_FLUSHED](node, request->path) ||
+            node->file_facts[NODE_FILE_IS_OUTPUT](node, request->path) ||
             !rp_partition_parse_path(request->path, &partition) ||
             !rp_view_equal(partition.database, request->database) ||
             !rp_view_equal(partition.measurement, request->measurement) ||

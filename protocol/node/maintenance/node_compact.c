@@ -527,11 +527,13 @@ static void take_back_abandoned(struct node_compaction *compaction)
     } while (output != NULL);
 }
 
-/* Jobs of an earlier life wait until the manifest is known to be no older than this one. */
+/* Jobs of an earlier process wait until the manifest is current, and until the notes of flushes are read: a flush may
+ * have taken the name of an output. */
 static void look(struct node_compaction *compaction)
 {
     const struct rp_node *node = compaction->node;
-    bool is_current = node_is_manifest_current(node);
+    bool is_current = node_is_manifest_current(node) &&
+                      !node->file_facts[NODE_FILE_IS_UNLISTED](node, rp_view_make(NULL, 0));
     if (is_current && !compaction->is_stopping) {
         take_back_abandoned(compaction);
     }

@@ -84,7 +84,7 @@ static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file 
         content == NULL ? NULL : CHECK_SHOWN(pod, file->path, content);
     const struct sim_version *source = shown;
     while (source != NULL && source != file->version && source->source_count > 0 &&
-           !sim_version_is_merge(source) && source->undoing.cause == SIM_LOSS_NONE) {
+           !sim_version_is_merge(source) && !source->was_registered) {
         source = source->sources[0];
     }
     /* The source's bytes may have been flushed again, and then replace the rewrite. */
@@ -106,6 +106,14 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
         shows_rewrite_of(pod, file)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/rewrite",
                       "a pull replaces the rewrite of %.*s by the version that it was made of",
+                      CHECK_TEXT(seen->path));
+    }
+    /* While the process that made the flush runs, registers-all judges this. */
+    const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
+    if (shown != NULL && !rp_view_equal(shown->sha256, seen->sha256) &&
+        check_forgotten_is_owed(pod, shown) && !check_flush_is_owed(pod, seen->path)) {
+        check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/flush",
+                      "a pull replaces %.*s, which an earlier process flushed and never registered",
                       CHECK_TEXT(seen->path));
     }
 }

@@ -8,10 +8,11 @@
 /* The state for the cluster is a table of these, keyed by the address of the version. Most versions have none. */
 struct version_facts {
     struct rp_view key;
-    bool
-        is_in_doubt; /* a node has rightly reported that it cannot tell whether the version was deleted */
-    bool
-        is_early; /* it was flushed before the barrier, so its writer knew that the name might be in use */
+    /* A node has rightly reported that it cannot tell whether the version was deleted. */
+    bool is_in_doubt;
+    /* It was flushed before the barrier, so its writer knew that the name might be in use. */
+    bool is_early;
+    bool is_repetition; /* its writer has found that its request took effect before */
 };
 
 static struct version_facts *find_facts(struct check_pod *pod, const struct sim_version *version)
@@ -31,6 +32,9 @@ static struct version_facts *record_facts(struct check_pod *pod, const struct si
  * names. A flush must stay recoverable at least until the manifest forgets more than it had at that time. */
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
+    if (seen->error == RP_ERR_OVERTAKEN) {
+        record_facts(pod, CHECK_VERSION(pod, seen->path, seen->sha256))->is_repetition = true;
+    }
     if (seen->error != RP_ERR_FORGOTTEN) {
         return;
     }
@@ -57,7 +61,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     struct version_facts *facts = is_early ? record_facts(pod, version) : find_facts(pod, version);
     if (facts != NULL) {
-        facts->is_in_doubt = false;
+        facts->is_in_doubt = facts->is_repetition = false;
         facts->is_early = is_early;
     }
 }
@@ -83,6 +87,15 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
         return version != NULL;
     }
     return (facts == NULL || !facts->is_early) && has_lost_its_name(pod, version);
+}
+
+bool check_forgotten_is_owed(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct version_facts *facts = find_facts(pod, version);
+    return version != NULL && version->source_count == 0 && version->part_count == 1 &&
+           version->parts[0]->is_accepted && !version->was_registered &&
+           version->origin_pod == sim_pod_number(pod->pod) &&
+           (facts == NULL || !facts->is_repetition) && !check_forgotten_is_excused(pod, version);
 }
 
 /* ---- Removals and quiescence ---------------------------------------------------------------------- */

@@ -209,6 +209,33 @@ static void rewrite_undone_after_a_crash(struct sim_world *world)
     story_finish_pull(world, WRITER, file, 1);
 }
 
+static void flush_undone_after_a_crash(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_flush(world, "db/cpu/a")->version.parts[0]->is_accepted = true;
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    fake_apply(world, WRITER, 1, file);
+    story_first_attempt(world, WRITER, file);
+    story_try_peer(world, WRITER, file, "reader-1", 1, RP_FETCH_OK);
+    story_finish_pull(world, WRITER, file, 1);
+}
+
+/* The manifest has forgotten nothing, so the report excuses nothing. */
+static void flush_given_up_without_cause(struct sim_world *world)
+{
+    const struct fake_file *file = story_flush(world, "db/cpu/a");
+    story_crash(world, WRITER);
+    fake_life_begins(world, WRITER);
+    fake_see(world, WRITER,
+             &(struct rp_observation){.kind = RP_SEE_REGISTER_DONE,
+                                      .error = RP_ERR_FORGOTTEN,
+                                      .path = file->version.path,
+                                      .value = RP_REGISTER_REFUSED});
+    story_all_ready(world);
+    story_rest(world);
+}
+
 /* ---- What catch-up owes ----------------------------------------------------------------------- */
 
 /* Announced to a reader whose barrier has not passed. */
@@ -319,6 +346,8 @@ const struct bad_story bad_of_state[] = {
     {"stored by the word of the port", SIM_PROP_CRASH_DURABLE, stored_by_the_word_of_the_port},
     {"rewrite whose sync failed", SIM_PROP_CRASH_DURABLE, rewrite_whose_sync_failed},
     {"rewrite undone after a crash", SIM_PROP_NOTHING_FORGOTTEN, rewrite_undone_after_a_crash},
+    {"flush undone after a crash", SIM_PROP_NOTHING_FORGOTTEN, flush_undone_after_a_crash},
+    {"flush given up without cause", SIM_PROP_NOTHING_FORGOTTEN, flush_given_up_without_cause},
     {"announced and not owed", SIM_PROP_OUTCOME_ACCOUNTING, announced_and_not_owed},
     {"failure that is forgotten", SIM_PROP_OUTCOME_ACCOUNTING, failure_that_is_forgotten},
     {"deleted and still owed", SIM_PROP_OUTCOME_ACCOUNTING, deleted_and_still_owed},
