@@ -77,6 +77,23 @@ static bool stands_in(struct check_pod *pod, struct rp_view path)
            rp_manifest_stands_in_for(manifest, path, is_held, pod).length_bytes > 0;
 }
 
+/* Returns true if the file was merged into one that the pod lacks. Unlike stands_in, this needs no memory of deletions. */
+static bool is_source_of_missing_file(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    if (file->departure != SIM_MERGED || file->version == NULL) {
+        return false;
+    }
+    const struct sim_rows *rows = file->version->parts[0];
+    for (size_t row = rows->holder_count - 1; rows->holders[row] != file->version; row -= 1) {
+        const struct sim_truth_file *merged = CHECK_TRUE_FILE(pod, rows->holders[row]->path);
+        if (merged != NULL && merged->is_registered &&
+            !sim_truth_holds(CHECK_TRUTH(pod), pod->pod, merged)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
 {
     check_reached(pod, SIM_PROP_NO_RESURRECTION);
@@ -86,7 +103,8 @@ static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
         return; /* behind in its log: another property */
     }
     if (check_delete_is_forgotten(pod, file) &&
-        check_marks_get(pod, pod->process_state[CHECK_DELETE], file->path) == 0) {
+        (check_marks_get(pod, pod->process_state[CHECK_DELETE], file->path) == 0 ||
+         is_source_of_missing_file(pod, file))) {
         return;
     }
     if (sim_store_content(store, file->path) != NULL) {

@@ -49,6 +49,23 @@ static bool warn_if_merge_was_recovered(struct check_pod *pod, const struct sim_
     return false;
 }
 
+/* Returns true if a client has flushed a source again, with the same name and bytes, after it was merged. Those are new
+ * rows, but the simulator identifies a version by its path and hash. */
+static bool was_source_flushed_again(const struct sim_rows *rows)
+{
+    uint64_t repeated_lsn = 0;
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        const struct sim_version *holder = rows->holders[row];
+        if (sim_version_is_merge(holder) && holder->was_registered && holder->lsn < repeated_lsn) {
+            return true;
+        }
+        if (holder->repeat_count > 0 && holder->lsn > repeated_lsn) {
+            repeated_lsn = holder->lsn;
+        }
+    }
+    return false;
+}
+
 static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path,
                                       const struct sim_version *version)
 {
@@ -56,7 +73,8 @@ static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path
          part += 1) {
         const struct sim_rows *rows = version->parts[part];
         if (rows->holder_count > 1 && sim_rows_must_be_retained(rows) &&
-            sim_pod_read_count(pod->pod, rows) > 1 && !warn_if_merge_was_recovered(pod, rows)) {
+            sim_pod_read_count(pod->pod, rows) > 1 && !was_source_flushed_again(rows) &&
+            !warn_if_merge_was_recovered(pod, rows)) {
             check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "twice",
                           "%.*s is here beside a file with the same rows, which queries read twice",
                           CHECK_TEXT(path));

@@ -4,6 +4,7 @@
 #include "protocol/replication/fetch_client.h"
 #include "protocol/replication/puller.h"
 #include "protocol/wire/path.h"
+#include "sim/check/files/files.h"
 #include "sim/check/transfer/transfer.h"
 
 /* State for a life of a pod. */
@@ -163,7 +164,12 @@ static void check_wanted(struct check_pod *pod, const struct check_pull *pull, s
     if (check_traits(pod)->pull_membership != RP_PULL_MEMBERSHIP_HEARD) {
         return;
     }
-    /* behaviour.md 12.1: a pull of a merged source carries the index of the merge. */
+    /* behaviour.md 12.1: a pull of a merged source carries the index of the merge. No callback ends it when the
+     * manifest forgets that merge. */
+    const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
+    if (check_delete_is_forgotten(pod, file) && pull->lsn > file->lsn) {
+        return;
+    }
     const struct rp_file_entry *source = rp_manifest_replaced(check_manifest_of(pod), path);
     const struct rp_file_entry *entry =
         source != NULL && source->lsn == pull->lsn ? source : check_entry(pod, path);
