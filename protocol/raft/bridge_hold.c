@@ -23,6 +23,9 @@ int rp_bridge_load(struct raft_io *io, raft_term *term, raft_id *vote,
 
 enum rp_hold rp_bridge_hold(const struct rp_bridge *bridge)
 {
+    if (bridge->is_abandoned) {
+        return RP_HOLD_NONE; /* the node is gone, but the closing library may still send */
+    }
     const enum rp_hold hold =
         bridge->events.hold == NULL ? RP_HOLD_NONE : bridge->events.hold(bridge->events.context);
     return bridge->has_contact && hold != RP_HOLD_ISOLATED ? RP_HOLD_NONE : hold;
