@@ -364,5 +364,7 @@ void script_tap_end(struct script_attacker *attacker)
     while (rp_table_count(&attacker->streams) > 0) {
         forget_oldest(attacker);
     }
-    rp_table_clear(&attacker->streams);
+    if (attacker->is_on_path) { /* otherwise the table was never initialized */
+        rp_table_clear(&attacker->streams);
+    }
 }
