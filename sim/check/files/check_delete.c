@@ -132,7 +132,9 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
             rest->is_live || (pod->process.applied_index >= file->lsn &&
                               (pod->process.has_barrier ||
                                check_traits(pod)->local_deletes != RP_DELETES_RECHECKED));
-        if (file->departure != SIM_UNDONE && can_know &&
+        /* Without a leader, a new flush of the path cannot be registered or refused. */
+        bool is_reused = !rest->is_live && check_flush_is_here(pod, file->path);
+        if (file->departure != SIM_UNDONE && can_know && !is_reused &&
             now_ns - file->delete_ns > RP_DELETE_GRACE_NS + REMOVAL_NS) {
             check_gone(pod, file);
         }

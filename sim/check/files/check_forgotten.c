@@ -107,11 +107,21 @@ static bool are_rows_unregistered(const struct sim_rows *rows)
 
 /* Returns true if the version was undone, and the cluster's history has another version of its path or a deletion.
  * The disk does not show which is newer, so that history prevails (behaviour.md 15.5). */
-static bool is_undone_and_superseded(const struct check_pod *pod, const struct sim_version *version)
+static bool is_undone_and_superseded(struct check_pod *pod, const struct sim_version *version)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
-    return version->was_undone && file != NULL && file->version != version &&
-           (file->is_registered || file->departure != SIM_UNDONE);
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    return version->was_undone && file != NULL &&
+           ((file->version != version && (file->is_registered || file->departure != SIM_UNDONE)) ||
+            (manifest != NULL && rp_manifest_deletion(manifest, version->path) != 0));
+}
+
+/* A snapshot that lacks an undone version cannot be told from one that has forgotten its deletion. */
+static bool is_undone_and_seems_deleted(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    return version->was_undone && version->was_registered && manifest != NULL &&
+           rp_manifest_forgotten_index(manifest) >= version->lsn;
 }
 
 static void on_file_removed(struct check_pod *pod, struct rp_view path,
@@ -119,7 +129,8 @@ static void on_file_removed(struct check_pod *pod, struct rp_view path,
 {
     const struct sim_version *version = CHECK_SHOWN(pod, path, content);
     if (version != NULL && version->part_count == 1 && are_rows_unregistered(version->parts[0]) &&
-        !is_undone_and_superseded(pod, version) && !check_forgotten_is_excused(pod, version)) {
+        !is_undone_and_superseded(pod, version) && !is_undone_and_seems_deleted(pod, version) &&
+        !check_forgotten_is_excused(pod, version)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "vanished",
                       "the node removes %.*s, which was flushed and never registered",
                       CHECK_TEXT(path));
@@ -148,7 +159,7 @@ static bool are_rows_in_manifest(struct sim_checks *checks, const struct sim_row
 
 /* Returns true if the version's registration was undone and this pod cannot repeat it. A reader is not allowed to, and
  * only a path in the layout of the database shows what to register. The run's result lists the file as lost. */
-static bool is_undone_for_good(const struct check_pod *pod, const struct sim_version *version)
+static bool is_undone_for_good(struct check_pod *pod, const struct sim_version *version)
 {
     struct rp_partition partition;
     return is_undone_and_superseded(pod, version) ||
