@@ -285,8 +285,11 @@ static void report_files_in_doubt(struct node_recovery *recovery)
     node_log(recovery->node, RP_LOG_WARN,
              "files stay unregistered: the manifest no longer records whether they were deleted");
     for (const struct unregistered_file *file = recovery->first; file != NULL; file = file->next) {
-        NODE_SEE(recovery->node, .kind = RP_SEE_REGISTER_DONE, .error = RP_ERR_FORGOTTEN,
-                 .path = file->path, .lsn = recovery->clean_index, .value = RP_REGISTER_REFUSED);
+        if (is_unregistered(recovery->node, file->path)) {
+            NODE_SEE(recovery->node, .kind = RP_SEE_REGISTER_DONE, .error = RP_ERR_FORGOTTEN,
+                     .path = file->path, .lsn = recovery->clean_index,
+                     .value = RP_REGISTER_REFUSED);
+        }
     }
 }
 
@@ -337,6 +340,16 @@ static void account_for_copy(struct node_recovery *recovery, struct rp_view path
     }
 }
 
+/* Returns true if the file at a path that the manifest does not know is being overwritten, or is a rewrite. It may
+ * descend from a deleted file, and would look like a new one once its flush has failed or is refused. */
+static bool may_become_unregistered(const struct rp_node *node, struct rp_view path)
+{
+    const struct rp_file_record *pending = rp_registrar_pending(node->flushes->registrar, path);
+    return (pending == NULL ? node->file_facts[NODE_FILE_IS_STORED](node, path)
+                            : pending->lineage.hashes.length_bytes != 0) &&
+           node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path);
+}
+
 static int add_unregistered_file(struct node_recovery *recovery,
                                  const struct rp_store_list_item *item)
 {
@@ -359,7 +372,8 @@ static int collect_unregistered_files(struct node_recovery *recovery,
     int error = 0;
     for (size_t i = 0; error == 0 && i < page->item_count; i += 1) {
         account_for_copy(recovery, page->items[i].path);
-        if (is_unregistered(recovery->node, page->items[i].path)) {
+        if (is_unregistered(recovery->node, page->items[i].path) ||
+            may_become_unregistered(recovery->node, page->items[i].path)) {
             error = add_unregistered_file(recovery, &page->items[i]);
         }
     }
