@@ -188,9 +188,21 @@ static void on_greeting_timer(void *context)
     node_settle(node);
 }
 
+static bool is_any_resolving(const struct rp_node *node)
+{
+    uint32_t index = 0;
+    while (index < node->pulls->worker_count &&
+           node->pulls->workers[index].state != NODE_WORKER_RESOLVING) {
+        index += 1;
+    }
+    return index < node->pulls->worker_count;
+}
+
+/* A stopping node has no pull that could wait. One that waits already keeps its deadline, or a peer that joins again
+ * and again would hold it up. */
 void node_greetings_begin(struct rp_node *node)
 {
-    if (!node->is_stopping) { /* else no pull is left to wait for them */
+    if (!node->is_stopping && !is_any_resolving(node)) {
         node_arm_after(node, &node->pulls->greeting_timer, RP_GREETING_TIMEOUT_NS);
     }
 }
