@@ -30,6 +30,7 @@ struct run {
     bool is_running, is_act, is_listed, is_manifest_swept;
     bool is_listing;
     rp_time_ns began_ns; /* by check_clock */
+    rp_time_ns began_true_ns;
     uint64_t action_count;
     struct rp_table dropped; /* -> struct dropped */
 };
@@ -68,6 +69,17 @@ static rp_time_ns true_age(struct check_pod *pod, const struct rp_observation *s
     return file == NULL || !file->is_registered ? 0 : now_ns - file->commit_ns;
 }
 
+/* behaviour.md 12.3: `current` goes by its listing. Returns true if a deleted file's name got other contents during the
+ * run, and these are not a flush that awaits its registration. */
+static bool has_appeared_in_run(struct check_pod *pod, const struct rp_observation *seen,
+                                rp_time_ns age_ns)
+{
+    const struct run *run = pod->process_state[CHECK_RECONCILE];
+    return seen->value == RP_RECONCILE_FILE && sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
+           age_ns <= check_now(pod->checks) - run->began_true_ns &&
+           !(check_flush_is_unheard_of(pod, seen->path) && check_flush_is_here(pod, seen->path));
+}
+
 /* Older than the grace, truly, and known to be: an age that the node cannot know is none. */
 static void check_age(struct check_pod *pod, const struct rp_observation *seen)
 {
@@ -75,7 +87,8 @@ static void check_age(struct check_pod *pod, const struct rp_observation *seen)
     rp_time_ns true_ns = true_age(pod, seen);
     if (seen->value2 < grace_ns) {
         VIOLATE(pod, "age/unknown", "though it is not known to be older than the grace", seen);
-    } else if (true_ns + true_ns / DRIFT_SHARE < grace_ns) {
+    } else if (true_ns + true_ns / DRIFT_SHARE < grace_ns &&
+               !has_appeared_in_run(pod, seen, true_ns)) {
         VIOLATE(pod, "age/young", "though it is younger than the grace", seen);
     }
 }
@@ -252,6 +265,7 @@ static void on_begin(struct check_pod *pod, const struct rp_observation *seen)
     *run = (struct run){.is_running = true,
                         .is_listing = true,
                         .is_act = seen->value2 != 0,
+                        .began_true_ns = check_now(pod->checks),
                         .began_ns = check_clock(pod)};
 }
 
