@@ -88,7 +88,9 @@ struct graceful_stop_state {
     bool has_given_time; /* the handover lasted for the whole verification period (verified_ns) */
     /* At the handover deadline, a successor could not join for lack of a quorum. */
     bool was_stranded;
-    bool had_taker;       /* when the stop began, a peer could take the files */
+    bool had_taker; /* when the stop began, a peer could take the files */
+    struct check_marks
+        misled;           /* paths whose removal began while a merged file was damaged unnoticed */
     bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
 };
 
@@ -446,21 +448,33 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
     }
 }
 
-/* Returns true if a fault has damaged or removed a file that took the place of `source`, and its node has not noticed
- * yet. */
-static bool is_successor_damaged_unnoticed(const struct sim_checks *checks,
-                                           const struct sim_version *source,
-                                           const struct sim_rows *rows)
+/* Returns true if a fault has damaged or removed a file that took the place of the one at `path`, and its node has not
+ * noticed yet. */
+static bool is_successor_damaged_unnoticed(struct check_pod *pod, struct rp_view path,
+                                           const struct sim_version *source)
 {
-    for (const struct check_pod *pod = checks->pods; pod != NULL; pod = pod->next) {
+    const struct sim_rows *rows = source->parts[0];
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         for (size_t row = rows->holder_count - 1; rows->holders[row] != source; row -= 1) {
-            if (rows->holders[row]->was_registered &&
-                check_store_is_exempt(pod, rows->holders[row]->path)) {
+            const struct sim_version *later = rows->holders[row];
+            if (later->was_registered && !rp_view_equal(later->path, path) &&
+                check_store_is_exempt(other, later->path)) {
                 return true;
             }
         }
     }
     return false;
+}
+
+/* A slow disk may carry out a removal after the damage has been noticed. */
+static void on_removal_requested(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
+    const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
+    bool is_misled = version != NULL && is_successor_damaged_unnoticed(pod, seen->path, version);
+    if (is_misled != (check_marks_get(pod, &state->misled, seen->path) != 0)) {
+        check_marks_set(pod, &state->misled, seen->path, is_misled);
+    }
 }
 
 static void on_removed(struct check_pod *pod, struct rp_view path,
@@ -474,11 +488,16 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
         (is_source && check_delete_is_forgotten(pod, file))) {
         return;
     }
+    struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
+    const bool was_misled = check_marks_get(pod, &state->misled, path) != 0;
+    if (was_misled) {
+        check_marks_set(pod, &state->misled, path, 0);
+    }
     for (size_t part = 0; part < version->part_count; part += 1) {
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_LAST_COPY);
         if (sim_rows_must_be_retained(rows) && !exists_on_any_disk(pod->checks, rows, NULL) &&
-            !(is_source && is_successor_damaged_unnoticed(pod->checks, version, rows))) {
+            !was_misled && !is_successor_damaged_unnoticed(pod, path, version)) {
             check_violate(pod, SIM_PROP_LAST_COPY, "vanished",
                           "the node removes %.*s, and nobody else has its rows", CHECK_TEXT(path));
             return;
@@ -495,6 +514,7 @@ const struct checker checker_copies = {
     .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
     .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
+    .on[RP_SEE_REMOVED] = on_removal_requested,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
