@@ -488,8 +488,8 @@ static void fail_boot(struct sim_pod *pod, const char *note)
     end_life(pod, true, false);
 }
 
-/* The shared pool keeps entries alive long after a real node has freed them. So that sanitizers see their use after
- * that, the first pods of a run share nothing there. */
+/* The shared pool keeps entries alive long after a real node has freed them. So that a later use is noticed, the first
+ * pods share nothing under sanitizers, and in every fourth seed of a cluster that begins without files. */
 #define UNSHARED_POD_COUNT 3u
 
 static struct rp_entry_pool *pool_of(struct sim_pod *pod)
@@ -497,7 +497,9 @@ static struct rp_entry_pool *pool_of(struct sim_pod *pod)
     if (pod->memory_fault.was_set && pod->raft != NULL) {
         return sim_pod_failing_pool(pod);
     }
-    if (pod->pool == NULL && pod->number < UNSHARED_POD_COUNT && sim_heap_is_sanitized()) {
+    if (pod->pool == NULL && pod->number < UNSHARED_POD_COUNT &&
+        (sim_heap_is_sanitized() ||
+         (pod->world->spec.seed % 4 == 0 && pod->world->spec.cluster.file_count == 0))) {
         sim_must_succeed(rp_entry_pool_new(&pod->world->alloc, &pod->pool));
     }
     return pod->pool != NULL ? pod->pool : pod->world->pool;

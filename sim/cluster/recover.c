@@ -284,10 +284,18 @@ static bool is_set_back(const struct sim_pod *pod)
     return pod->wall_changed_life == pod->life && sim_clock_wall(pod->clock) < pod->wall_before_ns;
 }
 
+/* Torn writes and missing timestamps do not hinder a running process. */
+static bool has_working_disk(const struct sim_pod *pod)
+{
+    struct fault_disk_spec faults = sim_store_faults(pod->store);
+    faults.torn = faults.has_no_timestamps = 0;
+    return fault_disk_is_healthy(&faults);
+}
+
 static bool is_sound(const struct sim_pod *pod)
 {
     return pod->state == SIM_POD_UP && !pod->is_frozen && !pod->is_hostile && !is_set_back(pod) &&
-           sim_store_is_healthy(pod->store);
+           has_working_disk(pod);
 }
 
 /* With nothing in the way between the two. */
@@ -331,7 +339,7 @@ static bool has_taker(struct sim_world *world, struct sim_pod *pod, bool is_newc
              (is_newcomer_one || has_joined(world, world->pods[index])))) {
         index += 1;
     }
-    return index < world->pod_count && sim_store_is_healthy(pod->store) && !is_set_back(pod) &&
+    return index < world->pod_count && has_working_disk(pod) && !is_set_back(pod) &&
            !pod->is_name_withdrawn && sim_recover_leader(world) == SIM_RECOVER_LEADER_POSSIBLE;
 }
 
@@ -348,7 +356,7 @@ bool sim_recover_has_joined_taker(struct sim_world *world, struct sim_pod *pod)
 bool sim_recover_could_serve(struct sim_world *world, const struct sim_pod *pod,
                              const struct sim_pod *other)
 {
-    return is_partner(world, pod, other) && sim_store_is_healthy(pod->store) && !is_set_back(pod);
+    return is_partner(world, pod, other) && has_working_disk(pod) && !is_set_back(pod);
 }
 
 bool sim_recover_reaches_leader(struct sim_world *world, const struct sim_pod *pod)

@@ -1,5 +1,4 @@
-/* Checks that a ready node of `current` refuses a flush only for a reason (stays-available). check_alone.c judges
- * refusals for lack of a leader. */
+/* Checks that a ready node of `current` refuses a flush only for a reason (stays-available). */
 #include "protocol/base/error.h"
 #include "protocol/limits.h"
 #include "sim/check/common/checker.h"
@@ -29,35 +28,27 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
     state->fetched_ns = check_now(pod->checks);
 }
 
-/* Returns what speaks against the refusal, or NULL. */
-static const char *objection_to(struct check_pod *pod, int error, bool is_idle)
+static void on_flush_refused(struct check_pod *pod, int error)
 {
     const struct refusal_state *state = pod->process_state[CHECK_REFUSAL];
+    if (!pod->process.is_ready || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
+        return;
+    }
+    struct rp_node_inspection node;
     struct rp_node_tally tally = {0};
-    if (error == RP_ERR_FULL && is_idle && sim_pod_clock_ns(pod->pod) > state->doubt_until_ns) {
-        return "it has no work to do";
+    rp_node_inspect(sim_pod_node(pod->pod), &node);
+    if (error == RP_ERR_FULL && node.is_idle && node.is_ready &&
+        sim_pod_clock_ns(pod->pod) > state->doubt_until_ns) {
+        check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "flush",
+                      "the node is idle and defers a flush");
     }
     /* behaviour.md 7.6. A pull may have left a partial file while the refused flush was being discarded. */
     if (error == RP_ERR_NO_SPACE && pod->process.active_count == 0 &&
         check_now(pod->checks) > state->fetched_ns + DISCARD_NS &&
         sim_store_held_up_until(sim_pod_store(pod->pod)) < state->fetched_ns &&
         rp_node_tally(sim_pod_node(pod->pod), &tally) && tally.kept_count > tally.freeing_count) {
-        return "it keeps partial downloads that it could remove";
-    }
-    return NULL;
-}
-
-static void on_flush_refused(struct check_pod *pod, int error)
-{
-    if (!pod->process.is_ready || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
-        return;
-    }
-    struct rp_node_inspection inspection;
-    rp_node_inspect(sim_pod_node(pod->pod), &inspection);
-    const char *objection = objection_to(pod, error, inspection.is_idle);
-    if (inspection.is_ready && objection != NULL) {
         check_violate(pod, SIM_PROP_STAYS_AVAILABLE, "flush",
-                      "the node refuses a flush (%s), though %s", rp_strerror(error), objection);
+                      "the node refuses a flush for lack of space, and keeps partial downloads");
     }
 }
 

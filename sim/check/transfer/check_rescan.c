@@ -65,7 +65,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
     (void)seen;
     const struct rescan_state *state = pod->process_state[CHECK_RESCAN];
     if (state->cause != NULL && pod->process.owed_count == 0 && !pod->process.is_stop_asked &&
-        !pod->process.is_walking && check_traits(pod)->rescan == RP_RESCAN_WHILE_MISSING &&
+        pod->process.is_walked && check_traits(pod)->rescan == RP_RESCAN_WHILE_MISSING &&
         check_clock(pod) > state->due_ns + SLACK_NS &&
         check_clock(pod) > state->pulled_ns + SLACK_NS && !sim_pod_lacked_memory(pod->pod, true)) {
         check_violate(pod, SIM_PROP_CONVERGES, "rescan/late",

@@ -256,6 +256,7 @@ static void flush_refused_beside_a_partial_file(struct sim_world *world)
 
 static void dropped_file_not_looked_for(struct sim_world *world)
 {
+    story_all_ready(world);
     fake_see_file(world, READER, RP_SEE_ANNOUNCED, story_flushed(world, "db/cpu/a"),
                   RP_ANNOUNCE_DROPPED, 0);
     fake_pass(world, SECONDS(3));
