@@ -20,6 +20,8 @@ struct rp_view sim_pod_label(const struct sim_pod *pod);
 /* What names this pod alone in its cluster: its id, with its number once it has a twin ("reader-2#1"). */
 struct rp_view sim_pod_name(const struct sim_pod *pod);
 bool sim_pod_has_twin(const struct sim_pod *pod); /* another pod has its id, or had it */
+/* Returns true if a running twin advertises the same DNS name, so that each connection may reach either (behaviour.md 16). */
+bool sim_pod_shares_address(const struct sim_pod *pod);
 /* The name that its node uses, or used in its last life: the id, or an alias (behaviour.md 16). */
 struct rp_view sim_pod_goes_by(const struct sim_pod *pod);
 /* That name, lent as long as the world, if it is the pod's id or was ever its alias; else empty. */

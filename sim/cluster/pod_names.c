@@ -20,6 +20,18 @@ bool sim_pod_has_twin(const struct sim_pod *pod)
     return pod->has_twin;
 }
 
+bool sim_pod_shares_address(const struct sim_pod *pod)
+{
+    for (size_t index = 0; pod->has_twin && index < pod->world->pod_count; index += 1) {
+        const struct sim_pod *other = pod->world->pods[index];
+        if (other != pod && sim_pod_is_up(other) &&
+            strcmp(other->config.advertise_addr, pod->config.advertise_addr) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct rp_view sim_pod_name(const struct sim_pod *pod)
 {
     return rp_view_text(pod->has_twin ? pod->rank_name : pod->id);
@@ -153,9 +165,10 @@ static bool has_ever_used_name(const struct sim_pod *pod, struct rp_view name)
 /* Returns true if the record describes this pod. Pods on copies of one volume differ only by their addresses. */
 static bool matches_node_record(const struct sim_pod *pod, const struct rp_node_record *record)
 {
-    return record != NULL &&
-           (rp_view_equal(record->address, sim_pod_address(pod)) ||
-            (record->raft_id == sim_raft_folder_raft_id(pod->folder) && !sim_pod_has_double(pod)));
+    return record != NULL && (rp_view_equal(record->address, sim_pod_address(pod)) ||
+                              (record->raft_id == sim_raft_folder_raft_id(pod->folder) &&
+                               (!sim_pod_has_double(pod) ||
+                                rp_view_is(record->address, pod->config.advertise_addr))));
 }
 
 struct sim_pod *sim_pod_means(struct sim_pod *pod, struct rp_view name)

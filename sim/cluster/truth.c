@@ -463,8 +463,13 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
 {
     struct file_record *record = file_of(truth, seen->path);
     bool was_registered = record->file.is_registered;
-    truth->gone_count -= is_gone(record);
     struct sim_version *version = version_of(truth, seen->path, seen->sha256);
+    if (was_registered && version == record->file.version && seen->lsn == record->file.lsn &&
+        seen->lsn < seen->value) {
+        record->file.former = version; /* a snapshot reports an earlier registration */
+        return;
+    }
+    truth->gone_count -= is_gone(record);
     if (version != NULL) {
         version->undoing.cause = SIM_LOSS_NONE;
         version->was_registered = true;

@@ -190,12 +190,14 @@ static void check_log_caught_up(struct check_pod *pod, const struct rp_node_insp
     }
 }
 
-static bool any_pod_has_file(const struct check_pod *pod, const struct sim_truth_file *file)
+/* A node gives up a file only when every peer has denied having it, which a peer with an ambiguous address may not do. */
+static bool may_any_pod_have_file(const struct check_pod *pod, const struct sim_truth_file *file)
 {
     struct sim_world *world = pod->checks->world;
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
         struct sim_pod *other = sim_world_pod_at(world, index);
-        if (!sim_pod_is_gone(other) && sim_truth_holds(sim_world_truth(world), other, file)) {
+        if ((!sim_pod_is_gone(other) && sim_truth_holds(sim_world_truth(world), other, file)) ||
+            (other != pod->pod && sim_pod_is_up(other) && sim_pod_shares_address(other))) {
             return true;
         }
     }
@@ -227,7 +229,7 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
     }
     size_t count = check_list_missing_files(pod, files, MISSING_MAX);
     for (size_t row = 0; row < count; row += 1) {
-        if (any_pod_has_file(pod, files[row])) {
+        if (may_any_pod_have_file(pod, files[row])) {
             return false;
         }
     }

@@ -200,18 +200,6 @@ static bool is_reachable(struct check_pod *pod, struct check_pod *other)
            sim_world_can_talk(pod->pod, other->pod);
 }
 
-/* behaviour.md 16: a heartbeat to a DNS name that two running pods advertise reaches only one of them. */
-static bool shares_address_with_twin(const struct check_pod *pod)
-{
-    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        if (other != pod && other->process.is_open && sim_pod_has_twin(other->pod) &&
-            strcmp(other->config->advertise_addr, pod->config->advertise_addr) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void check_peer_membership_status(struct check_pod *pod, const struct check_pod *leader,
                                          struct check_pod *other)
 {
@@ -228,7 +216,7 @@ static void check_peer_membership_status(struct check_pod *pod, const struct che
                       "%.*s runs, and its name stands for another pod in the list of members",
                       CHECK_TEXT(sim_pod_name(other->pod)));
     } else if (state != RP_PEER_HEALTHY && is_reachable(pod, other) &&
-               !shares_address_with_twin(pod)) {
+               !sim_pod_shares_address(pod->pod)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "rest/unhealthy",
                       "%.*s runs, and does not count as healthy", CHECK_TEXT(id));
     } else if (is_listed && has_left_gracefully(leader, other)) {
