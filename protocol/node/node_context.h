@@ -98,6 +98,8 @@ struct rp_node {
                        struct rp_view payload, struct rp_view rest);
     /* Pulls: fetches the manifest's version in place of a refused one. */
     void (*pull_again)(struct rp_node *node, const struct rp_file_entry *entry);
+    /* Pulls the manifest's version, unless it is here, is being pulled, or a flush is about to replace it. */
+    void (*pull_if_missing)(struct rp_node *node, struct rp_view path);
     /* Pulls: ends the pull of a stand-in whose copy is about to be removed. */
     void (*drop_pull)(struct rp_node *node, struct rp_view path);
     /* Pulls: for lack of space all partial downloads go. */

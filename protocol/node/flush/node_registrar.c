@@ -212,6 +212,9 @@ static void handle_registration_result(struct rp_node *node,
     if (action->outcome != RP_REGISTER_ABANDONED) {
         node_flush_note_mark_obsolete(node, action->record);
     }
+    if (action->outcome == RP_REGISTER_REFUSED || action->outcome == RP_REGISTER_SUPERSEDED) {
+        node->pull_if_missing(node, action->record->path);
+    }
 }
 
 /* Files of an earlier process may be proposed once the manifest is known to be current. */

@@ -324,6 +324,8 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
         /* The source goes when the merged file arrives, and may itself take the place of older sources. */
         node_delete_arrived(node, node_file_stands_in_for(node, entry->path));
         node_delete_take(node, entry);
+    } else if (action->outcome == RP_PULL_OBSOLETE) {
+        node->pull_if_missing(node, entry->path); /* it may have given way to a refused flush */
     }
 }
 
@@ -454,6 +456,17 @@ static void pull_again(struct rp_node *node, const struct rp_file_entry *entry)
     node_kick(node);
 }
 
+/* A pull gives way to a flush of its path, which may end without being registered. Whichever ends last calls this. */
+static void pull_if_missing(struct rp_node *node, struct rp_view path)
+{
+    const struct rp_file_entry *entry = rp_manifest_file(node->manifest, path);
+    if (entry != NULL && node->traits->presence == RP_PRESENT_VERIFIED && !node->is_stopping &&
+        !node_file_is_here(node, entry) && !is_pulled(node, path) &&
+        !node->file_facts[NODE_FILE_IS_NEWER](node, path)) {
+        pull_again(node, entry);
+    }
+}
+
 /* A check that has the file open would still find it intact, and the node would count on a copy that is gone. */
 static void drop_pull(struct rp_node *node, struct rp_view path)
 {
@@ -522,6 +535,7 @@ static int init_part(struct rp_node *node, void *state)
     node->file_facts[NODE_FILE_IS_PULLED] = is_pulled;
     node->file_facts[NODE_FILE_IS_ARRIVING] = is_arriving;
     node->pull_again = pull_again;
+    node->pull_if_missing = pull_if_missing;
     node->drop_pull = drop_pull;
     node->drop_partials = node_partial_make_room;
     node_room_init(node);
