@@ -546,6 +546,7 @@ static void boot(void *context, uint64_t argument)
     pod->crashed_ns = 0;
     pod->is_damaged_unseen = false; /* it looks through its files now */
     pod->life_release = pod->release;
+    pod->has_shutdown_timeout = pod->config.shutdown_timeout_ns != RP_SHUTDOWN_TIMEOUT_NS;
     pod->life_secrets = sim_pod_secrets(pod);
     pod->life_began_ns = sim_event_queue_now(world->queue);
     world->run->result.releases |= 1U << pod->life_release;
@@ -654,8 +655,7 @@ static void begin_stop(struct sim_pod *pod)
 {
     rp_time_ns grace_ns = pod->grace_ns;
     rp_time_ns limit_ns = grace_ns - (grace_ns / 2 < REST_MAX_NS ? grace_ns / 2 : REST_MAX_NS);
-    rp_time_ns set_ns = sim_pod_config(pod)->shutdown_timeout_ns;
-    if (pod->keeper == NULL && set_ns == RP_SHUTDOWN_TIMEOUT_NS) {
+    if (pod->keeper == NULL && !pod->has_shutdown_timeout) {
         rp_node_limit_handover(pod->node, limit_ns);
     }
     rp_ignore(rp_node_stop(pod->node, on_node_stopped, pod));

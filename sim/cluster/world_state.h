@@ -170,6 +170,8 @@ struct sim_pod {
     uint64_t counters[RP_PULL_COUNTER_COUNT];
     uint64_t missing_count; /* registered files that it lacks (truth.c) */
     bool is_damaged_unseen; /* stored files were damaged, unknown to this process */
+    bool
+        has_shutdown_timeout; /* the running process has set that key; `config` may be the next one's */
     bool is_name_withdrawn; /* it advertises a DNS name that has no record */
     bool was_stopped;       /* the last process stopped gracefully */
     /* While the pod is down: when it was killed outside a graceful stop. Otherwise 0. */

@@ -346,6 +346,7 @@ static void stop_for_good(struct sim_pod *pod)
 {
     if (pod->state == SIM_POD_UP) {
         pod->config.shutdown_timeout_ns = 0;
+        pod->has_shutdown_timeout = true;
         rp_node_limit_handover(pod->node, 0);
     }
     sim_pod_stop(pod, GRACE_NS, NULL);
