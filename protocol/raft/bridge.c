@@ -304,7 +304,8 @@ static int send_between(struct raft_io *io, struct raft_io_send *request,
         return RAFT_CORRUPT;
     }
     struct raft_message copy = *message;
-    if (rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES) {
+    /* Closing may complete the read of a snapshot that is to be sent, when the node is gone already. */
+    if (bridge->is_close_called || rp_bridge_hold(bridge) >= RP_HOLD_MESSAGES) {
         copy.server_id = 0; /* the io completes a message without an address, and drops it */
         copy.server_address = "";
     }
