@@ -407,17 +407,22 @@ void node_propose_leader_changed(struct rp_node *node)
         rp_view_equal(id, rp_buffer_view(&proposals->leader_id))) {
         return;
     }
-    rp_buffer_reset(&proposals->leader_address);
-    rp_buffer_reset(&proposals->leader_id);
-    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_LEADER_CHANGED};
-    if (rp_buffer_append(&proposals->leader_id, id) == 0 &&
-        rp_buffer_append(&proposals->leader_address, address) == 0) {
-        event.leader_id = rp_buffer_view(&proposals->leader_id);
-        event.address = rp_buffer_view(&proposals->leader_address);
+    struct rp_forward_client_event event = {.kind = RP_FORWARD_CLIENT_EV_LEADER_CHANGED,
+                                            .now_ns = node_now(node),
+                                            .leader_id = id,
+                                            .address = address};
+    if (rp_buffer_set(&proposals->leader_id, id) != 0 ||
+        rp_buffer_set(&proposals->leader_address, address) != 0 ||
+        rp_forward_client_step(proposals->forward, &event) != 0) {
+        /* Out of memory. The next step or proposal tries again. */
+        rp_buffer_reset(&proposals->leader_id);
+        rp_buffer_reset(&proposals->leader_address);
+        proposals->leader_raft_id = 0;
+        event = (struct rp_forward_client_event){.kind = RP_FORWARD_CLIENT_EV_LEADER_CHANGED};
+        step_forward(node, &event);
     } else {
-        proposals->leader_raft_id = 0; /* no memory: the next step tries again */
+        run_forward(node);
     }
-    step_forward(node, &event);
 }
 
 /* ---- Our own proposals ------------------------------------------------------------------------ */
@@ -428,6 +433,9 @@ static void forward(struct rp_node *node, struct node_pending_proposal *pending,
     if (node->traits->follower_proposals == RP_FOLLOWER_DROPS) {
         conclude(pending, 0, "", ""); /* behaviour.md 3: success, nothing recorded */
         return;
+    }
+    if (node->proposals->leader_raft_id == 0) {
+        node_propose_leader_changed(node); /* There may have been no memory to note the leader. */
     }
     NODE_SEE(node, .kind = RP_SEE_PROPOSED, .value = pending->request, .value2 = 1);
     struct rp_forward_client_event event = {
