@@ -163,7 +163,7 @@ static void end_pulls_of_stand_ins(struct rp_node *node)
     for (; source != NULL; source = rp_manifest_next_replaced(node->manifest, source->path)) {
         if (node->are_callbacks_attached &&
             rp_manifest_file(node->manifest, source->path) == NULL) {
-            node_pull_deleted(node, source->path);
+            node_pull_undone(node, source->path);
         }
     }
 }

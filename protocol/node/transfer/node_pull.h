@@ -28,7 +28,7 @@ void node_pull_stand_in(struct rp_node *node, const struct rp_file_entry *source
 /* Cancels running and waiting pulls of a path that was removed from the manifest. May be called from within
  * apply. */
 void node_pull_deleted(struct rp_node *node, struct rp_view path);
-/* Cancels the pull of a newer version after a forced new cluster has rolled the file back (behaviour.md 15.5). */
+/* Cancels a pull that a snapshot has made obsolete without a deletion (behaviour.md 12.1, 15.5). */
 void node_pull_undone(struct rp_node *node, struct rp_view path);
 /* Ends transfers from a peer that has left or joined again, since its former process may never close them. May be
  * called from within apply. */
