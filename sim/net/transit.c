@@ -10,6 +10,9 @@
 /* A stream that has a link to itself is split into this many chunks per second. A chunk is at least one packet. */
 #define PIECES_PER_S 16
 #define PACKET_BYTES 1460
+/* Chunks shrink on a link with this many streams. Each stream then receives bytes about twice a second; otherwise a
+ * short time-out could end every download before its first chunk. */
+#define CROWDED_FLOW_COUNT 8
 
 static struct sim_line *shared_link_new(const struct sim_net *net, uint64_t bytes_per_s,
                                         uint64_t number)
@@ -73,7 +76,8 @@ size_t net_piece_max(const struct sim_net *net, const struct net_link *link)
     }
     for (size_t row = 0; row < NET_LINE_COUNT; row += 1) {
         if (lines[row] != NULL && lines[row]->bytes_per_s != 0) {
-            uint64_t part_bytes = lines[row]->bytes_per_s / PIECES_PER_S;
+            uint64_t part_bytes = lines[row]->bytes_per_s / PIECES_PER_S /
+                                  (1 + lines[row]->flow_count / CROWDED_FLOW_COUNT);
             most_bytes = part_bytes < most_bytes ? part_bytes : most_bytes;
         }
     }
