@@ -176,6 +176,7 @@ const struct checker checker_budget = {
     .on[RP_SEE_WALK_BEGIN] = on_walk_begin,
     .on[RP_SEE_ANNOUNCED] = on_announced,
     .on[RP_SEE_FILE_REGISTERED] = on_registered,
+    .on[RP_SEE_FILE_WAITS] = on_registered,
     .on[RP_SEE_WALK_END] = on_walk_end,
     .step = on_step,
     .allocated = on_allocated,

@@ -35,13 +35,15 @@ static void on_store_failed(struct check_pod *pod, const struct rp_observation *
 
 /* ---- What must not be asked for --------------------------------------------------------------- */
 
-/* The disk may be well again before the peers are asked. */
+/* The disk may be well again before the peers are asked, or even before a failed call returns. */
 static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
 {
+    const struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
         pull->was_found_absent = true;
-        pull->is_doubtful = pull->is_doubtful || check_has_disk_fault(pod);
+        pull->is_doubtful = pull->is_doubtful || check_has_disk_fault(pod) ||
+                            state->refused_step == pod->process.step_count;
     }
 }
 
