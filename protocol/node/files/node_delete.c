@@ -34,6 +34,7 @@ struct node_deletes {
     struct rp_multimap by_path; /* the same */
     struct rp_table stand_ins;  /* path -> owned struct stand_ins, none of them empty */
     struct rp_table outdated;   /* path -> owned entry with that path: rp_node_has_outdated */
+    bool is_any_outdated;       /* `outdated` lacks a path because memory was short */
     size_t count, standing_count;
     struct delete_worker workers[RP_DELETE_WORKERS];
     struct queued_delete *queue, **queue_end;
@@ -47,7 +48,8 @@ struct node_deletes {
 bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path)
 {
     const struct rp_table *outdated = &node->deletes->outdated;
-    return rp_table_count(outdated) != 0 && rp_table_get(outdated, path) != NULL;
+    return node->deletes->is_any_outdated ||
+           (rp_table_count(outdated) != 0 && rp_table_get(outdated, path) != NULL);
 }
 
 /* Ends the doubt about a path if the version in force is here, or the manifest has none. */
@@ -78,10 +80,13 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
     const struct rp_file_entry *deletion = rp_manifest_last_deletion(node->manifest, entry->path);
     bool is_reused = deletion != NULL && (replaced == NULL || replaced->lsn < deletion->lsn);
     if ((is_reused || may_hold_output(node, entry->path)) &&
-        !rp_node_has_outdated(node, entry->path) &&
-        rp_table_put(&node->deletes->outdated, entry->path, rp_file_entry_counted(entry), NULL) ==
-            0) {
-        (void)rp_file_entry_retain(entry);
+        !rp_node_has_outdated(node, entry->path)) {
+        if (rp_table_put(&node->deletes->outdated, entry->path, rp_file_entry_counted(entry),
+                         NULL) == 0) {
+            (void)rp_file_entry_retain(entry);
+        } else {
+            node->deletes->is_any_outdated = true;
+        }
     }
     clear_outdated(node, entry->path);
 }
