@@ -102,6 +102,13 @@ static void follow_foreign_leader(struct sim_pod *pod, const struct sim_raft_mes
     }
 }
 
+/* Snapshots are numbered separately from other messages (message_guard.h). */
+static uint64_t unique_number(const struct sim_raft_message *message)
+{
+    return 2 * sim_raft_envelope_of(message).number +
+           (sim_raft_message_kind(message) == RP_RAFT_SNAPSHOT);
+}
+
 /* Truth about a message that the library was given. */
 static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
                         const struct sim_net_arrival *arrival)
@@ -123,7 +130,7 @@ static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
                          sim_endpoint_session(pod->endpoint),
         .is_resent = arrival->is_resent,
         .bytes_hash = holder->bytes_hash,
-        .identity = {envelope.source_session, envelope.target, envelope.number},
+        .identity = {envelope.source_session, envelope.target, unique_number(message)},
     };
     pod->world->check->consensus(pod->checked, &seen);
 }
@@ -162,7 +169,7 @@ const struct sim_raft_message *sim_pod_raft_message(struct rp_chunk chunk)
 void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_message *message)
 {
     const struct sim_raft_envelope envelope = sim_raft_envelope_of(message);
-    const uint64_t identity[3] = {envelope.source_session, envelope.target, envelope.number};
+    const uint64_t identity[3] = {envelope.source_session, envelope.target, unique_number(message)};
     sender->world->check->consensus_recorded(sender->checked, identity);
 }
 

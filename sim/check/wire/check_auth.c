@@ -171,7 +171,8 @@ static bool has_company(struct check_pod *pod)
 static void rest(struct check_pod *pod, struct check_idle *rest)
 {
     const struct auth *auth = pod->process_state[CHECK_AUTH];
-    if (!rest->is_live || auth->refused_count == 0 || !signs_heartbeats(pod) || !has_company(pod)) {
+    if (!rest->is_live || auth->refused_count == 0 || !signs_heartbeats(pod) || !has_company(pod) ||
+        sim_pod_shares_address(pod->pod)) {
         return;
     }
     rp_time_ns quiet_ns = check_now(pod->checks) - auth->heartbeat_accepted_ns;
