@@ -684,6 +684,9 @@ static void take_in(struct sim_truth *truth, const struct rp_file_entry *entry)
                                                       .lsn = entry->lsn,
                                                       .peer_id = entry->origin_node_id,
                                                       .value = truth->last_index});
+        if (file != NULL) { /* an entry that comes back does not use its name again */
+            file_of(truth, entry->path)->file.former = file->version;
+        }
     }
 }
 

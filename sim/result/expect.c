@@ -41,6 +41,7 @@ static const struct {
     {SIM_PROP_NOTHING_FORGOTTEN, ""},
     {SIM_PROP_STAYS_COMPLETE, ""},
     {SIM_PROP_LISTS_MEMBERS, ""},
+    {SIM_PROP_STAYS_AVAILABLE, "/heartbeats"},
     {SIM_PROP_KEEPS_MAJORITY, ""},
     {SIM_PROP_FAILS_OVER, ""},
     {SIM_PROP_OWN_FOLDER, ""},
