@@ -73,8 +73,9 @@ local function draw_cluster(rng, drawn)
     end
   end
   if drawn.theme.is_large or rng:chance(0.15) then
-    cluster.files = { count = drawn.theme.is_large and rng:pick{ 10, 40, 40, 150, 1200 } or rng:int(1, 20), bytes = 100 }
-    if cluster.files.count > 40 then drawn.storage.latency = nil end -- Set-up allows a fixed time for each file.
+    local count = drawn.theme.is_large and (rng:chance(0.08) and 1100 or rng:pick{ 10, 40, 40, 100 }) or rng:int(1, 20)
+    cluster.files = { count = count, bytes = 100 }
+    if count > 40 then drawn.storage.latency = nil end -- Set-up allows a fixed time for each file.
   end
   if rng:chance(0.4) then cluster.voters = rng:pick{ 1, 2, 3, 3, 3, 4, 7 } end
   if rng:chance(0.25) and not cluster.files then -- Set-up can register files only through a writer that leads.
@@ -107,13 +108,16 @@ function setup.draw(params, rng)
   -- A few runs are stretched, so that they reach the protocol's timers of one to ten minutes.
   local theme = themes.draw(rng)
   local pace = theme.is_long and 20 or rng:chance(0.03) and 16 or rng:pick{ 1, 1, 1, 1, 1, 1, 1, 2, 2, 4 }
+  -- A restart repairs much of what an earlier fault has done, so many short runs show more than a few long ones.
+  local length_s = rng:int(8, 26)
   local drawn = {
-    theme = theme, pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * rng:int(15, 35),
-    every = ("%dms..%dms"):format(10 * pace, rng:pick{ 1000, 2500, 5000 } * pace),
+    theme = theme, pace = pace, warm_up_s = draw.seconds(rng, 0.5, 3), until_s = pace * length_s,
+    every = ("%dms..%dms"):format(10 * pace, rng:pick{ 40, 100, 170 } * length_s * pace),
     heal = ("%dms..%dms"):format(50 * pace, rng:pick{ 1500, 6000, 6000, 20000 } * pace),
+    calm_s = rng:chance(0.25) and 10 * pace or 0,
     max_down = rng:pick{ 1, 2, 2, 3, 9 }, is_recoverable = rng:chance(0.85), has_events = rng:chance(0.8),
     has_kubernetes = rng:chance(params.kubernetes), is_slow = rng:chance(theme.is_slow and 0.8 or 0.2),
-    operations = workload.draw_operations(rng, theme), closing = rng:chance(0.5) and "full" or "short",
+    operations = workload.draw_operations(rng, theme), closing = rng:chance(0.4) and "full" or "short",
   }
   drawn.network = { latency = rng:pick{ "200us..2ms", "200us..2ms", "100us", "1ms..20ms" },
     bandwidth = drawn.is_slow and draw.magnitude(rng, 100000, 2000000) or nil,

@@ -29,22 +29,22 @@ local THEMES = {
     keys = "replication_retry replication_pull_workers", limits = "partial_files", is_slow = true,
     background = "hostile links disk_errors disk_delays" },
   { -- catch-up
-    operations = "delete rewrite burst query merge", events = "barrier- walk- snapshot- started",
+    operations = "delete rewrite burst query merge damage", events = "barrier- walk- snapshot- started pull-begin",
     faults = "kill stop rotate fall_behind crash_loop bad_disk_restart remove corrupt refuse hostile",
     keys = "replication_queue_size replication_pull_workers replication_catchup_queue query_gate max_staleness",
-    limits = "page_size", is_large = true, background = "disk_delays leaders" },
+    limits = "page_size", is_large = true, background = "brief_errors disk_delays leaders" },
   { -- registration and recovery
     operations = "rewrite reuse_name repeat_request delete odd_name",
-    events = "file-stored flush-queued command- registration-done started",
-    faults = "kill kill partition leader bad_disk_restart stat_error crash_loop drop late stop snapshot",
+    events = "file-stored flush-queued command- registration-done started barrier-end",
+    faults = "kill cut_off_crash cut_off_crash partition leader bad_disk_restart stat_error crash_loop drop late stop snapshot",
     keys = "flush_leader_timeout shutdown_timeout", limits = "registrar_ forward_queue page_size",
     background = "brief_errors disk_errors disk_delays leaders" },
   { -- merges
     operations = "merge rewrite delete reuse_name query", events = "merge- file-removed file-deleted",
-    faults = "kill stop rotate disk bad_disk_restart fall_behind refuse remove hostile",
+    faults = "kill cut_off_crash stop rotate disk bad_disk_restart fall_behind refuse remove hostile",
     keys = "max_staleness", limits = "merge_batch page_size", background = "brief_errors disk_errors disk_delays" },
   { -- full volumes
-    operations = "merge rewrite reuse_name query", events = "merge- download-acked file-stored",
+    operations = "merge rewrite reuse_name query damage", events = "merge- download-acked file-stored",
     faults = "resize resize disk hostile link stop", keys = "replication_retry", is_slow = true,
     background = "disk_space brief_errors links hostile", writers = 2 },
   { -- reconciliation
@@ -57,9 +57,9 @@ local THEMES = {
     keys = "health_check_interval unhealthy_threshold flush_leader_timeout max_staleness shutdown_timeout",
     limits = "crowded_nodes", background = "leaders" },
   { -- hand-overs
-    operations = "burst merge rewrite", events = "stop- handover- file-stored",
+    operations = "burst merge rewrite damage", events = "stop- handover- file-stored",
     faults = "stop stop rotate corrupt remove stat_error stop_together scale_in partition refuse drop",
-    keys = "shutdown_timeout", limits = "handover_files page_size", background = "damage disk_errors" },
+    keys = "shutdown_timeout", limits = "handover_files page_size", background = "brief_errors disk_errors links" },
   { -- authentication and validation
     operations = "bad_command repeat_request odd_name", events = "join- stop- started",
     faults = "replay replay tamper rogue rogue flood clock misconfigure misconfigure secret neighbour stop",
@@ -72,7 +72,7 @@ local THEMES = {
     operations = "delete merge query", events = "pull-end file-given-up merge-committed",
     faults = "refuse hostile hostile disk disk partition remove corrupt stop pause rotate drop firewall",
     keys = "replication_retry scrub_interval raft_snapshot_interval max_staleness", limits = "crowded_nodes page_size",
-    is_long = true },
+    background = "disk_errors", is_long = true },
 }
 
 local HUGE = { operations = "delete query scrub", events = "download- serve-", is_huge = true,

@@ -6,6 +6,7 @@ local themes = require "_themes"
 local workload = {}
 
 local HOUR = "db/cpu/2026/01/01/00/"
+local EMPTY_SHA256 = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 local ODD_PATHS = { "db/a..b", "db/a_b", "db/x.parquet.part", "db/x.parquet", "db/quote\"\\\t\u{65e5}", "DB/a",
   "db/" .. ("n"):rep(250), "/absolute", "db/../up", "no-folder", HOUR .. "named.parquet",
   "db/\b\r\1\u{e9}\u{2028}\u{1f600}<&>", "db/_hidden/2026/01/01/00/a.parquet", "db/cpu/2026/02/30/24/a.parquet",
@@ -87,11 +88,12 @@ local OPERATIONS = {
     path = any_path(c, state, path)
     if path then c:delete(path) end
   end },
-  { "delete_batch", 0.15, function(c, state)
+  { "delete_batch", 0.15, function(c, state, from)
     local writer, deletions = any_up(c, "writer"), {}
-    -- Retention deletes a range of names.
-    local files = c.rng:chance(0.4) and c:manifest() or {}
-    local first = c.rng:int(0, #files // 2)
+    -- Retention deletes a range of names. After an event the range begins at the event's file.
+    local files = (from or c.rng:chance(0.4)) and c:manifest() or {}
+    local first = from and #draw.some(c.rng, files, function(file) return file.path < from end)
+      or c.rng:int(0, #files // 2)
     for row = 1, c.rng:int(1, #files > 0 and 30 or 6) do
       local path = (files[first + row] or {}).path or any_path(c, state)
       deletions[#deletions + 1] = path and { type = "DeleteFile", path = path, reason = "retention" }
@@ -117,7 +119,7 @@ local OPERATIONS = {
     remember(state, unless_refused({ "files of one measurement" }, c.compact, c,
       { inputs = c.rng:int(1, 4), timeout = 10 * c.drawn.pace }))
   end },
-  { "reconcile", 0.25, function(c, state, path)
+  { "reconcile", 0.18, function(c, state, path)
     local node = any_up(c, c.rng:pick{ "writer", "writer", false } or nil)
     if not node then return end
     -- A node reconciles the entries of its own files.
@@ -129,6 +131,12 @@ local OPERATIONS = {
     c:reconcile(node, { act = true })
     c:sleep("1s..6s") -- An orphan is deleted only if this process has seen it a grace period earlier.
     c:reconcile(node, { act = c.rng:chance(0.85) })
+  end },
+  { "damage", 0.1, function(c, state, path) -- Unlike the nemesis, this may hit every copy, and starts no scrub.
+    path = any_path(c, state, path)
+    for _, node in ipairs(path and draw.some(c.rng, c:nodes(), c.rng:pick{ 0.2, 0.3, 0.3, 0.8 }) or {}) do
+      if node:has(path) and node:sha256(path) ~= EMPTY_SHA256 then node:corrupt(path) end
+    end
   end },
   { "scrub", 0.2, function(c) c.rng:pick(c:nodes()):scrub() end },
   { "query", 0.6, function(c)
@@ -159,7 +167,7 @@ function workload.draw_operations(rng, theme)
   return enabled
 end
 
---- Starts the workload, which ends at `c.drawn.until_s`.
+--- Starts the workload, which ends at `c.drawn.until_s`, apart from one last round in the calm after the faults.
 ---@param c replisim.Cluster
 function workload.start(c)
   local rng, drawn = c.rng, c.drawn
@@ -170,6 +178,8 @@ function workload.start(c)
     local function perform(path)
       if c:now() < drawn.until_s then operation(c, state, path) end
     end
+    -- The final checks alone would not notice a node that the faults have left unable to do new work.
+    if drawn.calm_s > 0 then c:at(drawn.until_s + drawn.calm_s - 2, function() operation(c, state) end) end
     -- Each operation runs concurrently with the earlier ones, which may be waiting for a node or a leader.
     for _ = 1, 2 do c:every(("1ms..%dms"):format(4000 * pause_s * drawn.pace // 1), perform) end
     if rng:chance(0.6) then
@@ -181,7 +191,7 @@ function workload.start(c)
     flush(c, state, { files = rng:pick{ 1, 1, 2, 3 }, measurement = rng:pick{ "cpu", "cpu", "mem" },
       database = rng:pick{ "db", "db", "db", "logs" } })
   end
-  local count_max = drawn.theme.is_large and rng:pick{ 2, 40, 150 } or rng:pick{ 2, 2, 2, 40 }
+  local count_max = drawn.theme.is_large and rng:pick{ 2, 40, 100 } or rng:pick{ 2, 2, 2, 40 }
   c:go(function()
     c:flush{ files = rng:int(count_max // 2 + 1, count_max), bytes = count_max > 40 and 100 or "1B..4KiB" }
     if drawn.theme.is_huge then c:flush{ bytes = rng:int(4200, 7000) << 20 } end

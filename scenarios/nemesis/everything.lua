@@ -45,5 +45,7 @@ return {
       until_ = drawn.until_s, max_down = drawn.max_down, recoverable = drawn.is_recoverable,
     }
     c:sleep(drawn.until_s - c:now())
+    if drawn.calm_s > 0 then background.stop(c) end
+    c:sleep(drawn.calm_s)
   end,
 }

@@ -302,7 +302,9 @@ action("force", "all nodes but one are lost, and a new cluster is forced on the 
   if self.rng:chance(0.5) then -- The survivor's log is then behind the committed one.
     local period = self:period()
     self.c.net:isolate(survivor, { for_ = period })
-    self.c:sleep(period)
+    self.c:sleep(period * 0.9)
+    if self.rng:chance(0.6) then self.c:truncate_log{ wait = false } end
+    self.c:sleep(period * 0.09)
   end
   self.forced_count = self.forced_count + 1
   if not (self:exists(survivor) and survivor:ready()) or self.forced_count > 3 then return false end
@@ -387,6 +389,15 @@ action("bad_disk_restart", "a node crashes and starts again while its disk has a
   self.native.inject("disk", node)
   self.c:sleep(self:period() / 4)
   halt(self, node, self.native.may_lose_volume(node) and 2 or 1)
+  self:start(node)
+end)
+
+action("cut_off_crash", "a node is cut off, and crashes before its new files are registered",
+  { takes_down = true, weight = 2 }, function(self, node)
+  local period = self:period()
+  self.c.net:isolate(node, { for_ = period + self.rng:pick{ 0, self:period() } })
+  self.c:sleep(period)
+  halt(self, node, 2)
   self:start(node)
 end)
 
