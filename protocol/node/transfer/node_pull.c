@@ -308,6 +308,12 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     if (action->outcome == RP_PULL_PRESENT) {
         node_partial_forget(node, entry);
     }
+    if ((action->outcome == RP_PULL_PRESENT || action->outcome == RP_PULL_PULLED) &&
+        node->traits->presence == RP_PRESENT_VERIFIED && !node_file_is_here(node, entry) &&
+        !rp_presence_holds_other(node->presence, entry)) {
+        /* There was no memory to remember the verdict, and only a rescan would look at the file again. */
+        rp_puller_note_missing(node->pulls->puller, node_now(node));
+    }
     node_see_entry(node, RP_SEE_PULL_END, entry, (uint64_t)action->outcome, action->attempt, 0);
     bool is_replaced = action->outcome == RP_PULL_OBSOLETE && is_pulled(node, entry->path);
     rp_readiness_pull_ended(node->readiness, entry->path, action->outcome, is_replaced);

@@ -1,10 +1,12 @@
 /* Checks stays-off: a node does no work that its configuration switches off. check_scrub.c, check_query.c and
  * check_alone.c judge the keys of their own subjects. */
 #include "sim/check/common/checker.h"
+#include "sim/cluster/pod_memory.h"
 
 /* State for one process. */
 struct switch_state {
-    bool has_missed_a_file; /* a pull ended without its file, or found no place in the queue */
+    bool
+        has_missed_a_file; /* a pull ended without its file, or found no place in the queue or no memory */
 };
 
 static void need_replication(struct check_pod *pod, const char *work)
@@ -19,6 +21,7 @@ static void on_download(struct check_pod *pod, const struct rp_observation *seen
     state->has_missed_a_file |= seen->kind == RP_SEE_ANNOUNCED ? seen->value == RP_ANNOUNCE_DROPPED
                                                                : seen->value != RP_PULL_PULLED &&
                                                                      seen->value != RP_PULL_PRESENT;
+    state->has_missed_a_file |= sim_pod_lacked_memory(pod->pod, true);
 }
 
 static void on_catchup(struct check_pod *pod, const struct rp_observation *seen)
