@@ -51,6 +51,18 @@ static bool waits_for_file(struct sim_world *world, struct sim_pod *pod)
     return false;
 }
 
+static bool lacks_lost_file(struct sim_pod *pod)
+{
+    const struct sim_truth_file *files[1024];
+    size_t count = sim_truth_missing(pod->world->truth, pod, files, 1024);
+    size_t row = 0;
+    while (row < count &&
+           sim_recover_file_for(pod->world, pod, files[row]) == SIM_RECOVER_FILE_HELD) {
+        row += 1;
+    }
+    return row < count;
+}
+
 /* A leader that sent a snapshot while its follower was making one of its own tries again after half a
  * minute; until then nothing shows that more is to come. */
 static bool lacks_log(const struct sim_world *world, const struct rp_node_inspection *inspection)
@@ -81,9 +93,10 @@ static enum quiet judge_pod(struct sim_pod *pod)
     if (lacks_log(pod->world, &inspection)) {
         return BUSY;
     }
-    bool may_find_more =
-        inspection.is_missing_any || (inspection.is_rescan_due && pod->missing_count > 0);
-    if (may_find_more) { /* a rescan is pending: will it find anything? */
+    bool may_find_more = inspection.is_missing_any ||
+                         (inspection.is_rescan_due && pod->missing_count > 0) ||
+                         (inspection.puller.inflight_count > 0 && lacks_lost_file(pod));
+    if (may_find_more) { /* a rescan or another attempt is pending: will it find anything? */
         return waits_for_file(pod->world, pod) ? BUSY : BUSY_IN_VAIN;
     }
     return inspection.is_idle || inspection.has_only_periodic_work ? QUIET : BUSY;

@@ -2,6 +2,7 @@
  * wrong content, `intact-bytes`. */
 #include "protocol/limits.h"
 #include "sim/check/files/files.h"
+#include "sim/cluster/converge.h"
 
 /* At most this many missing files of a node are examined in one check. */
 #define MISSING_MAX 4096u
@@ -233,7 +234,9 @@ static bool has_all_existing_files(struct check_pod *pod, const struct check_idl
             return false;
         }
     }
-    return age_ns > RP_ABSENT_NS + SLACK_NS &&
+    struct sim_converge converge;
+    sim_world_converge(pod->checks->world, &converge);
+    return age_ns > RP_ABSENT_NS + SLACK_NS + converge.backoffs_ns &&
            check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
