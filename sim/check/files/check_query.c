@@ -26,7 +26,12 @@ static bool is_surely_missing(struct check_pod *pod, const struct sim_version *v
         return false;
     }
     for (size_t row = 0; row < version->source_count; row += 1) {
-        if (is_surely_missing(pod, version->sources[row])) {
+        const struct sim_version *source = version->sources[row];
+        /* behaviour.md 12.1: a later deletion of its name makes the manifest forget that this was a source. */
+        const struct rp_file_entry *deletion =
+            rp_manifest_last_deletion(check_manifest_of(pod), source->path);
+        if ((deletion == NULL || rp_view_equal(deletion->origin_node_id, version->path)) &&
+            is_surely_missing(pod, source)) {
             return true;
         }
     }

@@ -206,10 +206,25 @@ static bool is_excused_by_deleted_file(struct check_pod *pod)
     return is_excused;
 }
 
+/* Returns true if the node is still verifying its copies. Without catch-up it does that while it is ready, and counts
+ * them as missing meanwhile. */
+static bool is_excused_by_verification(struct check_pod *pod)
+{
+    bool is_excused = false;
+    struct check_files files;
+    check_files_begin(&files, check_manifest_of(pod));
+    for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
+        const struct check_pull *pull = check_pull_of(pod, entry->path);
+        is_excused |= pull != NULL && pull->attempt == 0 &&
+                      check_store_holds(pod, entry->path, entry->sha256);
+    }
+    return is_excused && max_staleness_of(pod) != 0 && !check_has_catchup(pod);
+}
+
 void check_stale_unready(struct check_pod *pod)
 {
     if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod) &&
-        !is_excused_by_deleted_file(pod)) {
+        !is_excused_by_deleted_file(pod) && !is_excused_by_verification(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
                       "the node was ready and is not any more");
     }
@@ -257,6 +272,10 @@ static void process_begins(struct check_pod *pod)
 static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (staleness->has_leader) {
+        staleness->leader_clock_ns =
+            check_clock(pod); /* The leader may not have lasted until a sample. */
+    }
     staleness->has_leader = seen->value != 0;
     if (!staleness->has_leader) {
         record_possible_fault_delay(pod, check_now(pod->checks));
