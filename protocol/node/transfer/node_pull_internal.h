@@ -65,8 +65,9 @@ struct node_worker {
     enum rp_pull_try verdict;
     bool is_body_begun;
     bool is_cancelled;
-    bool is_yielding; /* see node_try_yield */
-    bool has_run_out; /* set by the transfer: its time was over */
+    bool has_io_error; /* the last write failed, and not for lack of space */
+    bool is_yielding;  /* see node_try_yield */
+    bool has_run_out;  /* set by the transfer: its time was over */
 
     struct rp_timer watch_timer; /* the peer has left or joined again: does it go on sending? */
     uint64_t watched_bytes;      /* that had come by then */
@@ -161,8 +162,8 @@ static inline struct rp_view node_try_peer(const struct node_worker *worker)
  *
  * At most RP_KEPT_COUNT_MAX are kept. None makes room for another, and one that a pull has taken
  * keeps its place until that pull ends, so that each of them is finished some day. They are removed
- * when the manifest loses that version, when the file came some other way, when the disk refuses
- * bytes, and at a stop. */
+ * when the manifest loses that version, when the file came some other way, when the disk is
+ * full, and at a stop. */
 
 /* Before a try leaves anything staged: allocates what it takes to keep or to discard it without
  * the worker. False: out of memory. */

@@ -155,7 +155,7 @@ static void end_try(struct node_worker *worker)
         return;
     }
     worker->progress.kept_bytes = 0;
-    if (worker->class == RP_FETCH_CLASS_SINK) {
+    if (worker->class == RP_FETCH_CLASS_SINK && !worker->has_io_error) {
         node_partial_drop_all(worker->node); /* the disk may be full of them */
     }
     if (!node_sink_drop(&worker->sink, on_dropped)) {
@@ -252,6 +252,7 @@ void node_try_sunk(void *owner, int error)
     struct node_worker *worker = owner;
     size_t taken_bytes = error == 0 ? worker->sink.taken_bytes : 0;
     worker->sunk_bytes += taken_bytes;
+    worker->has_io_error = error == RP_ERR_IO;
     if (worker->state != NODE_WORKER_FETCHING) {
         /* The transfer is over, which would have hashed these bytes. */
         rp_hash_update(worker->hash, rp_chunk_slice(worker->sink.written, 0, taken_bytes));
