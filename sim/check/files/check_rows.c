@@ -223,6 +223,10 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
         rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
         return;
     }
+    /* A lagging node reads a merge source in place of a merged file that a later entry deletes. */
+    if (file->departure == SIM_MERGED && seen->value < sim_truth_last_index(CHECK_TRUTH(pod))) {
+        return;
+    }
     const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
         shown->parts[0]->is_deleted && !shown->parts[0]->is_undone && !shown->was_undone &&

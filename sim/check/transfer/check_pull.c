@@ -138,6 +138,8 @@ static void on_pull_paused(struct check_pod *pod, const struct rp_observation *s
     check_queue_changes(pod);
     pod->process.active_count -= 1;
     pod->process.retry_count -= pull->is_retry;
+    pull->try_ended_clock_ns =
+        check_clock(pod); /* The backoff begins once the partial file is discarded. */
     pull->is_paused = true;
     pull->is_retry = false;
 }

@@ -14,6 +14,7 @@
 struct cost {
     struct rp_view path;
     uint64_t came_bytes;
+    rp_time_ns full_ns; /* transfer_state.full_ns when the count began */
     char sha256[RP_SHA256_HEX];
 };
 
@@ -23,13 +24,14 @@ struct transfer_state {
     /* The step in which the disk last refused a call, by its time and its number in check_process.step_count. */
     rp_time_ns refused_ns;
     uint64_t refused_step;
+    rp_time_ns full_ns; /* when the disk last had no space */
 };
 
 static void on_store_failed(struct check_pod *pod, const struct rp_observation *seen)
 {
-    (void)seen;
     struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
     state->refused_ns = check_now(pod->checks);
+    state->full_ns = seen->error == RP_ERR_NO_SPACE ? state->refused_ns : state->full_ns;
     state->refused_step = pod->process.step_count;
 }
 
@@ -270,16 +272,20 @@ static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct check_path *record = check_path_find(pod, seen->path);
     const struct check_pull *pull = record == NULL ? NULL : record->pulls;
-    if (pull == NULL || !is_counted(pod, seen)) {
+    const bool is_refused = rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_SINK));
+    if (pull == NULL || !(is_refused || is_counted(pod, seen))) {
         return;
     }
     struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
     struct cost *cost = check_record(&state->costs, &pod->memory.alloc, seen->path, sizeof *cost);
-    if (memcmp(cost->sha256, pull->sha256, RP_SHA256_HEX) != 0) {
+    /* A refused write costs the partial file of its pull, and a full disk those of all pulls. */
+    if (memcmp(cost->sha256, pull->sha256, RP_SHA256_HEX) != 0 || cost->full_ns != state->full_ns ||
+        is_refused) {
+        cost->full_ns = state->full_ns;
         memcpy(cost->sha256, pull->sha256, RP_SHA256_HEX);
         cost->came_bytes = 0;
     }
-    cost->came_bytes += seen->value2;
+    cost->came_bytes += is_refused ? 0 : seen->value2;
     check_reached(pod, SIM_PROP_TRANSFER_BUDGET);
     if (cost->came_bytes / COST_FACTOR > pull->size_bytes) {
         check_violate(
