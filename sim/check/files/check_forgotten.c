@@ -12,7 +12,7 @@ struct version_facts {
     bool is_in_doubt;
     /* It was flushed before the barrier, so its writer knew that the name might be in use. */
     bool is_early;
-    bool is_repetition; /* its writer has found that its request took effect before */
+    bool is_refused; /* its writer has dropped it as a stale rewrite or a repeated request */
 };
 
 static struct version_facts *find_facts(struct check_pod *pod, const struct sim_version *version)
@@ -33,7 +33,7 @@ static struct version_facts *record_facts(struct check_pod *pod, const struct si
 static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->error == RP_ERR_OVERTAKEN) {
-        record_facts(pod, CHECK_VERSION(pod, seen->path, seen->sha256))->is_repetition = true;
+        record_facts(pod, CHECK_VERSION(pod, seen->path, seen->sha256))->is_refused = true;
     }
     if (seen->error != RP_ERR_FORGOTTEN) {
         return;
@@ -61,7 +61,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     struct version_facts *facts = is_early ? record_facts(pod, version) : find_facts(pod, version);
     if (facts != NULL) {
-        facts->is_in_doubt = facts->is_repetition = false;
+        facts->is_in_doubt = facts->is_refused = false;
         facts->is_early = is_early;
     }
 }
@@ -82,9 +82,16 @@ static bool has_lost_its_name(const struct check_pod *pod, const struct sim_vers
 
 bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version *version)
 {
+    if (version == NULL) {
+        return false;
+    }
     const struct version_facts *facts = find_facts(pod, version);
-    if (version == NULL || (facts != NULL && facts->is_in_doubt)) {
-        return version != NULL;
+    if (facts != NULL && facts->is_refused && version->source_count > 0) {
+        version = version->parts[0]->holders[0]; /* the flush that it descends from */
+        facts = find_facts(pod, version);
+    }
+    if (facts != NULL && facts->is_in_doubt) {
+        return true;
     }
     return (facts == NULL || !facts->is_early) && has_lost_its_name(pod, version);
 }
@@ -95,7 +102,7 @@ bool check_forgotten_is_owed(struct check_pod *pod, const struct sim_version *ve
     return version != NULL && version->source_count == 0 && version->part_count == 1 &&
            version->parts[0]->is_accepted && !version->was_registered &&
            version->origin_pod == sim_pod_number(pod->pod) &&
-           (facts == NULL || !facts->is_repetition) && !check_forgotten_is_excused(pod, version);
+           (facts == NULL || !facts->is_refused) && !check_forgotten_is_excused(pod, version);
 }
 
 /* ---- Removals and quiescence ---------------------------------------------------------------------- */
