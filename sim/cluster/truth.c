@@ -142,6 +142,10 @@ static void give_rows(struct sim_truth *truth, struct version_record *record,
     }
     truth->has_sources = truth->has_sources || count != 0;
     sim_rows_begin(alloc, &record->version, sources, count);
+    if (count == 0 && flushed->source_count == 1 &&
+        rp_view_equal(flushed->sources[0], flushed->path)) {
+        record->version.parts[0]->is_untraceable = true; /* a rewrite of a damaged copy */
+    }
     rp_release(alloc, (void *)sources);
 }
 

@@ -142,7 +142,9 @@ static bool is_overtaken(struct check_pod *pod, const struct rp_observation *see
     const struct sim_version *version = sim_truth_version(truth, seen->path, seen->sha256);
     bool is_refused = seen->value == RP_REGISTER_REFUSED && seen->error == RP_ERR_OVERTAKEN;
     if (version != NULL && version->source_count == 0) {
-        return is_refused && version->was_registered; /* a repeated request */
+        /* It is a repeated request, or a rewrite whose source is unknown. */
+        return is_refused && (version->was_registered ||
+                              (version->part_count == 1 && version->parts[0]->is_untraceable));
     }
     while (is_refused && version != NULL && version->source_count > 0 &&
            !sim_version_is_merge(version)) {

@@ -86,7 +86,10 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
         return false;
     }
     const struct version_facts *facts = find_facts(pod, version);
-    if (facts != NULL && facts->is_refused && version->source_count > 0) {
+    if (facts != NULL && facts->is_refused && version->part_count > 0) {
+        if (version->parts[0]->is_untraceable) {
+            return true; /* it may be a stale rewrite */
+        }
         version = version->parts[0]->holders[0]; /* the flush that it descends from */
         facts = find_facts(pod, version);
     }
