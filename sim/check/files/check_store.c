@@ -46,6 +46,22 @@ static void on_disk_restored(struct check_pod *pod)
     }
 }
 
+/* Damage stays with the volume, and so does the note of a start that never became ready. */
+static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
+{
+    if (successor == NULL) {
+        return;
+    }
+    struct check_damage *damages = successor->damages;
+    size_t damage_max = successor->damage_max;
+    successor->damages = pod->damages;
+    successor->damage_max = pod->damage_max;
+    successor->damage_rank = pod->damage_rank;
+    successor->was_ready = pod->was_ready;
+    pod->damages = damages;
+    pod->damage_max = damage_max;
+}
+
 bool check_store_is_exempt(const struct check_pod *pod, struct rp_view path)
 {
     const struct check_damage *damage = check_store_damage(pod, path);
@@ -298,5 +314,6 @@ const struct checker checker_store = {
     .visible = on_visible,
     .damaged = on_damaged,
     .disk_restored = on_disk_restored,
+    .disk_moved = on_disk_moved,
     .removed_by_fault = on_damaged,
 };
