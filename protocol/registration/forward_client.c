@@ -449,7 +449,8 @@ static void take_ack(struct rp_forward_client *client, const struct rp_frame *fr
         finish_current(client, CODES[code].error, code);
         refused->text = known_text(message.as.forward_apply_ack.error, CODES[code].error);
         /* behaviour.md 3: the leader's address may also lead to another process, such as its twin. */
-        if (CODES[code].error == RP_ERR_AUTH && wants_binding(client)) {
+        if ((code == RP_FORWARD_CODE_AUTH || code == RP_FORWARD_CODE_NOT_LEADER) &&
+            wants_binding(client)) {
             close_link(client);
         }
     }

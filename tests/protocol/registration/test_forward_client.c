@@ -23,7 +23,6 @@ struct ack_row {
 static const struct ack_row ACKS[] = {
     {"ok", "", 0, ""},
     {"ok", "auth", 0, ""},
-    {"error", "not_leader", RP_ERR_NO_LEADER, ":not_leader"},
     {"error", "invalid_command", RP_ERR_INVALID, ":invalid_command"},
     {"error", "apply_failed", RP_ERR_LEADERSHIP_LOST, ":apply_failed"},
     {"error", "raft_unavailable", RP_ERR_UNREACHABLE, ":raft_unavailable"},
@@ -32,7 +31,7 @@ static const struct ack_row ACKS[] = {
     {"OK", "", RP_ERR_TYPE, ":unknown"},
 };
 
-/* Every answer but `auth` ends the request and keeps the connection. */
+/* Every answer but `auth` and `not_leader` ends the request and keeps the connection. */
 TEST(ack_ends_request_and_keeps_connection, .end = ROWS(ACKS))
 {
     char expected[128];
@@ -53,6 +52,18 @@ TEST(failed_authentication_dials_again)
     client_ack("error", "auth");
     submit(2, DELETE_COMMAND);
     snprintf(expected, sizeof expected, "close end 1=%d:auth connect l:1 ", RP_ERR_AUTH);
+    ck_assert_str_eq(story, expected);
+}
+
+/* That process may also accept the leader's name, which it once had. */
+TEST(answer_of_a_follower_dials_again)
+{
+    char expected[128];
+    request(DELETE_COMMAND);
+    story[0] = '\0';
+    client_ack("error", "not_leader");
+    submit(2, DELETE_COMMAND);
+    snprintf(expected, sizeof expected, "close end 1=%d:not_leader connect l:1 ", RP_ERR_NO_LEADER);
     ck_assert_str_eq(story, expected);
 }
 
