@@ -260,6 +260,12 @@ bool sim_pod_is_hostile(const struct sim_pod *pod)
     return pod->is_hostile;
 }
 
+bool sim_pod_shares_address(const struct sim_pod *pod)
+{
+    (void)pod;
+    return false;
+}
+
 bool sim_pod_was_hostile(const struct sim_pod *pod)
 {
     return pod->is_hostile;

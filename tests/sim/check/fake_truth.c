@@ -198,6 +198,12 @@ bool sim_recover_has_taker(struct sim_world *world, struct sim_pod *pod)
     return other < FAKE_POD_COUNT;
 }
 
+void sim_world_converge(struct sim_world *world, struct sim_converge *converge_out)
+{
+    (void)world;
+    *converge_out = (struct sim_converge){.total_ns = 60 * RP_NS_PER_S};
+}
+
 rp_time_ns sim_world_converge_at(struct sim_world *world, uint64_t bytes_per_s)
 {
     (void)world;
