@@ -44,8 +44,9 @@ static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
         pull->was_found_absent = true;
-        pull->is_doubtful = pull->is_doubtful || check_has_disk_fault(pod) ||
-                            state->refused_step == pod->process.step_count;
+        pull->is_doubtful =
+            pull->is_doubtful || check_has_disk_fault(pod) ||
+            (state->refused_step != 0 && state->refused_step == pod->process.step_count);
     }
 }
 
