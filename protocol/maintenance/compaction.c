@@ -637,6 +637,14 @@ bool rp_compaction_is_unwanted(struct rp_compaction_watcher *compaction, bool is
     return job != NULL && is_lacked_by_all && now_ns - job->lacked_ns >= RP_ABSENT_NS;
 }
 
+void rp_compaction_output_lost(struct rp_compaction_watcher *compaction)
+{
+    struct job *job = find_proposed(compaction, compaction->asked_ticket);
+    if (job != NULL) {
+        job->is_unwanted = true;
+    }
+}
+
 void rp_compaction_told(struct rp_compaction_watcher *compaction, bool is_held, rp_time_ns now_ns)
 {
     struct job *job = find_proposed(compaction, compaction->asked_ticket);

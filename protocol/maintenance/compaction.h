@@ -72,6 +72,8 @@ void rp_compaction_told(struct rp_compaction_watcher *compaction, bool is_held, 
  * have room for it only in place of its sources. */
 bool rp_compaction_is_unwanted(struct rp_compaction_watcher *compaction, bool is_lacked_by_all,
                                rp_time_ns now_ns);
+/* Call before rp_compaction_told. No node has the output that was asked for, so it is taken back, and its sources stay. */
+void rp_compaction_output_lost(struct rp_compaction_watcher *compaction);
 /* An output could not be removed: it is asked for again, if the job's file is not gone. */
 void rp_compaction_output_stays(struct rp_compaction_watcher *compaction, struct rp_view path);
 /* 0: the job is forgotten; an error: asked for again at the next look. */

@@ -182,10 +182,30 @@ static bool is_at_rest(struct sim_run *run, struct rest *rest)
     return sim_run_now(run) - rest->since_ns >= rest->needed_ns;
 }
 
+static bool has_waiting_output(const struct sim_run *run)
+{
+    for (size_t index = 0; index < run->pod_count; index += 1) {
+        struct rp_node_inspection inspection = {0};
+        if (run->pods[index]->state == SIM_POD_UP) {
+            rp_node_inspect(run->pods[index]->node, &inspection);
+        }
+        if (inspection.manifest != NULL &&
+            rp_manifest_next_waiting(inspection.manifest, rp_view_make(NULL, 0)) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool come_to_rest(struct sim_run *run)
 {
     struct rest rest = begin_rest(run);
+    /* behaviour.md 12.2: a merge waits five minutes for a peer to take its output, and asks ever less often. */
+    const rp_time_ns merge_end_ns = sim_run_now(run) + 2 * RP_ABSENT_NS;
     while (sim_run_now(run) < rest.end_ns) {
+        if (rest.end_ns < merge_end_ns && !is_liveness_tolerated(run) && has_waiting_output(run)) {
+            rest.end_ns = merge_end_ns;
+        }
         if (is_at_rest(run, &rest)) {
             return true;
         }

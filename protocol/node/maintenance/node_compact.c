@@ -30,6 +30,7 @@ struct node_compaction {
     size_t removal_count, proposal_count;
     size_t output_removal_count; /* of them, those of outputs */
     struct node_ask ask;         /* whether another node has an output */
+    bool has_asked_output;       /* this node had that output when it asked */
     bool is_scanning; /* completion files of earlier lives are being read (node_leftovers.c) */
 
     bool is_stopping, is_cancelled;
@@ -333,11 +334,15 @@ static void on_told(void *owner, enum node_ask_answer answer)
 {
     struct node_compaction *compaction = owner;
     struct rp_node *node = compaction->node;
-    bool is_alone = answer == NODE_ASK_BY_NONE && rp_peers_count(node->peers) <= 1;
-    bool is_held = answer == NODE_ASK_HELD || is_alone;
+    bool is_lacked = answer == NODE_ASK_BY_NONE;
+    bool is_alone = is_lacked && rp_peers_count(node->peers) <= 1;
     if (!node->is_dead) {
-        is_held |= rp_compaction_is_unwanted(compaction->watcher, answer == NODE_ASK_BY_NONE,
-                                             node_now(node));
+        bool is_overdue = rp_compaction_is_unwanted(compaction->watcher, is_lacked, node_now(node));
+        bool is_held =
+            answer == NODE_ASK_HELD || (compaction->has_asked_output && (is_alone || is_overdue));
+        if (is_overdue && !is_held) {
+            rp_compaction_output_lost(compaction->watcher);
+        }
         rp_compaction_told(compaction->watcher, is_held, node_now(node));
         go_on_looking(compaction, is_held);
     }
@@ -352,6 +357,7 @@ static void ask(struct node_compaction *compaction, const struct rp_compaction_a
     } else {
         rp_time_ns now_ns = node_now(compaction->node);
         compaction->ask.heard_since_ns = now_ns > RP_ABSENT_NS ? now_ns - RP_ABSENT_NS : 0;
+        compaction->has_asked_output = node_file_is_here(node, entry);
         node_ask_begin(&compaction->ask, entry);
     }
 }
