@@ -13,7 +13,9 @@ static void answer(struct node_worker *worker, enum rp_pull_try result)
     worker->entry = NULL;
     worker->state = NODE_WORKER_IDLE;
     rp_puller_sunk(node->pulls->puller, worker->index, worker->byte_offset, worker->sunk_bytes);
-    bool is_cancelled = worker->is_cancelled && result != RP_TRY_UNFINISHED;
+    /* A time-out during the clean-up does not change what the try has shown of its peer. */
+    bool is_cancelled =
+        worker->is_cancelled && result != RP_TRY_UNFINISHED && result != RP_TRY_CHECKSUM_MISMATCH;
     rp_puller_fetched(node->pulls->puller, worker->index, is_cancelled ? RP_TRY_CANCELLED : result,
                       node_now(node));
     if (worker->is_yielding) {
