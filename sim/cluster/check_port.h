@@ -57,7 +57,8 @@ struct sim_check_port {
      * `seen` is filled as for RP_SEE_SIGNED; it names a recipient only if a second MAC covers the recipient. */
     void (*signed_as)(struct check_pod *pod, struct rp_view signer, uint64_t secret,
                       const struct rp_observation *seen);
-    void (*query)(struct check_pod *pod);                    /* the node admits a query now */
+    void (*query)(struct check_pod *pod); /* the node admits a query now */
+    void (*flush_offered)(struct check_pod *pod, struct rp_view path); /* by a client */
     void (*flush_refused)(struct check_pod *pod, int error); /* a client's flush has failed */
     void (*request_received)(struct check_pod *pod, struct rp_view path); /* a signed flush */
 

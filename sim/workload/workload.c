@@ -290,6 +290,7 @@ static void submit_file(struct sim_flush *flush)
     request->read = read_body;
     flush->is_busy = flush->is_asking = true;
     flush->is_refused = false;
+    world->check->flush_offered(pod->checked, request->path);
     rp_node_flush(pod->node, request);
     flush->is_asking = false;
     if (flush->is_refused) {

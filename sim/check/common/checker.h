@@ -100,6 +100,7 @@ struct check_idle {
     X(stop_begins, (pod), CHECK_POD)                                                               \
     X(step, (pod), CHECK_POD)                                                                      \
     X(query, (pod), CHECK_POD)                                                                     \
+    X(flush_offered, (pod, path), CHECK_POD, struct rp_view path)                                  \
     X(flush_refused, (pod, error), CHECK_POD, int error)                                           \
     X(request_received, (pod, path), CHECK_POD, struct rp_view path)                               \
     X(signed_as, (pod, signer, secret, seen), CHECK_POD, struct rp_view signer, uint64_t secret,   \

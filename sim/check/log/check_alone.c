@@ -2,14 +2,32 @@
 #include "protocol/base/error.h"
 #include "sim/check/common/checker.h"
 
-/* A file that is being stored when the timeout expires may still be accepted. */
 #define SLACK_NS (5 * RP_NS_PER_S)
 
 /* State for one process. */
 struct leader_loss_state {
     bool has_leader;
     rp_time_ns lost_ns; /* when the leader was lost, by check_clock */
+    struct check_marks
+        timely_counts; /* flushes of each path that were offered in time, and are not queued yet */
 };
+
+static bool is_too_late(const struct check_pod *pod)
+{
+    const struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
+    return !alone->has_leader &&
+           check_clock(pod) - alone->lost_ns > pod->config->flush_leader_timeout_ns + SLACK_NS;
+}
+
+/* A file that was offered in time may be accepted however long it takes to store. */
+static void on_flush_offered(struct check_pod *pod, struct rp_view path)
+{
+    struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
+    if (pod->config->flush_leader_timeout_ns != 0 && !is_too_late(pod)) {
+        uint8_t count = check_marks_get(pod, &alone->timely_counts, path);
+        check_marks_set(pod, &alone->timely_counts, path, (uint8_t)(count + (count < UINT8_MAX)));
+    }
+}
 
 static void process_begins(struct check_pod *pod)
 {
@@ -21,14 +39,20 @@ static void process_begins(struct check_pod *pod)
  * registered, so it would exist on one disk only. */
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
-    const struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
+    struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
     rp_time_ns limit_ns = pod->config->flush_leader_timeout_ns;
-    if (seen->error != 0 || limit_ns == 0 || alone->has_leader) {
+    if (seen->error != 0 || limit_ns == 0) {
+        return;
+    }
+    uint8_t timely_count = check_marks_get(pod, &alone->timely_counts, seen->path);
+    check_marks_set(pod, &alone->timely_counts, seen->path,
+                    (uint8_t)(timely_count - (timely_count > 0)));
+    if (alone->has_leader) {
         return;
     }
     rp_time_ns alone_ns = check_clock(pod) - alone->lost_ns;
     check_reached(pod, SIM_PROP_REFUSES_ALONE);
-    if (alone_ns > limit_ns + SLACK_NS) {
+    if (timely_count == 0 && is_too_late(pod)) {
         check_violate(
             pod, SIM_PROP_REFUSES_ALONE, "flush",
             "the node takes a file after %llu s without a leader, and is to refuse it after %llu s",
@@ -67,6 +91,7 @@ const struct checker checker_alone = {
     .process_bytes = sizeof(struct leader_loss_state),
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush,
+    .flush_offered = on_flush_offered,
     .flush_refused = on_flush_refused,
     .process_begins = process_begins,
 };

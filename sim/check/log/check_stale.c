@@ -214,8 +214,8 @@ static bool is_excused_by_verification(struct check_pod *pod)
     struct check_files files;
     check_files_begin(&files, check_manifest_of(pod));
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
-        const struct check_pull *pull = check_pull_of(pod, entry->path);
-        is_excused |= pull != NULL && pull->attempt == 0 &&
+        const struct check_path *record = check_path_find(pod, entry->path);
+        is_excused |= record != NULL && record->owed_count > 0 &&
                       check_store_holds(pod, entry->path, entry->sha256);
     }
     return is_excused && max_staleness_of(pod) != 0 && !check_has_catchup(pod);

@@ -68,7 +68,7 @@ static void life_begins(struct check_pod *pod)
 }
 
 /* The node is freed next, and a timer would fire into its memory. A stop that gave up a stuck disk has calls left,
- * and those have timers. Older releases leave it to the end of the process. */
+ * and those have timers. So has the fault that makes a node hostile. Older releases leave it to the end of the process. */
 static void check_timers(struct check_pod *pod)
 {
     struct rp_node_inspection inspection;
@@ -77,7 +77,7 @@ static void check_timers(struct check_pod *pod)
         return;
     }
     rp_node_inspect(sim_pod_node(pod->pod), &inspection);
-    if (inspection.request_count == 0) {
+    if (inspection.request_count == 0 && !sim_pod_was_hostile(pod->pod)) {
         check_violate(pod, SIM_PROP_NO_LEAKS, "stopped/timers", "%zu timers are set after the stop",
                       count);
     }
