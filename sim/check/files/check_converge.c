@@ -116,12 +116,14 @@ static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_tru
     return written != NULL && pod_may_have_written_file(pod, written->origin_pod);
 }
 
-/* Returns true if the node found its copy corrupt or outdated, and no reachable peer has the file. The node then keeps
- * the copy for salvage, and counts the file as missing. */
-static bool is_known_damaged_last_copy(struct check_pod *pod, const struct sim_truth_file *file)
+/* Returns true if the node found its copy corrupt or outdated, and cannot replace it: no reachable peer has the file,
+ * or no leader can end the barrier (behaviour.md 7.3). The node then keeps the copy, and counts the file as missing. */
+static bool is_known_damage_beyond_repair(struct check_pod *pod, const struct check_idle *idle,
+                                          const struct sim_truth_file *file)
 {
+    bool awaits_leader = !idle->is_live && !pod->process.has_barrier && !pod->process.is_ready;
     return damage_state_of_path(pod, file->path) == DAMAGE_FOUND &&
-           !reachable_peer_has_file(pod, file);
+           (awaits_leader || !reachable_peer_has_file(pod, file));
 }
 
 /* Returns true if the disk has another version of the file for lack of a leader: an earlier one, because the node cannot
@@ -130,13 +132,15 @@ static bool differs_for_lack_of_leader(struct check_pod *pod, const struct check
                                        const struct sim_truth_file *file,
                                        const struct sim_content *content)
 {
+    if (!idle->is_live && pod->process.applied_index < file->lsn) {
+        return true; /* the node cannot learn which bytes are right */
+    }
     const struct sim_version *shown = idle->is_live ? NULL : CHECK_SHOWN(pod, file->path, content);
     if (shown == NULL) {
         return false;
     }
-    return shown->was_registered
-               ? !pod->process.has_barrier || pod->process.applied_index < file->lsn
-               : pod_may_have_written_file(pod, shown->origin_pod);
+    return shown->was_registered ? !pod->process.has_barrier
+                                 : pod_may_have_written_file(pod, shown->origin_pod);
 }
 
 static void check_missing_file(struct check_pod *pod, const struct check_idle *idle,
@@ -155,7 +159,8 @@ static void check_missing_file(struct check_pod *pod, const struct check_idle *i
     const struct sim_version *version = file->version;
     if (content != NULL && version != NULL && version->is_known &&
         !sim_content_is(content, version->key, version->length_bytes) &&
-        !is_only_copy_overwritten(pod, file, content) && !is_known_damaged_last_copy(pod, file) &&
+        !is_only_copy_overwritten(pod, file, content) &&
+        !is_known_damage_beyond_repair(pod, idle, file) &&
         !differs_for_lack_of_leader(pod, idle, file, content)) {
         check_violate(pod, SIM_PROP_INTACT_BYTES, "rest/visible",
                       "%.*s has other bytes than its version in the manifest",
