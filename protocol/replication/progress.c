@@ -81,6 +81,20 @@ bool rp_progress_take(struct rp_progress *progress, const struct rp_file_entry *
     return is_known;
 }
 
+bool rp_progress_lists(const struct rp_progress *progress, const struct rp_file_entry *entry,
+                       const struct rp_store_stat *stat)
+{
+    for (size_t row = 0; row < progress->count; row += 1) {
+        const struct checked_file *file = &progress->files[row];
+        if (file->identity == stat->identity && file->mtime_unix_ns == stat->mtime_unix_ns &&
+            rp_view_equal(file->entry->path, entry->path) &&
+            rp_view_equal(file->entry->sha256, entry->sha256)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 size_t rp_progress_count(const struct rp_progress *progress)
 {
     return progress->count;

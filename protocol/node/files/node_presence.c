@@ -304,7 +304,6 @@ static void end_reading(struct node_check *check)
 {
     char hex[RP_SHA256_HEX];
     struct rp_node *node = check->node;
-    bool was_held = rp_presence_holds(node->presence, check->entry);
     rp_hash_finish(check->hash, hex);
     enum rp_presence_verdict verdict = rp_presence_hashed(
         node->presence, check->entry, &check->stat, rp_view_make(hex, sizeof hex));
@@ -317,7 +316,8 @@ static void end_reading(struct node_check *check)
     if (verdict == RP_PRESENCE_DAMAGED) {
         remember_damage(check, rp_view_make(hex, sizeof hex));
     }
-    if (was_held && verdict == RP_PRESENCE_DAMAGED) {
+    if (verdict == RP_PRESENCE_DAMAGED && node->progress->files != NULL &&
+        rp_progress_lists(node->progress->files, check->entry, &check->stat)) {
         node->progress->is_wrong = true;
         node_progress_run(node);
     }
