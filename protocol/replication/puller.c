@@ -456,6 +456,8 @@ static enum rp_announce_result replace(struct rp_puller *puller, struct job *job
 {
     struct job *fresh = job_new(puller, entry);
     if (fresh == NULL) {
+        rp_puller_deleted(puller, entry->path,
+                          now_ns); /* The older version is obsolete all the same. */
         return drop(puller, now_ns);
     }
     struct worker *worker = worker_of(puller, job);

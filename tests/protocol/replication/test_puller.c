@@ -798,6 +798,19 @@ TEST(missing_self_id_is_refused)
     ck_assert_int_eq(rp_puller_new(&settings, &bench.alloc.alloc, &puller), RP_ERR_INVALID);
 }
 
+TEST(older_version_ends_without_memory_for_the_newer)
+{
+    setup(RP_RELEASE_CURRENT, (struct rp_puller_settings){.worker_count = 1});
+    struct rp_file_entry old = make_entry("db/a", "h1", 1), fresh = make_entry("db/a", "h2", 2);
+    announce(&old);
+    bench.alloc.fail_at = bench.alloc.call_count + 1;
+    ck_assert_int_eq(announce(&fresh), RP_ANNOUNCE_DROPPED);
+    drain();
+    ck_assert(!rp_puller_is_in_flight(bench.puller, old.path));
+    ck_assert(rp_puller_is_missing_any(bench.puller));
+    teardown();
+}
+
 /* Whichever allocation fails, the entry has one outcome and nothing leaks. */
 TEST(every_failing_allocation_is_survived)
 {
