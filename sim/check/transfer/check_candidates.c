@@ -95,8 +95,9 @@ static void on_removed(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
-    state->is_short_of_space |= !pod->process.is_ready && file != NULL &&
-                                (file->is_registered || file->departure == SIM_MERGED);
+    state->is_short_of_space |= rp_view_is(seen->code, "no room") ||
+                                (!pod->process.is_ready && file != NULL &&
+                                 (file->is_registered || file->departure == SIM_MERGED));
 }
 
 /* ---- The verdict ------------------------------------------------------------------------------ */
