@@ -210,7 +210,9 @@ static int encode(struct node_reconcile *reconcile, const struct rp_reconcile_ac
         operations[row].delete_path = action->entries[row]->path;
         operations[row].delete_reason = rp_view_text(RP_RECONCILE_REASON);
         if (rp_manifest_knows_merges(reconcile->node->manifest)) {
-            /* Another writer may register a new version before this command is applied. */
+            /* Before this command is applied, a new version may be registered, or a merge come into force. */
+            operations[row].takes_back =
+                rp_manifest_is_waiting(reconcile->node->manifest, action->entries[row]->path);
             operations[row].delete_sha256 = action->entries[row]->sha256;
         }
     }

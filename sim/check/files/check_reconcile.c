@@ -66,7 +66,12 @@ static rp_time_ns true_age(struct check_pod *pod, const struct rp_observation *s
         return appearance == NULL ? now_ns : now_ns - appearance->at_ns;
     }
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
-    return file == NULL || !file->is_registered ? 0 : now_ns - file->commit_ns;
+    bool is_in_force = file != NULL && file->is_registered;
+    if (sim_pod_release(pod->pod) == RP_RELEASE_CURRENT &&
+        (!is_in_force || file->lsn != seen->lsn)) {
+        return now_ns; /* the entry is a waiting output, or is gone and the command will be refused */
+    }
+    return is_in_force ? now_ns - file->commit_ns : 0;
 }
 
 /* behaviour.md 12.3: `current` goes by its listing. Returns true if a deleted file's name got other contents during the
