@@ -18,8 +18,14 @@ void node_partial_free(struct node_partial *partial)
     if (partial == NULL) {
         return;
     }
-    const struct rp_alloc *alloc = partial->node->ports.alloc;
-    partial->node->pulls->partial_count -= partial->has_place;
+    struct rp_node *node = partial->node;
+    const struct rp_alloc *alloc = node->ports.alloc;
+    node->pulls->partial_count -= partial->has_place;
+    if (partial->has_place && node->pulls->was_place_refused && !node->is_dead &&
+        !node->is_stopping) {
+        node->pulls->was_place_refused = false;
+        node_pull_hope(node); /* a file that could not keep its progress can do so now */
+    }
     rp_file_entry_release(partial->entry);
     rp_hash_close(partial->hash);
     rp_release(alloc, partial);
@@ -172,6 +178,7 @@ bool node_partial_put(struct node_worker *worker, const struct rp_file_entry *en
     struct node_partial *partial = worker->partial;
     RP_ASSERT(partial != NULL);
     if (!partial->has_place && node->pulls->partial_count >= node->traits->limits.partial_files) {
+        node->pulls->was_place_refused = true;
         return false;
     }
     node->pulls->partial_count += !partial->has_place;

@@ -113,6 +113,7 @@ struct node_pulls {
     /* node_partial.c */
     struct node_partial *partials; /* owned list */
     size_t partial_count;          /* those that a pull has taken included */
+    bool was_place_refused;        /* a partial download was discarded because of their limit */
     uint64_t partial_index;        /* of the manifest when they were last looked at */
     const struct rp_file_entry
         *room_entry;          /* owned reference: the file that may lack room, or NULL */
