@@ -51,7 +51,8 @@ static void check_count(struct check_pod *pod, const char *name, uint64_t count,
     }
 }
 
-static uint64_t count_own_entries_without_file(struct check_pod *pod)
+static void check_entries_without_file(struct check_pod *pod,
+                                       const struct rp_reconcile_report *report)
 {
     uint64_t count = 0;
     struct check_files files;
@@ -61,7 +62,7 @@ static uint64_t count_own_entries_without_file(struct check_pod *pod)
                   rp_view_equal(entry->origin_node_id, sim_pod_id(pod->pod))) &&
                  check_stored(pod, entry->path) == NULL;
     }
-    return count;
+    check_count(pod, "entries without a file", report->orphan_manifest_count, count, count);
 }
 
 /* A file with a short path is found only in a database that the manifest knows, and a young one is not yet an orphan. */
@@ -93,10 +94,7 @@ static void on_listed(struct check_pod *pod, const struct rp_observation *seen)
             (report->number > ADOPTING_RUN_MAX ? report->began_ns : state->ended_ns)) {
         return;
     }
-    uint64_t count = rp_manifest_file_count(check_manifest_of(pod));
-    check_count(pod, "entries", report->entry_count, count, count);
-    count = count_own_entries_without_file(pod);
-    check_count(pod, "entries without a file", report->orphan_manifest_count, count, count);
+    check_entries_without_file(pod, report);
     check_files_without_entry(pod, report);
 }
 

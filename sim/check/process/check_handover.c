@@ -1,6 +1,5 @@
 /* Checks that a graceful stop of `current` does not wait without a reason (stops-in-time): it ends soon once healthy
  * peers have all files and can do without its vote (behaviour.md 13.4, 15.3).
- *
  * The messages of the stopping node serve as a clock. Time counts while each sample finds no reason to wait. */
 #include "sim/check/common/checker.h"
 #include "sim/cluster/pod_memory.h"
@@ -20,8 +19,7 @@ struct handover_state {
 static bool is_healthy_peer(struct check_pod *pod, const struct rp_peer *peer)
 {
     struct sim_world *world = pod->checks->world;
-    struct sim_pod *other = sim_pod_means(pod->pod, peer->id);
-    struct sim_pod *leader = sim_world_leader(world);
+    struct sim_pod *other = sim_pod_means(pod->pod, peer->id), *leader = sim_world_leader(world);
     if (other == NULL || leader == NULL || !peer->is_reached || peer->state != RP_PEER_HEALTHY) {
         return false;
     }
@@ -43,19 +41,22 @@ static bool has_reason_to_wait(struct check_pod *pod)
         node.registrar.queue_depth + node.registrar.under_way_count != 0) {
         return true;
     }
-    size_t cursor = 0, healthy_count = 0, left_count = 0;
+    size_t cursor = 0, healthy_count = 0;
     for (const struct rp_peer *peer;
          (peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL;) {
-        if (peer->state == RP_PEER_LEAVING || peer->state == RP_PEER_DEAD) {
-            left_count += 1;
-        } else if (is_healthy_peer(pod, peer) && !peer->is_self) {
-            healthy_count += 1;
-        } else if (!peer->is_self) {
+        bool is_awaited =
+            !peer->is_self && peer->state != RP_PEER_LEAVING && peer->state != RP_PEER_DEAD;
+        if (is_awaited && !is_healthy_peer(pod, peer)) {
             return true;
         }
+        healthy_count += is_awaited;
     }
     struct sim_recover_log log = sim_recover_log(pod->checks->world);
-    return healthy_count < (left_count == 0 ? 1 : 2) || log.up_count < log.voter_count;
+    /* One of two voters waits while consensus has a third member, which may be a lost log that no node lists. */
+    const bool *has_lost_log = pod->checks->state[CHECK_HANDOVER];
+    bool is_pair = sim_world_pod_count(pod->checks->world) == 2 && !*has_lost_log;
+    return healthy_count < (is_pair || log.voter_count < 2 ? 1 : 2) ||
+           log.up_count < log.voter_count;
 }
 
 /* A peer verifies each file, and each batch of files costs a few round trips. Leadership and a vote may have to move. */
@@ -88,8 +89,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
         state->free_since_ns = now_ns;
     } else if (now_ns - state->free_since_ns > time_limit_ns(pod)) {
         check_violate(pod, SIM_PROP_STOPS_IN_TIME, "handover/slow",
-                      "the stop has waited for %llu s, though healthy peers have all files and "
-                      "all voters run",
+                      "the stop has waited for %llu s, though healthy peers have all files",
                       (unsigned long long)((now_ns - state->free_since_ns) / RP_NS_PER_S));
     }
     state->sampled_ns = now_ns;
@@ -101,7 +101,14 @@ static void on_consensus(struct check_pod *pod, const struct sim_check_consensus
     on_signed(pod, NULL);
 }
 
+static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
+{
+    *(bool *)pod->checks->state[CHECK_HANDOVER] |= successor == NULL;
+}
+
 const struct checker checker_handover = {
+    .cluster_bytes = sizeof(bool),
+    .disk_moved = on_disk_moved,
     .process_bytes = sizeof(struct handover_state),
     .on[RP_SEE_SIGNED] = on_signed,
     .consensus = on_consensus,

@@ -5,8 +5,7 @@
 #include "sim/check/common/checker.h"
 #include "sim/cluster/pod_memory.h"
 
-/* Rescans are at least a second apart. */
-#define SLACK_NS (2 * RP_NS_PER_S)
+#define SLACK_NS (2 * RP_NS_PER_S) /* rescans are at least a second apart */
 
 /* State for one process. Times are by check_clock. */
 struct rescan_state {
@@ -69,8 +68,7 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
         check_clock(pod) > state->due_ns + SLACK_NS &&
         check_clock(pod) > state->pulled_ns + SLACK_NS && !sim_pod_lacked_memory(pod->pod, true)) {
         check_violate(pod, SIM_PROP_CONVERGES, "rescan/late",
-                      "the node does not look for its missing files again, though %s",
-                      state->cause);
+                      "the node does not rescan its manifest, though %s", state->cause);
     }
 }
 
