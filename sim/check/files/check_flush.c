@@ -12,9 +12,10 @@ struct flush {
     struct flush *next;      /* of the maker's overtaken ones */
     enum rp_release release; /* of the life that flushed it, and owes it */
     char sha256[RP_SHA256_HEX];
-    bool is_registered; /* somebody has seen it */
-    bool is_left;       /* the registrar of the process that flushed it has finished with it */
-    bool is_waived;     /* its maker was killed, its file was taken away, or it came too late */
+    uint64_t former_lsn; /* of the last registration of these bytes before the flush, or 0 */
+    bool is_registered;  /* somebody has seen it */
+    bool is_left;        /* the registrar of the process that flushed it has finished with it */
+    bool is_waived;      /* its maker was killed, its file was taken away, or it came too late */
 };
 
 /* State for the cluster: the latest flush of each path. Of a pod: its flushes that another pod's flush of the same
@@ -33,6 +34,23 @@ static bool is_version(const struct flush *flush, const struct rp_observation *s
 {
     return seen->sha256.length_bytes == RP_SHA256_HEX &&
            memcmp(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX) == 0;
+}
+
+/* Unrelated flushes of a path may have equal bytes. Their registrations then differ in origin or index. */
+static bool is_registration_of(const struct flush *flush, const struct rp_observation *seen)
+{
+    if (!is_version(flush, seen)) {
+        return false;
+    }
+    const struct sim_version *version = CHECK_VERSION(flush->by, seen->path, seen->sha256);
+    if (version == NULL || !version->parts[0]->is_untraceable ||
+        flush->release != RP_RELEASE_CURRENT) {
+        return true;
+    }
+    /* A pod that is gone may have left its volume to the one that owes the flush now. */
+    const struct sim_pod *origin = sim_world_origin(flush->by->checks->world, seen);
+    return seen->lsn > flush->former_lsn &&
+           (origin == NULL || origin == flush->by->pod || sim_pod_is_gone(origin));
 }
 
 /* ---- Versions that another writer overtook ------------------------------------------------------ */
@@ -92,6 +110,8 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush->release = sim_pod_release(pod->pod);
     flush->is_registered = flush->is_left = flush->is_waived = false;
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    flush->former_lsn = version != NULL ? version->lsn : 0;
 }
 
 /* The maker may never get a callback for its version: a snapshot skips versions that were replaced. */
@@ -99,7 +119,7 @@ static void mark_overtaken_registered(struct sim_checks *checks, const struct rp
 {
     for (struct check_pod *maker = checks->pods; maker != NULL; maker = maker->next) {
         struct flush *flush = *overtaken_of(maker, seen->path);
-        if (flush != NULL && is_version(flush, seen)) {
+        if (flush != NULL && is_registration_of(flush, seen)) {
             flush->is_registered = true;
         }
     }
@@ -111,12 +131,12 @@ static void on_seen_registered(struct check_pod *pod, const struct rp_observatio
         mark_overtaken_registered(pod->checks, seen);
     }
     struct flush **place = overtaken_of(pod, seen->path);
-    if (*place != NULL && is_version(*place, seen)) {
+    if (*place != NULL && is_registration_of(*place, seen)) {
         unlink_at(pod, place);
     }
     struct rp_table *flushes = latest_of(pod->checks);
     struct flush *flush = rp_table_count(flushes) == 0 ? NULL : rp_table_get(flushes, seen->path);
-    if (flush == NULL || !is_version(flush, seen)) {
+    if (flush == NULL || !is_registration_of(flush, seen)) {
         return;
     }
     if (flush->by != pod) {
