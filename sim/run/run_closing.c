@@ -200,8 +200,9 @@ static bool has_waiting_output(const struct sim_run *run)
 static bool come_to_rest(struct sim_run *run)
 {
     struct rest rest = begin_rest(run);
-    /* behaviour.md 12.2: a merge waits five minutes for a peer to take its output, and asks ever less often. */
-    const rp_time_ns merge_end_ns = sim_run_now(run) + 2 * RP_ABSENT_NS;
+    /* behaviour.md 12.2: a merge waits five minutes for an absent peer, five more for any peer to take its output, and
+     * asks ever less often. */
+    const rp_time_ns merge_end_ns = sim_run_now(run) + 3 * RP_ABSENT_NS;
     while (sim_run_now(run) < rest.end_ns) {
         if (rest.end_ns < merge_end_ns && !is_liveness_tolerated(run) && has_waiting_output(run)) {
             rest.end_ns = merge_end_ns;
