@@ -65,7 +65,11 @@ static bool is_quick(const struct sim_world_spec *spec)
     struct sim_converge converge;
     sim_converge_begin(&converge, spec);
     rp_time_ns disk_ns = spec->storage.latency_ns.high + spec->storage.sync_ns.high;
-    return spec->network.latency_ns.high + disk_ns <= QUICK_ANSWER_NS &&
+    const char *leader = spec->cluster.leader;
+    bool forwards_files =
+        spec->cluster.file_count > 0 && leader != NULL && strcmp(leader, "writer-1") != 0;
+    return !forwards_files && spec->network.latency_ns.high + disk_ns <= QUICK_ANSWER_NS &&
+           spec->cluster.file_count * disk_ns <= sim_fill_length(&spec->cluster) &&
            (converge.slowest_bytes_per_s == 0 ||
             converge.slowest_bytes_per_s >= node_count * QUICK_BYTES_PER_S_AND_NODE);
 }
@@ -112,33 +116,43 @@ static bool is_begun_with_files(const struct sim_world *world)
     return world->spec.cluster.file_count > 0;
 }
 
-/* Lets the cluster of `run` come up in a run of its own. */
-static int rehearse(struct sim_run *run, struct setup *took_out, char note_out[160])
+/* Runs a rehearsal in steps of a second, until the cluster is up and, if there is a `fill`, has its files. Returns false if
+ * that does not happen. */
+static bool rehearse_until_done(struct sim_run *run, struct sim_world *world,
+                                const struct sim_fill *fill, char note_out[160])
+{
+    while (sim_run_now(world->run) < SETUP_MAX_NS && !run->is_interrupted) {
+        (void)sim_run_until(world->run, sim_run_now(world->run) + RP_NS_PER_S);
+        if (fill == NULL ? sim_world_has_come_up(world, note_out) : sim_fill_is_over(fill, true)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Lets the cluster of `run` come up in a run of its own, and lengthens the set-up accordingly. The files are added at the
+ * same time as they will be in `run`, so that the same packets are lost. */
+static int rehearse(struct sim_run *run, struct setup *length, char note_out[160])
 {
     struct sim_world *world = sim_world_new(&run->worlds[0]->spec);
     struct sim_fill *fill = NULL;
     world->run->zero_ns = SETUP_MAX_NS;
+    run->rehearsal = world->run;
     int error = sim_world_make_nodes(world, note_out);
     if (error == 0) {
         sim_world_boot_all(world);
-        error = RP_ERR_TIMEOUT;
+        error = rehearse_until_done(run, world, NULL, note_out) ? 0 : RP_ERR_TIMEOUT;
     }
-    run->rehearsal = world->run;
-    for (rp_time_ns at_ns = 0;
-         error == RP_ERR_TIMEOUT && at_ns < SETUP_MAX_NS && !run->is_interrupted;) {
-        at_ns += RP_NS_PER_S;
-        (void)sim_run_until(world->run, at_ns);
-        bool is_up = fill != NULL || sim_world_has_come_up(world, note_out);
-        if (fill == NULL) {
-            took_out->up_ns = at_ns;
+    const rp_time_ns up_ns = sim_run_now(world->run) + SETUP_SPARE_NS;
+    length->up_ns = up_ns > length->up_ns ? up_ns : length->up_ns;
+    if (error == 0 && is_begun_with_files(world)) {
+        (void)sim_run_until(world->run, length->up_ns);
+        error = sim_fill_begin(world, &fill, note_out);
+        if (error == 0 && !rehearse_until_done(run, world, fill, note_out)) {
+            error = RP_ERR_TIMEOUT;
         }
-        if (is_up && fill == NULL && is_begun_with_files(world)) {
-            error = sim_fill_begin(world, &fill, note_out);
-            error = error == 0 ? RP_ERR_TIMEOUT : error;
-        } else if (is_up) {
-            error = fill == NULL || sim_fill_is_over(fill, true) ? 0 : RP_ERR_TIMEOUT;
-        }
-        took_out->fill_ns = at_ns - took_out->up_ns;
+        const rp_time_ns fill_ns = sim_run_now(world->run) - length->up_ns;
+        length->fill_ns = fill_ns + fill_ns / 4 + SETUP_SPARE_NS;
     }
     run->rehearsal = NULL;
     sim_world_free(world);
@@ -172,12 +186,7 @@ static int set_up(struct sim_run *run, char note_out[160])
     if (is_founded(&world->spec)) {
         length.up_ns = founded_length(&world->spec.cluster);
     } else if (!is_quick(&world->spec)) {
-        struct setup took = {0, 0};
-        error = rehearse(run, &took, note_out);
-        took.up_ns += SETUP_SPARE_NS;
-        took.fill_ns += took.fill_ns / 4 + SETUP_SPARE_NS;
-        length.up_ns = took.up_ns > length.up_ns ? took.up_ns : length.up_ns;
-        length.fill_ns = is_begun_with_files(world) ? took.fill_ns : 0;
+        error = rehearse(run, &length, note_out);
     }
     run->zero_ns = length.up_ns + length.fill_ns;
     sim_trace_set_zero(run->trace, run->zero_ns);

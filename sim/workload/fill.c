@@ -193,7 +193,7 @@ static void set_disks_instant(struct sim_world *world, bool is_instant)
 /* Proposes a batch of files with one command each, as a node's registrar does. */
 static void register_batch(void *context, uint64_t argument);
 
-/* Handles a proposal's result. If there is briefly no leader, the batch is sent again; no file is registered twice. */
+/* Handles a proposal's result. If there is briefly no leader, the rest of the batch is sent again. */
 static void on_registered(void *context, const struct sim_propose_result *result)
 {
     struct sim_fill *fill = context;
@@ -210,12 +210,16 @@ static void register_file(struct sim_fill *fill, uint64_t row)
 {
     char path[PATH_BYTES];
     struct rp_buffer command;
-    struct sim_pod *leader = sim_world_leader(fill->world);
     const struct rp_file_record record = build_file_record(fill, row, path);
     const struct sim_propose_wait wait = {on_registered, fill};
+    const struct sim_truth_file *file = sim_truth_file(fill->world->truth, record.path);
+    if (file != NULL && file->is_registered) {
+        on_registered(fill, &(struct sim_propose_result){.error = 0});
+        return;
+    }
     rp_buffer_init(&command, &fill->world->alloc, COMMAND_BYTES_MAX);
     RP_ASSERT(rp_command_encode_register(&command, RP_CMD_REGISTER_FILE, &record) == 0);
-    sim_workload_propose(leader != NULL ? leader : fill->origin, rp_buffer_view(&command), &wait);
+    sim_workload_propose(fill->origin, rp_buffer_view(&command), &wait);
     rp_buffer_clear(&command);
 }
 
