@@ -293,9 +293,6 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
 {
     const struct rp_file_entry *entry = action->entry;
     bool has_moved = worker != NULL && worker->progress.has_moved;
-    bool frees_place = action->outcome == RP_PULL_PULLED && worker != NULL &&
-                       worker->byte_offset > 0 &&
-                       node_partial_count(node) >= node->traits->limits.partial_files;
     if (worker != NULL && keep_partial(worker, entry, action->outcome == RP_PULL_FAILED) &&
         has_moved) {
         node_pull_hope(node);
@@ -305,9 +302,8 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
         bool has_copy =
             worker != NULL && worker->check.stat.is_present && !worker->check.has_failed;
         node_room_consider(node, entry, has_copy ? worker->check.stat.size_bytes : 0);
-    } else if (rp_readiness_is_evicting(node->readiness, entry->path) || frees_place) {
-        node_pull_hope(
-            node); /* Other files have waited for this one, or for its place among the partial files. */
+    } else if (rp_readiness_is_evicting(node->readiness, entry->path)) {
+        node_pull_hope(node); /* other files have waited for this one */
     }
     if (action->outcome == RP_PULL_PRESENT) {
         node_partial_forget(node, entry);
