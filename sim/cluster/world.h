@@ -206,6 +206,9 @@ size_t sim_world_pod_count(const struct sim_world *world);
 struct sim_pod *sim_world_pod_at(struct sim_world *world, size_t index);
 /* The pod that leads by consensus and is up; NULL: none. */
 struct sim_pod *sim_world_leader(struct sim_world *world);
+struct rp_observation;
+/* The pod that made a registered file under the name of its origin; NULL: no pod has that name. */
+struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observation *seen);
 /* Does each accept the secret that the other signs with? Else they drop each other's consensus messages (wire.md 9). */
 bool sim_world_agree_on_secrets(const struct sim_pod *left, const struct sim_pod *right);
 /* Do these two make and accept the same MACs? */

@@ -31,8 +31,6 @@ void sim_world_cut_off_see(struct sim_world *world, struct sim_pod *pod,
 
 /* pod_names.c */
 void sim_pod_took_alias(struct sim_pod *pod, struct rp_view name); /* in this life; copied */
-/* The pod that made a registered file under the name of its origin; NULL: no pod has that name. */
-struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observation *seen);
 /* The peer of an observation for traces and reports: the server of a fetch and the origin of a file are told by
  * their labels within the cluster. */
 struct rp_view sim_pod_peer_label(struct sim_pod *pod, const struct rp_observation *seen);
