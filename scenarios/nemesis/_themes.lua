@@ -16,6 +16,7 @@ local themes = {}
 ---@field background? string rows of _background.lua
 ---@field writers? integer the fewest writers
 ---@field has_snapshots? boolean nodes take snapshots every few seconds
+---@field has_hot_paths? boolean the operations work on the same four paths
 ---@field is_long? boolean the run and its faults last minutes
 ---@field is_huge? boolean a file exceeds 4 GiB. Only the theme's features occur, since others would hash gigabytes.
 ---@field is_slow? boolean transfers take seconds
@@ -68,6 +69,10 @@ local THEMES = {
     operations = "rewrite delete reuse_name merge repeat_request", events = "snapshot- leader- alias- started",
     faults = "force force restore restore restore_all twin wrong_volume rotate fall_behind snapshot",
     limits = "deletion_memory page_size", has_snapshots = true, writers = 2 },
+  { -- many versions of a few paths
+    operations = "reuse_name rewrite delete repeat_request reconcile merge",
+    events = "reconcile-delete file- download-verified command-", faults = "kill stop partition late disk pause leader",
+    background = "disk_delays", has_hot_paths = true, writers = 2 },
   { -- back-offs, rescans and other long timers
     operations = "delete merge query", events = "pull-end file-given-up merge-committed",
     faults = "refuse hostile hostile disk disk partition remove corrupt stop pause rotate drop firewall",

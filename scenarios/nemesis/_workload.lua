@@ -33,6 +33,7 @@ end
 -- Returns the path of the event, or else mostly a recent one. The file may have been deleted or merged since.
 local function any_path(c, state, path)
   local paths = state.paths
+  if not path and c.drawn.theme.has_hot_paths then return HOUR .. "hot-" .. c.rng:int(1, 4) .. ".parquet" end
   if path or #paths == 0 then return path end
   if c.rng:chance(0.25) then return (draw.any(c.rng, c:manifest()) or {}).path end
   return paths[#paths + 1 - draw.magnitude(c.rng, 1, #paths)]
@@ -111,8 +112,10 @@ local OPERATIONS = {
   { "reuse_name", 0.35, function(c, state, path) flush(c, state, { path = any_path(c, state, path) }) end },
   { "odd_name", 0.1, function(c, state) flush(c, state, { path = c.rng:pick(ODD_PATHS) }) end },
   { "repeat_request", 0.12, function(c, state)
-    local id = c.rng:int(1, 4)
-    flush(c, state, { path = HOUR .. "request-" .. id .. ".parquet", request_id = id, bytes = 1000 })
+    local is_hot = c.drawn.theme.has_hot_paths
+    local id = c.rng:int(1, is_hot and 16 or 4)
+    local name = is_hot and "hot-" .. id % 4 + 1 or "request-" .. id
+    flush(c, state, { path = HOUR .. name .. ".parquet", request_id = id, bytes = 1000 })
   end },
   { "merge", 0.5, function(c, state)
     if #c:manifest() < 4 then return end
