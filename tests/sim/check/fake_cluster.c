@@ -203,6 +203,11 @@ struct sim_pod *sim_pod_means(struct sim_pod *pod, struct rp_view name)
     return NULL;
 }
 
+struct sim_pod *sim_world_origin(struct sim_world *world, const struct rp_observation *seen)
+{
+    return sim_pod_means(&world->pods[0], seen->peer_id);
+}
+
 struct rp_view sim_pod_address(const struct sim_pod *pod)
 {
     return sim_pod_id(pod);
