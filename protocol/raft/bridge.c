@@ -287,6 +287,8 @@ static void on_receive(struct raft_io *io, struct raft_message *message)
     if (message->type == RAFT_APPEND_ENTRIES &&
         message->append_entries.term >= bridge->raft.current_term) {
         bridge->leader_commit_index = message->append_entries.leader_commit;
+        bridge->leader_sent_index =
+            message->append_entries.prev_log_index + message->append_entries.n_entries;
         bridge->leader_commit_until_ns =
             rp_bridge_now(bridge) +
             3 * (rp_time_ns)bridge->params.election_timeout_ms * RP_NS_PER_MS;
@@ -490,6 +492,20 @@ static void on_drain(void *context)
     }
 }
 
+/* Returns the leader's commit index, or 0 if that is unknown or may be too low. A new leader does not know whether the
+ * entries of earlier terms are committed until it has committed one of its own. */
+static uint64_t known_commit_index(struct rp_bridge *bridge, bool is_leader)
+{
+    struct raft *raft = &bridge->raft;
+    if (!is_leader && rp_bridge_now(bridge) > bridge->leader_commit_until_ns) {
+        return 0;
+    }
+    const uint64_t index = is_leader ? raft->commit_index : bridge->leader_commit_index;
+    const bool has_next = index < (is_leader ? raft_last_index(raft) : bridge->leader_sent_index);
+    const raft_term next_term = has_next ? rp_guards_term_of(raft, index + 1) : 0;
+    return next_term != 0 && next_term < raft->current_term ? 0 : index;
+}
+
 /* ---- The rest of the port -------------------------------------------------------------------- */
 
 static struct rp_consensus_status port_status(void *state)
@@ -506,9 +522,7 @@ static struct rp_consensus_status port_status(void *state)
         status.is_leader = rp_bridge_is_leader(bridge) && status.leader_raft_id != 0;
         status.has_leader = status.leader_raft_id != 0;
         status.term = bridge->raft.current_term;
-        bool is_recent = rp_bridge_now(bridge) <= bridge->leader_commit_until_ns;
-        status.commit_index = is_recent ? bridge->leader_commit_index : 0;
-        status.commit_index = status.is_leader ? bridge->raft.commit_index : status.commit_index;
+        status.commit_index = known_commit_index(bridge, status.is_leader);
         if (bridge->raft.last_stored < raft_last_index(&bridge->raft)) {
             status.unstored_index = bridge->raft.last_stored + 1;
         }

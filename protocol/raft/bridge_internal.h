@@ -83,6 +83,7 @@ struct rp_bridge {
     uint64_t known_leader;
     uint64_t applied_seen;
     uint64_t leader_commit_index;
+    uint64_t leader_sent_index;        /* the last entry that the leader is known to have */
     rp_time_ns leader_commit_until_ns; /* a deposed leader still sends other messages */
     uint64_t command_index;            /* of the last command applied */
     uint64_t restored_index;
