@@ -269,24 +269,38 @@ static bool is_counted(const struct check_pod *pod, const struct rp_observation 
                check_traits(pod)->limits.partial_files;
 }
 
+/* Returns true if the try has lost the pull's partial file by no fault of the node: the disk refused a write, or the peer's
+ * copy is damaged. */
+static bool has_lost_partial(const struct check_pod *pod, const struct check_pull *pull,
+                             const struct rp_observation *seen)
+{
+    if (seen->value != RP_FETCH_CHECKSUM_MISMATCH) {
+        return rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_SINK));
+    }
+    struct sim_pod *peer = sim_pod_means(pod->pod, seen->peer_id);
+    return peer != NULL &&
+           !check_store_holds(check_pod_by_number(pod->checks, sim_pod_number(peer)), seen->path,
+                              rp_view_make(pull->sha256, RP_SHA256_HEX));
+}
+
 static void check_cost(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct check_path *record = check_path_find(pod, seen->path);
     const struct check_pull *pull = record == NULL ? NULL : record->pulls;
-    const bool is_refused = rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_SINK));
-    if (pull == NULL || !(is_refused || is_counted(pod, seen))) {
+    const bool is_lost = pull != NULL && has_lost_partial(pod, pull, seen);
+    if (pull == NULL || !(is_lost || is_counted(pod, seen))) {
         return;
     }
     struct transfer_state *state = pod->process_state[CHECK_TRANSFER];
     struct cost *cost = check_record(&state->costs, &pod->memory.alloc, seen->path, sizeof *cost);
-    /* A refused write costs the partial file of its pull, and a full disk those of all pulls. */
+    /* A full disk costs the partial files of all pulls. */
     if (memcmp(cost->sha256, pull->sha256, RP_SHA256_HEX) != 0 || cost->full_ns != state->full_ns ||
-        is_refused) {
+        is_lost) {
         cost->full_ns = state->full_ns;
         memcpy(cost->sha256, pull->sha256, RP_SHA256_HEX);
         cost->came_bytes = 0;
     }
-    cost->came_bytes += is_refused ? 0 : seen->value2;
+    cost->came_bytes += is_lost ? 0 : seen->value2;
     check_reached(pod, SIM_PROP_TRANSFER_BUDGET);
     if (cost->came_bytes / COST_FACTOR > pull->size_bytes) {
         check_violate(
