@@ -52,6 +52,19 @@ bool rp_node_has_outdated(const struct rp_node *node, struct rp_view path)
            (rp_table_count(outdated) != 0 && rp_table_get(outdated, path) != NULL);
 }
 
+void node_delete_doubt(struct rp_node *node, const struct rp_file_entry *entry)
+{
+    if (rp_node_has_outdated(node, entry->path)) {
+        return;
+    }
+    if (rp_table_put(&node->deletes->outdated, entry->path, rp_file_entry_counted(entry), NULL) ==
+        0) {
+        (void)rp_file_entry_retain(entry);
+    } else {
+        node->deletes->is_any_outdated = true;
+    }
+}
+
 /* Ends the doubt about a path if the version in force is here, or the manifest has none. */
 static void clear_outdated(struct rp_node *node, struct rp_view path)
 {
@@ -79,14 +92,8 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
 {
     const struct rp_file_entry *deletion = rp_manifest_last_deletion(node->manifest, entry->path);
     bool is_reused = deletion != NULL && (replaced == NULL || replaced->lsn < deletion->lsn);
-    if ((is_reused || may_hold_output(node, entry->path)) &&
-        !rp_node_has_outdated(node, entry->path)) {
-        if (rp_table_put(&node->deletes->outdated, entry->path, rp_file_entry_counted(entry),
-                         NULL) == 0) {
-            (void)rp_file_entry_retain(entry);
-        } else {
-            node->deletes->is_any_outdated = true;
-        }
+    if (is_reused || may_hold_output(node, entry->path)) {
+        node_delete_doubt(node, entry);
     }
     clear_outdated(node, entry->path);
 }

@@ -77,6 +77,8 @@ void node_delete_take(struct rp_node *node, const struct rp_file_entry *entry);
 /* Handles a new manifest entry in place of `replaced`, which may be NULL. Called from within apply. */
 void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
                             const struct rp_file_entry *replaced);
+/* Keeps queries from reading other bytes under the name of this entry, until the file is here. */
+void node_delete_doubt(struct rp_node *node, const struct rp_file_entry *entry);
 void node_delete_stop(struct rp_node *node);
 bool node_delete_is_idle(const struct rp_node *node);
 /* Reports that this file is on disk and verified, or no longer needed. Merge sources kept for it may be removed. */

@@ -1,3 +1,4 @@
+#include "protocol/node/files/node_files.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_fetch.h"
@@ -92,6 +93,10 @@ static void report_lost_file(struct node_lost *lost, const struct rp_file_entry 
                            ? "a file is lost, no node has an intact copy: "
                            : "ready without a file that no node has: ";
     rp_buffer_reset(&lost->text);
+    /* What an earlier process left under this name may be the output of an abandoned merge. */
+    if (!rp_readiness_has_caught_up(node->readiness)) {
+        node_delete_doubt(node, entry);
+    }
     node_see_entry(node, RP_SEE_GIVEN_UP, entry, 0, 0, 0);
     if (rp_buffer_append(&lost->text, rp_view_text(text)) == 0 &&
         rp_buffer_append(&lost->text, entry->path) == 0 && node->ports.log.write != NULL) {
