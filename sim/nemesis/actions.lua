@@ -217,15 +217,27 @@ action("twin", "a second pod starts with the id of one that still runs",
   end
 end)
 
--- behaviour.md 15.6: restore one voter at a time, while the others run. The only voter has no others.
+local function other_voters(self, node)
+  return self.draw.some(self.rng, self.c:nodes(), function(other)
+    return other ~= node and self.native.is_voter(other)
+  end)
+end
+
+--- Returns whether a node may start on an earlier state of a voter's volume. behaviour.md 15.6: restore one voter at a
+--- time, while the others run, reach each other and have a leader. A single other voter cannot lead.
+local function may_restore(self, node, voters)
+  local leader = self.c:leader()
+  if #voters == 0 or #voters > 1 and not leader then return false end
+  for _, voter in ipairs(voters) do
+    local is_led = #voters == 1 or voter == leader or self.native.reaches(voter, leader)
+    if not (is_led and self.native.reaches(node, voter)) then return false end
+  end
+  return true
+end
+
 action("restore", "a node goes back to an earlier snapshot of its volume",
   { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, node)
-  local function other_voters()
-    return self.draw.some(self.rng, self.c:nodes(), function(n)
-      return n ~= node and self.native.is_voter(n)
-    end)
-  end
-  if #other_voters() == 0 then return false end
+  if #other_voters(self, node) == 0 then return false end
   local snapshot, was_voter = node:snapshot_volume(), self.native.is_voter(node)
   self.c:sleep(self:period())
   if not self:await(PATIENCE_S, function() return self.native.may_lose_volume(node) end) then
@@ -233,7 +245,7 @@ action("restore", "a node goes back to an earlier snapshot of its volume",
   end
   halt(self, node)
   if not self:exists(node) or node:up() then return false end
-  if #other_voters() == 0 then
+  if #other_voters(self, node) == 0 then
     node:start()
     return false
   end
@@ -241,10 +253,7 @@ action("restore", "a node goes back to an earlier snapshot of its volume",
   was_voter = was_voter or self.native.is_voter(node)
   node:restore_volume(snapshot)
   supervise_start(self, node, function()
-    for _, voter in ipairs(was_voter and other_voters() or {}) do
-      if not self.native.reaches(node, voter) then return false end
-    end
-    return true
+    return not was_voter or may_restore(self, node, other_voters(self, node))
   end, function() return self.native.log_end(node) >= log_end end)
   await_ready(self, node)
 end)
@@ -265,6 +274,20 @@ action("restore_all", "all nodes go back to snapshots of their volumes, which lo
   for _, node in ipairs(nodes) do node:start() end
 end)
 
+--- behaviour.md 17.3: a copy that does not reach its original takes its place, and is then a restored volume.
+local function supervise_copy(self, copy, original)
+  supervise_start(self, copy, function()
+    local voters = self.draw.some(self.rng, other_voters(self, copy), function(voter)
+      return voter ~= original
+    end)
+    return not self.native.is_voter(copy) or self.native.reaches(copy, original)
+      or may_restore(self, copy, voters)
+  end, function()
+    return not copy:up()
+      or copy:ready() and self.native.log_end(copy) >= self.native.log_end(original)
+  end)
+end
+
 action("wrong_volume", "a new pod starts on a copy of a peer's volume, or on another cluster's",
   { is_exclusive = true, on = "bare" }, function(self, source)
   if source.release ~= "current" then return false end
@@ -278,7 +301,7 @@ action("wrong_volume", "a new pod starts on a copy of a peer's volume, or on ano
   if not node then return false end
   node:kill()
   node:restore_volume(source:snapshot_volume(), { from = source })
-  node:start()
+  if self.native.log_end(node) > 0 then supervise_copy(self, node, source) else node:start() end
   self.c:sleep("1s")
   if await_exit(self, node) and self:exists(node) then node:replace(EMPTY_VOLUME) end
 end)

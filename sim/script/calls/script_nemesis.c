@@ -67,7 +67,7 @@ static int native_reaches(lua_State *lua)
     struct sim_net *net = sim_world_net(script_world(lua));
     lua_pushboolean(lua, other->state == SIM_POD_UP && !other->is_frozen &&
                              sim_store_faults(other->store).stuck_ns == 0 &&
-                             sim_world_can_talk(pod, other) &&
+                             sim_world_can_talk(pod, other) && !sim_pod_shares_address(other) &&
                              sim_net_is_clear(net, pod->site, other->site) &&
                              sim_net_is_clear(net, other->site, pod->site));
     return 1;
