@@ -31,6 +31,13 @@ void sim_pod_prepare_member(struct sim_pod *pod)
     }
     /* A node without replication models a standalone pod, whose replacement takes over its volume. */
     const bool inherits = pod->member_id == 0 && !pod->config.is_replication_enabled;
+    /* behaviour.md 15.1: until a log is stored, each process draws its own raft id. */
+    if (traits->member_identity == RP_MEMBER_IS_LOG_FOLDER &&
+        world->spec.cluster.consensus == SIM_CONSENSUS_RAFT &&
+        sim_raft_folder_is_empty(pod->folder) &&
+        (pod->is_restored || pod->member_id == sim_raft_folder_raft_id(pod->folder))) {
+        sim_pod_new_folder(pod);
+    }
     if (traits->member_identity == RP_MEMBER_IS_LOG_FOLDER || inherits) {
         pod->member_id = sim_raft_folder_raft_id(pod->folder);
     } else {

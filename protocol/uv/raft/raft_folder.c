@@ -136,12 +136,14 @@ static int load_or_create_raft_id(struct real_raft_folder *folder, struct rp_ran
     if (fd >= 0) {
         int error = parse_member_file(folder, fd);
         close(fd);
-        return error;
-    }
-    if (errno != ENOENT) {
+        /* A full volume may fail to store a new id. */
+        if (error != 0 || has_log(folder) || folder->synced_index > 0 || folder->was_full) {
+            return error;
+        }
+        folder->raft_id = 0; /* peers could not tell the copies of a folder without a log apart */
+    } else if (errno != ENOENT) {
         return set_syscall_error(folder, "open", "member");
-    }
-    if (has_log(folder)) {
+    } else if (has_log(folder)) {
         return fail(folder,
                     "%s/member is missing, but there is a log. Remove the folder %s: the node then "
                     "joins as a new member, and the others send it their log",

@@ -1,6 +1,6 @@
 /* Our own files in the folder of a raft log, beside those of libraft:
  *
- *   member   the raft id, drawn when the folder was empty, and the session of the last process on it
+ *   member   the raft id, drawn at the last start without a log, and the session of the last process on it
  *   synced   the last index that was durable. libraft mistakes damage near its log's end for a write that a crash
  *            cut short, and drops the entries without an error
  *   reserve  space that the next start needs if the volume is full by then (behaviour.md 18)

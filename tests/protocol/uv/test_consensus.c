@@ -140,6 +140,24 @@ TEST(empty_folder_is_a_new_member)
     group_close(&group);
 }
 
+/* Each start draws a raft id until a log is stored, and the last one stays with the log. */
+TEST(folder_without_a_log_draws_a_new_id)
+{
+    struct peer *peer = &group.peers[1];
+    group_open(&group, 2, "127.0.0.1:0");
+    ck_assert(peer_start(peer));
+    const uint64_t first_id = peer_raft_id(peer);
+    peer_stop(peer);
+    ck_assert(peer_start(&group.peers[0]) && peer_start(peer));
+    const uint64_t second_id = peer_raft_id(peer);
+    ck_assert_uint_ne(second_id, first_id);
+    group_run_until(&group, group_has_converged, LIMIT_MS);
+    peer_stop(peer);
+    ck_assert(peer_start(peer));
+    ck_assert_uint_eq(peer_raft_id(peer), second_id);
+    group_close(&group);
+}
+
 /* A member with the wrong secret can neither receive nor deliver messages. */
 TEST(wrong_secret_gets_nowhere)
 {
