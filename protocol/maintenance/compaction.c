@@ -684,6 +684,15 @@ void rp_compaction_output_stays(struct rp_compaction_watcher *compaction, struct
     }
 }
 
+void rp_compaction_await_overwrite(struct rp_compaction_watcher *compaction, struct rp_view path)
+{
+    struct job *job = find_maker(compaction, path);
+    if (job != NULL) {
+        job->is_hopeless = true;
+        rp_compaction_output_stays(compaction, path);
+    }
+}
+
 void rp_compaction_removed(struct rp_compaction_watcher *compaction, struct rp_view job_id,
                            int error)
 {

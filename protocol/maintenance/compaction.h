@@ -76,6 +76,9 @@ bool rp_compaction_is_unwanted(struct rp_compaction_watcher *compaction, bool is
 void rp_compaction_output_lost(struct rp_compaction_watcher *compaction);
 /* An output could not be removed: it is asked for again, if the job's file is not gone. */
 void rp_compaction_output_stays(struct rp_compaction_watcher *compaction, struct rp_view path);
+/* Like rp_compaction_output_stays, for an output that a pull has to overwrite. That may never happen, so the job no longer
+ * counts as open. */
+void rp_compaction_await_overwrite(struct rp_compaction_watcher *compaction, struct rp_view path);
 /* 0: the job is forgotten; an error: asked for again at the next look. */
 void rp_compaction_removed(struct rp_compaction_watcher *compaction, struct rp_view job_id,
                            int error);

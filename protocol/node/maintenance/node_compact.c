@@ -447,6 +447,11 @@ static void remove_output(struct node_compaction *compaction,
     struct rp_node *node = compaction->node;
     const struct rp_file_entry *entry = rp_manifest_file(node->manifest, action->path);
     if (entry != NULL && !node_file_is_here(node, entry)) {
+        /* Only the completion file tells a later process that queries must not read this copy. */
+        if (rp_node_has_outdated(node, action->path)) {
+            rp_compaction_await_overwrite(compaction->watcher, action->path);
+            return;
+        }
         node->pull_again(node, entry); /* the output may have overwritten it */
     }
     if (node_file_ask(node, NODE_USE_REMOVE_OUTPUT, action->path) != NODE_FILE_FREE) {
