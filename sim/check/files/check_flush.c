@@ -15,6 +15,7 @@ struct flush {
     uint64_t former_lsn; /* of the last registration of these bytes before the flush, or 0 */
     bool is_registered;  /* somebody has seen it */
     bool is_left;        /* the registrar of the process that flushed it has finished with it */
+    bool is_destroyed;   /* the scenario has damaged, removed or overwritten its file */
     bool is_waived;      /* its maker was killed, its file was taken away, or it came too late */
 };
 
@@ -108,7 +109,7 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     flush = check_record(latest_of(pod->checks), pod->checks->alloc, seen->path, sizeof *flush);
     flush->by = pod;
     flush->release = sim_pod_release(pod->pod);
-    flush->is_registered = flush->is_left = flush->is_waived = false;
+    flush->is_registered = flush->is_left = flush->is_destroyed = flush->is_waived = false;
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     flush->former_lsn = version != NULL ? version->lsn : 0;
@@ -183,12 +184,31 @@ static void on_register_done(struct check_pod *pod, const struct rp_observation 
     }
 }
 
+static void on_damaged(struct check_pod *pod, struct rp_view path)
+{
+    struct flush *flush = own_flush(pod, path);
+    if (flush != NULL && !check_flush_is_here(pod, path)) {
+        flush->is_destroyed = true;
+    }
+}
+
+static void on_visible(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
+                       const struct sim_content *content, bool is_by_node)
+{
+    (void)sha256;
+    (void)content;
+    if (!is_by_node) {
+        on_damaged(pod, path);
+    }
+}
+
 static bool is_excused(const struct flush *flush)
 {
     struct rp_view sha256 = rp_view_make(flush->sha256, RP_SHA256_HEX);
     return flush->is_left &&
            rp_release_traits(flush->release)->registration == RP_REGISTER_UNTIL_SEEN &&
-           check_forgotten_is_excused(flush->by, CHECK_VERSION(flush->by, flush->path, sha256));
+           (flush->is_destroyed ||
+            check_forgotten_is_excused(flush->by, CHECK_VERSION(flush->by, flush->path, sha256)));
 }
 
 bool check_flush_is_here(struct check_pod *pod, struct rp_view path)
@@ -342,6 +362,8 @@ const struct checker checker_flush = {
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
+    .damaged = on_damaged,
+    .visible = on_visible,
     .process_ends = life_ends,
     .idle_all = rest_all,
     .disk_moved = on_disk_moved,
