@@ -304,7 +304,8 @@ static bool is_partner(struct sim_world *world, const struct sim_pod *pod,
 {
     return is_reachable(pod, other) && is_sound(other) && has_same_clock(pod, other) &&
            sim_net_is_clear(world->net, pod->site, other->site) &&
-           sim_net_is_clear(world->net, other->site, pod->site);
+           sim_net_is_clear(world->net, other->site, pod->site) &&
+           !sim_net_is_attacked(world->net, pod->site, other->site);
 }
 
 bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,

@@ -463,6 +463,7 @@ void sim_net_datagram(struct sim_endpoint *from, struct rp_view address, struct 
 
 void sim_net_tap(struct sim_net *net, struct sim_net_tap *tap)
 {
+    tap->has_interfered = false;
     tap->next = net->taps;
     net->taps = tap;
     if (!tap->is_passive) {
@@ -479,6 +480,15 @@ void sim_net_untap(struct sim_net *net, struct sim_net_tap *tap)
     if (*link == tap) {
         *link = tap->next;
     }
+}
+
+bool sim_net_is_attacked(const struct sim_net *net, sim_site from, sim_site to)
+{
+    const struct sim_net_tap *tap = net->taps;
+    while (tap != NULL && !(tap->has_interfered && net_tap_matches(tap, from, to))) {
+        tap = tap->next;
+    }
+    return tap != NULL;
 }
 
 size_t sim_net_live_connections(const struct sim_net *net)

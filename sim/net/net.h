@@ -210,10 +210,13 @@ struct sim_net_tap {
     void (*passes)(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
     bool
         is_passive; /* the tap only watches messages, so file bodies may bypass it in coarse pieces */
+    bool has_interfered;      /* the network sets it when the tap changes or drops something */
     struct sim_net_tap *next; /* the network's */
 };
 void sim_net_tap(struct sim_net *net, struct sim_net_tap *tap); /* borrowed until untapped */
 void sim_net_untap(struct sim_net *net, struct sim_net_tap *tap);
+/* Returns true if a tap that has interfered is still between the two sites. */
+bool sim_net_is_attacked(const struct sim_net *net, sim_site from, sim_site to);
 
 size_t sim_net_live_connections(const struct sim_net *net);
 

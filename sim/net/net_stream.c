@@ -298,6 +298,7 @@ void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passa
             struct rp_block *before = chunk->block;
             tap->passes(tap->context, passage, chunk);
             if (chunk->block != before || chunk->length_bytes == 0) {
+                tap->has_interfered = tap->has_interfered || before != NULL;
                 rp_block_release(before);
                 chunk->block = chunk->length_bytes == 0 ? NULL : chunk->block;
             }
