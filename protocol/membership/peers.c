@@ -280,8 +280,9 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
         slot->peer.born_sequence = peers->born_count;
     }
     /* News of a life that has left, such as of its role, do not bring it back. */
+    const bool is_away = former != NULL && slot->has_left && former->peer.state == RP_PEER_LEAVING;
     set_state_text(peers, slot,
-                   slot->has_left ? rp_view_text(STATE_NAMES[RP_PEER_LEAVING]) : record->state);
+                   is_away ? rp_view_text(STATE_NAMES[RP_PEER_LEAVING]) : record->state);
     /* Last: the record's views may lie in the former one. */
     rp_release(peers->alloc, former);
     tell(peers, slot, change);

@@ -384,6 +384,19 @@ TEST(fresh_record_has_no_credit)
     ck_assert_int_eq(state_of("a"), RP_PEER_UNHEALTHY);
 }
 
+/* An update of the record keeps a peer leaving, unless a heartbeat has shown that it is back. */
+TEST(update_of_a_record_after_a_leave_notice, .end = 2)
+{
+    add("a", "a:1", "healthy");
+    beat("a", "leaving", 0);
+    rp_peers_left(peers, rp_view_text("a"), 1001);
+    if (_i == 1) {
+        beat("a", "healthy", 5);
+    }
+    add("a", "a:1", "healthy");
+    ck_assert_int_eq(state_of("a"), _i == 1 ? RP_PEER_HEALTHY : RP_PEER_LEAVING);
+}
+
 /* Joining stays joining while checks pass, and dies like any other; self is never checked. */
 TEST(joining_and_self_are_left_alone)
 {
