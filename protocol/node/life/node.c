@@ -241,6 +241,8 @@ static bool hears_from_birth(const struct rp_node *node)
 
 static int start_consensus(struct rp_node *node)
 {
+    /* The files of the stored log count as missing from now on. */
+    rp_readiness_set_manifest(node->readiness, node_now(node), NULL);
     node->are_callbacks_attached = hears_from_birth(node);
     int error =
         node->ports.consensus.start(node->ports.consensus.state, node->config.is_raft_bootstrap);
