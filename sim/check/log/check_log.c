@@ -41,9 +41,10 @@ struct log {
 struct vote {
     struct rp_view raft_id;
     uint64_t term, vote;
-    uint64_t stood_term; /* the last in which it voted for itself */
-    bool is_called;      /* since then it asked others beforehand, or a leader told it to stand */
-    bool was_called;     /* before it began to stand */
+    struct check_pod *by; /* the pod that cast this vote */
+    uint64_t stood_term;  /* the last in which it voted for itself */
+    bool is_called;       /* since then it asked others beforehand, or a leader told it to stand */
+    bool was_called;      /* before it began to stand */
     uint32_t unheard_count; /* such terms in a row of which nobody else has heard */
 };
 
@@ -100,6 +101,12 @@ static void on_voted(struct check_pod *pod, uint64_t raft_id, uint64_t term, uin
     if (known->term != 0) {
         check_reached(pod, SIM_PROP_CONSENSUS_SAFE);
     }
+    struct sim_pod_log other;
+    if (term < known->term && known->by != pod && sim_pod_log(known->by->pod, &other) &&
+        other.raft_id == raft_id) {
+        return; /* A folder and its copy cannot know of each other's terms. */
+    }
+    known->by = pod;
     if (term < known->term) {
         check_violate(pod, SIM_PROP_CONSENSUS_SAFE, "vote/term",
                       "the node votes in term %llu after it has voted in term %llu",
