@@ -32,6 +32,7 @@ struct staleness_check_state {
     /* The first and the last sample of the latest period in which a fault may have kept the node behind. */
     rp_time_ns hindered_first_ns, hindered_last_ns;
     struct check_marks given_up;
+    struct check_marks dropped; /* files whose last announcement found the queue full */
     struct removal_while_stale *removals;
 };
 
@@ -135,7 +136,10 @@ static void on_step(struct check_pod *pod)
     bool is_behind = pod->process.applied_index < staleness->awaited_index &&
                      staleness->awaited_index <= last_index;
     bool was_frozen = now_ns > staleness->sampled_ns + 2 * SAMPLE_NS;
-    if (is_behind || was_frozen || !staleness->has_leader || check_has_disk_fault(pod)) {
+    /* A follower still names its leader for three election timeouts after the last message. */
+    bool is_led = staleness->has_leader && sim_world_leader(pod->checks->world) != NULL &&
+                  sim_recover_reaches_leader(pod->checks->world, pod->pod);
+    if (is_behind || was_frozen || !is_led || check_has_disk_fault(pod)) {
         record_possible_fault_delay(pod, staleness->sampled_ns);
     }
     staleness->sampled_ns = now_ns;
@@ -210,12 +214,14 @@ static bool is_excused_by_deleted_file(struct check_pod *pod)
  * them as missing meanwhile. */
 static bool is_excused_by_verification(struct check_pod *pod)
 {
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     bool is_excused = false;
     struct check_files files;
     check_files_begin(&files, check_manifest_of(pod));
     for (const struct rp_file_entry *entry; (entry = check_files_next(&files)) != NULL;) {
         const struct check_path *record = check_path_find(pod, entry->path);
-        is_excused |= record != NULL && record->owed_count > 0 &&
+        is_excused |= ((record != NULL && record->owed_count > 0) ||
+                       check_marks_get(pod, &staleness->dropped, entry->path) != 0) &&
                       check_store_holds(pod, entry->path, entry->sha256);
     }
     return is_excused && max_staleness_of(pod) != 0 && !check_has_catchup(pod);
@@ -285,6 +291,10 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 /* Treats a scrub as a possible delay, because a node counts a file as missing while it verifies the copy again. */
 static void on_file_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
+    struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (pod->config->max_staleness_ns != 0) {
+        check_marks_set(pod, &staleness->dropped, seen->path, seen->value == RP_ANNOUNCE_DROPPED);
+    }
     if (seen->value2 == RP_ANNOUNCE_SCRUB) {
         record_possible_fault_delay(pod, check_now(pod->checks));
     }
