@@ -110,6 +110,11 @@ static void check_not_failed_early(struct check_pod *pod, struct rp_view id)
 static void on_peer(struct check_pod *pod, const struct rp_observation *seen)
 {
     clear_peer_silence(pod, seen);
+    if (seen->value == RP_PEER_ADDED || seen->value == RP_PEER_RESTARTED) {
+        /* A leave notice that overtook the record of its sender had no peer to mark. */
+        struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+        check_forget(&members->leave_notices, seen->peer_id);
+    }
     if (seen->value == RP_PEER_FAILED) {
         check_not_failed_early(pod, seen->peer_id);
     }
