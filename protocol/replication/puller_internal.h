@@ -72,7 +72,7 @@ struct rp_puller {
     struct rp_demotions demotions;
     struct worker *workers; /* owned */
     uint32_t busy_count;
-    uint32_t busy_end; /* all workers from this index on are idle */
+    uint32_t busy_end;                /* all workers from this index on are idle */
     uint32_t ready_first, ready_last; /* RP_PULL_NO_WORKER: none */
     const struct rp_file_entry *lent; /* owned reference: of the DO_END taken out last */
     bool is_missing_any;

@@ -224,7 +224,7 @@ static const struct result_row RESULTS[] = {
     {0, 0, "end 1=0 "},
     {0, RP_ERR_INVALID, "end 1=-16:apply_failed "},
     {RP_ERR_LEADERSHIP_LOST, 0, "end 1=-16:apply_failed "},
-    {RP_ERR_NOT_LEADER, 0, "end 1=-15:not_leader "},
+    {RP_ERR_NOT_LEADER, 0, "close end 1=-15:not_leader "},
 };
 
 /* What came of the proposal, as the client hears it. */

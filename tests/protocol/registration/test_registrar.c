@@ -447,7 +447,7 @@ TEST(recovered_record_of_unknown_fate_stays_unregistered)
     step(recovered(&file, 7));
     rp_registrar_compare(registrar, manifest, true);
     narrate();
-    ck_assert_str_eq(story, "superseded db/before propose db/after#1 ");
+    ck_assert_str_eq(story, "refused db/before propose db/after#1 ");
     rp_manifest_free(manifest);
     rp_entry_pool_free(pool);
 }
