@@ -230,7 +230,7 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
     const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
         shown->parts[0]->is_deleted && !shown->parts[0]->is_undone && !shown->was_undone &&
-        !shown->was_undone && sim_pod_reads(pod->pod, seen->path)) {
+        sim_pod_reads(pod->pod, seen->path)) {
         check_violate(pod, SIM_PROP_ROWS_STAY, "back",
                       "queries read deleted rows of %.*s, whose name is used again",
                       CHECK_TEXT(seen->path));
