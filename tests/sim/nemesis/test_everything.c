@@ -81,12 +81,13 @@ static void list_actions(struct items *items)
     sim_builder_clear(&text);
 }
 
-/* These calls are in rare branches of their actions. The hints only shorten the test. */
-static const char *kind_of_rare_call(const char *name)
+/* These calls and keys are in rare branches of their actions. The hints only shorten the test. */
+static const char *kind_of_rare_item(const char *name)
 {
     static const char *const hints[][2] = {
-        {"n:evict", "delete_pod"}, {"m:destroy", "host"},    {"m:power_off", "host"},
-        {"m:disconnect", "host"},  {"set:undo", "revision"}, {"c:cluster", "wrong_volume"}};
+        {"n:evict", "delete_pod"},       {"m:destroy", "host"},    {"m:power_off", "host"},
+        {"m:disconnect", "host"},        {"set:undo", "revision"}, {"c:cluster", "wrong_volume"},
+        {"cluster_name", "misconfigure"}};
     for (size_t row = 0; row < ROWS(hints); row += 1) {
         if (strcmp(hints[row][0], name) == 0) {
             return hints[row][1];
@@ -105,12 +106,13 @@ static void list_items(struct items *items)
             call->kind == SCRIPT_CALL_WAIT) {
             (void)snprintf(name, sizeof name, "%s:%s", script_call_variable(call),
                            script_call_method(call));
-            add_item(items, (struct item){.group = CALL, .kind = kind_of_rare_call(name)}, name);
+            add_item(items, (struct item){.group = CALL, .kind = kind_of_rare_item(name)}, name);
         }
     }
     for (size_t row = 0; row < rp_config_key_count(); row += 1) {
-        if (script_config_key_refusal(rp_config_key_at(row)->name) == NULL) {
-            add_item(items, (struct item){.group = KEY}, rp_config_key_at(row)->name);
+        const char *key = rp_config_key_at(row)->name;
+        if (script_config_key_refusal(key) == NULL) {
+            add_item(items, (struct item){.group = KEY, .kind = kind_of_rare_item(key)}, key);
         }
     }
 #define ADD_LIMIT(member, ...) add_item(items, (struct item){.group = KEY}, #member);
