@@ -334,6 +334,11 @@ bool sim_store_is_healthy(const struct sim_store *store)
     return fault_disk_is_healthy(&store->faults);
 }
 
+rp_time_ns sim_store_longest_call(const struct sim_store *store)
+{
+    return store->longest_call_ns;
+}
+
 rp_time_ns sim_store_held_up_until(const struct sim_store *store)
 {
     return fault_disk_is_delayed(&store->faults) ? RP_TIME_NEVER : store->held_up_until_ns;

@@ -154,6 +154,8 @@ struct fault_disk_spec sim_store_faults(const struct sim_store *store);
 bool sim_store_is_healthy(const struct sim_store *store); /* none is set */
 /* When it was last slow or stuck, by the queue's time. RP_TIME_NEVER: it is now; 0: never. */
 rp_time_ns sim_store_held_up_until(const struct sim_store *store);
+/* Returns the longest time that a call has queued and worked so far, without injected delays. */
+rp_time_ns sim_store_longest_call(const struct sim_store *store);
 
 /* ---- The log of consensus, on the same volume ---------------------------------------------------- */
 

@@ -118,7 +118,7 @@ struct sim_store {
     uint64_t identity_next;
     uint64_t used_bytes;
     size_t plain_count;
-    rp_time_ns busy_until_ns, last_finish_ns;
+    rp_time_ns busy_until_ns, last_finish_ns, longest_call_ns;
     struct sim_line line;          /* the work for coarse pieces, which is not in `busy_until_ns` */
     bool is_instant;               /* its calls have no latency */
     struct fault_disk_spec faults; /* those of calls are in `fault` */

@@ -189,6 +189,7 @@ static void op_start(struct store_op *op, uint64_t cost_ns)
     finish_ns = later(finish_ns, store->last_finish_ns);
     store->last_finish_ns = finish_ns;
     op->finish_ns = store->spec.sync_ns.high == 0 ? finish_ns : durable_at(op, finish_ns);
+    store->longest_call_ns = later(store->longest_call_ns, op->finish_ns - now_ns);
     op_schedule(op, op->finish_ns);
 }
 

@@ -58,9 +58,13 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     if (pull == NULL) {
         return;
     }
-    /* A node gives up the check of its copy when a busy disk takes longer than a fetch may. */
-    bool has_timed_out = !pull->was_found_absent && check_now(pod->checks) - pull->began_ns >=
-                                                        pod->config->replication_fetch_timeout_ns;
+    /* A node gives up the check of its copy when one disk call takes longer than a fetch may. */
+    const struct sim_store *store = sim_pod_store(pod->pod);
+    const rp_time_ns timeout_ns = pod->config->replication_fetch_timeout_ns;
+    bool has_timed_out = !pull->was_found_absent &&
+                         check_now(pod->checks) - pull->began_ns >= timeout_ns &&
+                         (sim_store_longest_call(store) >= timeout_ns ||
+                          sim_store_held_up_until(store) >= pull->began_ns);
     bool was_doubtful = pull->is_doubtful || has_timed_out;
     pull->is_doubtful = pull->was_found_absent = false; /* the next attempt looks again */
     if (was_doubtful || !check_store_holds(pod, seen->path, seen->sha256)) {
