@@ -68,10 +68,11 @@ static int format_json_line(struct real_log *log, enum rp_log_level level, struc
     return error != 0 ? error : rp_buffer_append_text(line, suppressed_count == 0 ? "}\n" : end);
 }
 
+/* After one dropped line, all are dropped until their count is written, so that it marks the gap. */
 static void enqueue_line(struct real_log *log, enum rp_log_level level, struct rp_view text,
                          uint64_t suppressed_count)
 {
-    if (format_json_line(log, level, text, suppressed_count) != 0 ||
+    if (log->lost_count > 0 || format_json_line(log, level, text, suppressed_count) != 0 ||
         rp_buffer_append(&log->waiting, rp_buffer_view(&log->line)) != 0) {
         log->lost_count += 1;
     }

@@ -149,6 +149,38 @@ TEST(blocked_reader_costs_lines_and_no_time)
     free(fixture);
 }
 
+/* A short line that would still fit is not written between dropped lines and their count. */
+TEST(count_of_dropped_lines_marks_the_gap)
+{
+    enum { LONG_COUNT = 5 };
+    struct fixture *fixture = malloc(sizeof *fixture);
+    static char long_text[REAL_LOG_WAITING_BYTES_MAX / 2];
+    size_t at = 0;
+    memset(long_text, 'x', sizeof long_text - 1);
+    set_up_fixture(fixture);
+    for (int i = 0; i < LONG_COUNT; i++) {
+        write_line(fixture, RP_LOG_INFO, long_text);
+    }
+    write_line(fixture, RP_LOG_INFO, "short");
+    for (int turn = 0; turn < 5; turn++) {
+        drain_log_pipe(fixture);
+        run_for_a_moment(fixture);
+    }
+    int written_count = 0;
+    json_t *line = parse_next_log_line(fixture, &at);
+    while (strcmp(json_member_text(line, "level"), "info") == 0) {
+        ck_assert_uint_eq(strlen(json_member_text(line, "text")), sizeof long_text - 1);
+        written_count += 1;
+        json_decref(line);
+        line = parse_next_log_line(fixture, &at);
+        ck_assert_ptr_nonnull(line);
+    }
+    ck_assert_int_eq(atoi(json_member_text(line, "text")), LONG_COUNT + 1 - written_count);
+    json_decref(line);
+    tear_down_fixture(fixture);
+    free(fixture);
+}
+
 /* After the reader closes the pipe, lines are discarded and do not accumulate. */
 TEST(lost_reader_is_no_error)
 {
