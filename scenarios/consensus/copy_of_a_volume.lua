@@ -17,9 +17,13 @@ return {
       original, copy = n, c:add{ role = n.role, id = c.rng:chance(0.5) and n.id or nil }
       copy:kill()
       copy:restore_volume(original:snapshot_volume(), { from = original })
-      for _ = 1, 2 do
+      for start = 1, 2 do
+        -- The second time, the copy's election timeout expires before any peer has judged its folder.
+        if start == 2 then c.net:link(copy, "all", { latency = "1s" }) end
         copy:start()
-        c:sleep("20s")
+        c:sleep("5s")
+        c.net:heal()
+        c:sleep("15s")
         c:check(not copy:up() and original:ready(), "the copy of " .. n.id .. " was not refused")
       end
     end

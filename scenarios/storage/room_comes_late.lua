@@ -12,28 +12,28 @@ return {
   run = function(c)
     local writer, away, stalling = c:node("writer-1"), c:node("writer-2"), c:node("writer-3")
 
-    local function begin_pull(holder)
+    local function begin_pull(holder, duration)
       c.net:link(holder, { writer, holder == away and stalling or away }, { bandwidth = "100kB/s" })
       local path = holder:flush{ bytes = "2MB" }[1]
-      c:sleep("3s")
+      c:sleep(duration)
       return path
     end
 
     local function leave_beginning()
-      begin_pull(away)
+      begin_pull(away, "3s")
       away:kill{ host = false }
       c:sleep("10s")
     end
 
     leave_beginning()
-    local deleted = begin_pull(stalling)
+    local deleted = begin_pull(stalling, "1s") -- it holds less than a flush needs, so it does not yield
     c.net:link(stalling, writer, { stall = "30s" })
     c:sleep("1s")
     writer:disk{ free = "0B", slow = "1s" }
     local stored = {}
     for _ = 1, 3 do
       c:go(function()
-        local paths = writer:flush{ bytes = "10kB" }
+        local paths = writer:flush{ bytes = "200kB" }
         stored[#stored + 1] = paths[1]
       end)
     end
