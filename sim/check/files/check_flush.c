@@ -363,6 +363,7 @@ const struct checker checker_flush = {
     .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .damaged = on_damaged,
+    .removed_by_fault = on_damaged,
     .visible = on_visible,
     .process_ends = life_ends,
     .idle_all = rest_all,
