@@ -20,6 +20,7 @@ struct sim_version {
     /* These two are from the writer's manifest at the latest flush: how much it had forgotten, and its applied index if
      * it did not know the path. `unused_until_index` is 0 if it did. */
     uint64_t forgotten_index, unused_until_index;
+    uint64_t listed_lsn; /* of the entry that this manifest had for the path, or 0 */
     /* False if a member registered this version directly, without a flush. */
     bool is_known;
     bool was_registered;      /* the version was registered at some time */

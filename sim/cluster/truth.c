@@ -154,8 +154,9 @@ static void record_writer_knowledge(struct sim_version *version, struct sim_pod 
     const struct rp_node *node = sim_pod_node(pod);
     const struct rp_manifest *manifest = node == NULL ? NULL : rp_node_manifest(node);
     if (manifest != NULL) {
-        bool is_unused = rp_manifest_file(manifest, version->path) == NULL &&
-                         rp_manifest_deletion(manifest, version->path) == 0;
+        const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
+        bool is_unused = entry == NULL && rp_manifest_deletion(manifest, version->path) == 0;
+        version->listed_lsn = entry == NULL ? 0 : entry->lsn;
         version->forgotten_index = rp_manifest_forgotten_index(manifest);
         version->unused_until_index = is_unused ? rp_manifest_applied_index(manifest) : 0;
     }

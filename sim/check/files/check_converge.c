@@ -132,10 +132,12 @@ static bool differs_for_lack_of_leader(struct check_pod *pod, const struct check
                                        const struct sim_truth_file *file,
                                        const struct sim_content *content)
 {
-    if (!idle->is_live && pod->process.applied_index < file->lsn) {
-        return true; /* the node cannot learn which bytes are right */
-    }
     const struct sim_version *shown = idle->is_live ? NULL : CHECK_SHOWN(pod, file->path, content);
+    if (!idle->is_live && pod->process.applied_index < file->lsn) {
+        /* The node cannot learn which bytes are right, but a ready one must not take damage for its listed version. */
+        return shown != NULL || !pod->process.is_ready || check_entry(pod, file->path) == NULL ||
+               !check_has_catchup(pod) || damage_state_of_path(pod, file->path) == DAMAGE_FOUND;
+    }
     if (shown == NULL) {
         return false;
     }

@@ -94,6 +94,8 @@ static void on_listed(struct check_pod *pod, const struct rp_observation *seen)
             (report->number > ADOPTING_RUN_MAX ? report->began_ns : state->ended_ns)) {
         return;
     }
+    const uint64_t count = rp_manifest_file_count(check_manifest_of(pod));
+    check_count(pod, "entries", report->entry_count, count, count);
     check_entries_without_file(pod, report);
     check_files_without_entry(pod, report);
 }

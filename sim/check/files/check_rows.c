@@ -211,6 +211,21 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
     }
 }
 
+/* Returns true if the node's manifest lists a file that the version was merged into. */
+static bool is_merged_into_listed_file(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_rows *rows = version->parts[0];
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        const struct sim_version *holder = rows->holders[row];
+        const struct rp_file_entry *entry = check_entry(pod, holder->path);
+        if (entry != NULL && !rp_view_equal(holder->path, version->path) &&
+            rp_view_equal(entry->sha256, holder->sha256)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Checks that registering a reused path does not make queries read deleted rows from an old copy on the disk. The
  * path was unregistered before, so queries did not read that copy; a snapshot of an older release does not record
  * this. A rewrite of the registered version is not an old copy, even if a later entry deletes its rows. */
@@ -223,11 +238,13 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
         rp_manifest_forgotten_index(check_manifest_of(pod)) != 0) {
         return;
     }
+    const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     /* A lagging node reads a merge source in place of a merged file that a later entry deletes. */
-    if (file->departure == SIM_MERGED && seen->value < sim_truth_last_index(CHECK_TRUTH(pod))) {
+    if (shown != NULL && file->departure == SIM_MERGED &&
+        seen->value < sim_truth_last_index(CHECK_TRUTH(pod)) &&
+        is_merged_into_listed_file(pod, shown)) {
         return;
     }
-    const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
         shown->parts[0]->is_deleted && !shown->parts[0]->is_undone && !shown->was_undone &&
         sim_pod_reads(pod->pod, seen->path)) {
@@ -276,14 +293,16 @@ static bool has_rolled_back_source(const struct sim_version *version)
 }
 
 /* behaviour.md 1.9: a rewrite of the node's own flush counts as a plain flush unless the manifest remembers the
- * registration of that one. Returns true if the manifest may have forgotten it. */
+ * registration of that one. Returns true if the manifest may have forgotten it, and the writer had not seen it. */
 static bool has_forgotten_source(struct check_pod *pod, const struct sim_version *version)
 {
-    const struct sim_version *source = version->sources[0];
+    const struct sim_version *first = version, *source = version->sources[0];
     while (!source->was_registered && source->source_count > 0) {
+        first = source;
         source = source->sources[0];
     }
     return source->origin_pod == version->origin_pod &&
+           (first->listed_lsn != source->lsn || !source->was_registered) &&
            rp_manifest_forgotten_index(check_manifest_of(pod)) > source->lsn;
 }
 

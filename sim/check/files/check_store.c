@@ -97,14 +97,20 @@ static bool is_from_memory(const struct check_pod *pod, const struct rp_observat
            check_traits(pod)->presence == RP_PRESENT_VERIFIED;
 }
 
+/* A failed call also gives the verdict "absent". A slow disk does not: a check that times out has no verdict. */
+static bool may_have_failed(const struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
+    return seen->kind == RP_SEE_ABSENT && seen->value == 0 &&
+           (faults.stat_error != 0 || faults.read_error != 0);
+}
+
 /* The node looked. What was damaged while it looked, it may have missed. After a life that never was ready it may
  * also take a file for checked that this one had read, and looks at it once it is ready (behaviour.md 7.3). */
 static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_damage *damage = check_store_damage(pod, seen->path);
-    bool may_have_failed =
-        seen->kind == RP_SEE_ABSENT && seen->value == 0 && check_has_disk_fault(pod);
-    if (damage == NULL || may_have_failed) {
+    if (damage == NULL || may_have_failed(pod, seen)) {
         return;
     }
     if (is_from_memory(pod, seen)) {

@@ -145,15 +145,20 @@ static unsigned damaged_copy_weight(const struct check_pod *other, const struct 
 }
 
 /* Returns true if a client has flushed other rows over the copy on `other` since the stop began. That flush is about to
- * replace the rows on every node. */
-static bool was_copy_flushed_over(struct check_pod *other, const struct sim_rows *rows,
-                                  const struct graceful_stop_state *stop)
+ * replace the file in force, or the stand-in that `pod` holds. */
+static bool was_copy_flushed_over(struct check_pod *pod, struct check_pod *other,
+                                  const struct sim_rows *rows)
 {
+    const struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         struct rp_view path = rows->holders[row]->path;
         const struct sim_version *shown = CHECK_SHOWN(other, path, check_stored(other, path));
+        const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
+        const bool is_in_force =
+            file != NULL && file->is_registered && file->version == rows->holders[row];
         if (shown != NULL && shown->source_count == 0 && !shown->was_registered &&
-            shown->parts[0]->promised_ns >= stop->began_ns) {
+            shown->parts[0]->promised_ns >= stop->began_ns &&
+            (is_in_force || disk_has_version(pod, rows->holders[row]))) {
             return true;
         }
     }
@@ -173,7 +178,7 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
         if (other == pod || sim_pod_is_gone(other->pod) || began_stopping_earlier(other, pod)) {
             continue;
         }
-        if (disk_has_rows(other, rows) || was_copy_flushed_over(other, rows, stop)) {
+        if (disk_has_rows(other, rows) || was_copy_flushed_over(pod, other, rows)) {
             return true;
         }
         damage_weight += damaged_copy_weight(other, rows, stop);
@@ -448,8 +453,8 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
     }
 }
 
-/* Returns true if a fault has damaged or removed a file that took the place of the one at `path`, and its node has not
- * noticed yet. */
+/* Returns true if a fault has damaged or removed a file that took the place of the one at `path`, and its node runs and
+ * has not noticed yet. */
 static bool is_successor_damaged_unnoticed(struct check_pod *pod, struct rp_view path,
                                            const struct sim_version *source)
 {
@@ -457,8 +462,8 @@ static bool is_successor_damaged_unnoticed(struct check_pod *pod, struct rp_view
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         for (size_t row = rows->holder_count - 1; rows->holders[row] != source; row -= 1) {
             const struct sim_version *later = rows->holders[row];
-            if (later->was_registered && !rp_view_equal(later->path, path) &&
-                check_store_is_exempt(other, later->path)) {
+            if (other->process.is_open && later->was_registered &&
+                !rp_view_equal(later->path, path) && check_store_is_exempt(other, later->path)) {
                 return true;
             }
         }
