@@ -95,7 +95,10 @@ void node_delete_registered(struct rp_node *node, const struct rp_file_entry *en
     if (is_reused || may_hold_output(node, entry->path)) {
         node_delete_doubt(node, entry);
     }
-    clear_outdated(node, entry->path);
+    node_delete_cancel(node, entry->path); /* the copy may have the same bytes */
+    if (node_file_is_here(node, entry)) {
+        node_delete_arrived(node, entry->path);
+    }
 }
 
 /* ---- A grace for each, and a second look ------------------------------------------------------- */
@@ -181,10 +184,14 @@ static void release_group(struct rp_node *node, struct rp_view path, rp_time_ns 
     }
 }
 
+/* A file that is a stand-in itself takes the place of its own sources, which wait for the same merged file. */
 void node_delete_arrived(struct rp_node *node, struct rp_view path)
 {
     clear_outdated(node, path);
     release_group(node, path, RP_DELETE_GRACE_NS);
+    if (node->deletes->standing_count != 0) {
+        release_group(node, node_file_stands_in_for(node, path), RP_DELETE_GRACE_NS);
+    }
 }
 
 /* Returns NULL if the copy is known not to be on the disk. */
@@ -531,6 +538,16 @@ void node_delete_replaced(struct rp_node *node, struct rp_view path)
          deletion != NULL; deletion = rp_multimap_older(&deletion->by_path)) {
         deletion->is_replaced = true;
     }
+}
+
+bool node_delete_is_pending(const struct rp_node *node, struct rp_view path, struct rp_view sha256)
+{
+    const struct node_delete *deletion = rp_multimap_latest(&node->deletes->by_path, path);
+    while (deletion != NULL &&
+           (deletion->is_replaced || !rp_view_equal(deletion->entry->sha256, sha256))) {
+        deletion = rp_multimap_older(&deletion->by_path);
+    }
+    return deletion != NULL;
 }
 
 void node_delete_stop(struct rp_node *node)

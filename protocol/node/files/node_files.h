@@ -95,9 +95,11 @@ rp_time_ns node_delete_needed_for(struct rp_node *node, struct rp_view path, boo
 /* Frees space for a merged file: removes its sources, and with `has_copy` the damaged or outdated copy at its path.
  * The node is not ready until the file is here. */
 void node_delete_evict(struct rp_node *node, const struct rp_file_entry *entry, bool has_copy);
-/* Cancels a pending removal of the path, because a new version is about to be
+/* Cancels a pending removal of the path, because a new version is registered or about to be
  * published. */
 void node_delete_cancel(struct rp_node *node, struct rp_view path);
+/* Returns true if this version was deleted and its copy waits for the removal. The manifest may have forgotten it. */
+bool node_delete_is_pending(const struct rp_node *node, struct rp_view path, struct rp_view sha256);
 /* A new version was published, so earlier deletions of the path no longer apply. */
 void node_delete_replaced(struct rp_node *node, struct rp_view path);
 

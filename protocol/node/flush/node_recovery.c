@@ -171,6 +171,10 @@ static int register_file(struct node_recovery *recovery)
         !rp_partition_parse_path(recovery->first->path, &partition)) {
         return 0; /* it is registered already */
     }
+    /* A node that replays its log may pull a file again that was deleted before the clean index. */
+    if (node_delete_is_pending(node, recovery->first->path, rp_view_make(sha256, sizeof sha256))) {
+        return 0;
+    }
     struct rp_file_record record = {
         .path = recovery->first->path,
         .sha256 = rp_view_make(sha256, sizeof sha256),

@@ -327,9 +327,7 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
         pull_sources(node, entry->path);
     } else if (action->outcome == RP_PULL_PULLED &&
                entry == rp_manifest_replaced(node->manifest, entry->path)) {
-        /* The source goes when the merged file arrives, and may itself take the place of older sources. */
-        node_delete_arrived(node, node_file_stands_in_for(node, entry->path));
-        node_delete_take(node, entry);
+        node_delete_take(node, entry); /* the source goes when the merged file arrives */
     } else if (action->outcome == RP_PULL_OBSOLETE) {
         node->pull_if_missing(node, entry->path); /* it may have given way to a refused flush */
     }
