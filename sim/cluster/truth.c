@@ -569,6 +569,11 @@ static void on_deleted(struct sim_truth *truth, const struct rp_observation *see
     enum sim_departure departure =
         seen->successor.length_bytes != 0 ? SIM_MERGED : departure_of(truth, seen);
     if (!record->file.is_registered) {
+        /* The output of a merge has waited, and either was given up or is unknown to a new history. */
+        const struct sim_version *output = version_of(truth, seen->path, seen->sha256);
+        if (record->file.version == NULL && output != NULL && output->was_undone) {
+            record->file.departure = SIM_UNDONE;
+        }
         return;
     }
     if (departure == SIM_DELETED) {
@@ -715,6 +720,27 @@ static void mark_undone_versions(struct sim_truth *truth, const struct rp_manife
     }
 }
 
+/* Takes over each flush that was both registered and deleted by entries that were not committed until now. */
+static void take_short_lived(struct sim_truth *truth, const struct rp_manifest *manifest)
+{
+    size_t cursor = 0;
+    for (struct version_record *record;
+         (record = sim_dense_next(&truth->versions, &cursor)) != NULL;) {
+        const struct sim_version *version = &record->version;
+        const uint64_t index = rp_manifest_deletion(manifest, version->path);
+        if (index != 0 && !sim_version_is_merge(version) &&
+            find_file(truth, version->path) == NULL) {
+            on_registered(truth,
+                          &(struct rp_observation){.path = version->path,
+                                                   .sha256 = version->sha256,
+                                                   .size_bytes = (int64_t)version->length_bytes,
+                                                   .lsn = index - 1,
+                                                   .value = index - 1});
+            take_deleted(truth, file_of(truth, version->path), manifest);
+        }
+    }
+}
+
 void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
                       const struct rp_manifest *manifest)
 {
@@ -725,6 +751,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
     for (struct file_record *record; (record = sim_dense_next(&truth->files, &cursor)) != NULL;) {
         compare_with(truth, record, pod, manifest);
     }
+    take_short_lived(truth, manifest);
     const struct rp_file_entry *entry = NULL;
     struct rp_view after = rp_view_make(NULL, 0);
     while (rp_manifest_page(manifest, after, &entry, 1) == 1) {
