@@ -1,21 +1,48 @@
 /* What goes from a disk, and what must: no-wrong-delete, no-resurrection. */
 #include "protocol/limits.h"
 #include "sim/check/files/files.h"
+#include "sim/cluster/pod_memory.h"
 
 /* Beyond the grace: the removal itself takes a moment of the disk. */
 #define REMOVAL_NS (10 * RP_NS_PER_S)
 
 /* ---- Forgotten deletions ---------------------------------------------------------------------- */
 
-/* The state for a process is a struct check_marks of the paths whose deletion it has applied since their last flush. */
+/* The state for a process. */
+struct deletions {
+    struct check_marks applied; /* the paths whose deletion it has applied since their last flush */
+    struct check_marks
+        irrevocable;     /* the paths of deleted files whose removal cannot be cancelled */
+    rp_time_ns short_ns; /* when it last lacked memory while it applied the log */
+};
+
 static void on_queued(struct check_pod *pod, const struct rp_observation *seen)
 {
-    check_marks_set(pod, pod->process_state[CHECK_DELETE], seen->path, 0);
+    struct deletions *state = pod->process_state[CHECK_DELETE];
+    check_marks_set(pod, &state->applied, seen->path, 0);
 }
 
 static void on_deleted(struct check_pod *pod, const struct rp_observation *seen)
 {
-    check_marks_set(pod, pod->process_state[CHECK_DELETE], seen->path, 1);
+    struct deletions *state = pod->process_state[CHECK_DELETE];
+    check_marks_set(pod, &state->applied, seen->path, 1);
+}
+
+static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct deletions *state = pod->process_state[CHECK_DELETE];
+    (void)seen;
+    if (sim_pod_lacked_memory(pod->pod, false)) {
+        state->short_ns = check_now(pod->checks);
+    }
+}
+
+/* Returns true if the process has applied the deletion, and had the memory to schedule the removal. */
+static bool has_noted(const struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct deletions *state = pod->process_state[CHECK_DELETE];
+    return check_marks_get(pod, &state->applied, file->path) != 0 &&
+           state->short_ns < file->delete_ns;
 }
 
 static uint64_t forgotten_index_of(struct check_pod *pod)
@@ -34,14 +61,27 @@ bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_fil
 
 /* ---- Removals --------------------------------------------------------------------------------- */
 
+/* Also called for a published file, which no earlier removal may take. */
+static void on_removal_begins(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct deletions *state = pod->process_state[CHECK_DELETE];
+    bool is_irrevocable = seen->kind == RP_SEE_REMOVED && check_entry(pod, seen->path) == NULL &&
+                          sim_store_faults(sim_pod_store(pod->pod)).uninterruptible_ns != 0;
+    if (is_irrevocable != (check_marks_get(pod, &state->irrevocable, seen->path) != 0)) {
+        check_marks_set(pod, &state->irrevocable, seen->path, is_irrevocable);
+    }
+}
+
 /* invariants.md, no-wrong-delete: at the unlink itself, not when it was asked for. Whoever merges may give an output
  * up that waits: it holds no rows that are not in other files. */
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
     check_reached(pod, SIM_PROP_NO_WRONG_DELETE);
+    const struct deletions *state = pod->process_state[CHECK_DELETE];
     const struct rp_file_entry *entry = check_entry(pod, path);
-    if (entry == NULL || rp_manifest_is_waiting(check_manifest_of(pod), path)) {
+    if (entry == NULL || rp_manifest_is_waiting(check_manifest_of(pod), path) ||
+        check_marks_get(pod, &state->irrevocable, path) != 0) {
         return;
     }
     const struct sim_version *version = CHECK_VERSION(pod, path, entry->sha256);
@@ -103,8 +143,7 @@ static void check_gone(struct check_pod *pod, const struct sim_truth_file *file)
         return; /* behind in its log: another property */
     }
     if (check_delete_is_forgotten(pod, file) &&
-        (check_marks_get(pod, pod->process_state[CHECK_DELETE], file->path) == 0 ||
-         is_source_of_missing_file(pod, file))) {
+        (!has_noted(pod, file) || is_source_of_missing_file(pod, file))) {
         return;
     }
     if (sim_store_content(store, file->path) != NULL) {
@@ -142,9 +181,13 @@ static void rest(struct check_pod *pod, struct check_idle *rest)
 }
 
 const struct checker checker_delete = {
-    .process_bytes = sizeof(struct check_marks),
+    .process_bytes = sizeof(struct deletions),
     .on[RP_SEE_FLUSH_QUEUED] = on_queued,
     .on[RP_SEE_FILE_DELETED] = on_deleted,
+    .on[RP_SEE_APPLIED] = on_applied,
+    .on[RP_SEE_RESTORED] = on_applied,
+    .on[RP_SEE_REMOVED] = on_removal_begins,
+    .on[RP_SEE_PUBLISHED] = on_removal_begins,
     .idle = rest,
     .removed = on_removed,
 };
