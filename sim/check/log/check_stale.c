@@ -11,6 +11,8 @@
 #define SAMPLE_NS RP_NS_PER_S
 /* A tolerance for the sampling interval, and for the time that a follower needs to notice that its leader is gone. */
 #define SLACK_NS (10 * RP_NS_PER_S)
+/* A node with max_staleness has a timer every 250 ms, so a longer pause between its events means that it was frozen. */
+#define FROZEN_NS (500 * RP_NS_PER_MS)
 /* At most this many missing files are examined. */
 #define MISSING_MAX 256u
 
@@ -24,7 +26,8 @@ struct removal_while_stale {
  * simulator's time. */
 struct staleness_check_state {
     bool has_leader, was_full;
-    rp_time_ns sampled_ns, leader_clock_ns;
+    rp_time_ns sampled_ns, stepped_ns, leader_clock_ns;
+    uint64_t leader_index;  /* what the leader had applied at `sampled_ns` */
     uint64_t awaited_index; /* the last committed index at `awaited_clock_ns` */
     rp_time_ns awaited_clock_ns;
     const struct sim_rows *missing_rows; /* rows missing since `missing_clock_ns`, or NULL */
@@ -121,6 +124,15 @@ static void record_possible_fault_delay(struct check_pod *pod, rp_time_ns since_
     staleness->hindered_last_ns = check_now(pod->checks);
 }
 
+/* Records a delay if the node still lacks log entries that the leader had applied at the last sample. */
+static void record_lag_of_log(struct check_pod *pod)
+{
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if (pod->process.applied_index < staleness->leader_index) {
+        record_possible_fault_delay(pod, staleness->sampled_ns);
+    }
+}
+
 static void on_step(struct check_pod *pod)
 {
     if (pod->config->max_staleness_ns == 0) {
@@ -128,20 +140,27 @@ static void on_step(struct check_pod *pod)
     }
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
     rp_time_ns now_ns = check_now(pod->checks);
-    if (now_ns < staleness->sampled_ns + SAMPLE_NS || max_staleness_of(pod) == 0 ||
+    bool was_frozen = now_ns > staleness->stepped_ns + FROZEN_NS;
+    staleness->stepped_ns = now_ns;
+    if ((now_ns < staleness->sampled_ns + SAMPLE_NS && !was_frozen) || max_staleness_of(pod) == 0 ||
         check_manifest_of(pod) == NULL) {
         return;
     }
     uint64_t last_index = sim_truth_last_index(CHECK_TRUTH(pod));
     bool is_behind = pod->process.applied_index < staleness->awaited_index &&
                      staleness->awaited_index <= last_index;
-    bool was_frozen = now_ns > staleness->sampled_ns + 2 * SAMPLE_NS;
+    const struct sim_pod *leader = sim_world_leader(pod->checks->world);
     /* A follower still names its leader for three election timeouts after the last message. */
-    bool is_led = staleness->has_leader && sim_world_leader(pod->checks->world) != NULL &&
+    bool is_led = staleness->has_leader && leader != NULL &&
                   sim_recover_reaches_leader(pod->checks->world, pod->pod);
     if (is_behind || was_frozen || !is_led || check_has_disk_fault(pod)) {
         record_possible_fault_delay(pod, staleness->sampled_ns);
     }
+    record_lag_of_log(pod);
+    staleness->leader_index =
+        leader == NULL
+            ? 0
+            : check_pod_by_number(pod->checks, sim_pod_number(leader))->process.applied_index;
     staleness->sampled_ns = now_ns;
     if (!is_behind) {
         staleness->awaited_index = last_index;
@@ -192,10 +211,12 @@ static bool was_delayed_by_fault(const struct check_pod *pod)
 }
 
 /* Returns true if the node lacks a file whose deletion it has not applied yet. Samples are too rare to show that it is
- * behind if max_staleness is short. */
+ * behind if max_staleness is short. A node that lacks room may also be making room for such a file. */
 static bool is_excused_by_deleted_file(struct check_pod *pod)
 {
-    if (max_staleness_of(pod) == 0 || max_staleness_of(pod) > SLACK_NS) {
+    const struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
+    if ((max_staleness_of(pod) == 0 || max_staleness_of(pod) > SLACK_NS) && !staleness->was_full &&
+        !sim_pod_lacks_disk_space(pod->pod)) {
         return false;
     }
     bool is_excused = false;
@@ -229,6 +250,7 @@ static bool is_excused_by_verification(struct check_pod *pod)
 
 void check_stale_unready(struct check_pod *pod)
 {
+    record_lag_of_log(pod);
     if (!was_delayed_by_fault(pod) && !is_excused_by_missing_file(pod) &&
         !is_excused_by_deleted_file(pod) && !is_excused_by_verification(pod)) {
         check_violate(pod, SIM_PROP_STAYS_READY, "ready-lost",
@@ -271,7 +293,8 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
 static void process_begins(struct check_pod *pod)
 {
     struct staleness_check_state *staleness = pod->process_state[CHECK_STALE];
-    staleness->sampled_ns = staleness->hindered_first_ns = check_now(pod->checks);
+    staleness->sampled_ns = staleness->stepped_ns = staleness->hindered_first_ns =
+        check_now(pod->checks);
     staleness->leader_clock_ns = check_clock(pod);
 }
 
@@ -284,6 +307,14 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
     }
     staleness->has_leader = seen->value != 0;
     if (!staleness->has_leader) {
+        record_possible_fault_delay(pod, check_now(pod->checks));
+    }
+}
+
+/* A disk fault may be over before the next sample, but the node counts the file as missing until it tries again. */
+static void on_store_failed(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->error == RP_ERR_IO) {
         record_possible_fault_delay(pod, check_now(pod->checks));
     }
 }
@@ -328,6 +359,7 @@ const struct checker checker_stale = {
     .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_ANNOUNCED] = on_file_announced,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
+    .on[RP_SEE_STORE_FAILED] = on_store_failed,
     .on[RP_SEE_GIVEN_UP] = on_pull_given_up,
     .process_begins = process_begins,
     .removed = on_removed,
