@@ -31,14 +31,10 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     on_handover_begin(pod, &(struct rp_observation){0}); /* a frozen node ends late */
 }
 
-/* A volume may have come from a pod that is gone. */
-static bool may_be_own_flush(struct check_pod *pod, const struct rp_observation *seen)
+/* Recovery verifies the version that a note names, which has no place in the log. */
+static bool is_recovering_flush(const struct rp_observation *seen)
 {
-    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
-    const struct check_pod *maker =
-        version == NULL ? NULL : check_pod_by_number(pod->checks, version->origin_pod);
-    return maker == NULL || maker == pod || sim_pod_is_gone(maker->pod) ||
-           sim_pod_has_twin(maker->pod);
+    return seen->lsn == 0;
 }
 
 /* Files are verified one at a time, so this one was opened after the previous verdict. */
@@ -54,7 +50,7 @@ static void on_verdict(struct check_pod *pod, const struct rp_observation *seen)
         *asked_until_ns == 0 || state->verdict_ns > *asked_until_ns + sim_pod_frozen_ns(pod->pod);
     state->verdict_ns = check_now(pod->checks);
     state->progress_ns = check_clock(pod);
-    if (is_unasked && !may_be_own_flush(pod, seen)) {
+    if (is_unasked && !is_recovering_flush(seen)) {
         state->verdict_count += 1;
         check_switched_on(pod, pod->config->scrub_interval_ns != 0, "scrubs", "scrub_interval");
         check_switched_on(pod, pod->config->is_replication_enabled, "scrubs",
