@@ -27,6 +27,7 @@ struct local_file {
     /* Peers are identified by a hash of their id. 0 stands for no peer. */
     uint64_t holder;       /* a peer that reported having the file in this round */
     uint64_t verifier;     /* the peer that is asked to verify its copy */
+    uint64_t voucher;      /* the peer whose answer made the file safe */
     rp_time_ns trusted_ns; /* when two unverified copies start to suffice; 0 until two are seen */
     bool is_safe;
 };
@@ -158,13 +159,19 @@ static int compare_missing_file_path(const void *path, const void *file)
                            ((const struct rp_lacking_file *)file)->path);
 }
 
+static bool is_listed_as_missing(const struct rp_heartbeat_ack *ack, struct rp_view path)
+{
+    return ack->lacking_count > 0 &&
+           bsearch(&path, ack->lacking, ack->lacking_count, sizeof *ack->lacking,
+                   compare_missing_file_path) != NULL;
+}
+
 /* Returns true if the peer lacks the file, or a file that it was merged into. */
 static bool peer_lacks_file_data(const struct rp_manifest *manifest,
                                  const struct rp_heartbeat_ack *ack, struct rp_view path)
 {
     while (ack->lacking_count > 0 && path.length_bytes > 0) {
-        if (bsearch(&path, ack->lacking, ack->lacking_count, sizeof *ack->lacking,
-                    compare_missing_file_path) != NULL) {
+        if (is_listed_as_missing(ack, path)) {
             return true;
         }
         path = rp_manifest_successor(manifest, path);
@@ -221,6 +228,7 @@ static void record_peer_has_file(struct node_handover *handover, struct local_fi
             file->trusted_ns = node_now(node) +
                                (half_ns < RP_HANDOVER_VERIFY_NS ? half_ns : RP_HANDOVER_VERIFY_NS);
         } else if (node_now(node) >= file->trusted_ns && !handover->has_found_damage) {
+            file->voucher = peer;
             mark_file_handed_over(handover, file);
         }
     }
@@ -240,7 +248,14 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
         if (verified < ack->verified_count &&
             rp_view_equal(ack->verified[verified].path, file->entry->path)) {
             verified += 1;
+            file->voucher = peer;
             mark_file_handed_over(handover, file);
+        } else if (file->voucher == peer && ack->has_found_damage &&
+                   is_listed_as_missing(ack, file->entry->path) &&
+                   rp_presence_holds(handover->node->presence, file->entry)) {
+            *file =
+                (struct local_file){.entry = file->entry}; /* the peer has lost its copy since */
+            handover->unsafe_count += 1;
         } else if (is_usable && !file->is_safe &&
                    !peer_lacks_file_data(manifest, ack, file->entry->path)) {
             record_peer_has_file(handover, file, peer, ack->is_verifying);
