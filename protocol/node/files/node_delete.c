@@ -86,13 +86,21 @@ static bool may_hold_output(const struct rp_node *node, struct rp_view path)
             node->file_facts[NODE_FILE_IS_OUTPUT](node, path));
 }
 
-/* A snapshot may show a deletion and a new file as one replacement. */
+/* Returns true if an unregistered flush lies under the name of a merged file, whose rows it lacks. */
+static bool is_flush_in_place_of_output(const struct rp_node *node, struct rp_view path)
+{
+    return node->file_facts[NODE_FILE_IS_NEWER](node, path) &&
+           rp_manifest_has_replaced_any(node->manifest, path);
+}
+
+/* A snapshot may show a deletion and a new file as one replacement, and an output that never waited. */
 void node_delete_registered(struct rp_node *node, const struct rp_file_entry *entry,
                             const struct rp_file_entry *replaced)
 {
     const struct rp_file_entry *deletion = rp_manifest_last_deletion(node->manifest, entry->path);
     bool is_reused = deletion != NULL && (replaced == NULL || replaced->lsn < deletion->lsn);
-    if (is_reused || may_hold_output(node, entry->path)) {
+    if (is_reused || may_hold_output(node, entry->path) ||
+        (replaced == NULL && is_flush_in_place_of_output(node, entry->path))) {
         node_delete_doubt(node, entry);
     }
     node_delete_cancel(node, entry->path); /* the copy may have the same bytes */
