@@ -3,6 +3,13 @@
 #include "sim/check/files/files.h"
 #include "sim/cluster/reads.h"
 
+/* State for one process. */
+struct rows_state {
+    /* A version whose rows were read twice during the callbacks of a command or a snapshot, or NULL. No query runs
+     * between two callbacks, so only the state after the last one counts. */
+    const struct sim_version *suspect;
+};
+
 /* ---- The rows that queries read -------------------------------------------------------------- */
 
 static bool is_serving_queries(const struct check_pod *pod)
@@ -66,8 +73,9 @@ static bool was_source_flushed_again(const struct sim_rows *rows)
     return false;
 }
 
-static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path,
-                                      const struct sim_version *version)
+/* Returns rows of the version that queries read twice, or NULL. The version may be NULL. */
+static const struct sim_rows *find_duplicated_rows(struct check_pod *pod,
+                                                   const struct sim_version *version)
 {
     for (size_t part = 0; version != NULL && is_serving_queries(pod) && part < version->part_count;
          part += 1) {
@@ -75,12 +83,48 @@ static void check_rows_not_duplicated(struct check_pod *pod, struct rp_view path
         if (rows->holder_count > 1 && sim_rows_must_be_retained(rows) &&
             sim_pod_read_count(pod->pod, rows) > 1 && !was_source_flushed_again(rows) &&
             !warn_if_merge_was_recovered(pod, rows)) {
-            check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "twice",
-                          "%.*s is here beside a file with the same rows, which queries read twice",
-                          CHECK_TEXT(path));
+            return rows;
+        }
+    }
+    return NULL;
+}
+
+/* Returns false after reporting a violation. */
+static bool check_rows_not_duplicated(struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_rows *rows = find_duplicated_rows(pod, version);
+    if (rows != NULL) {
+        check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "twice",
+                      "%.*s is here beside a file with the same rows, which queries read twice",
+                      CHECK_TEXT(version->path));
+    }
+    return rows == NULL;
+}
+
+/* Checks all merged files and rewrites when a node becomes ready or has restored a snapshot. */
+static void check_no_rows_duplicated(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    if (!is_serving_queries(pod) || sim_pod_release(pod->pod) != RP_RELEASE_CURRENT) {
+        return;
+    }
+    size_t cursor = 0;
+    const struct sim_version *version;
+    while ((version = sim_truth_next_version(CHECK_TRUTH(pod), &cursor)) != NULL) {
+        if (version->source_count > 0 && sim_pod_reads_version(pod->pod, version) &&
+            !check_rows_not_duplicated(pod, version)) {
             return;
         }
     }
+}
+
+static void on_callbacks_done(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct rows_state *state = pod->process_state[CHECK_ROWS];
+    if (check_rows_not_duplicated(pod, state->suspect) && seen->kind == RP_SEE_RESTORED) {
+        check_no_rows_duplicated(pod, seen);
+    }
+    state->suspect = NULL;
 }
 
 /* Returns true if the scenario has damaged or removed another file with these rows, and the node still relies on that
@@ -155,7 +199,7 @@ static void on_published(struct check_pod *pod, struct rp_view path,
     const struct sim_version *version =
         sim_truth_shares_rows(CHECK_TRUTH(pod), path) ? CHECK_SHOWN(pod, path, content) : NULL;
     if (version != NULL) {
-        check_rows_not_duplicated(pod, path, version);
+        (void)check_rows_not_duplicated(pod, version);
         check_not_overwritten(pod, version);
     }
 }
@@ -204,22 +248,34 @@ static void on_entry_changed(struct check_pod *pod, const struct rp_observation 
 {
     const struct sim_version *version = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
-    check_rows_not_duplicated(pod, seen->path, version);
+    struct rows_state *state = pod->process_state[CHECK_ROWS];
+    if (state->suspect == NULL && find_duplicated_rows(pod, version) != NULL) {
+        state->suspect = version;
+    }
     if (seen->kind == RP_SEE_FILE_DELETED && file != NULL && file->version == version &&
         file->lsn <= seen->value && file->departure != SIM_UNDONE) {
         check_rows_still_readable(pod, seen->path, version);
     }
 }
 
-/* Returns true if the node's manifest lists a file that the version was merged into. */
-static bool is_merged_into_listed_file(struct check_pod *pod, const struct sim_version *version)
+/* Returns true if the version may stand in for a merged file whose rows are deleted. Either the node has not applied that
+ * deletion yet, or a flush has replaced the merged file and has not arrived. */
+static bool may_still_stand_in(struct check_pod *pod, const struct sim_version *version,
+                               bool is_lagging)
 {
     const struct sim_rows *rows = version->parts[0];
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         const struct sim_version *holder = rows->holders[row];
         const struct rp_file_entry *entry = check_entry(pod, holder->path);
-        if (entry != NULL && !rp_view_equal(holder->path, version->path) &&
-            rp_view_equal(entry->sha256, holder->sha256)) {
+        if (entry == NULL || rp_view_equal(holder->path, version->path)) {
+            continue;
+        }
+        const struct rp_file_entry *deletion =
+            rp_manifest_last_deletion(check_manifest_of(pod), holder->path);
+        bool is_replaced = holder->was_registered &&
+                           (deletion == NULL || deletion->lsn < holder->lsn) &&
+                           !check_store_holds(pod, entry->path, entry->sha256);
+        if (rp_view_equal(entry->sha256, holder->sha256) ? is_lagging : is_replaced) {
             return true;
         }
     }
@@ -239,10 +295,8 @@ static void check_not_resurrected(struct check_pod *pod, const struct rp_observa
         return;
     }
     const struct sim_version *shown = CHECK_SHOWN(pod, seen->path, check_stored(pod, seen->path));
-    /* A lagging node reads a merge source in place of a merged file that a later entry deletes. */
     if (shown != NULL && file->departure == SIM_MERGED &&
-        seen->value < sim_truth_last_index(CHECK_TRUTH(pod)) &&
-        is_merged_into_listed_file(pod, shown)) {
+        may_still_stand_in(pod, shown, seen->value < sim_truth_last_index(CHECK_TRUTH(pod)))) {
         return;
     }
     if (shown != NULL && shown->parts[0] != file->version->parts[0] &&
@@ -380,6 +434,10 @@ static void on_file_registered_or_deleted(struct check_pod *pod, const struct rp
 }
 
 const struct checker checker_rows = {
+    .process_bytes = sizeof(struct rows_state),
+    .on[RP_SEE_APPLIED] = on_callbacks_done,
+    .on[RP_SEE_RESTORED] = on_callbacks_done,
+    .on[RP_SEE_READY] = check_no_rows_duplicated,
     .on[RP_SEE_FILE_REGISTERED] = on_file_registered_or_deleted,
     .on[RP_SEE_FILE_DELETED] = on_file_registered_or_deleted,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,

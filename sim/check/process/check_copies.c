@@ -94,10 +94,11 @@ struct graceful_stop_state {
     bool has_lost_a_peer; /* a peer that may have confirmed copies has exited during this stop */
 };
 
-/* State for a pod's volume, until its next process. */
-struct stranded_volume {
-    /* A last copy that the stop could not hand over, because no successor could join; or NULL. */
+/* State for a pod's volume. */
+struct volume_state {
+    /* A last copy that the stop could not hand over, because no successor could join; or NULL. The next process resets it. */
     const struct sim_version *version;
+    rp_time_ns restored_ns; /* when a snapshot last replaced the volume; kept across processes */
 };
 
 /* Returns true if `other` was already stopping when the stop of `pod` began. */
@@ -321,7 +322,7 @@ static bool report_if_file_left_behind(struct check_pod *pod, struct rp_view pat
             return false;
         }
         if (stop->was_stranded) {
-            ((struct stranded_volume *)pod->state[CHECK_COPIES])->version = version;
+            ((struct volume_state *)pod->state[CHECK_COPIES])->version = version;
         } else {
             check_violate(pod, SIM_PROP_LAST_COPY, "stopped/idle",
                           "the stop has waited beside idle peers, and still only its disk has %.*s",
@@ -385,13 +386,18 @@ static void process_ends(struct check_pod *pod, bool is_crash)
 
 static void process_begins(struct check_pod *pod)
 {
-    *(struct stranded_volume *)pod->state[CHECK_COPIES] = (struct stranded_volume){NULL};
+    ((struct volume_state *)pod->state[CHECK_COPIES])->version = NULL;
+}
+
+static void on_disk_restored(struct check_pod *pod)
+{
+    ((struct volume_state *)pod->state[CHECK_COPIES])->restored_ns = check_now(pod->checks);
 }
 
 /* A node that has waited in vain for a majority could do no more, so its rows count only if its volume then goes. */
 static void on_disk_moved(struct check_pod *pod, struct check_pod *successor)
 {
-    struct stranded_volume *stranded = pod->state[CHECK_COPIES];
+    struct volume_state *stranded = pod->state[CHECK_COPIES];
     if (stranded->version != NULL && successor == NULL &&
         !disk_has_version(pod, stranded->version)) {
         check_violate(pod, SIM_PROP_LAST_COPY, "stopped/no-majority",
@@ -424,6 +430,19 @@ static bool do_peers_know_it_is_stopping(const struct check_pod *pod)
            check_now(pod->checks) > stop->began_ns + NOTICE_NS;
 }
 
+/* Returns true if the pod has a merged file with the rows, even if a rewrite has just replaced that version. */
+static bool has_merged_file(struct check_pod *pod, const struct sim_rows *rows, struct rp_view path)
+{
+    for (size_t row = 0; row < rows->holder_count; row += 1) {
+        const struct sim_version *holder = rows->holders[row];
+        if (holder->source_count > 0 && holder->was_registered &&
+            !rp_view_equal(holder->path, path) && disk_has_version(pod, holder)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* behaviour.md 12.1: checks that a node was allowed to remove a merge source to free disk space. The source was
  * merged at `merged_ns`. */
 static void check_merge_source_removal(struct check_pod *pod, const struct sim_rows *rows,
@@ -433,7 +452,8 @@ static void check_merge_source_removal(struct check_pod *pod, const struct sim_r
     /* Arc's compactors delete their inputs without naming the merge output, so this rule does not apply. */
     if (!release_hands_over_files(pod) ||
         rp_manifest_replaced(check_manifest_of(pod), path) == NULL ||
-        !sim_rows_must_be_retained(rows) || may_have_copy(pod, rows)) {
+        !sim_rows_must_be_retained(rows) || may_have_copy(pod, rows) ||
+        has_merged_file(pod, rows, path)) {
         return;
     }
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
@@ -482,6 +502,14 @@ static void on_removal_requested(struct check_pod *pod, const struct rp_observat
     }
 }
 
+/* Returns true if the volume was restored after a reconciliation had deleted the file's entry. */
+static bool was_restored_too_late(const struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct volume_state *volume = pod->state[CHECK_COPIES];
+    return file != NULL && !file->is_registered && file->departure == SIM_TIDIED_AWAY &&
+           volume->restored_ns >= file->delete_ns;
+}
+
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
@@ -489,7 +517,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     const bool is_source = file != NULL && file->version == version && !file->is_registered &&
                            file->departure == SIM_MERGED;
-    if (version == NULL || !counts_as_copy(pod, version) ||
+    if (version == NULL || !counts_as_copy(pod, version) || was_restored_too_late(pod, file) ||
         (is_source && check_delete_is_forgotten(pod, file))) {
         return;
     }
@@ -515,7 +543,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
 
 const struct checker checker_copies = {
     .process_bytes = sizeof(struct graceful_stop_state),
-    .pod_bytes = sizeof(struct stranded_volume),
+    .pod_bytes = sizeof(struct volume_state),
     .on[RP_SEE_STARTED] = on_started,
     .on[RP_SEE_STOP_BEGIN] = on_stop_begin,
     .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
@@ -525,6 +553,7 @@ const struct checker checker_copies = {
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
     .process_begins = process_begins,
     .process_ends = process_ends,
+    .disk_restored = on_disk_restored,
     .disk_moved = on_disk_moved,
     .removed = on_removed,
 };
