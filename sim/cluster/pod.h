@@ -155,9 +155,9 @@ struct sim_endpoint;
 struct sim_raft_message;
 /* The message that a datagram carries, borrowed; NULL: it carries none. */
 const struct sim_raft_message *sim_pod_raft_message(struct rp_chunk chunk);
-/* Its bytes as they pass in that session, signed by its sender. */
-void sim_pod_raft_bytes(const struct sim_pod *sender, const struct sim_raft_message *message,
-                        uint64_t session, struct rp_buffer *bytes_out);
+/* Its bytes as they pass in that session, signed by its sender. A datagram that an attacker made keeps its MAC. */
+void sim_pod_raft_bytes(const struct sim_pod *sender, struct rp_chunk chunk, uint64_t session,
+                        struct rp_buffer *bytes_out);
 /* The checkers are told that somebody keeps them. */
 void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_message *message);
 /* A datagram of these bytes for that receiver; the reference is the caller's. Errors: RP_ERR_INVALID

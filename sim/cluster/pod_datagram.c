@@ -12,7 +12,8 @@ struct message_block {
     struct sim_raft_message *message;
     const struct rp_alloc *alloc;
     bool is_authentic;
-    uint64_t bytes_hash; /* 0: it never was bytes */
+    uint64_t bytes_hash;     /* 0: it never was bytes */
+    char mac[RP_SHA256_HEX]; /* the MAC that those bytes ended with */
 };
 
 static void destroy_message_block(const struct rp_block_kind *kind, void *block)
@@ -173,12 +174,18 @@ void sim_pod_note_recording(struct sim_pod *sender, const struct sim_raft_messag
     sender->world->check->consensus_recorded(sender->checked, identity);
 }
 
-void sim_pod_raft_bytes(const struct sim_pod *sender, const struct sim_raft_message *message,
-                        uint64_t session, struct rp_buffer *bytes_out)
+void sim_pod_raft_bytes(const struct sim_pod *sender, struct rp_chunk chunk, uint64_t session,
+                        struct rp_buffer *bytes_out)
 {
-    sim_raft_message_encode(message, session, rp_view_text(sender->config.shared_secret),
+    const struct message_block *holder = holder_of(chunk);
+    sim_raft_message_encode(holder->message, session, rp_view_text(sender->config.shared_secret),
                             bytes_out);
-    sender->world->check->consensus_shown(sender->checked, hash_of(rp_buffer_view(bytes_out)));
+    if (holder->bytes_hash != 0) {
+        memcpy(bytes_out->bytes + bytes_out->length_bytes - RP_SHA256_HEX, holder->mac,
+               RP_SHA256_HEX);
+    } else {
+        sender->world->check->consensus_shown(sender->checked, hash_of(rp_buffer_view(bytes_out)));
+    }
 }
 
 int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp_chunk *chunk_out)
@@ -195,6 +202,8 @@ int sim_pod_raft_chunk(struct sim_pod *receiver, struct rp_view bytes, struct rp
         return error;
     }
     struct rp_block *block = block_new(world, message, is_authentic, hash_of(bytes));
+    memcpy(((struct message_block *)(void *)block)->mac,
+           bytes.bytes + bytes.length_bytes - RP_SHA256_HEX, RP_SHA256_HEX);
     sim_raft_message_release(message);
     *chunk_out = rp_chunk_of(block);
     return 0;

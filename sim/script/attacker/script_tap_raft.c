@@ -13,7 +13,7 @@
 struct passing_datagram {
     struct script_passing passing;
     struct sim_pod *sender, *receiver;
-    const struct sim_raft_message *message; /* of the chunk, as it is now */
+    struct rp_chunk chunk; /* borrowed; follows the changes of each rule */
 };
 
 static const struct passing_datagram *datagram_of(const struct script_passing *passing)
@@ -25,7 +25,7 @@ static void push_bytes(lua_State *lua, const struct script_passing *passing)
 {
     const struct passing_datagram *datagram = datagram_of(passing);
     struct rp_buffer *bytes = script_push_buffer(lua, SIZE_MAX / 2);
-    sim_pod_raft_bytes(datagram->sender, datagram->message, passing->passage->session, bytes);
+    sim_pod_raft_bytes(datagram->sender, datagram->chunk, passing->passage->session, bytes);
     script_finish_buffer(lua, bytes);
 }
 
@@ -50,7 +50,8 @@ static void push_changed(lua_State *lua, const struct script_passing *passing, i
 
 static void note_kept(const struct script_passing *passing)
 {
-    sim_pod_note_recording(datagram_of(passing)->sender, datagram_of(passing)->message);
+    sim_pod_note_recording(datagram_of(passing)->sender,
+                           sim_pod_raft_message(datagram_of(passing)->chunk));
 }
 
 /* What a tap put there itself has nobody else's reference yet. */
@@ -76,7 +77,7 @@ static bool replace(struct passing_datagram *datagram, struct rp_chunk *chunk,
         return false;
     }
     put_chunk(chunk, fresh, original);
-    datagram->message = sim_pod_raft_message(*chunk);
+    datagram->chunk = *chunk;
     return true;
 }
 
@@ -89,14 +90,15 @@ static bool begin(struct passing_datagram *datagram, struct script_attacker *att
     memset(datagram, 0, sizeof *datagram);
     datagram->sender = sim_world_labelled(world, sim_net_site_id(net, passage->from));
     datagram->receiver = sim_world_labelled(world, sim_net_site_id(net, passage->to));
-    datagram->message = sim_pod_raft_message(chunk);
-    if (datagram->message == NULL || datagram->sender == NULL || datagram->receiver == NULL) {
+    datagram->chunk = chunk;
+    const struct sim_raft_message *message = sim_pod_raft_message(chunk);
+    if (message == NULL || datagram->sender == NULL || datagram->receiver == NULL) {
         return false;
     }
     datagram->passing = (struct script_passing){
         .attacker = attacker,
         .passage = passage,
-        .type = (uint16_t)(SCRIPT_RAFT_TYPE | (unsigned)sim_raft_message_kind(datagram->message)),
+        .type = (uint16_t)(SCRIPT_RAFT_TYPE | (unsigned)sim_raft_message_kind(message)),
         .push_bytes = push_bytes,
         .push_fields = push_fields,
         .push_changed = push_changed,
