@@ -84,10 +84,12 @@ static const struct sim_pod *find_foreign_pod(const struct sim_world *world, uin
     return NULL;
 }
 
-/* A leader speaks first to a member that it admits, so it is enough to look at what foreign pods receive. */
-static bool is_across_folders(const struct sim_pod *pod, uint64_t source)
+/* A leader speaks first to a member that it admits, so it is enough to look at what foreign pods receive. A Leave
+ * also goes to nodes that were recorded and never admitted, and changes no log, term or vote. */
+static bool is_across_folders(const struct sim_pod *pod, uint64_t source, enum rp_raft_kind kind)
 {
-    return sim_pod_is_foreign(pod) && find_foreign_pod(pod->world, source) == NULL;
+    return kind != RP_RAFT_LEAVE && sim_pod_is_foreign(pod) &&
+           find_foreign_pod(pod->world, source) == NULL;
 }
 
 /* A new node belongs to the cluster that admits it, which may be that of a pod on a foreign volume. */
@@ -125,7 +127,8 @@ static void tell_checks(struct sim_pod *pod, const struct message_block *holder,
         .is_authentic = holder->is_authentic,
         .has_other_secret = !sim_secrets_accept(pod->life_secrets, envelope.secrets),
         .is_of_cluster = strcmp(envelope.cluster_name, pod->world->spec.cluster.name) == 0,
-        .is_across_folders = is_across_folders(pod, envelope.source),
+        .is_across_folders =
+            is_across_folders(pod, envelope.source, sim_raft_message_kind(message)),
         .is_addressed_here = envelope.target == sim_raft_folder_raft_id(pod->folder),
         .is_of_session = (envelope.session == 0 ? arrival->session : envelope.session) ==
                          sim_endpoint_session(pod->endpoint),

@@ -1,6 +1,7 @@
 /* Checks the own-folder property. A node must not join the cluster if its volume comes from another cluster, or is a
  * copy of a running node's volume. A node must not refuse any other data folder. check_consensus.c checks the Raft
  * messages of such nodes. */
+#include "protocol/membership/folder_check.h"
 #include "sim/check/log/log.h"
 #include "sim/cluster/recover.h"
 
@@ -98,10 +99,26 @@ static void on_ready(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+static bool has_running_foreign_pod(const struct sim_checks *checks)
+{
+    const struct check_pod *each = checks->pods;
+    while (each != NULL && !(each->process.is_open && sim_pod_is_foreign(each->pod))) {
+        each = each->next;
+    }
+    return each != NULL;
+}
+
 static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
-    if (!sim_pod_is_foreign(pod->pod) && !copied->had_double) {
+    if (sim_pod_is_foreign(pod->pod) || copied->had_double) {
+        return;
+    }
+    if (rp_view_is(seen->code, rp_folder_verdict_advice(RP_FOLDER_FOREIGN)) &&
+        has_running_foreign_pod(pod->checks)) {
+        sim_world_warn(pod->checks->world, "A node ended on its own volume, because its seeds led "
+                                           "to a cluster that runs on another cluster's volume.");
+    } else {
         check_violate(pod, SIM_PROP_OWN_FOLDER, "refused", "the node ends on its own volume: %.*s",
                       CHECK_TEXT(seen->code));
     }
