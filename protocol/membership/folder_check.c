@@ -9,6 +9,7 @@
 /* A node that may be a duplicate stays out of consensus for this round and the next. */
 #define ROUNDS_AFTER_DUPLICATE 2u
 #define ID_RANDOM_BITS         20u
+#define UPGRADED_ID_MAX        (UINT64_MAX >> 8U)
 #define NUMBER_DIGITS          16u
 
 #define CHECK_SIDES                                                                                \
@@ -83,7 +84,7 @@ static void append_hex_field(char text[RP_FOLDER_VERSION_BYTES], uint64_t number
 struct rp_view rp_folder_check_version(const struct rp_folder_check *check, uint64_t session,
                                        char text[RP_FOLDER_VERSION_BYTES])
 {
-    const bool is_claim = session != 0 && check->has_records;
+    const bool is_claim = session != 0 && (check->has_records || check->members[1].raft_id != 0);
     memcpy(text, RP_FOLDER_VERSION, sizeof RP_FOLDER_VERSION);
     if (is_claim || rp_folder_check_id(check) != 0) {
         append_hex_field(text, rp_folder_check_id(check));
@@ -129,6 +130,22 @@ void rp_folder_check_add_node_record(struct rp_folder_check *check,
     }
 }
 
+void rp_folder_check_add_admitting_member(struct rp_folder_check *check, uint64_t raft_id)
+{
+    for (size_t row = 1; !check->has_records && row < RP_FOLDER_MEMBER_MAX; row += 1) {
+        if (check->members[row].raft_id == 0 || check->members[row].raft_id == raft_id) {
+            check->members[row].raft_id = raft_id;
+            return;
+        }
+    }
+}
+
+/* Several leaders of an upgraded cluster may each draw an id before one is committed. */
+bool rp_folder_ids_conflict(uint64_t first, uint64_t second)
+{
+    return first != second && first > UPGRADED_ID_MAX && second > UPGRADED_ID_MAX;
+}
+
 uint64_t rp_folder_check_id(const struct rp_folder_check *check)
 {
     return check->applied_id != 0 ? check->applied_id : check->tentative_id;
@@ -158,7 +175,13 @@ bool rp_folder_check_apply_verdict(struct rp_folder_check *check, enum rp_folder
     }
     if (check->refusal_ns == 0) {
         check->refusal_ns = now_ns + patience_ns;
+    } else if (verdict == RP_FOLDER_IN_USE && !check->has_met_original &&
+               now_ns - check->verdict_ns > patience_ns) {
+        /* A peer that was frozen has only just read the last messages of a process that is gone, so a long
+         * gap counts only as a part of the patience. */
+        check->refusal_ns += now_ns - check->verdict_ns - patience_ns / 3;
     }
+    check->verdict_ns = now_ns;
     return now_ns >= check->refusal_ns;
 }
 
@@ -166,6 +189,7 @@ void rp_folder_check_round_ended(struct rp_folder_check *check)
 {
     check->has_asked_all = true;
     check->duplicate_rounds_due -= check->duplicate_rounds_due > 0;
+    check->has_met_original &= check->duplicate_rounds_due > 0;
     if (check->rounds_due > 1) {
         check->rounds_due -= 1;
     } else {
@@ -177,6 +201,7 @@ void rp_folder_check_clear(struct rp_folder_check *check)
 {
     check->is_cleared = check->has_asked_all = true;
     check->rounds_due = check->duplicate_rounds_due = 0;
+    check->has_met_original = false;
     check->refusal_ns = 0;
 }
 

@@ -59,6 +59,7 @@ struct rp_folder_check {
     bool has_asked_all; /* the node has joined, or a pass over the seed addresses has ended */
     /* The passes that must still end without a report of another process with this raft id. */
     uint32_t duplicate_rounds_due;
+    bool has_met_original; /* one such report came from the folder's former address */
     /* A node whose folder has no cluster id ignores redirects on its first pass over the seed addresses, then tries
      * again. */
     enum {
@@ -68,10 +69,15 @@ struct rp_folder_check {
     } redirects;
     uint32_t rounds_due;   /* passes over the seed addresses left before the folder is accepted */
     rp_time_ns refusal_ns; /* when a peer's rejection takes effect; 0 if none came */
+    rp_time_ns verdict_ns; /* when the latest rejection came */
 };
 
 void rp_folder_check_add_node_record(struct rp_folder_check *check,
                                      const struct rp_folder_node_record *record);
+/* Notes a member of the cluster that has admitted this node. Its joins name such members until it has a log. */
+void rp_folder_check_add_admitting_member(struct rp_folder_check *check, uint64_t raft_id);
+/* Returns true if both ids were drawn when a cluster was formed, and differ. */
+bool rp_folder_ids_conflict(uint64_t first, uint64_t second);
 /* Returns the cluster id, or 0 while the cluster has none. */
 uint64_t rp_folder_check_id(const struct rp_folder_check *check);
 /* Generates a cluster id unless there is one. A leader calls this before it writes a node record. */

@@ -34,7 +34,7 @@ void sim_pod_prepare_member(struct sim_pod *pod)
     /* behaviour.md 15.1: until a log is stored, each process draws its own raft id. */
     if (traits->member_identity == RP_MEMBER_IS_LOG_FOLDER &&
         world->spec.cluster.consensus == SIM_CONSENSUS_RAFT &&
-        sim_raft_folder_is_empty(pod->folder) &&
+        sim_raft_folder_end(pod->folder).index == 0 &&
         (pod->is_restored || pod->member_id == sim_raft_folder_raft_id(pod->folder))) {
         sim_pod_new_folder(pod);
     }

@@ -108,13 +108,16 @@ static bool knows_member(const struct rp_node *node, uint64_t raft_id)
     return is_known;
 }
 
-/* Returns true if the joiner has our cluster id or a member in common; its folder may predate cluster ids. */
+/* Returns true if the joiner has our cluster id or a member in common; its folder may predate cluster ids.
+ * A node without a log may have asked two clusters, so the record of it that both have does not relate them. */
 static bool shares_cluster_history(const struct rp_node *node, uint64_t raft_id,
                                    const struct rp_data_folder_identity *claim)
 {
-    bool is_shared = knows_member(node, raft_id) ||
-                     (claim->cluster_id != 0 &&
-                      claim->cluster_id == rp_folder_check_id(&node->membership->folder));
+    const uint64_t own_id = rp_folder_check_id(&node->membership->folder);
+    if (rp_folder_ids_conflict(claim->cluster_id, own_id)) {
+        return false;
+    }
+    bool is_shared = knows_member(node, raft_id) || (own_id != 0 && claim->cluster_id == own_id);
     for (size_t row = 0; row < RP_FOLDER_MEMBER_MAX - 1; row += 1) {
         is_shared = is_shared || knows_member(node, claim->raft_ids[row]);
     }
@@ -205,6 +208,9 @@ bool node_folder_take_verdict(struct rp_node *node, struct rp_view nonce,
                        (const char *)peer.bytes, rp_folder_verdict_advice(RP_FOLDER_UNRELATED));
         node_log(node, RP_LOG_WARN, text);
     }
+    node->membership->folder.has_met_original |=
+        verdict == RP_FOLDER_IN_USE &&
+        rp_view_is(peer, node->membership->folder.members[0].address);
     if (rp_folder_check_apply_verdict(
             &node->membership->folder, verdict, status.has_contact || status.is_leader,
             node_now(node), VERDICT_PATIENCE_COUNT * node->config.raft_election_timeout_ns)) {

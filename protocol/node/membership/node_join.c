@@ -315,6 +315,18 @@ static void register_answered(struct rp_node *node, const struct rp_join_respons
     }
 }
 
+/* behaviour.md 17.2: a member whose log has not arrived yet must not enter a second cluster with its raft id. */
+static void note_admitting_members(struct rp_node *node, const struct rp_join_response *response)
+{
+    const uint64_t own = node_consensus_status(node).raft_id;
+    for (size_t row = 0; node_folder_is_checked(node) && row < response->node_count; row += 1) {
+        if (response->nodes[row].raft_id != own) {
+            rp_folder_check_add_admitting_member(&node->membership->folder,
+                                                 response->nodes[row].raft_id);
+        }
+    }
+}
+
 /* wire.md 5.1: a join response gives addresses to dial, nothing that must be believed. A leader knows
  * them better, and to it a route means that the member is back. */
 static void take_routes(struct rp_node *node, const struct rp_join_response *response)
@@ -342,12 +354,12 @@ static bool is_asked_already(const struct rp_node *node, const struct rp_leader_
 }
 
 /* behaviour.md 17.3: a leader of an earlier version admits any folder, so one without a cluster id asks all seeds for a
- * verdict first. */
+ * verdict first. A copy whose original answers asks no leader, which may not have heard the original yet. */
 static bool skips_redirect(struct rp_node *node)
 {
     struct rp_folder_check *folder = &node->membership->folder;
     if (rp_folder_check_id(folder) != 0 || !node_folder_is_on_hold(node)) {
-        return false;
+        return folder->has_met_original;
     }
     if (folder->redirects == RP_FOLDER_REDIRECT_NONE) {
         folder->redirects = RP_FOLDER_REDIRECT_SKIPPED;
@@ -399,6 +411,7 @@ static void on_reply(struct rp_node *node, const struct rp_frame *reply)
         if (message.as.join_response.is_success) {
             node->is_joined = node->membership->has_joined = true;
             rp_folder_check_clear(&node->membership->folder);
+            note_admitting_members(node, &message.as.join_response);
             take_routes(node, &message.as.join_response);
             register_answered(node, &message.as.join_response);
             node_kick(node); /* the leader may have an address now */

@@ -107,6 +107,36 @@ static bool has_log(const struct real_raft_folder *folder)
            (access(first, F_OK) == 0 || access(second, F_OK) == 0);
 }
 
+/* Returns false only if the folder is known to have neither a log segment nor a snapshot. */
+static bool may_have_entries(const struct real_raft_folder *folder)
+{
+    DIR *listing = opendir(folder->path);
+    if (listing == NULL) {
+        return true;
+    }
+    bool is_found = false;
+    errno = 0;
+    for (const struct dirent *item; !is_found && (item = readdir(listing)) != NULL;) {
+        is_found = strchr(item->d_name, '-') != NULL; /* open-1, 0...1-0...9, snapshot-1-9-7 */
+    }
+    is_found = is_found || errno != 0;
+    closedir(listing);
+    return is_found;
+}
+
+/* Removes the term and the vote, which belong to the former raft id. */
+static int remove_metadata(struct real_raft_folder *folder)
+{
+    static const char *const NAMES[] = {"metadata1", "metadata2"};
+    char path[PATH_MAX];
+    for (size_t row = 0; row < sizeof NAMES / sizeof NAMES[0]; row += 1) {
+        if (path_of(folder, NAMES[row], path) && unlink(path) != 0 && errno != ENOENT) {
+            return set_syscall_error(folder, "remove", NAMES[row]);
+        }
+    }
+    return 0;
+}
+
 /* Reads the raft id and the session from the file `member`. */
 static int parse_member_file(struct real_raft_folder *folder, int fd)
 {
@@ -137,7 +167,12 @@ static int load_or_create_raft_id(struct real_raft_folder *folder, struct rp_ran
         int error = parse_member_file(folder, fd);
         close(fd);
         /* A full volume may fail to store a new id. */
-        if (error != 0 || has_log(folder) || folder->synced_index > 0 || folder->was_full) {
+        if (error != 0 || may_have_entries(folder) || folder->synced_index > 0 ||
+            folder->was_full) {
+            return error;
+        }
+        error = remove_metadata(folder);
+        if (error != 0) {
             return error;
         }
         folder->raft_id = 0; /* peers could not tell the copies of a folder without a log apart */

@@ -68,6 +68,8 @@ TEST(later_cluster_has_the_higher_id)
     rp_folder_generate_cluster_id(&later, now_ns + (int64_t)RP_NS_PER_MS, 1);
     ck_assert_uint_lt(rp_folder_check_id(&upgraded), rp_folder_check_id(&earlier));
     ck_assert_uint_lt(rp_folder_check_id(&earlier), rp_folder_check_id(&later));
+    ck_assert(rp_folder_ids_conflict(rp_folder_check_id(&earlier), rp_folder_check_id(&later)));
+    ck_assert(!rp_folder_ids_conflict(rp_folder_check_id(&upgraded), rp_folder_check_id(&later)));
 }
 
 static const struct {
@@ -93,6 +95,28 @@ TEST(only_a_lasting_final_verdict_refuses, .end = ROWS(VERDICTS))
     ck_assert(verdict_refuses_folder(&check, _i, PATIENCE_NS) == VERDICTS[_i].is_final);
     rp_folder_check_clear(&check);
     ck_assert(!verdict_refuses_folder(&check, _i, PATIENCE_NS + 1));
+}
+
+/* A peer that thaws reports a process as running whose last messages it has only just read. */
+TEST(gap_between_reports_of_a_duplicate_does_not_refuse)
+{
+    struct rp_folder_check check = {0};
+    const int in_use = 3;
+    ck_assert(!verdict_refuses_folder(&check, in_use, 0));
+    ck_assert(!verdict_refuses_folder(&check, in_use, 3 * PATIENCE_NS));
+    ck_assert(!verdict_refuses_folder(&check, in_use, 3 * PATIENCE_NS + PATIENCE_NS / 3));
+    ck_assert(verdict_refuses_folder(&check, in_use, 6 * PATIENCE_NS));
+}
+
+TEST(admitted_node_without_a_log_names_members)
+{
+    struct rp_folder_check check = {0};
+    char text[RP_FOLDER_VERSION_BYTES];
+    rp_folder_check_add_admitting_member(&check, 7);
+    const struct rp_data_folder_identity claim =
+        rp_folder_identity_parse(rp_folder_check_version(&check, 1, text));
+    ck_assert_uint_eq(claim.session, 1);
+    ck_assert_uint_eq(claim.raft_ids[0], 7);
 }
 
 TEST(one_silent_round_does_not_undo_a_verdict)

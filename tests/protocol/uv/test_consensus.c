@@ -148,6 +148,10 @@ TEST(folder_without_a_log_draws_a_new_id)
     ck_assert(peer_start(peer));
     const uint64_t first_id = peer_raft_id(peer);
     peer_stop(peer);
+    char metadata[256]; /* libraft stores a term before the first entry */
+    (void)snprintf(metadata, sizeof metadata, "%s/metadata1", peer->folder);
+    FILE *file = fopen(metadata, "a");
+    ck_assert(file != NULL && fclose(file) == 0);
     ck_assert(peer_start(&group.peers[0]) && peer_start(peer));
     const uint64_t second_id = peer_raft_id(peer);
     ck_assert_uint_ne(second_id, first_id);
