@@ -31,6 +31,7 @@ enum node_file_fact {
     NODE_FILE_IS_FLUSHED,    /* flushes: bytes are being stored, or wait for their registration */
     NODE_FILE_IS_NEWER, /* flushes: other bytes than the manifest's wait for their registration */
     NODE_FILE_IS_UNLISTED, /* flushes: the notes of what an earlier life flushed are not read yet */
+    NODE_FILE_IS_UNJUDGED, /* flushes: recovery may still find an unregistered flush there */
     NODE_FILE_IS_PULLED,   /* pulls: a pull of the path is queued or under way */
     NODE_FILE_IS_ARRIVING, /* pulls: a fetched version is being published */
     NODE_FILE_IS_OUTPUT,   /* compaction: the output of a job that is not over; it may be */

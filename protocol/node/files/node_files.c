@@ -32,6 +32,7 @@ static const struct {
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_FLUSHED, NODE_FILE_LATER},
     {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_UNLISTED, NODE_FILE_LATER},
+    {NODE_USE_REMOVE_DELETED, NODE_FILE_IS_UNJUDGED, NODE_FILE_LATER},
 
     /* A merge source holds the same rows as the merged file, so queries read it until the merged file is on this
      * disk. */

@@ -541,10 +541,17 @@ bool node_recovery_is_idle(const struct rp_node *node)
     return recovery->phase == DONE || !(recovery->is_registering || recovery->is_again);
 }
 
+/* A flush has no note if the deletion of its path was forgotten, but a start may replay that deletion. */
+static bool is_unjudged(const struct rp_node *node, struct rp_view path)
+{
+    return !node_recovery_is_idle(node) && node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, path);
+}
+
 static int init_part(struct rp_node *node, void *state)
 {
     struct node_recovery *recovery = state;
     node->flushes->recovery = recovery;
+    node->file_facts[NODE_FILE_IS_UNJUDGED] = is_unjudged;
     recovery->node = node;
     recovery->phase = DONE;
     node_call_init(&recovery->call, node, recovery);
