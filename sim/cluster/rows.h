@@ -30,9 +30,11 @@ struct sim_version {
      * again. */
     struct sim_copies undoing; /* `undoing.cause` is SIM_LOSS_NONE if there was no rollback */
     rp_time_ns undone_commit_ns;
-    uint64_t lsn;       /* of its last registration */
-    bool was_undone;    /* the cluster once continued from a log that lacked this version */
-    bool was_recovered; /* since then, a node has registered it again as a plain file */
+    uint64_t lsn;    /* of its last registration */
+    bool was_undone; /* the cluster once continued from a log that lacked this version */
+    /* A disk lied about the sync of this merge's completion file, and then lost it with the power. */
+    bool has_unsynced_job, has_lost_job;
+    bool was_recovered; /* since either, a node has registered it as a plain file */
     /* The versions from which it was made, and the rows that it contains. Both arrays use the version's allocator. */
     const struct sim_version **sources;
     struct sim_rows **parts;

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "protocol/maintenance/completion.h"
 #include "protocol/maintenance/reconcile.h"
 #include "protocol/manifest/command_decode.h"
 #include "sim/base/memory.h"
@@ -478,7 +479,8 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     if (version != NULL) {
         version->undoing.cause = SIM_LOSS_NONE;
         version->was_registered = true;
-        version->was_recovered = version->was_undone && seen->value2 == 0;
+        version->was_recovered =
+            (version->was_undone || version->has_lost_job) && seen->value2 == 0;
         version->lsn = seen->lsn;
     }
     bool is_renewed = version == record->file.version;
@@ -599,9 +601,21 @@ static void on_accepted(struct sim_truth *truth, const struct rp_observation *se
 
 /* Each committed command is taken over from the first node that applies it. What a snapshot brings
  * was applied before by whoever made it. */
+static void on_job_noted(struct sim_truth *truth, struct sim_pod *pod,
+                         const struct rp_observation *seen)
+{
+    struct sim_version *version = version_of(truth, seen->path, seen->sha256);
+    if (version != NULL && sim_pod_release(pod) == RP_RELEASE_CURRENT) {
+        version->has_unsynced_job = sim_store_faults(sim_pod_store(pod)).lies_about_sync;
+    }
+}
+
 void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
                        const struct rp_observation *observation)
 {
+    if (observation->kind == RP_SEE_COMPACTION) {
+        on_job_noted(truth, pod, observation);
+    }
     if (observation->kind == RP_SEE_FLUSH_QUEUED) {
         if (version_of(truth, observation->path, observation->sha256) == NULL) {
             adopt_put_file(truth, pod, observation->path);
@@ -765,11 +779,27 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
 
 /* ---- Disks -------------------------------------------------------------------------------------------- */
 
+/* Only its completion file tells the output of a merge from a flush (behaviour.md 12.2). */
+static void lose_unsynced_jobs(struct sim_truth *truth, const struct sim_pod *pod)
+{
+    size_t cursor = 0;
+    for (const struct sim_version *version;
+         (version = sim_truth_next_version(truth, &cursor)) != NULL;) {
+        if (version->has_unsynced_job && version->origin_pod == pod->number) {
+            version_of(truth, version->path, version->sha256)->has_lost_job = true;
+        }
+    }
+}
+
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,
                        const struct sim_content *content, enum sim_loss_cause cause)
 {
     path = sim_paths_get(truth->paths, path)->text;
     sim_service_path_changed(truth->world, pod, path);
+    if (pod->harm == SIM_LOSS_POWER &&
+        rp_view_starts_with(path, rp_view_text(RP_COMPLETION_PREFIX))) {
+        lose_unsynced_jobs(truth, pod);
+    }
     struct file_record *record = find_file(truth, path);
     if (record != NULL) {
         set_holder(truth, record, pod, shows(record, content), cause);

@@ -40,16 +40,20 @@ static const struct sim_version *find_ancestor_merge(const struct sim_version *v
     return version;
 }
 
-/* behaviour.md 15.5: the output of a merge that a forced cluster has undone looks like a flush, and is registered beside
- * its inputs. Returns true, and warns of it, if that has happened to these rows. */
+/* behaviour.md 12.2, 15.5: the output of a merge that is undone, or whose completion file is lost, looks like a flush and
+ * is registered beside its inputs. Returns true, and warns of it, if that has happened to these rows. */
 static bool warn_if_merge_was_recovered(struct check_pod *pod, const struct sim_rows *rows)
 {
     for (size_t row = 0; row < rows->holder_count; row += 1) {
         if (rows->holders[row]->was_recovered &&
             sim_version_is_merge(find_ancestor_merge(rows->holders[row]))) {
-            sim_world_warn(pod->checks->world,
-                           "Queries read rows twice: the output of a merge that a forced cluster "
-                           "has undone was registered again as a new file.");
+            sim_world_warn(
+                pod->checks->world,
+                rows->holders[row]->has_lost_job
+                    ? "Queries read rows twice: a disk that lied about a sync lost the completion "
+                      "file of a merge, whose output was then registered as a new file."
+                    : "Queries read rows twice: the output of a merge that a forced cluster "
+                      "has undone was registered again as a new file.");
             return true;
         }
     }
