@@ -226,7 +226,7 @@ static bool is_current_only(const struct check_pod *pod)
 
 /* Each write is the next piece of the version that the object is for: none of it missing, twice or
  * another's. Only the hash over all of it would tell otherwise, and the pull would begin anew. Of a path
- * that was written over, a node may have other bytes than its manifest says. */
+ * that was written over, or put on a disk by the scenario, a node may have other bytes than its manifest says. */
 static void on_staged(struct check_pod *pod, struct rp_view path, struct rp_view sha256,
                       const struct sim_content *content, uint64_t from_bytes)
 {
@@ -234,7 +234,8 @@ static void on_staged(struct check_pod *pod, struct rp_view path, struct rp_view
         return;
     }
     const struct sim_version *version = CHECK_VERSION(pod, path, sha256);
-    if (version == NULL || !version->is_known || version->has_others) {
+    if (version == NULL || !version->is_known || version->has_others ||
+        sim_truth_was_put(CHECK_TRUTH(pod), path)) {
         return;
     }
     check_reached(pod, SIM_PROP_STAGING_DISCIPLINE);
