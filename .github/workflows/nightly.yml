@@ -1,5 +1,5 @@
-# The nightly sweep: every scenario with seeds that no night has had before, in four shards, and 20,000 seeds of
-# the generator.
+# The nightly sweep: every scenario with seeds that no night has had before, in four shards, 20,000 seeds of
+# the generator, and all tests under the sanitizers.
 name: nightly
 on:
   schedule:
@@ -137,3 +137,12 @@ jobs:
           name: everything-${{ github.sha }}
           path: everything.db
           overwrite: true
+
+  sanitizers:
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - name: all tests under the sanitizers
+        run: sh tests/run.sh --sanitize

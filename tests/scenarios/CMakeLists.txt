@@ -6,8 +6,10 @@ file(GLOB_RECURSE found RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_S
 list(FILTER found EXCLUDE REGEX "/_[^/]*$") # helpers of `require`
 if(REPLISIM_SANITIZE)
     set(few 1)
+    set(regression_seeds 1)
 else()
     set(few 2)
+    set(regression_seeds 3)
 endif()
 math(EXPR rest "${few} + 1")
 function(seeds_test name scenario first last label)
@@ -52,7 +54,7 @@ endforeach()
 file(GLOB regressions RELATIVE ${CMAKE_SOURCE_DIR} CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/regressions/*.lua)
 foreach(scenario IN LISTS regressions)
     get_filename_component(name ${scenario} NAME_WE)
-    seeds_test(regressions.${name} ${scenario} 1 3 sim)
+    seeds_test(regressions.${name} ${scenario} 1 ${regression_seeds} sim)
 endforeach()
 
 add_test(NAME scenarios.no_room_on_the_compactor
