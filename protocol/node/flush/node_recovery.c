@@ -123,6 +123,14 @@ static void on_clean_index_saved(void *owner, int error)
     }
 }
 
+/* Returns true if the index would hide an unregistered flush from the next process. A listing can lower the index. */
+static bool would_hide_flushes(const struct node_recovery *recovery)
+{
+    const struct rp_node *node = recovery->node;
+    return recovery->listed_index < rp_manifest_forgotten_index(node->manifest) &&
+           (node_flush_is_storing(node) || !rp_registrar_is_idle(node->flushes->registrar));
+}
+
 /* Nothing is written while the manifest is far from forgetting anything. */
 static void save_clean_index(struct node_recovery *recovery)
 {
@@ -134,6 +142,14 @@ static void save_clean_index(struct node_recovery *recovery)
     }
     struct rp_buffer json;
     recovery->phase = SAVING;
+    recovery->is_registering = false;
+    if (recovery->listed_index < recovery->clean_index) {
+        recovery->clean_index = recovery->listed_index; /* later flushes may need a note */
+    }
+    if (would_hide_flushes(recovery)) {
+        schedule_retry(recovery);
+        return;
+    }
     rp_buffer_init(&json, node->ports.alloc, NOTE_BYTES_MAX);
     int error = rp_json_encode_object(&NOTE_SHAPE, 0,
                                       &(struct recovery_note){recovery->listed_index}, &json);
@@ -483,8 +499,8 @@ static void on_retry(void *context)
     case DONE:
     case LISTING: begin_disk_listing(recovery); break;
     case READING: open_next_unregistered_file(recovery); break;
-    case ASKING:
-    case SAVING: break;
+    case SAVING: save_clean_index(recovery); break;
+    case ASKING: break;
     }
 }
 
