@@ -51,8 +51,8 @@ struct item {
     bool is_superseded; /* not to be proposed again */
     bool is_recovered;
     bool is_rewrite;
-    /* A deletion of the path after this index is one of this very version, which was registered then, whether
-     * or not anybody has heard of it. NEVER: there may be several versions of that path. */
+    /* A deletion of the path after this index counts as one of this version, if the manifest may have forgotten
+     * its registration. NEVER: there may be several versions of that path. */
     uint64_t deletable_after;
     uint64_t known_index; /* recovered: it cannot have been registered before */
     uint8_t texts[];
@@ -503,7 +503,9 @@ static bool is_surely_new(const struct item *item, const struct rp_manifest *man
 static void compare_item(struct rp_registrar *registrar, struct item *item,
                          const struct rp_manifest *manifest)
 {
-    bool is_deleted = rp_manifest_deletion(manifest, item->file.path) > item->deletable_after;
+    /* While the manifest remembers all registrations, a deletion without this one is that of another writer's file. */
+    bool is_deleted = rp_manifest_deletion(manifest, item->file.path) > item->deletable_after &&
+                      rp_manifest_forgotten_index(manifest) > item->deletable_after;
     bool is_forgotten =
         item->is_recovered && rp_manifest_forgotten_index(manifest) > item->known_index;
     if (rp_manifest_was_registered(manifest, &item->file) || is_deleted) {

@@ -489,8 +489,8 @@ TEST(recovered_record_is_compared_until_it_is_proposed, .end = 2)
 }
 
 /* Registered and deleted while this node was cut off, and the log that told of it is gone: it is not
- * brought back. A path with several versions is: the deletion may have been an older one's. */
-TEST(deletion_after_the_first_proposal_ends_the_record, .end = 2)
+ * brought back. The deletion of another writer's file at that path does not end the record. */
+TEST(only_its_own_deletion_ends_the_record, .end = 2)
 {
     struct rp_entry_pool *pool;
     struct rp_manifest *manifest = manifest_of(&pool);
@@ -500,9 +500,9 @@ TEST(deletion_after_the_first_proposal_ends_the_record, .end = 2)
                                   .tier = rp_view_text("hot"),
                                   .created_at = {1775923200, 5, 0}};
     flush("db/a");
-    if (_i == 1) {
-        flush("db/a");
-        answer(last_ticket, RP_ERR_NO_LEADER, false);
+    if (_i == 0) {
+        file.origin_node_id = rp_view_text("w1");
+        file.created_at = last_record.created_at;
     }
     apply(manifest, 1, &file);
     file.size_bytes = -1;
