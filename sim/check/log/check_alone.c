@@ -7,7 +7,8 @@
 /* State for one process. */
 struct leader_loss_state {
     bool has_leader;
-    rp_time_ns lost_ns; /* when the leader was lost, by check_clock */
+    rp_time_ns lost_ns;            /* when the leader was lost, by check_clock */
+    const struct sim_path *stored; /* the file that the process has just flushed, or NULL */
     struct check_marks
         timely_counts; /* flushes of each path that were offered in time, and are not queued yet */
 };
@@ -35,15 +36,25 @@ static void process_begins(struct check_pod *pod)
     alone->lost_ns = check_clock(pod);
 }
 
+static void on_published(struct check_pod *pod, const struct rp_observation *seen)
+{
+    struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
+    if (pod->config->flush_leader_timeout_ns != 0 && seen->value == 1) {
+        alone->stored = sim_paths_get(pod->checks->paths, seen->path);
+    }
+}
+
 /* invariants.md, refuses-alone: checks that a writer without a leader accepts no flush. The file could not be
- * registered, so it would exist on one disk only. */
+ * registered, so it would exist on one disk only. Recovery queues files that an earlier process has accepted. */
 static void on_flush(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct leader_loss_state *alone = pod->process_state[CHECK_ALONE];
     rp_time_ns limit_ns = pod->config->flush_leader_timeout_ns;
-    if (seen->error != 0 || limit_ns == 0) {
+    if (seen->error != 0 || alone->stored == NULL ||
+        !rp_view_equal(alone->stored->text, seen->path)) {
         return;
     }
+    alone->stored = NULL;
     uint8_t timely_count = check_marks_get(pod, &alone->timely_counts, seen->path);
     check_marks_set(pod, &alone->timely_counts, seen->path,
                     (uint8_t)(timely_count - (timely_count > 0)));
@@ -90,6 +101,7 @@ static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
 const struct checker checker_alone = {
     .process_bytes = sizeof(struct leader_loss_state),
     .on[RP_SEE_LEADER] = on_leader,
+    .on[RP_SEE_PUBLISHED] = on_published,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush,
     .flush_offered = on_flush_offered,
     .flush_refused = on_flush_refused,

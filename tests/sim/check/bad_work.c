@@ -213,7 +213,7 @@ static void taken_in_alone(struct sim_world *world)
 {
     world->pods[WRITER].config.flush_leader_timeout_ns = 30 * RP_NS_PER_S;
     fake_pass(world, 36 * RP_NS_PER_S);
-    fake_see_file(world, WRITER, RP_SEE_FLUSH_QUEUED, fake_version(world, "db/cpu/a"), 1, 0);
+    (void)story_flush(world, "db/cpu/a");
 }
 
 /* The reader never learns of a leader. */
