@@ -120,7 +120,7 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
     const struct check_path *record = check_path_find(pod, seen->path);
     rp_time_ns began_ns =
         record != NULL && record->pulls != NULL ? record->pulls->began_ns : check_now(pod->checks);
-    if (damage->at_ns < began_ns) {
+    if (damage->is_earlier || damage->at_ns < began_ns) {
         damage_forget(damage);
     }
 }
