@@ -15,10 +15,11 @@ struct sim_version {
     sim_body_key key;
     uint64_t length_bytes;
     uint64_t origin_pod;   /* the pod's number */
+    rp_time_ns flushed_ns; /* true time of its first flush */
     uint64_t repeat_count; /* later flushes of the same bytes under the same path */
     uint64_t flusher_bits; /* the pods that flushed it, by their numbers modulo 64 */
-    /* These two are from the writer's manifest at the latest flush: how much it had forgotten, and its applied index if
-     * it did not know the path. `unused_until_index` is 0 if it did. */
+    /* These two are from the writer's manifest: how much it had forgotten at the first flush, and its applied index at
+     * the latest one if it did not know the path. `unused_until_index` is 0 if it did. */
     uint64_t forgotten_index, unused_until_index;
     uint64_t listed_lsn; /* of the entry that this manifest had for the path, or 0 */
     /* False if a member registered this version directly, without a flush. */
@@ -35,6 +36,7 @@ struct sim_version {
     /* A disk lied about the sync of this merge's completion file, and then lost it with the power. */
     bool has_unsynced_job, has_lost_job;
     bool was_recovered; /* since either, a node has registered it as a plain file */
+    bool is_overruled;  /* a log that lacked it or its merge had a deletion of its path */
     /* The versions from which it was made, and the rows that it contains. Both arrays use the version's allocator. */
     const struct sim_version **sources;
     struct sim_rows **parts;

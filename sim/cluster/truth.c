@@ -158,7 +158,9 @@ static void record_writer_knowledge(struct sim_version *version, struct sim_pod 
         const struct rp_file_entry *entry = rp_manifest_file(manifest, version->path);
         bool is_unused = entry == NULL && rp_manifest_deletion(manifest, version->path) == 0;
         version->listed_lsn = entry == NULL ? 0 : entry->lsn;
-        version->forgotten_index = rp_manifest_forgotten_index(manifest);
+        if (version->repeat_count == 0) {
+            version->forgotten_index = rp_manifest_forgotten_index(manifest);
+        }
         version->unused_until_index = is_unused ? rp_manifest_applied_index(manifest) : 0;
     }
 }
@@ -191,6 +193,7 @@ int sim_truth_flushed(struct sim_truth *truth, const struct sim_flushed *flushed
         .length_bytes = flushed->length_bytes,
         .origin_pod = sim_pod_number(flushed->pod),
         .flusher_bits = UINT64_C(1) << (sim_pod_number(flushed->pod) % 64),
+        .flushed_ns = sim_world_true_now(truth->world),
         .is_known = true,
     };
     sim_loss_version(&record->version.copies, flushed->pod, SIM_LOSS_ABSENT);
@@ -479,6 +482,7 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     if (version != NULL) {
         version->undoing.cause = SIM_LOSS_NONE;
         version->was_registered = true;
+        version->is_overruled = false;
         version->was_recovered =
             (version->was_undone || version->has_lost_job) && seen->value2 == 0;
         version->lsn = seen->lsn;
@@ -755,6 +759,22 @@ static void take_short_lived(struct sim_truth *truth, const struct rp_manifest *
     }
 }
 
+/* Marks the undone versions that a deletion prevails over, since the manifest may forget that deletion later. */
+static void mark_overruled_versions(struct sim_truth *truth, const struct rp_manifest *manifest)
+{
+    size_t cursor = 0;
+    for (struct version_record *record;
+         (record = sim_dense_next(&truth->versions, &cursor)) != NULL;) {
+        struct sim_version *version = &record->version;
+        if (version->was_registered && rp_manifest_deletion(manifest, version->path) != 0) {
+            version->is_overruled =
+                version->was_undone ||
+                (version->part_count == 1 && version->parts[0]->is_undone &&
+                 rp_manifest_successor(manifest, version->path).length_bytes == 0);
+        }
+    }
+}
+
 void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
                       const struct rp_manifest *manifest)
 {
@@ -775,6 +795,7 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
         after = entry->path; /* the manifest keeps it through this call */
         rp_file_entry_release(entry);
     }
+    mark_overruled_versions(truth, manifest);
 }
 
 /* ---- Disks -------------------------------------------------------------------------------------------- */

@@ -92,6 +92,14 @@ static bool shows_rewrite_of(struct check_pod *pod, const struct sim_truth_file 
            shown->origin_pod == sim_pod_number(pod->pod);
 }
 
+/* Returns true if the version was undone, and was registered again after the pod had made its rewrite. The node that
+ * recovers a copy does not know of that rewrite. */
+static bool is_recovered_over_rewrite(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    const struct sim_version *shown = CHECK_SHOWN(pod, file->path, check_stored(pod, file->path));
+    return file->version->was_recovered && shown->flushed_ns < file->commit_ns;
+}
+
 /* invariants.md, nothing-forgotten: whatever became of the life that made a rewrite, the version that it was made of does
  * not come back over it. Only a note tells the next life of it, which older releases do not write and a disk that lies may
  * lose. */
@@ -103,7 +111,7 @@ static void on_publish_begin(struct check_pod *pod, const struct rp_observation 
     }
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, seen->path);
     if (file != NULL && file->is_registered && rp_view_equal(file->sha256, seen->sha256) &&
-        shows_rewrite_of(pod, file)) {
+        shows_rewrite_of(pod, file) && !is_recovered_over_rewrite(pod, file)) {
         check_violate(pod, SIM_PROP_NOTHING_FORGOTTEN, "publish-begin/rewrite",
                       "a pull replaces the rewrite of %.*s by the version that it was made of",
                       CHECK_TEXT(seen->path));

@@ -12,7 +12,8 @@ struct version_facts {
     bool is_in_doubt;
     /* It was flushed before the barrier, so its writer knew that the name might be in use. */
     bool is_early;
-    bool is_refused; /* its writer has dropped it as a stale rewrite or a repeated request */
+    bool is_refused;      /* its writer has dropped it as a stale rewrite or a repeated request */
+    uint64_t waiting_lsn; /* of its registration as the output of a merge, or 0 */
 };
 
 static struct version_facts *find_facts(struct check_pod *pod, const struct sim_version *version)
@@ -66,8 +67,35 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     }
 }
 
+static void on_output_waits(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    if (version != NULL) {
+        record_facts(pod, version)->waiting_lsn = seen->lsn;
+    }
+}
+
+/* The output of a merge holds its name while it waits, even if it never comes into force. */
+static bool is_registered_after(struct check_pod *pod, const struct sim_version *version,
+                                uint64_t index)
+{
+    const struct version_facts *facts = find_facts(pod, version);
+    return version->lsn > index || (facts != NULL && facts->waiting_lsn > index);
+}
+
+/* Returns true if the version's writer has registered a later flush of its path. A restored disk can still show it. */
+static bool is_flushed_over(const struct check_pod *pod, const struct sim_version *version)
+{
+    const struct sim_version *newer = NULL;
+    do {
+        newer = sim_truth_older(CHECK_TRUTH(pod), version->path, newer);
+    } while (newer != version && (newer->origin_pod != version->origin_pod ||
+                                  !newer->was_registered || newer->was_undone));
+    return newer != version && version->repeat_count == 0;
+}
+
 /* Returns true if the version's writer took the name for a new one, while another writer's version got it. */
-static bool has_lost_its_name(const struct check_pod *pod, const struct sim_version *version)
+static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *version)
 {
     if (version->unused_until_index == 0 || version->source_count != 0) {
         return false;
@@ -76,7 +104,7 @@ static bool has_lost_its_name(const struct check_pod *pod, const struct sim_vers
     do {
         other = sim_truth_older(CHECK_TRUTH(pod), version->path, other);
     } while (other != NULL && (other->origin_pod == version->origin_pod ||
-                               other->lsn <= version->unused_until_index));
+                               !is_registered_after(pod, other, version->unused_until_index)));
     return other != NULL;
 }
 
@@ -84,6 +112,9 @@ bool check_forgotten_is_excused(struct check_pod *pod, const struct sim_version 
 {
     if (version == NULL) {
         return false;
+    }
+    if (!version->was_registered && is_flushed_over(pod, version)) {
+        return true;
     }
     const struct version_facts *facts = find_facts(pod, version);
     if (facts != NULL && facts->is_refused && version->part_count > 0) {
@@ -121,9 +152,10 @@ static bool is_undone_and_superseded(struct check_pod *pod, const struct sim_ver
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
     const struct rp_manifest *manifest = check_manifest_of(pod);
-    return version->was_undone && file != NULL &&
-           ((file->version != version && (file->is_registered || file->departure != SIM_UNDONE)) ||
-            (manifest != NULL && rp_manifest_deletion(manifest, version->path) != 0));
+    return version->is_overruled ||
+           (version->was_undone && file != NULL &&
+            ((file->version != version && (file->is_registered || file->departure != SIM_UNDONE)) ||
+             (manifest != NULL && rp_manifest_deletion(manifest, version->path) != 0)));
 }
 
 /* A snapshot that lacks an undone version cannot be told from one that has forgotten its deletion. */
@@ -225,6 +257,7 @@ static void on_all_idle(struct sim_checks *checks, bool is_live)
 const struct checker checker_forgotten = {
     .pod_bytes = sizeof(bool),
     .cluster_bytes = sizeof(struct rp_table),
+    .on[RP_SEE_FILE_WAITS] = on_output_waits,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .idle = on_idle,
