@@ -329,12 +329,13 @@ static void propose(struct node_compaction *compaction, const struct rp_compacti
 }
 
 /* The loss of an output that nobody else has would be the loss of its rows; but not where there is nobody who
- * could have it. */
+ * could have it. A node that has lost the output needs no answer from every peer, since giving up is always safe. */
 static void on_told(void *owner, enum node_ask_answer answer)
 {
     struct node_compaction *compaction = owner;
     struct rp_node *node = compaction->node;
-    bool is_lacked = answer == NODE_ASK_BY_NONE;
+    bool is_lacked =
+        answer == NODE_ASK_BY_NONE || (answer != NODE_ASK_HELD && !compaction->has_asked_output);
     bool is_alone = is_lacked && rp_peers_count(node->peers) <= 1;
     if (!node->is_dead) {
         bool is_overdue = rp_compaction_is_unwanted(compaction->watcher, is_lacked, node_now(node));
@@ -501,14 +502,15 @@ static void pump(struct node_compaction *compaction)
 
 /* ---- Looks ---------------------------------------------------------------------------------------- */
 
-/* This node has heard nothing of the compactor for long. */
+/* This node has heard nothing of the compactor for long, or it has become a reader, which may not delete its output. */
 static bool is_gone(const struct node_compaction *compaction, struct rp_view node_id)
 {
     const struct rp_node *node = compaction->node;
     const struct rp_peer *peer = rp_peers_get(node->peers, node_id);
     rp_time_ns heard_ns = peer != NULL && peer->has_heartbeat ? peer->last_heartbeat_ns : 0;
     heard_ns = heard_ns > compaction->began_ns ? heard_ns : compaction->began_ns;
-    return node_now(node) - heard_ns >= RP_COMPACTION_ABANDONED_NS;
+    return node_now(node) - heard_ns >= RP_COMPACTION_ABANDONED_NS ||
+           (peer != NULL && rp_view_is(peer->role, "reader"));
 }
 
 /* Its registration came after the job was given up; or the job went with a volume. */
@@ -520,7 +522,8 @@ static bool is_abandoned(const struct node_compaction *compaction,
         return false;
     }
     return rp_view_equal(output->origin_node_id, node_id(node))
-               ? !compaction->is_scanning
+               ? !compaction->is_scanning &&
+                     (!node_is_reader(node) || node_consensus_status(node).is_leader)
                : node_consensus_status(node).is_leader &&
                      is_gone(compaction, output->origin_node_id);
 }
