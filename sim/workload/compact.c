@@ -398,7 +398,11 @@ static struct sim_pod *choose_pod(struct sim_world *world)
     pod = pod != NULL ? pod : sim_world_primary_writer(world);
     bool is_single = pod != NULL && !rp_node_can_compact(pod->node);
     struct sim_pod *leader = sim_world_leader(world);
-    return is_single && leader != NULL && leader->state == SIM_POD_UP ? leader : pod;
+    if (!is_single || leader == NULL || leader->state != SIM_POD_UP) {
+        return pod;
+    }
+    /* A reader could not finish the merge after its leadership. */
+    return is_able(leader, "reader") && rp_node_can_compact(leader->node) ? pod : leader;
 }
 
 int sim_compact(struct sim_world *world, uint64_t input_count, rp_time_ns timeout_ns,
