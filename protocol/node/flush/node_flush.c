@@ -554,7 +554,7 @@ bool node_flush_is_idle(const struct rp_node *node)
 {
     return node->flushes->first == NULL && node->flushes->requests == NULL &&
            rp_registrar_is_idle(node->flushes->registrar) && node_flush_notes_are_idle(node) &&
-           node_recovery_is_idle(node);
+           node_recovery_is_idle(node) && !node_recovery_is_using_disk(node);
 }
 
 static bool has_flush(const struct rp_node *node, struct rp_view path)

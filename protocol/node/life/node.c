@@ -333,22 +333,23 @@ int rp_node_start(struct rp_node *node)
 /* Names a part of the node that has work to do, or returns NULL. Periodic work does not count. */
 static const char *pending_work(const struct rp_node *node)
 {
-    return !node_pull_is_idle(node)                 ? "a download"
-           : !node_walk_is_idle(node)               ? "catch-up or a rescan"
-           : !node_lost_is_idle(node)               ? "a search for lost files"
-           : !node_flush_is_idle(node)              ? "a flush or its registration"
-           : !node_propose_is_idle(node)            ? "a proposal"
-           : !node_delete_is_idle(node)             ? "a deletion"
-           : !node_leftovers_is_idle(node)          ? "a search for copies of deleted files"
-           : node_scrub_is_requested(node)          ? "a requested scrub"
-           : !node_vouch_is_idle(node)              ? "a verification for a peer"
-           : !node_compact_is_idle(node)            ? "a merge"
-           : node_reconcile_is_requested(node)      ? "a requested reconciliation"
-           : rp_timer_is_armed(&node->work_timer)   ? "deferred work"
-           : !node_membership_is_idle(node)         ? "a change of membership"
-           : !node_progress_is_idle(node)           ? "a note of its progress"
-           : rp_timer_is_armed(&node->repair_timer) ? "a retry after a lack of memory"
-                                                    : NULL;
+    return !node_pull_is_idle(node)                      ? "a download"
+           : !node_walk_is_idle(node)                    ? "catch-up or a rescan"
+           : !node_lost_is_idle(node)                    ? "a search for lost files"
+           : !node_flush_is_idle(node)                   ? "a flush or its registration"
+           : !node_propose_is_idle(node)                 ? "a proposal"
+           : !node_delete_is_idle(node)                  ? "a deletion"
+           : !node_leftovers_is_idle(node)               ? "a search for copies of deleted files"
+           : node_scrub_is_requested(node)               ? "a requested scrub"
+           : !node_vouch_is_idle(node)                   ? "a verification for a peer"
+           : !node_compact_is_idle(node)                 ? "a merge"
+           : node_reconcile_is_requested(node)           ? "a requested reconciliation"
+           : rp_timer_is_armed(&node->work_timer)        ? "deferred work"
+           : !node_membership_is_idle(node)              ? "a change of membership"
+           : rp_readiness_asks_for_vote(node->readiness) ? "a wait for its vote"
+           : !node_progress_is_idle(node)                ? "a note of its progress"
+           : rp_timer_is_armed(&node->repair_timer)      ? "a retry after a lack of memory"
+                                                         : NULL;
 }
 
 bool rp_node_is_idle(const struct rp_node *node)

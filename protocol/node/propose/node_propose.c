@@ -520,7 +520,8 @@ void node_propose_stop(struct rp_node *node)
 
 bool node_propose_is_idle(const struct rp_node *node)
 {
-    return node->proposals->pending == NULL && rp_forward_client_is_idle(node->proposals->forward);
+    return node->proposals->pending == NULL && !node->proposals->settling_call.is_in_flight &&
+           rp_forward_client_is_idle(node->proposals->forward);
 }
 
 static void clear_part(struct rp_node *node)
