@@ -17,6 +17,7 @@ enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_FOUND };
 struct converge_process_state {
     struct check_marks damages; /* enum damage_state */
     rp_time_ns leader_ns;       /* when the node last saw the leader change */
+    rp_time_ns published_ns;    /* when it last received a file */
 };
 
 static enum damage_state damage_state_of_path(const struct check_pod *pod, struct rp_view path)
@@ -62,7 +63,9 @@ static void on_file_present(struct check_pod *pod, const struct rp_observation *
 
 static void on_file_published(struct check_pod *pod, const struct rp_observation *seen)
 {
+    struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
     if (seen->error == 0) {
+        state->published_ns = check_now(pod->checks);
         set_damage_state(pod, seen->path, DAMAGE_UNKNOWN);
     }
 }
@@ -212,38 +215,47 @@ static bool may_any_pod_have_file(const struct check_pod *pod, const struct sim_
     return false;
 }
 
-/* Returns when the node began to wait for absent peers. A new node waits from its start. A node that fell behind waits
- * from the last time that any process ended or that it saw the leader change, whichever is later. */
+/* Returns when the node began to wait for absent peers. A new node waits from its start, or from the end of a peer
+ * that is still down. A node that fell behind waits from the last time that any process ended or that it saw the
+ * leader change. */
 static rp_time_ns absent_peer_wait_start_ns(const struct check_pod *pod)
 {
     const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
-    if (!pod->process.has_caught_up) {
-        return sim_pod_life_began(pod->pod);
-    }
-    rp_time_ns since_ns = state->leader_ns;
+    bool is_new = !pod->process.has_caught_up;
+    rp_time_ns since_ns = is_new ? sim_pod_life_began(pod->pod) : state->leader_ns;
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        since_ns = other->ended_ns > since_ns ? other->ended_ns : since_ns;
+        if (other->ended_ns > since_ns && !(is_new && sim_pod_is_up(other->pod))) {
+            since_ns = other->ended_ns;
+        }
     }
     return since_ns;
 }
 
-/* invariants.md, becomes-ready: a node waits only a limited time for files that no node has. */
+/* invariants.md, becomes-ready: a node waits only a limited time for files that no node has. It asks for them
+ * when it has all others, and a failed pull of a merged file is followed by pulls of its sources. */
 static bool has_all_existing_files(struct check_pod *pod, const struct check_idle *idle)
 {
+    const struct converge_process_state *state = pod->process_state[CHECK_CONVERGE];
+    const struct rp_manifest *manifest = idle->inspection.manifest;
     const struct sim_truth_file *files[MISSING_MAX];
     rp_time_ns age_ns = check_now(pod->checks) - absent_peer_wait_start_ns(pod);
     if (idle->missing_count == 0 || idle->missing_count > MISSING_MAX) {
         return idle->missing_count == 0;
     }
     size_t count = check_list_missing_files(pod, files, MISSING_MAX);
+    uint64_t pull_count = 1;
     for (size_t row = 0; row < count; row += 1) {
         if (may_any_pod_have_file(pod, files[row])) {
             return false;
         }
+        if (manifest != NULL && rp_manifest_has_replaced_any(manifest, files[row]->path)) {
+            pull_count = 2;
+        }
     }
     struct sim_converge converge;
     sim_world_converge(pod->checks->world, &converge);
-    return age_ns > RP_ABSENT_NS + SLACK_NS + converge.backoffs_ns &&
+    return age_ns > RP_ABSENT_NS + SLACK_NS + pull_count * converge.backoffs_ns &&
+           check_now(pod->checks) - state->published_ns > SLACK_NS &&
            check_traits(pod)->ready_rule == RP_READY_BARRIER_SETTLED;
 }
 
