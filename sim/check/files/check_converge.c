@@ -10,8 +10,9 @@
 /* Extra time, beyond RP_ABSENT_NS, that a node gets to ask its peers for lost files before it must be ready. */
 #define SLACK_NS (60 * RP_NS_PER_S)
 
-/* What a node knows about a corrupt local file: nothing, that a peer reported it, or that the node found it itself. */
-enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_FOUND };
+/* What a node knows about a corrupt local file: nothing, that a peer reported it, that it has yet to verify the file, or
+ * that it found the damage itself. */
+enum damage_state { DAMAGE_UNKNOWN, DAMAGE_REPORTED, DAMAGE_UNVERIFIED, DAMAGE_FOUND };
 
 /* This checker's state for one process of a node. */
 struct converge_process_state {
@@ -54,9 +55,18 @@ static void on_file_absent(struct check_pod *pod, const struct rp_observation *s
     set_damage_state(pod, seen->path, has_copy ? DAMAGE_FOUND : DAMAGE_UNKNOWN);
 }
 
+/* A file that found no place in the queue counts as missing until a rescan has verified it (behaviour.md 11). */
+static void on_file_announced(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->value == RP_ANNOUNCE_DROPPED && check_traits(pod)->presence == RP_PRESENT_VERIFIED &&
+        damage_state_of_path(pod, seen->path) == DAMAGE_UNKNOWN) {
+        set_damage_state(pod, seen->path, DAMAGE_UNVERIFIED);
+    }
+}
+
 static void on_file_present(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (damage_state_of_path(pod, seen->path) == DAMAGE_FOUND) {
+    if (damage_state_of_path(pod, seen->path) >= DAMAGE_UNVERIFIED) {
         set_damage_state(pod, seen->path, DAMAGE_UNKNOWN);
     }
 }
@@ -77,18 +87,27 @@ static void on_leader_changed(struct check_pod *pod, const struct rp_observation
     state->leader_ns = check_now(pod->checks);
 }
 
-static bool reachable_peer_has_file(struct check_pod *pod, const struct sim_truth_file *file)
+/* With `needs_barrier`, only a peer counts whose process has been in contact with a leader. */
+static bool peer_has_file(struct check_pod *pod, const struct sim_truth_file *file,
+                          bool needs_barrier)
 {
     struct sim_world *world = pod->checks->world;
     const struct sim_truth *truth = sim_world_truth(world);
     for (size_t index = 0; index < sim_world_pod_count(world); index += 1) {
         struct sim_pod *other = sim_world_pod_at(world, index);
         if (other != pod->pod && sim_pod_state(other) == SIM_POD_UP &&
-            sim_world_can_talk(pod->pod, other) && sim_truth_holds(truth, other, file)) {
+            sim_world_can_talk(pod->pod, other) && sim_truth_holds(truth, other, file) &&
+            (!needs_barrier ||
+             check_pod_by_number(pod->checks, sim_pod_number(other))->process.has_barrier)) {
             return true;
         }
     }
     return false;
+}
+
+static bool reachable_peer_has_file(struct check_pod *pod, const struct sim_truth_file *file)
+{
+    return peer_has_file(pod, file, false);
 }
 
 /* Returns true if `origin_pod`, which wrote a file, is this pod, or is gone and so may have left its volume to this
@@ -120,13 +139,13 @@ static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_tru
 }
 
 /* Returns true if the node found its copy corrupt or outdated, and cannot replace it: no reachable peer has the file,
- * or no leader can end the barrier (behaviour.md 7.3). The node then keeps the copy, and counts the file as missing. */
+ * or no leader can end the barrier (behaviour.md 7.3) or admit the peer that has it. The node then keeps the copy, and counts the file as missing. */
 static bool is_known_damage_beyond_repair(struct check_pod *pod, const struct check_idle *idle,
                                           const struct sim_truth_file *file)
 {
     bool awaits_leader = !idle->is_live && !pod->process.has_barrier && !pod->process.is_ready;
-    return damage_state_of_path(pod, file->path) == DAMAGE_FOUND &&
-           (awaits_leader || !reachable_peer_has_file(pod, file));
+    return damage_state_of_path(pod, file->path) >= DAMAGE_UNVERIFIED &&
+           (awaits_leader || !peer_has_file(pod, file, !idle->is_live));
 }
 
 /* Returns true if the disk has another version of the file for lack of a leader: an earlier one, because the node cannot
@@ -284,6 +303,7 @@ static void on_idle(struct check_pod *pod, struct check_idle *idle)
 const struct checker checker_converge = {
     .process_bytes = sizeof(struct converge_process_state),
     .on[RP_SEE_REQUEST_ACCEPTED] = on_request_accepted,
+    .on[RP_SEE_ANNOUNCED] = on_file_announced,
     .on[RP_SEE_ABSENT] = on_file_absent,
     .on[RP_SEE_PRESENT] = on_file_present,
     .on[RP_SEE_PUBLISHED] = on_file_published,

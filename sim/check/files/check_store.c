@@ -1,5 +1,6 @@
 /* Disks and what is served from them: intact-bytes, atomic-publish, publish-current,
  * serve-manifest-only. */
+#include "protocol/replication/progress.h"
 #include "sim/check/files/files.h"
 
 /* ---- Damage on purpose ------------------------------------------------------------------------ */
@@ -68,13 +69,29 @@ bool check_store_is_exempt(const struct check_pod *pod, struct rp_view path)
     return damage != NULL && !damage->is_earlier;
 }
 
+/* The state for a pod is whether its latest process has asked the disk to remove the note of verified files. */
+static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
+{
+    bool *is_removal_asked = pod->state[CHECK_STORE];
+    *is_removal_asked |= call == SIM_STORE_CALL_REMOVE && rp_view_is(path, RP_PROGRESS_NAME);
+}
+
+/* A kill before the disk has removed the note leaves it to the next process, which trusts it (behaviour.md 7.3). */
+static bool is_note_being_removed(const struct check_pod *pod)
+{
+    const bool *is_removal_asked = pod->state[CHECK_STORE];
+    return *is_removal_asked &&
+           sim_store_content(sim_pod_store(pod->pod), rp_view_text(RP_PROGRESS_NAME)) != NULL;
+}
+
 /* What was damaged before a life is judged by its catch-up, so it is exempt no longer. An instant is
  * no measure: a disk may be lost in the one in which the node starts. Records that others ask for
  * stay. */
 static void life_begins(struct check_pod *pod)
 {
-    pod->is_check_resumed = !pod->was_ready;
-    pod->was_ready = false;
+    bool *is_removal_asked = pod->state[CHECK_STORE];
+    pod->is_check_resumed = !pod->was_ready || is_note_being_removed(pod);
+    pod->was_ready = *is_removal_asked = false;
     for (size_t number = 0; number < pod->damage_max; number += 1) {
         struct check_damage *damage = &pod->damages[number];
         damage->is_earlier = true;
@@ -105,12 +122,27 @@ static bool may_have_failed(const struct check_pod *pod, const struct rp_observa
            (faults.stat_error != 0 || faults.read_error != 0);
 }
 
+/* Returns true if the node only compared sizes and has another version on its disk, whose damage it cannot see that way. */
+static bool is_about_other_version(struct check_pod *pod, const struct rp_observation *seen)
+{
+    if (seen->kind != RP_SEE_ABSENT || seen->value2 != 0 ||
+        check_traits(pod)->presence != RP_PRESENT_VERIFIED) {
+        return false;
+    }
+    const struct sim_content *content = check_stored(pod, seen->path);
+    const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
+    return content != NULL && version != NULL && version->is_known &&
+           content->length_bytes != version->length_bytes &&
+           !sim_content_is(content, version->key, content->length_bytes);
+}
+
 /* The node looked. What was damaged while it looked, it may have missed. After a life that never was ready it may
  * also take a file for checked that this one had read, and looks at it once it is ready (behaviour.md 7.3). */
 static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_damage *damage = check_store_damage(pod, seen->path);
-    if (damage == NULL || may_have_failed(pod, seen)) {
+    if (damage == NULL || may_have_failed(pod, seen) || is_note_being_removed(pod) ||
+        (!damage->is_put && is_about_other_version(pod, seen))) {
         return;
     }
     if (is_from_memory(pod, seen)) {
@@ -309,6 +341,7 @@ static void on_serve_bytes(struct check_pod *pod, const struct rp_observation *s
 }
 
 const struct checker checker_store = {
+    .pod_bytes = sizeof(bool),
     .on[RP_SEE_READY] = on_ready,
     .on[RP_SEE_PRESENT] = on_judged,
     .on[RP_SEE_ABSENT] = on_judged,
@@ -317,6 +350,7 @@ const struct checker checker_store = {
     .on[RP_SEE_SERVE_BEGIN] = on_serve_begin,
     .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
     .process_begins = life_begins,
+    .called = on_called,
     .visible = on_visible,
     .damaged = on_damaged,
     .disk_restored = on_disk_restored,
