@@ -438,10 +438,10 @@ bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry)
 {
     if (node->traits->presence != RP_PRESENT_VERIFIED || !node->config.is_replication_enabled ||
         node->is_stopping || node_file_wanted(node, entry->path) != entry ||
-        !node_file_is_here(node, entry) ||
-        node_file_ask(node, NODE_USE_SCRUB, entry->path) != NODE_FILE_FREE) {
+        !node_file_is_here(node, entry)) {
         return false;
     }
+    /* A pull of the file that is already queued hashes it, too, once the verdict is gone. */
     rp_presence_forget(node->presence, entry->path);
     node->damage_found_ns = node_now(node);
     if (rp_manifest_file(node->manifest, entry->path) == NULL) {

@@ -163,8 +163,8 @@ static void see_refused(struct node_serve *serve, const struct rp_serve_action *
              .lsn = (uint64_t)serve->timestamp);
 }
 
-/* behaviour.md 7.4: a request for the offset at the end of a file reports a wrong checksum. Reports cause no more
- * reading than the transfers before them did. */
+/* behaviour.md 7.4: a request for the offset at the end of a file reports a wrong checksum, even if it is refused
+ * for a disk error. Reports cause no more reading than the transfers before them did. */
 static void take_report(struct node_serve *serve)
 {
     struct node_serving *serving = serve->node->serving;
@@ -246,7 +246,7 @@ static bool carry_out(struct node_serve *serve, const struct rp_serve_action *ac
     case RP_SERVE_DO_REPORT_ACCEPTED: break; /* seen where the MAC is known: node_serve_begin */
     case RP_SERVE_DO_REPORT_REFUSED:
         see_refused(serve, action);
-        if (action->refusal == RP_SERVE_REFUSED_OFFSET) {
+        if (rp_fetch_server_entry(serve->server) != NULL) {
             take_report(serve);
         }
         break;
