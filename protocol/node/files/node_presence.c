@@ -26,7 +26,7 @@ struct node_progress {
     size_t written_count, trusted_count;
     rp_time_ns began_ns, next_ns; /* the next writing */
     bool is_busy, is_on_disk;
-    bool is_wrong; /* a file in it has other bytes by now */
+    bool is_wrong; /* a file in it has other bytes by now, or it is unreadable */
 };
 
 static void write_later(struct node_progress *progress)
@@ -88,7 +88,7 @@ static void write_progress(struct node_progress *progress)
     progress->is_busy = error == 0;
 }
 
-/* A note that makes no sense, or does not fit into memory, saves no work. */
+/* A note that cannot be read is removed: it may list a file that this process finds damaged, and the next would trust it. */
 static void on_progress_read(void *owner, int error)
 {
     struct node_progress *progress = owner;
@@ -99,9 +99,10 @@ static void on_progress_read(void *owner, int error)
         return;
     }
     if (error == 0) {
-        rp_ignore(rp_progress_read(progress->files, rp_buffer_view(&progress->note.text)));
+        error = rp_progress_read(progress->files, rp_buffer_view(&progress->note.text));
         progress->written_count = rp_progress_count(progress->files);
     }
+    progress->is_wrong = error != 0 && progress->is_on_disk;
     rp_buffer_clear(&progress->note.text);
     progress->phase = PROGRESS_KEPT;
     write_later(progress);
@@ -160,8 +161,13 @@ static void on_progress_timer(void *context)
 void node_progress_start(struct rp_node *node)
 {
     struct node_progress *progress = node->progress;
-    if (node->traits->presence == RP_PRESENT_VERIFIED &&
-        rp_progress_new(node->traits, node->ports.alloc, &progress->files) == 0) {
+    if (node->traits->presence != RP_PRESENT_VERIFIED) {
+        return;
+    }
+    if (rp_progress_new(node->traits, node->ports.alloc, &progress->files) != 0) {
+        progress->phase = PROGRESS_REMOVED;
+        remove_progress(progress);
+    } else {
         progress->phase = PROGRESS_UNREAD;
         progress->began_ns = node_now(node);
         progress->next_ns = progress->began_ns + PROGRESS_FIRST_NS;
