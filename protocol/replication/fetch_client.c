@@ -254,6 +254,8 @@ static enum rp_fetch_class class_of_state(const struct rp_fetch_client *client)
 
 /* ---- Request ---------------------------------------------------------------------------------- */
 
+static void verify(struct rp_fetch_client *client);
+
 static void on_start(struct rp_fetch_client *client, rp_time_ns now_ns)
 {
     const struct rp_fetch_request *request = &client->request;
@@ -263,6 +265,10 @@ static void on_start(struct rp_fetch_client *client, rp_time_ns now_ns)
         (request->byte_offset > 0) != request->is_prefix_hashed ||
         (request->byte_offset > 0 && !knows_offsets(client))) {
         finish(client, RP_FETCH_CLASS_BAD_ARGUMENTS, RP_ERR_INVALID);
+        return;
+    }
+    if (request->is_prefix_whole) {
+        verify(client);
         return;
     }
     client->state = CLIENT_DIALLING;

@@ -595,6 +595,14 @@ bool rp_puller_may_publish(const struct rp_puller *puller, uint32_t index,
            rp_puller_is_same_content(manifest_entry, worker->job->entry);
 }
 
+void rp_puller_publishing(struct rp_puller *puller, uint32_t index, rp_time_ns now_ns)
+{
+    RP_ASSERT(index < puller->worker_count);
+    if (rp_puller_is_versioned(puller)) {
+        puller->workers[index].deadline_ns = rp_time_add(now_ns, try_timeout(puller));
+    }
+}
+
 /* ---- Time ------------------------------------------------------------------------------------- */
 
 rp_time_ns rp_puller_deadline(const struct rp_puller *puller)

@@ -238,6 +238,7 @@ static void publish(struct node_worker *worker)
         return;
     }
     worker->state = NODE_WORKER_PUBLISHING;
+    rp_puller_publishing(node->pulls->puller, worker->index, node_now(node));
     node_delete_cancel(node, worker->entry->path);
     node_see_entry(node, RP_SEE_PUBLISH_BEGIN, worker->entry, 0, 0, 0);
     int error = node_sink_publish(&worker->sink, is_whole(worker), on_published);
@@ -589,6 +590,8 @@ static void begin(struct node_worker *worker)
         .byte_offset = (int64_t)worker->byte_offset,
         .is_prefix_hashed = worker->byte_offset > 0,
     };
+    /* The last write of a try may end after its deadline. */
+    request.is_prefix_whole = request.is_prefix_hashed && is_whole(worker);
     worker->began_ns = node_now(worker->node);
     node_fetch_init(&worker->fetch, worker->node, &OWNER, worker);
     if (node_fetch_prepare(&worker->fetch, &request, worker->candidate.node_id) != 0) {
