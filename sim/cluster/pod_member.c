@@ -116,12 +116,13 @@ bool sim_pod_accepts_connection(struct sim_pod *pod, const struct sim_raft_messa
     return true;
 }
 
-/* A terminating pod loses its DNS name, but keeps its connections. */
+/* A terminating pod loses its DNS name, but keeps its connections. `current` dials again when a member's address changes. */
 struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          const struct sim_raft_message *message,
                                          struct rp_view address)
 {
     const size_t count = pod->world->spec.cluster.advertises_names ? SIM_RAFT_CONNECTION_MAX : 0;
+    const bool follows_address = rp_release_manages_votes(rp_release_traits(pod->life_release));
     for (size_t slot = 0; slot < count; slot += 1) {
         const struct sim_raft_connection *connection = &pod->connections[slot];
         const struct sim_pod *peer = connection->peer;
@@ -130,6 +131,7 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
         if (peer != NULL && peer->endpoint != NULL &&
             sim_endpoint_session(peer->endpoint) == connection->session &&
             peer->member_id == sim_raft_envelope_of(message).target &&
+            (!follows_address || rp_view_is(address, peer->raft_address)) &&
             sim_world_true_now(pod->world) < until_ns) {
             return sim_endpoint_address(peer->endpoint);
         }
