@@ -18,6 +18,7 @@ struct membership_check_state {
     struct rp_table leave_notices; /* maps a node id to its struct leave_notice */
     struct rp_table silences;      /* maps a node id to its struct silent_peer */
     size_t notices_owed_count; /* peers that were healthy and reachable when the handover ended */
+    rp_time_ns leader_changed_ns;
 };
 
 /* A silence lasts from the first failed heartbeat to a peer until the next message from it. */
@@ -180,7 +181,15 @@ static struct check_pod *current_leader_pod(const struct sim_checks *checks)
     return leader == NULL ? NULL : check_pod_by_number(checks, sim_pod_number(leader));
 }
 
-/* Returns true if the pod's last process sent a leave notice to the current leader, and the pod has stayed down. */
+static void on_leader(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
+    members->leader_changed_ns = check_now(pod->checks);
+}
+
+/* Returns true if the pod's last process sent a leave notice to the current leader, and the pod has stayed down.
+ * A leader records departures from its second health check on. */
 static bool has_left_gracefully(const struct check_pod *leader, const struct check_pod *pod)
 {
     if (leader == NULL || sim_pod_state(pod->pod) != SIM_POD_DOWN || pod->was_killed ||
@@ -188,6 +197,10 @@ static bool has_left_gracefully(const struct check_pod *leader, const struct che
         return false;
     }
     const struct membership_check_state *members = leader->process_state[CHECK_MEMBERS];
+    if (check_now(pod->checks) - members->leader_changed_ns <
+        2 * leader->config->health_check_interval_ns + RP_NS_PER_S) {
+        return false;
+    }
     const struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
     struct rp_view name = sim_pod_goes_by(pod->pod);
     const struct leave_notice *leave_notice = rp_table_get(&members->leave_notices, name);
@@ -303,6 +316,7 @@ const struct checker checker_members = {
     .process_bytes = sizeof(struct membership_check_state),
     .pod_bytes = sizeof(struct sent_leave_notices),
     .on[RP_SEE_PEER] = on_peer,
+    .on[RP_SEE_LEADER] = on_leader,
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
     .on[RP_SEE_STOPPED] = on_stopped,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,

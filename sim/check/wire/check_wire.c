@@ -284,6 +284,15 @@ static void look_at_goodbye(struct check_pod *pod, const struct rp_observation *
     }
 }
 
+/* wire.md 8.7: a leader of Arc records a node without `bound_fetch`, so its peers cannot demand a second MAC. */
+static bool is_recorded_unbound(struct check_pod *pod, struct rp_view id)
+{
+    const struct rp_manifest *manifest = check_manifest_of(pod);
+    const struct rp_node_record *record = manifest == NULL ? NULL : rp_manifest_node(manifest, id);
+    return pod->checks->releases != 1U << RP_RELEASE_CURRENT && record != NULL &&
+           !record->is_bound_fetch;
+}
+
 /* invariants.md, mac-binds-all. A request that binds its addressee was signed for this server, with
  * this offset; a server of an older release does not look at that. */
 static void check_binding(struct check_pod *pod, const struct rp_observation *seen)
@@ -301,7 +310,8 @@ static void check_binding(struct check_pod *pod, const struct rp_observation *se
             CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
     } else if (is_leave(seen)) {
         look_at_goodbye(pod, seen);
-    } else if (signature == SIGNED_BOUND && binds_addressee(pod, seen)) {
+    } else if (signature == SIGNED_BOUND && binds_addressee(pod, seen) &&
+               !is_recorded_unbound(pod, seen->peer_id)) {
         check_violate(pod, SIM_PROP_MAC_BINDS_ALL, "accepted/binding",
                       "a %.*s request of %.*s is accepted with another addressee or offset",
                       CHECK_TEXT(seen->code), CHECK_TEXT(seen->peer_id));
