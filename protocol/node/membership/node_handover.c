@@ -383,12 +383,14 @@ static void schedule_next_query_round(struct node_handover *handover)
 }
 
 /* Returns true if this round must query every peer. Once more than two peers have answered, all are queried in each
- * round, because fewer answers would look as if a peer had been lost. */
+ * round, because fewer answers would look as if a peer had been lost. After damage, a file needs its verifier,
+ * which may be any peer. */
 static bool must_query_all_peers(const struct node_handover *handover)
 {
     size_t row = 0;
     while (row < handover->file_count &&
-           (handover->files[row].is_safe || handover->files[row].trusted_ns != 0)) {
+           (handover->files[row].is_safe ||
+            (handover->files[row].trusted_ns != 0 && !handover->has_found_damage))) {
         row += 1;
     }
     return row < handover->file_count || handover->taker_count < 2 ||
