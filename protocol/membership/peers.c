@@ -266,6 +266,10 @@ int rp_peers_register(struct rp_peers *peers, const struct rp_peer_record *recor
                                         : former->peer.former_raft_id;
         slot->peer.is_reached = former->peer.is_reached && !has_moved;
         slot->peer.is_near = former->peer.is_near && !has_moved;
+        if (record->keeps_heartbeat && !has_moved && former->peer.raft_id == record->raft_id) {
+            slot->peer.has_heartbeat = former->peer.has_heartbeat;
+            slot->peer.last_heartbeat_ns = former->peer.last_heartbeat_ns;
+        }
         if (!is_restarted) {
             slot->peer.forward_connection = former->peer.forward_connection;
             slot->peer.is_greeted = former->peer.is_greeted;
@@ -380,10 +384,12 @@ void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view 
     }
 }
 
-void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable)
+void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable,
+                             uint64_t connection)
 {
     struct slot *slot = slot_of(peers, id);
-    if (slot != NULL) {
+    if (slot != NULL && connection >= slot->peer.heartbeat_connection) {
+        slot->peer.heartbeat_connection = connection;
         slot->peer.is_unwritable = is_unwritable;
     }
 }

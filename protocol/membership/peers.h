@@ -43,6 +43,7 @@ struct rp_peer_record {
     uint64_t recorded_index;          /* of the log, at which it was said; 0: not by the log */
     int64_t joined_unix_s;            /* when this life joined; 0: unknown */
     bool is_bound_fetch;              /* signs fetches and forwards with the second MAC */
+    bool keeps_heartbeat; /* a heartbeat of the same member at the same address stays valid */
 };
 
 /* A known node. Lent: valid until the next change of this node's record. What each heartbeat needs comes last,
@@ -53,9 +54,10 @@ struct rp_peer {
     uint64_t former_raft_id; /* that had the name before; 0: none was seen */
     uint64_t recorded_index;
     int64_t joined_unix_s;
-    int64_t left_unix_s;         /* its goodbye of this life, as signed; 0: none */
-    uint64_t born_sequence;      /* order of first registration; never reused */
-    uint64_t forward_connection; /* earlier ones bring no command of it any more */
+    int64_t left_unix_s;           /* its goodbye of this life, as signed; 0: none */
+    uint64_t born_sequence;        /* order of first registration; never reused */
+    uint64_t forward_connection;   /* earlier ones bring no command of it any more */
+    uint64_t heartbeat_connection; /* the latest one that brought a heartbeat */
     /* When a pull last ran into a time-out there; 0: delivered since, or never. */
     rp_time_ns stalled_ns;
     char state_text[RP_PEER_STATE_TEXT_MAX + 1]; /* as last set, terminated */
@@ -129,8 +131,10 @@ uint64_t rp_peers_heard_count(const struct rp_peers *peers);
  * as not. Unknown id, or an address that it has no more: nothing. */
 void rp_peers_reached(struct rp_peers *peers, struct rp_view id, struct rp_view address,
                       bool is_reached);
-/* Records whether the node can write to its volume (behaviour.md 9.6). An unknown id is ignored. */
-void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable);
+/* Records whether the node can write to its volume (behaviour.md 9.6). An unknown id is ignored, and so is a report
+ * that one on a later connection has overtaken. */
+void rp_peers_set_unwritable(struct rp_peers *peers, struct rp_view id, bool is_unwritable,
+                             uint64_t connection);
 /* Whether who answers at `address` is in our own zone. Only the order of candidates depends on it. Unknown
  * id, or an address that it has no more: nothing. */
 void rp_peers_located(struct rp_peers *peers, struct rp_view id, struct rp_view address,

@@ -205,7 +205,7 @@ static void check_volume(struct rp_node *node)
         node->ports.store.space(node->ports.store.state,
                                 node_call_begin(&membership->probe_call, on_space));
     }
-    rp_peers_set_unwritable(node->peers, node_id(node), is_unwritable(node));
+    rp_peers_set_unwritable(node->peers, node_id(node), is_unwritable(node), UINT64_MAX);
     if (is_unwritable(node) != membership->was_unwritable) {
         membership->was_unwritable = is_unwritable(node);
         node_log(node, is_unwritable(node) ? RP_LOG_ERROR : RP_LOG_INFO,
@@ -334,7 +334,8 @@ void node_heartbeat_received(struct node_inbound *inbound, const struct rp_messa
             (void)rp_peers_heartbeat(node->peers, heartbeat->node_id,
                                      reported_state(node, heartbeat), node_now(node));
         }
-        rp_peers_set_unwritable(node->peers, heartbeat->node_id, heartbeat->is_unwritable);
+        rp_peers_set_unwritable(node->peers, heartbeat->node_id, heartbeat->is_unwritable,
+                                node_inbound_number(inbound));
         struct rp_message message = {.type = RP_MSG_HEARTBEAT_ACK};
         message.as.heartbeat_ack.node_id = node_id(node);
         message.as.heartbeat_ack.timestamp = node_wall_time(node);

@@ -149,8 +149,11 @@ static bool is_misrecorded(const struct rp_node *node)
         return false;
     }
     struct rp_consensus_status status = node_consensus_status(node);
-    bool is_about_us =
-        own->raft_id == status.raft_id || node_had_name(node, node_id(node), status.raft_id);
+    /* A snapshot does not show that the name was this node's before a namesake took it. */
+    bool is_caught_up = node->membership->has_joined && status.commit_index != 0 &&
+                        status.applied_index >= status.commit_index;
+    bool is_about_us = is_caught_up || own->raft_id == status.raft_id ||
+                       node_had_name(node, node_id(node), status.raft_id);
     const struct rp_peer *leader =
         status.leader_raft_id == 0 ? NULL
                                    : rp_peers_get_by_raft_id(node->peers, status.leader_raft_id);

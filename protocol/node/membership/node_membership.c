@@ -38,16 +38,18 @@ static void on_peer_changed(void *context, const struct rp_peer *peer, enum rp_p
 
 static void on_proposed(struct rp_node_proposal *proposal, int error)
 {
-    (void)error;
-    bool *is_pending = proposal->context;
-    *is_pending = false;
+    struct rp_node *node = proposal->context;
+    ((struct membership_proposal *)(void *)proposal)->is_pending = false;
+    if (error == 0 && !node->is_dead) {
+        node_registry_run(node); /* the next departure may be waiting */
+    }
 }
 
 void node_membership_propose(struct rp_node *node, struct membership_proposal *proposal)
 {
     proposal->is_pending = true;
     proposal->proposal.done = on_proposed;
-    proposal->proposal.context = &proposal->is_pending;
+    proposal->proposal.context = node;
     rp_node_propose(node, &proposal->proposal, rp_buffer_view(&node->command));
 }
 

@@ -76,6 +76,7 @@ static int add_peer(struct rp_node *node, const struct rp_node_record *record)
         .recorded_index = record->index,
         .joined_unix_s = record->joined_unix_s,
         .is_bound_fetch = record->is_bound_fetch,
+        .keeps_heartbeat = node->traits->heartbeat_state == RP_HEARTBEAT_STATE_HEALTHY,
     };
     int error = rp_peers_register(node->peers, &peer);
     if (error == 0 && node_record_has_left(record)) {

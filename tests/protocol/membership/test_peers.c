@@ -290,6 +290,28 @@ TEST(registering_again_replaces_the_record)
     ck_assert_str_eq(story, "a:added b:added a:moved a:replaced ");
 }
 
+/* A new role replaces the record. With a threshold of 1, a forgotten heartbeat would make the peer unhealthy. */
+TEST(a_new_record_of_the_same_member_may_keep_its_heartbeat)
+{
+    add("a", "a:1", "healthy");
+    beat("a", "healthy", 0);
+    const struct rp_peer_record record = {.id = rp_view_text("a"),
+                                          .address = rp_view_text("a:1"),
+                                          .state = rp_view_text("healthy"),
+                                          .raft_id = 7,
+                                          .keeps_heartbeat = true};
+    ck_assert_int_eq(rp_peers_register(peers, &record), 0);
+    ck_assert(rp_peers_get(peers, record.id)->has_heartbeat);
+}
+
+TEST(an_overtaken_report_of_the_disk_is_ignored)
+{
+    add("a", "a:1", "healthy");
+    rp_peers_set_unwritable(peers, rp_view_text("a"), false, 2);
+    rp_peers_set_unwritable(peers, rp_view_text("a"), true, 1);
+    ck_assert(!rp_peers_get(peers, rp_view_text("a"))->is_unwritable);
+}
+
 /* The record to register may be the one that is registered already. */
 TEST(a_record_may_be_registered_from_itself)
 {
