@@ -512,6 +512,9 @@ static void compare_item(struct rp_registrar *registrar, struct item *item,
         finish(registrar, item, RP_REGISTER_DONE);
     } else if (is_forgotten && item->try_count == 0 && !is_surely_new(item, manifest)) {
         refuse(registrar, item, RP_ERR_FORGOTTEN);
+    } else if (!item->is_superseded && item->state != HELD &&
+               rp_manifest_has_request(manifest, item->file.request_id)) {
+        refuse(registrar, item, RP_ERR_OVERTAKEN);
     }
 }
 

@@ -125,7 +125,7 @@ RP_MUST_USE int rp_registrar_step(struct rp_registrar *registrar,
                                   const struct rp_registrar_event *event);
 /* Finishes what the manifest shows to be registered, or deleted since; after a restore, which does not tell
  * of what came and went. `is_current`: it is known to be no older than this life, so that what was recovered
- * and is still open may be proposed. RP_REGISTER_ONCE: nothing. */
+ * and is still open may be proposed. Refuses a repeated signed request. RP_REGISTER_ONCE: nothing. */
 void rp_registrar_compare(struct rp_registrar *registrar, const struct rp_manifest *manifest,
                           bool is_current);
 /* Is there room for one more record beside `coming_count` others that will be flushed? */

@@ -30,6 +30,8 @@ void node_registrar_leader_changed(struct rp_node *node);
 /* Called from within apply and restore, when the manifest has a new entry or was replaced. */
 void node_registrar_seen(struct rp_node *node, const struct rp_file_entry *entry);
 void node_registrar_restored(struct rp_node *node);
+/* Drops the repeated requests that were stored before the manifest was current, so that catch-up pulls their paths. */
+void node_registrar_barrier_passed(struct rp_node *node);
 /* Registers pending files within the registrar's time limit, or keeps them for the next start. */
 void node_registrar_stop(struct rp_node *node);
 void node_registrar_stop_batched(struct rp_node *node); /* registers pending files in batches */

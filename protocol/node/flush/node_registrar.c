@@ -281,6 +281,16 @@ void node_registrar_restored(struct rp_node *node)
     rp_registrar_compare(node->flushes->registrar, node->manifest, false);
 }
 
+void node_registrar_barrier_passed(struct rp_node *node)
+{
+    struct rp_registrar_counters counters = node_registrar_counters(node);
+    if (retries_until_in_manifest(node) &&
+        counters.queue_depth + counters.under_way_count > counters.held_count) {
+        rp_registrar_compare(node->flushes->registrar, node->manifest, false);
+        node_registrar_run(node);
+    }
+}
+
 int node_registrar_queue_recovered(struct rp_node *node, const struct rp_file_record *record,
                                    uint64_t known_index)
 {

@@ -1,6 +1,7 @@
 #include "protocol/node/transfer/node_catchup.h"
 
 #include "protocol/node/files/node_files.h"
+#include "protocol/node/flush/node_flush.h"
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_pull.h"
 #include "protocol/replication/query_gate.h"
@@ -359,6 +360,9 @@ static void carry_out(struct rp_node *node, const struct rp_catchup_action *acti
     case RP_CATCHUP_DO_BARRIER_END:
         forget_barrier(node); /* its time may be over */
         see_walk(node, RP_SEE_BARRIER_END, action->index, 0, action->error);
+        if (action->error == 0) {
+            node_registrar_barrier_passed(node);
+        }
         break;
     case RP_CATCHUP_DO_BEGIN:
         see_walk(node, RP_SEE_WALK_BEGIN, rp_manifest_applied_index(node->manifest),
