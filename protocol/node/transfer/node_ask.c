@@ -63,6 +63,22 @@ static bool is_peer_long_silent(const struct node_ask *ask, const struct rp_peer
     return peer->state != RP_PEER_HEALTHY && heard_ns < ask->heard_since_ns;
 }
 
+/* Returns true if a lack of memory has kept a node of the node table out of the registry. It may hold the file. */
+static bool is_any_node_unregistered(const struct rp_node *node)
+{
+    const struct rp_node_record *record = NULL;
+    struct rp_view id = rp_view_make(NULL, 0);
+    while (rp_peers_count(node->peers) < RP_PEER_COUNT_MAX &&
+           rp_manifest_node_page(node->manifest, id, &record, 1) == 1) {
+        id = record->id;
+        rp_node_record_release(record); /* the manifest keeps it through this call */
+        if (rp_peers_get(node->peers, id) == NULL && !rp_view_equal(id, node_id(node))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void query_next_peer(struct node_ask *ask)
 {
     const struct rp_peer *peer;
@@ -162,7 +178,8 @@ void node_ask_begin(struct node_ask *ask, const struct rp_file_entry *entry)
     RP_ASSERT(ask->entry == NULL);
     ask->entry = rp_file_entry_retain(entry);
     ask->born_sequence = 0;
-    ask->is_doubtful = ask->is_reporting = false;
+    ask->is_reporting = false;
+    ask->is_doubtful = is_any_node_unregistered(ask->fetch.node);
     if (ask->hash == NULL && node_hash_open(ask->fetch.node, &ask->hash) != 0) {
         finish_query_with_answer(ask, NODE_ASK_UNTOLD);
     } else {
