@@ -116,7 +116,10 @@ int sim_query(struct sim_pod *pod, struct rp_view prefix, struct sim_query_answe
     } else {
         look_at_manifest(&query);
         look_at_disk(&query);
-        pod->world->check->query(pod->checked);
+        /* A paused process answers nothing, and has not seen the writes that its disk has completed meanwhile. */
+        if (!pod->is_frozen) {
+            pod->world->check->query(pod->checked);
+        }
     }
     query.answer.is_complete = !query.answer.is_gated && query.answer.missing_count == 0;
     *answer_out = query.answer;

@@ -1,6 +1,7 @@
 /* The applied log and what rests on it: manifest-agreement, consensus-safe, query-complete,
  * stays-ready. */
 #include "protocol/limits.h"
+#include "protocol/raft/generation.h"
 #include "sim/check/files/files.h"
 #include "sim/check/log/log.h"
 
@@ -32,6 +33,7 @@ struct applied {
 
 struct given_up {
     struct rp_view path;
+    bool was_out_of_reach; /* no node could supply the file at that time */
 };
 
 /* ---- Agreement -------------------------------------------------------------------------------- */
@@ -218,18 +220,26 @@ static bool is_lost_after_catchup(struct check_pod *pod, struct rp_view path)
                                           check_marks_get(pod, &applied->harmed, path) != 0);
 }
 
-/* Before it is ready the node has to say that it goes without the file; later it may not have missed it. */
+/* Before it is ready the node has to say that it goes without the file; later it may not have missed it. A file
+ * that it rightly gave up may turn up again, and then stays-complete limits how long it is missing. */
 static bool is_excused(struct check_pod *pod, const struct rp_file_entry *entry)
 {
     const struct applied *applied = pod->process_state[CHECK_MANIFEST];
-    bool is_given_up = rp_table_get(&applied->given_up, entry->path) != NULL;
-    return (pod->process.has_caught_up || is_given_up) && !check_manifest_is_to_be_had(pod, entry);
+    const struct given_up *given_up = rp_table_get(&applied->given_up, entry->path);
+    if (given_up != NULL && given_up->was_out_of_reach) {
+        return true;
+    }
+    return (pod->process.has_caught_up || given_up != NULL) &&
+           !check_manifest_is_to_be_had(pod, entry);
 }
 
 static void on_given_up(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct applied *applied = pod->process_state[CHECK_MANIFEST];
-    (void)check_record(&applied->given_up, &pod->memory.alloc, seen->path, sizeof(struct given_up));
+    const struct rp_file_entry *entry = check_entry(pod, seen->path);
+    struct given_up *given_up =
+        check_record(&applied->given_up, &pod->memory.alloc, seen->path, sizeof *given_up);
+    given_up->was_out_of_reach = entry != NULL && !check_manifest_is_to_be_had(pod, entry);
 }
 
 static bool is_owed(struct check_pod *pod, const struct rp_file_entry *entry, uint64_t index)
@@ -260,6 +270,14 @@ static uint64_t owed_index(const struct check_pod *pod)
                                                           : applied->commit_index;
 }
 
+/* Returns true if the barrier came from a former majority that the forced cluster has not reached yet. */
+static bool is_led_by_former_cluster(const struct check_pod *pod)
+{
+    const struct applied *applied = pod->process_state[CHECK_MANIFEST];
+    return pod->process.has_barrier && rp_generation_of_index(applied->barrier_index) <
+                                           rp_generation_of_index(applied->commit_index);
+}
+
 /* invariants.md, query-complete: W(n) is the manifest at the barrier's index, and that is not below
  * what was committed when this life began. */
 static void check_complete(struct check_pod *pod)
@@ -274,7 +292,7 @@ static void check_complete(struct check_pod *pod)
         check_violate(pod, SIM_PROP_QUERY_COMPLETE, "ready/in-stop",
                       "the node reports ready while it stops");
     }
-    if (life->applied_index < applied->commit_index) {
+    if (life->applied_index < applied->commit_index && !is_led_by_former_cluster(pod)) {
         check_violate(
             pod, SIM_PROP_QUERY_COMPLETE, "ready/manifest-behind",
             "the node reports ready at log entry %llu; entry %llu was committed before it started",
