@@ -340,6 +340,7 @@ int rp_manifest_covered(const struct rp_manifest *manifest, rp_manifest_has_fn *
         const struct rp_file_entry *entry;
         while (error == 0 && (entry = rp_tree_walk_next(&walk)) != NULL) {
             if (entry->origin_node_id.length_bytes > 0 && pass == 0 &&
+                entry->lsn > manifest->state->forgotten_index &&
                 !is_successor_gone(manifest, entry)) {
                 error = rp_table_put(covered, entry->origin_node_id, covered, NULL);
             } else if (pass == 1 && rp_table_get(covered, entry->path) == NULL &&

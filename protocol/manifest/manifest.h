@@ -116,6 +116,7 @@ struct rp_view rp_manifest_missing_successor(const struct rp_manifest *manifest,
 
 /* Merged files whose rows are all there, in the files that they were made of: their paths are put into
  * `covered`, an empty table, whose keys are borrowed until the manifest changes. Looks at all deletions.
+ * A merge is left out if the manifest may have forgotten some of its sources.
  * Errors: RP_ERR_NOMEM; what is in the table is right then, too. */
 RP_MUST_USE int rp_manifest_covered(const struct rp_manifest *manifest, rp_manifest_has_fn *has,
                                     const void *context, struct rp_table *covered);

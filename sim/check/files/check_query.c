@@ -57,6 +57,7 @@ static bool must_have_merge_source(struct check_pod *pod, const struct sim_versi
     const struct rp_file_entry *replaced =
         rp_manifest_replaced(check_manifest_of(pod), source->path);
     return replaced != NULL && replaced->lsn > query_state->ready_index &&
+           replaced->lsn > rp_manifest_forgotten_index(check_manifest_of(pod)) &&
            pod->damage_rank == query_state->damage_rank &&
            check_marks_get(pod, &query_state->unverified, source->path) == 0;
 }
