@@ -152,7 +152,11 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
     const struct check_path *record = check_path_find(pod, seen->path);
     rp_time_ns began_ns =
         record != NULL && record->pulls != NULL ? record->pulls->began_ns : check_now(pod->checks);
-    if (damage->is_earlier || damage->at_ns < began_ns) {
+    /* A scrub that has the file open reads it to the end, even if it is removed meanwhile. */
+    bool is_removed_since = seen->kind == RP_SEE_PRESENT && seen->value2 != 0 &&
+                            began_ns == check_now(pod->checks) &&
+                            check_stored(pod, seen->path) == NULL;
+    if (damage->is_earlier || (damage->at_ns < began_ns && !is_removed_since)) {
         damage_forget(damage);
     }
 }
