@@ -6,6 +6,7 @@
 --   replisim sweep scenarios/nemesis/everything.lua --seeds 1..20000
 local setup, themes, workload = require "_setup", require "_themes", require "_workload"
 local background = require "_background"
+local actions, draw = require "sim.nemesis.actions", require "sim.nemesis.draw"
 
 local function section(name)
   return function(_, drawn) return drawn[name] end
@@ -33,6 +34,7 @@ return {
       faults, is_swarm = themes.draw_faults(c.rng, drawn.theme), false
       -- Until the upgrade no node runs `current`, so the run can show nothing.
       for _ = 1, drawn.needs_upgrade and #faults or 0 do faults[#faults + 1] = "upgrade" end
+      faults = draw.some(c.rng, faults, function(kind) return actions.fits(kind, drawn.has_kubernetes) end)
     end
     for _, node in ipairs(next(drawn.disk) and c:nodes() or {}) do node:disk(drawn.disk) end
     setup.create_controllers(c)

@@ -570,4 +570,13 @@ function actions.describe()
   return table.concat(lines)
 end
 
+--- Returns false for an action that needs Kubernetes controllers where there are none, or the reverse.
+---@param name string
+---@param has_controllers boolean
+---@return boolean
+function actions.fits(name, has_controllers)
+  local on = actions.by_name[name] and actions.by_name[name].on
+  return on ~= (has_controllers and "bare" or "pod")
+end
+
 return actions

@@ -99,22 +99,30 @@ local function start_action(self, name, target)
   end)
 end
 
---- Lists the requested kinds that fit this cluster.
+--- Appends all faults and actions to a list.
+local function append_all_kinds(kinds)
+  table.move(tables.nemesis, 1, #tables.nemesis, #kinds + 1, kinds)
+  for _, action in ipairs(actions.list) do kinds[#kinds + 1] = action.name end
+  return kinds
+end
+
+--- Lists the requested kinds that fit this cluster, and warns of those that were named and do not.
 local function list_kinds(self, names)
   local has_controllers = #self.native.controllers(self.c) > 0
+  local function fits(name) return actions.fits(name, has_controllers) end
   local kinds = {}
   for _, name in ipairs(names) do
     if name == "everything" then
-      table.move(tables.nemesis, 1, #tables.nemesis, #kinds + 1, kinds)
-      for _, action in ipairs(actions.list) do kinds[#kinds + 1] = action.name end
-    else
+      append_all_kinds(kinds)
+    elseif fits(name) then
       kinds[#kinds + 1] = name
+    else
+      local reason = has_controllers and "works only without Kubernetes controllers"
+        or "needs a Kubernetes controller before that call"
+      self.native.warn(("c:nemesis left out the action '%s', which %s."):format(name, reason))
     end
   end
-  return draw.some(self.rng, kinds, function(name)
-    local on = actions.by_name[name] and actions.by_name[name].on
-    return on ~= (has_controllers and "bare" or "pod")
-  end)
+  return draw.some(self.rng, kinds, fits)
 end
 
 local function draw_swarm(c, kinds)
@@ -132,18 +140,15 @@ local function draw_swarm(c, kinds)
   return #swarm > 0 and swarm or { draw.any(rng, kinds) }
 end
 
----@param _ replisim.Cluster
----@param name string
----@return boolean
-function driver.is_action(_, name)
-  return name == "everything" or actions.by_name[name] ~= nil
+---@return string[]
+function driver.list_all_kinds()
+  return append_all_kinds{ "everything" }
 end
 
 ---@param c replisim.Cluster
----@param name string
----@return boolean
-function driver.is_event(c, name)
-  return #draw.some(c.rng, c:protocol_events(), function(event) return event == name end) > 0
+---@return string[]
+function driver.list_events(c)
+  return c:protocol_events()
 end
 
 --- Starts the nemesis. script_nemesis.c has validated the options.

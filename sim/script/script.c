@@ -173,12 +173,12 @@ static enum rp_release release_of(void *context, const char *node)
 /* A run that missed its fault, or part of its scenario, must not pass. A violation takes precedence. */
 static void judge_faults(const struct script *script, struct sim_result *result)
 {
+    char error[512];
     const char *gap = script->has_late_error ? script->error : NULL;
     if (script->fault_at != NULL && !script->is_fault_injected) {
         gap = "--set fault_at: the fault was not injected, because the node never took that step";
-    } else if (script->armed_fault_count > 0) {
-        sim_world_warn(script->world,
-                       "A fault of c:fault_at was not injected: its event never came.");
+    } else if (!script_steps_report_unused(script, error, sizeof error)) {
+        gap = error;
     }
     if (gap != NULL && result->verdict == SIM_VERDICT_PASS) {
         sim_world_story_error(script->world, gap);

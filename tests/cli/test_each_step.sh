@@ -71,6 +71,7 @@ sqlite3 all.db "UPDATE run SET path = id WHERE path LIKE '%=stop:%'" 2>/dev/null
 sweep tiny.lua --set release=arc --fail-fast
 expect 1 '' "a violation"
 says '^  1 run violated a property' "a violation"
+says '^  reason .*seed 1, fault_at=' "the reason names the fault"
 says 'shrink: replisim shrink tiny.lua --seed 1 --set release=arc --set fault_at=crash:writer-1:file-registered:1:2s' "a violation"
 run shrink tiny.lua --set release=arc --set fault_at=crash:writer-1:file-registered:1:2s --jobs 1 --out small.lua
 grep -q 'c:fault_at("file-registered"' small.lua || fail "shrink: $(cat err.txt small.lua)"
@@ -105,7 +106,19 @@ run run tiny.lua --set fault_at=partition:reader-1:download-published:1:50s
 says '^  ran +50(\.[0-9]+)? s of virtual time' "a fault that outlasts the scenario"
 scenario unused '' 'c:fault_at("stop-begin", { node = "reader-1", kind = "crash" })'
 run run unused.lua
-says 'warning +A fault of c:fault_at was not injected' "an unused fault"
+says "warning +unused.lua:[0-9]+: A fault of c:fault_at was not injected: reader-1 .* 'stop-begin'" "an unused fault"
+scenario misspelt '' 'c:fault_at("ready", { node = "reader1", kind = "crash" })'
+run run misspelt.lua
+expect 2 "misspelt.lua:[0-9]*: c:fault_at: the run had no node 'reader1'" "a misspelt node"
+scenario pod '' 'c:statefulset{ name = "db", role = "writer" }
+    c:fault_at("file-stored", { node = "db-0", kind = "pause", for_ = "50s" }) c:go(function() c:flush{} end) c:sleep(1)'
+run run pod.lua
+says '^  ran +5[0-9](\.[0-9]+)? s of virtual time' "the name of a pod"
+scenario bare '' 'c:nemesis{ faults = { "drain", "snapshot" } } c:sleep(1)'
+run run bare.lua
+says "warning +c:nemesis left out the action 'drain', which needs a Kubernetes controller" "an action that does not fit"
+run describe leader-elected
+says '^leader-elected \(protocol event\)' "describe"
 
 # Bad input.
 run run tiny.lua --set fault_at=crash:reader-1:stop-begin:1:2s

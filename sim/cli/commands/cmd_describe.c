@@ -6,6 +6,7 @@
 #include "protocol/release.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
+#include "sim/cluster/protocol_event.h"
 #include "sim/result/property.h"
 #include "sim/result/reach.h"
 #include "sim/script/script.h"
@@ -198,6 +199,22 @@ static bool describe_scenario(const char *word, bool is_last_resort, int *code_o
            describe_scenario_file(path, is_last_resort ? NULL : word, code_out);
 }
 
+static bool describe_event(const char *name)
+{
+    for (size_t event = 0; event < SIM_PROTOCOL_EVENT_COUNT; event++) {
+        if (strcmp(sim_protocol_event_name(event), name) == 0) {
+            cli_describe_heading(name, "protocol event");
+            printf("  occurs when       %s\n"
+                   "  wait for it       c:wait_event(\"%s\")\n"
+                   "  inject a fault    c:fault_at(\"%s\", { node = \"writer-1\", kind = \"crash\" "
+                   "})\n",
+                   sim_protocol_event_about(event), name, name);
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool describe_command(const char *name)
 {
     const struct cli_command *command = cli_command_find(name);
@@ -275,6 +292,7 @@ static int describe(void)
                     cli_describe_trouble(name);
     if (!is_found) { /* some names of figures are other words, too */
         is_found = cli_describe_figure(name);
+        is_found = describe_event(name) || is_found;
         is_found = cli_describe_docs(name) || is_found;
     }
     return is_found || describe_scenario(name, true, &code) ? code : describe_nothing(name);

@@ -144,11 +144,11 @@ static bool check_options(void)
     if (given.is_unjudged && given.db_path == NULL) {
         return cli_refuse("--no-verdict needs --db FILE: without it nobody would see what failed");
     }
-    if (given.is_explored && given.budget_s == INFINITY && !given.has_seeds) {
-        return cli_refuse("--explore goes on until --budget S is over; or say how many --seeds");
-    }
     if (given.is_each_step) {
         return check_each_step();
+    }
+    if (given.is_explored && given.budget_s == INFINITY && !given.has_seeds) {
+        return cli_refuse("--explore goes on until --budget S is over; or say how many --seeds");
     }
     return given.fault_duration == NULL || cli_refuse("--fault-for needs --each-step");
 }

@@ -78,7 +78,8 @@ end
 --- Prints the slowest scenarios. Ties keep their order.
 ---@param out terminal.Output
 ---@param scenarios table[] the member `lag` of a sweep's summary
-function lag.of_sweep(out, scenarios)
+---@param has_one_seed boolean the runs differ in something else than their seed
+function lag.of_sweep(out, scenarios, has_one_seed)
   if #scenarios == 0 then return end
   local function seconds(value) return format.seconds(value or math.huge) end
   for index, row in ipairs(scenarios) do row.index, row.max = index, row.max or math.huge end
@@ -91,8 +92,9 @@ function lag.of_sweep(out, scenarios)
   out.raw("  lag          of copies in the median run, and the worst copy of all%s",
     rest > 0 and "; the latest scenarios" or "")
   for _, row in ipairs(shown) do
-    out.raw("    %-" .. width .. "s p50 %s, p99 %s, worst %s (seed %s)%s", row.scenario,
-      seconds(row.p50), seconds(row.p99), seconds(row.max), row.worst_seed,
+    out.raw("    %-" .. width .. "s p50 %s, p99 %s, worst %s%s%s", row.scenario,
+      seconds(row.p50), seconds(row.p99), seconds(row.max),
+      has_one_seed and "" or (" (seed %s)"):format(row.worst_seed),
       row.missing > 0 and ", " .. out.paint("red", row.missing .. " missing") or "")
   end
 end

@@ -79,7 +79,11 @@ local function print_coverage(out, result)
   local function print_list(template, names)
     if #names > 0 then out.raw(template, table.concat(map(names, terminal.escape), ", ")) end
   end
-  print_list("  seen         c:sometimes: %s", result.reached)
+  -- c:nemesis records each action as a state of c:sometimes.
+  print_list("  actions      %s",
+    map(result.reached, function(name) return name:match("^action (.*)") end))
+  print_list("  seen         c:sometimes: %s",
+    map(result.reached, function(name) return not name:find("^action ") and name end))
   print_list("  never seen   c:sometimes: %s", result.missed)
   print_list("  not checked  %s (--without)", result.without)
   if result.random_faults then

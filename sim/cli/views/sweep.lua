@@ -162,7 +162,7 @@ function view.summary(out, sweep, group_limit)
   if not sweep.is_quiet then
     print_runs(out, sweep)
     print_times(out, sweep)
-    lag.of_sweep(out, sweep.lag)
+    lag.of_sweep(out, sweep.lag, sweep.each_step ~= nil)
     if sweep.is_explored then coverage.explored(out, sweep) end
   end
   if sweep.is_reach_listed then coverage.reach(out, sweep) end

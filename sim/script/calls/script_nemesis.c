@@ -100,6 +100,12 @@ static int native_controllers(lua_State *lua)
     return 1;
 }
 
+static int native_warn(lua_State *lua)
+{
+    sim_world_warn(script_world(lua), luaL_checkstring(lua, 1));
+    return 0;
+}
+
 static int native_has_returned(lua_State *lua)
 {
     lua_pushboolean(lua, script_story_has_returned(script_of(lua)));
@@ -136,6 +142,7 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
                                        {"secret", native_secret},
                                        {"controllers", native_controllers},
                                        {"has_returned", native_has_returned},
+                                       {"warn", native_warn},
                                        {NULL, NULL}};
     push_driver_function(lua, "start");
     lua_pushvalue(lua, 1);
@@ -153,16 +160,27 @@ static void start_driver(lua_State *lua, struct sim_nemesis *nemesis,
 
 /* ---- Options ---- */
 
-/* Calls a predicate of the driver with the cluster and a name. */
-static bool ask_driver(lua_State *lua, const char *predicate, const char *name)
+/* Raises an error, with the nearest name, unless the driver's function `list` returns this one. */
+static void check_name(lua_State *lua, const char *list, const char *what, const char *name,
+                       const char *command)
 {
-    push_driver_function(lua, predicate);
+    const int top = lua_gettop(lua);
+    bool is_listed = false;
+    struct rp_nearest nearest;
+    rp_nearest_init(&nearest, name);
+    push_driver_function(lua, list);
     lua_pushvalue(lua, 1);
-    lua_pushstring(lua, name);
-    lua_call(lua, 2, 1);
-    const bool is_true = lua_toboolean(lua, -1) != 0;
-    lua_pop(lua, 1);
-    return is_true;
+    lua_call(lua, 1, 1);
+    for (lua_Integer row = 1; !is_listed && lua_rawgeti(lua, top + 1, row) != LUA_TNIL; row += 1) {
+        is_listed = strcmp(lua_tostring(lua, -1), name) == 0;
+        rp_nearest_try(&nearest, lua_tostring(lua, -1)); /* The list keeps the string alive. */
+        lua_pop(lua, 1);
+    }
+    if (!is_listed) {
+        luaL_error(lua, "%s '%s' is unknown%s; see: replisim %s", what, name,
+                   script_nearest_text(lua, &nearest), command);
+    }
+    lua_settop(lua, top);
 }
 
 static void read_faults(const struct script_value *value)
@@ -180,12 +198,9 @@ static void read_faults(const struct script_value *value)
         const char *name = script_take_text(lua, -1, "c:nemesis: faults");
         if (sim_trouble_parse(rp_view_text(name), &kind)) {
             spec->kinds[kind] = true;
-        } else if (ask_driver(lua, "is_action", name)) {
-            spec->is_driven = true;
         } else {
-            luaL_error(lua,
-                       "c:nemesis: faults: kind '%s' is unknown; see: replisim describe nemesis",
-                       name);
+            check_name(lua, "list_all_kinds", "c:nemesis: faults: kind", name, "describe nemesis");
+            spec->is_driven = true;
         }
         lua_pop(lua, 1);
     }
@@ -198,9 +213,7 @@ static void read_events(const struct script_value *value)
     for (size_t row = 1; row <= count; row += 1) {
         lua_rawgeti(lua, -1, (lua_Integer)row);
         const char *name = script_take_text(lua, -1, value->what);
-        if (!ask_driver(lua, "is_event", name)) {
-            luaL_error(lua, "%s: '%s' is unknown; see: replisim list events", value->what, name);
-        }
+        check_name(lua, "list_events", "c:nemesis: events:", name, "list events");
         lua_pop(lua, 1);
     }
     ((struct sim_nemesis_spec *)value->target)->is_driven |= count > 0;

@@ -67,7 +67,6 @@ struct script {
     const char *fault_at;               /* borrowed; the value of `--set fault_at=`, or NULL */
     bool is_fault_injected;             /* that fault has struck */
     bool has_late_error;                /* `error` was raised after that */
-    size_t armed_fault_count;           /* calls of c:fault_at whose fault has not struck */
     struct json_t *steps;               /* owned; NULL unless the steps are listed */
     struct sim_warnings early_warnings; /* raised before the world exists */
     char error[SCRIPT_TEXT_MAX];

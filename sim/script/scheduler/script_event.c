@@ -41,6 +41,11 @@ void *script_listen(struct script *script, struct script_listener listener, size
     return *link;
 }
 
+const struct script_listener *script_listeners(const struct script *script)
+{
+    return script->story->events == NULL ? NULL : script->story->events->listeners;
+}
+
 static void deliver_one(struct script_story *story, size_t index)
 {
     struct script_events *events = story->events;

@@ -23,6 +23,8 @@ struct script_listener {
 
 /* Adds a copy of `listener`, followed by zeroes up to `size_bytes`. The script owns it. */
 void *script_listen(struct script *script, struct script_listener listener, size_t size_bytes);
+/* Returns the first listener, or NULL. The list includes some that are over. */
+const struct script_listener *script_listeners(const struct script *script);
 /* Reads the name of a protocol event, or "any". */
 size_t script_take_event(lua_State *lua, int index, const char *what);
 

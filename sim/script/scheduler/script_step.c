@@ -1,7 +1,9 @@
 #include "sim/script/scheduler/script_step.h"
 
 #include <jansson.h>
+#include <stdlib.h>
 
+#include "sim/cluster/service.h"
 #include "sim/nemesis/node_fault.h"
 #include "sim/script/record/script_record.h"
 #include "sim/script/scheduler/script_event.h"
@@ -11,12 +13,14 @@
 
 struct armed_fault {
     struct script_listener listener;
-    const char *node; /* a label, because the pod may not exist yet */
+    const char
+        *node; /* a label or the name of a Kubernetes pod, because the node may not exist yet */
     enum sim_node_fault kind;
     uint64_t count; /* counts down */
     rp_time_ns duration_ns;
     bool is_from_command_line;
-    char label[]; /* the copy to which `node` points */
+    char place[128]; /* of the call */
+    char label[];    /* the copy to which `node` points */
 };
 
 static void on_healed(void *context, uint64_t argument)
@@ -27,17 +31,23 @@ static void on_healed(void *context, uint64_t argument)
     script_story_end_if_complete(script);
 }
 
+static bool has_name(const struct sim_pod *pod, const char *name)
+{
+    const char *pod_name = sim_service_pod_name(pod);
+    return rp_view_is(sim_pod_label(pod), name) ||
+           (pod_name != NULL && strcmp(pod_name, name) == 0);
+}
+
 static void on_trigger(struct script_listener *listener,
                        const struct sim_protocol_occurrence *occurrence, bool begins_step)
 {
     struct armed_fault *fault = (struct armed_fault *)listener;
     struct script *script = listener->script;
     (void)begins_step;
-    listener->is_over =
-        rp_view_is(sim_pod_label(occurrence->pod), fault->node) && --fault->count == 0;
-    if (listener->is_over && sim_pod_is_up(occurrence->pod)) {
+    listener->is_over = has_name(occurrence->pod, fault->node) && fault->count > 0 &&
+                        --fault->count == 0 && sim_pod_is_up(occurrence->pod);
+    if (listener->is_over) {
         sim_node_fault_inject(occurrence->pod, fault->kind, fault->duration_ns);
-        script->armed_fault_count -= 1;
         script->is_fault_injected |= fault->is_from_command_line;
         script->story->fault_count += 1; /* The final checks would cut the fault short. */
         (void)sim_world_at(script->world, sim_world_now(script->world) + fault->duration_ns,
@@ -67,8 +77,40 @@ static int call_fault_at(lua_State *lua)
     read.listener = fault->listener;
     *fault = read;
     fault->node = memcpy(fault->label, read.node, label_bytes);
-    script_of(lua)->armed_fault_count += 1;
+    script_write_place(lua, fault->place, sizeof fault->place);
     return 0;
+}
+
+static bool has_node(struct sim_world *world, const char *name)
+{
+    bool is_known = sim_world_labelled(world, rp_view_text(name)) != NULL;
+    for (size_t index = 0; !is_known && index < sim_world_pod_count(world); index += 1) {
+        is_known = has_name(sim_world_pod_at(world, index), name);
+    }
+    return is_known;
+}
+
+bool script_steps_report_unused(const struct script *script, char *error_out, size_t error_bytes)
+{
+    for (const struct script_listener *each = script_listeners(script); each != NULL;
+         each = each->next) {
+        if (each->occurred != on_trigger || each->is_over) {
+            continue;
+        }
+        const struct armed_fault *fault = (const struct armed_fault *)each;
+        if (!has_node(script->world, fault->node)) {
+            (void)snprintf(error_out, error_bytes, "%sc:fault_at: the run had no node '%s'",
+                           fault->place, fault->node);
+            return false;
+        }
+        char *warning = sim_format(
+            "%sA fault of c:fault_at was not injected: %s did not report the event '%s' in time.",
+            fault->place, fault->node,
+            each->event == SCRIPT_EVENT_ANY ? "any" : sim_protocol_event_name(each->event));
+        sim_world_warn(script->world, warning);
+        free(warning);
+    }
+    return true;
 }
 
 const struct script_call script_step_calls[] = {

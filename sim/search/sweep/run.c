@@ -76,6 +76,19 @@ static const char *reason_of(const struct sweep_run *run)
     return is_violated ? first.detail : sim_json_get_text(run->result, "error");
 }
 
+/* Returns the argument "fault_at=..." of the run, or "". The runs of --each-step differ only in that. */
+static const char *fault_at_of(const struct sweep_run *run)
+{
+    const json_t *arguments = json_object_get(run->result, "arguments");
+    for (size_t index = 0; index < json_array_size(arguments); index += 1) {
+        const char *word = json_string_value(json_array_get(arguments, index));
+        if (word != NULL && strncmp(word, "fault_at=", strlen("fault_at=")) == 0) {
+            return word;
+        }
+    }
+    return "";
+}
+
 void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
 {
     const json_t *lost = json_object_get(json_object_get(run->result, "lost"), "count");
@@ -83,9 +96,11 @@ void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
     const char *text = rank > reason->rank ? reason_of(run) : "";
     if (text[0] != '\0') {
         size_t length = strcspn(text, "\n");
+        const char *fault = fault_at_of(run);
         reason->rank = rank;
-        (void)snprintf(reason->text, sizeof reason->text, "%.*s (%.200s, seed %" PRIu64 ")",
-                       (int)(length < 1024 ? length : 1024), text, run->scenario, run->seed);
+        (void)snprintf(reason->text, sizeof reason->text, "%.*s (%.200s, seed %" PRIu64 "%s%.200s)",
+                       (int)(length < 1024 ? length : 1024), text, run->scenario, run->seed,
+                       fault[0] == '\0' ? "" : ", ", fault);
     }
 }
 

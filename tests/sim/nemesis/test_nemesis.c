@@ -582,7 +582,9 @@ TEST(run_that_was_spared_says_so, .end = ROWS(vacuities))
 static const struct {
     const char *line, *error;
 } mistakes[] = {
-    {"c:nemesis{ faults = { 'partitoin' } }", "kind 'partitoin' is unknown"},
+    {"c:nemesis{ faults = { 'partitoin' } }",
+     "kind 'partitoin' is unknown (did you mean 'partition'?)"},
+    {"c:nemesis{ faults = { 'rolout' } }", "(did you mean 'rollout'?)"},
     {"c:nemesis{ faults = {} }", "faults is a list of kinds"},
     {"c:nemesis{ faults = 'kill' }", "faults is a list of kinds"},
     {"c:nemesis{ fault = { 'kill' } }", "fault"},
