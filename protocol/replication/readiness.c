@@ -24,11 +24,14 @@ struct rp_readiness {
     uint64_t tagged_count, failed_count, dropped_count;
     uint64_t overdue_count, sought_count, away_count;
     rp_time_ns current_ns;
+    rp_time_ns
+        untracked_ns; /* since when a file may be missing that memory was too short to track, or 0 */
     const char *outdated, *staleness_told; /* constant texts, or NULL */
     uint64_t unmarked_drops; /* refused by the queue and by memory: kept as a number */
     bool is_started, is_stopped, has_puller;
     bool is_walk_complete, has_barrier, is_vote_settled, is_walking_without;
-    bool was_ready; /* in this life */
+    bool has_untracked; /* see rp_readiness_take_untracked */
+    bool was_ready;     /* in this life */
     bool is_ready_told, is_contradicted, is_held;
     struct rp_catchup_counters catchup;
 };
@@ -323,6 +326,7 @@ bool rp_readiness_present(struct rp_readiness *readiness, struct rp_view path)
 void rp_readiness_all_present(struct rp_readiness *readiness)
 {
     readiness->unmarked_drops = 0;
+    readiness->untracked_ns = 0;
 }
 
 /* ---- Staleness -------------------------------------------------------------------------------- */
@@ -333,12 +337,30 @@ static struct mark *track(struct rp_readiness *readiness, struct rp_view path, r
     if (mark != NULL && since_ns < mark->since_ns) {
         mark->since_ns = since_ns;
     }
+    if (mark == NULL && is_careful(readiness)) {
+        readiness->has_untracked = true;
+        readiness->untracked_ns = readiness->untracked_ns == 0 ? since_ns : readiness->untracked_ns;
+    }
     return mark;
 }
 
 void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path)
 {
     (void)track(readiness, path, readiness->current_ns);
+}
+
+void rp_readiness_track_unmarked(struct rp_readiness *readiness, struct rp_view path)
+{
+    if (readiness->untracked_ns != 0 && rp_table_get(&readiness->marks, path) == NULL) {
+        (void)track(readiness, path, readiness->untracked_ns);
+    }
+}
+
+bool rp_readiness_take_untracked(struct rp_readiness *readiness)
+{
+    bool has_untracked = readiness->has_untracked;
+    readiness->has_untracked = false;
+    return has_untracked;
 }
 
 void rp_readiness_offered(struct rp_readiness *readiness, struct rp_view path)

@@ -86,6 +86,10 @@ void rp_readiness_set_contradicted(struct rp_readiness *readiness, bool is_contr
 /* Tracks a missing file until it arrives, is deleted, or is given up. It counts as missing since `current_ns`, unless
  * it is tracked already. Without memory it is not tracked. */
 void rp_readiness_track(struct rp_readiness *readiness, struct rp_view path);
+/* Returns true if memory was too short to track a file since the last call. A rescan finds that file. */
+bool rp_readiness_take_untracked(struct rp_readiness *readiness);
+/* Tracks a missing file without a record, if memory was too short to track one. It counts as missing since then. */
+void rp_readiness_track_unmarked(struct rp_readiness *readiness, struct rp_view path);
 /* A peer offers this file. If it was given up, it is tracked again. */
 void rp_readiness_offered(struct rp_readiness *readiness, struct rp_view path);
 /* A merge has replaced `source`. If that is tracked, its rows are now missing in `output`, for just as long. */

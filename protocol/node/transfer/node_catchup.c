@@ -544,8 +544,8 @@ static void on_staleness_timer(void *context)
     rp_readiness_set_manifest(node->readiness, catchup->current_ns,
                               catchup->current_ns < cutoff_ns ? reason : NULL);
     rp_time_ns oldest_ns = rp_readiness_expire(node->readiness, cutoff_ns);
-    if (oldest_ns < cutoff_ns + bound_ns / 2 &&
-        now_ns - catchup->hastened_ns > bound_ns / 4 + RP_NS_PER_S) {
+    if (now_ns - catchup->hastened_ns > bound_ns / 4 + RP_NS_PER_S &&
+        (rp_readiness_take_untracked(node->readiness) || oldest_ns < cutoff_ns + bound_ns / 2)) {
         catchup->hastened_ns = now_ns;
         node_pull_hope(node);
     }

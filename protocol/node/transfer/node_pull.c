@@ -396,6 +396,9 @@ enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_fi
     enum rp_announce_result result =
         rp_puller_announce(node->pulls->puller, entry, source, node_now(node));
     node_see_entry(node, RP_SEE_ANNOUNCED, entry, (uint64_t)result, (uint64_t)source, 0);
+    if (source == RP_ANNOUNCE_RESCAN && is_timed(node, entry->path)) {
+        rp_readiness_track_unmarked(node->readiness, entry->path);
+    }
     return result;
 }
 
