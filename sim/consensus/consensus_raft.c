@@ -6,6 +6,10 @@
 #include "protocol/raft/bridge.h"
 #include "sim/consensus/consensus_raft_internal.h"
 
+/* libraft sends a snapshot again for each heartbeat that its target rejects. The real transport drops it while its link
+ * is busy. Here this many may be on their way to a member. */
+#define SNAPSHOTS_IN_TRANSIT_MAX 8u
+
 /* A message handed over whose completion the library still waits for. */
 struct sent {
     struct sent *next, *previous;
@@ -42,6 +46,7 @@ struct sim_consensus_raft {
     struct raft_disk disk;
     struct raft_loans loans;
     struct held_messages unsent, unheard;    /* of a member that is held up */
+    struct held_messages snapshots;          /* those that were sent lately */
     rp_time_ns held_up_since_ns, held_up_ns; /* the last time; all earlier times */
     struct sent *sent_first, *sent_last;
     const struct sim_raft_message *receiving; /* its blocks are shared with what is appended */
@@ -174,9 +179,30 @@ static void drop_held(struct sim_consensus_raft *member, struct held_messages *l
     }
 }
 
+/* A snapshot is in transit while the network has a reference to it. */
+static bool admit_snapshot(struct sim_consensus_raft *member, struct sim_raft_message *message)
+{
+    struct held_messages *list = &member->snapshots;
+    while (list->first != NULL && list->first->message->reference_count == 1) {
+        drop_first_held(member, list);
+    }
+    unsigned count = 0;
+    for (const struct held_message *held = list->first; held != NULL; held = held->next) {
+        count += held->message->wire.target == message->wire.target &&
+                 held->message->reference_count > 1;
+    }
+    if (count < SNAPSHOTS_IN_TRANSIT_MAX) {
+        hold(member, list, message, NULL);
+    }
+    return count < SNAPSHOTS_IN_TRANSIT_MAX;
+}
+
 static void transport(struct sim_consensus_raft *member, struct sim_raft_message *message,
                       struct rp_view address)
 {
+    if (message->wire.kind == RP_RAFT_SNAPSHOT && !admit_snapshot(member, message)) {
+        return;
+    }
     note(member, SIM_RAFT_NOTE_SENT, message->wire.kind, message->wire.target,
          sim_raft_message_term(message), message->size_bytes);
     member->params.transport.send(member->params.transport.context, message->wire.target, address,
@@ -572,6 +598,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb done)
     raft_disk_close(&member->disk);
     drop_held(member, &member->unsent);
     drop_held(member, &member->unheard);
+    drop_held(member, &member->snapshots);
     member->close_done = done;
     if (member->disk.busy_until_ns > now_of(member)) {
         member->clock.arm(member->clock.state, &member->close_timer, member->disk.busy_until_ns);
