@@ -340,6 +340,10 @@ static void on_pull_given_up(struct check_pod *pod, const struct rp_observation 
     if (entry == NULL || file == NULL || !check_manifest_is_to_be_had(pod, entry) ||
         sim_recover_file_for(world, pod->pod, file) != SIM_RECOVER_FILE_HELD) {
         check_marks_set(pod, &staleness->given_up, seen->path, 1);
+        /* A peer may offer the file again before the next sample, which restarts its age. */
+        if (staleness->missing_rows != NULL) {
+            track_oldest_missing_rows(pod, staleness);
+        }
     }
 }
 
