@@ -427,6 +427,17 @@ bool rp_readiness_is_room_reserved(const struct rp_readiness *readiness, struct 
     return readiness->away_count > 0 && (mark == NULL || !mark->is_away);
 }
 
+bool rp_readiness_release_room(struct rp_readiness *readiness, struct rp_view path)
+{
+    struct mark *mark = rp_table_get(&readiness->marks, path);
+    if (mark == NULL || !mark->is_away) {
+        return false;
+    }
+    untrack(readiness, mark);
+    mark->is_given_up = true;
+    return true;
+}
+
 /* ---- Files that nobody has --------------------------------------------------------------------- */
 
 bool rp_readiness_lacks_failed_only(const struct rp_readiness *readiness)

@@ -104,6 +104,8 @@ void rp_readiness_evict(struct rp_readiness *readiness, struct rp_view output);
 bool rp_readiness_is_evicting(const struct rp_readiness *readiness, struct rp_view output);
 /* Is the room that stand-ins have left reserved for other files than this one? */
 bool rp_readiness_is_room_reserved(const struct rp_readiness *readiness, struct rp_view path);
+/* Gives up a file that no node has, if room is reserved for it. Returns false otherwise. */
+bool rp_readiness_release_room(struct rp_readiness *readiness, struct rp_view path);
 /* Returns why a node that has caught up is not ready, a constant text; NULL in any other state. */
 const char *rp_readiness_staleness(const struct rp_readiness *readiness);
 

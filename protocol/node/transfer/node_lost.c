@@ -2,6 +2,7 @@
 #include "protocol/node/node_context.h"
 #include "protocol/node/transfer/node_catchup.h"
 #include "protocol/node/transfer/node_fetch.h"
+#include "protocol/node/transfer/node_pull.h"
 
 /* Detects files that no node has (behaviour.md 11).
  *
@@ -18,7 +19,8 @@ struct node_lost {
     /* Owned references to the files to ask peers about, or NULL. */
     const struct rp_file_entry **files;
     size_t file_count, asked_count;
-    rp_time_ns began_ns; /* since when this node can reach its peers, or RP_TIME_NEVER */
+    bool may_peer_have_any; /* of the files that were asked for */
+    rp_time_ns began_ns;    /* since when this node can reach its peers, or RP_TIME_NEVER */
     struct rp_buffer text;
 };
 
@@ -31,18 +33,7 @@ static void free_file_list(struct node_lost *lost)
     rp_release(lost->node->ports.alloc, (void *)lost->files);
     lost->files = NULL;
     lost->file_count = lost->asked_count = 0;
-}
-
-static void on_holder_search_done(void *owner, enum node_ask_answer answer)
-{
-    struct node_lost *lost = owner;
-    if (answer == NODE_ASK_BY_NONE) {
-        lost->asked_count += 1;
-    } else {
-        free_file_list(lost);
-        node_arm_after(lost->node, &lost->timer, RP_LOST_PAUSE_NS);
-    }
-    node_kick(lost->node);
+    lost->may_peer_have_any = false;
 }
 
 static void on_timer(void *context)
@@ -104,9 +95,34 @@ static void report_lost_file(struct node_lost *lost, const struct rp_file_entry 
     }
 }
 
+/* Room that is reserved for a lost file keeps the node from fetching any other. So the round goes on past such files,
+ * and the lost one is given up alone. */
+static void on_holder_search_done(void *owner, enum node_ask_answer answer)
+{
+    struct node_lost *lost = owner;
+    struct rp_node *node = lost->node;
+    const struct rp_file_entry *entry = lost->files[lost->asked_count];
+    bool is_lost = answer == NODE_ASK_BY_NONE;
+    if (is_lost && lost->file_count > 1 && rp_manifest_file(node->manifest, entry->path) == entry &&
+        rp_readiness_release_room(node->readiness, entry->path)) {
+        if (rp_readiness_has_caught_up(node->readiness)) {
+            report_lost_file(lost, entry);
+        }
+        free_file_list(lost);
+        node_pull_hope(node);
+    } else if (is_lost || rp_readiness_is_room_reserved(node->readiness, entry->path)) {
+        lost->may_peer_have_any |= !is_lost;
+        lost->asked_count += 1;
+    } else {
+        free_file_list(lost);
+        node_arm_after(node, &lost->timer, RP_LOST_PAUSE_NS);
+    }
+    node_kick(node);
+}
+
 static void declare_files_lost(struct node_lost *lost)
 {
-    if (is_failed_list_unchanged(lost)) {
+    if (!lost->may_peer_have_any && is_failed_list_unchanged(lost)) {
         for (size_t row = 0; row < lost->file_count; row += 1) {
             report_lost_file(lost, lost->files[row]);
         }
