@@ -41,6 +41,9 @@
  * 19 A member gives no vote until its own log says that it has one, and till then believes in its last leader for ever.
  *    If the leader steps down before the member has heard of its vote, and a majority needs it, nobody is ever elected.
  *    So every member answers a candidate as a voter would: the candidate's log says whose votes count.
+ * 20 A leader that takes the vote from the only other voter may crash before it has stored that entry. It then needs the
+ *    vote of that member, which has the longer log and does not stand itself. So a member does not compare logs with
+ *    its only voter: an entry that this voter lacks is not committed (its test: regressions/last_voter_lacks_a_demotion).
  *
  * Besides, completed requests are called back by the library's own io alone, and proposals are refused unless the io
  * reports its free space; rp_guards_call_back and rp_guards_init do the same for any other io. */
@@ -91,7 +94,7 @@ static int begin_new_term(struct raft *raft)
     return status;
 }
 
-static bool is_only_voter(const struct raft *raft)
+static bool is_only_voter(const struct raft *raft, raft_id id)
 {
     const struct raft_configuration *members = &raft->configuration;
     raft_id voter = 0;
@@ -102,7 +105,7 @@ static bool is_only_voter(const struct raft *raft)
             voter_count += 1;
         }
     }
-    return voter_count == 1 && voter == raft->id;
+    return voter_count == 1 && voter == id;
 }
 
 int rp_guards_started(const struct rp_guards *guards)
@@ -117,7 +120,8 @@ void rp_guards_tick(const struct rp_guards *guards)
 {
     struct raft *raft = guards->raft;
     const bool will_lead = raft->state == RAFT_FOLLOWER &&
-                           raft->io->time(raft->io) >= raft_timeout(raft) && is_only_voter(raft);
+                           raft->io->time(raft->io) >= raft_timeout(raft) &&
+                           is_only_voter(raft, raft->id);
     if (!will_lead || begin_new_term(raft) == 0) {
         guards->tick(raft->io);
     }
@@ -376,6 +380,13 @@ static void receive_vote_request(struct rp_guards *guards, struct raft_message *
     }
     if (raft->io->time(raft->io) - guards->leader_heard_at >= raft->election_timeout) {
         message->request_vote.disrupt_leader = true;
+    }
+    struct raft_request_vote *request = &message->request_vote;
+    if (is_only_voter(raft, message->server_id) && raft->configuration_uncommitted_index != 0 &&
+        request->last_log_index >= raft->commit_index &&
+        request->last_log_index >= raft->configuration_committed_index) {
+        request->last_log_index = raft_last_index(raft);
+        request->last_log_term = rp_guards_term_of(raft, request->last_log_index);
     }
     const int role = seat->role;
     seat->role = RAFT_VOTER;
