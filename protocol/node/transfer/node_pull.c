@@ -265,6 +265,13 @@ static bool keep_partial(struct node_worker *worker, const struct rp_file_entry 
     return is_kept;
 }
 
+/* The partial download of a file that may be lost must not hold a place that another one needs. */
+static bool blocks_place(const struct node_worker *worker)
+{
+    return worker->node->pulls->was_place_refused && worker->was_denied &&
+           !worker->progress.has_moved;
+}
+
 /* behaviour.md 12.1: a peer that lacks a merged file may have its sources. */
 static void pull_sources(struct rp_node *node, struct rp_view merged)
 {
@@ -293,7 +300,8 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
 {
     const struct rp_file_entry *entry = action->entry;
     bool has_moved = worker != NULL && worker->progress.has_moved;
-    if (worker != NULL && keep_partial(worker, entry, action->outcome == RP_PULL_FAILED) &&
+    if (worker != NULL &&
+        keep_partial(worker, entry, action->outcome == RP_PULL_FAILED && !blocks_place(worker)) &&
         has_moved) {
         node_pull_hope(node);
     }
