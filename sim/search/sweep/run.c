@@ -79,9 +79,9 @@ static const char *reason_of(const struct sweep_run *run)
 /* Returns the argument "fault_at=..." of the run, or "". The runs of --each-step differ only in that. */
 static const char *fault_at_of(const struct sweep_run *run)
 {
-    const json_t *arguments = json_object_get(run->result, "arguments");
-    for (size_t index = 0; index < json_array_size(arguments); index += 1) {
-        const char *word = json_string_value(json_array_get(arguments, index));
+    const json_t *options = json_object_get(json_object_get(run->result, "arguments"), "options");
+    for (size_t index = 0; index < json_array_size(options); index += 1) {
+        const char *word = json_string_value(json_array_get(json_array_get(options, index), 1));
         if (word != NULL && strncmp(word, "fault_at=", strlen("fault_at=")) == 0) {
             return word;
         }
@@ -98,7 +98,7 @@ void sweep_reason_add(struct sweep_reason *reason, const struct sweep_run *run)
         size_t length = strcspn(text, "\n");
         const char *fault = fault_at_of(run);
         reason->rank = rank;
-        (void)snprintf(reason->text, sizeof reason->text, "%.*s (%.200s, seed %" PRIu64 "%s%.200s)",
+        (void)snprintf(reason->text, sizeof reason->text, "%.*s (%.200s, seed %" PRIu64 "%s%.120s)",
                        (int)(length < 1024 ? length : 1024), text, run->scenario, run->seed,
                        fault[0] == '\0' ? "" : ", ", fault);
     }
