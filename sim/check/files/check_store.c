@@ -141,8 +141,11 @@ static bool is_about_other_version(struct check_pod *pod, const struct rp_observ
 static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_damage *damage = check_store_damage(pod, seen->path);
-    if (damage == NULL || may_have_failed(pod, seen) || is_note_being_removed(pod) ||
-        (!damage->is_put && is_about_other_version(pod, seen))) {
+    if (damage == NULL || may_have_failed(pod, seen) || is_note_being_removed(pod)) {
+        return;
+    }
+    if (!damage->is_put && is_about_other_version(pod, seen)) {
+        damage->is_by_crash = false; /* the node has noticed that it lacks the file */
         return;
     }
     if (is_from_memory(pod, seen)) {
