@@ -122,7 +122,7 @@ static bool may_have_failed(const struct check_pod *pod, const struct rp_observa
            (faults.stat_error != 0 || faults.read_error != 0);
 }
 
-/* Returns true if the node only compared sizes and has another version on its disk, whose damage it cannot see that way. */
+/* Returns true if the node only compared sizes and has a damaged copy of another version, which it cannot tell that way. */
 static bool is_about_other_version(struct check_pod *pod, const struct rp_observation *seen)
 {
     if (seen->kind != RP_SEE_ABSENT || seen->value2 != 0 ||
@@ -133,7 +133,8 @@ static bool is_about_other_version(struct check_pod *pod, const struct rp_observ
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     return content != NULL && version != NULL && version->is_known &&
            content->length_bytes != version->length_bytes &&
-           !sim_content_is(content, version->key, content->length_bytes);
+           !sim_content_is(content, version->key, content->length_bytes) &&
+           CHECK_SHOWN(pod, seen->path, content) == NULL;
 }
 
 /* The node looked. What was damaged while it looked, it may have missed. After a life that never was ready it may
