@@ -4,6 +4,7 @@
 
 /* A time-out loses the coarse piece that is under way, so a piece lasts only this fraction of the shortest time-out. */
 #define PIECES_PER_TIMEOUT    32
+#define CALLS_PER_TIMEOUT     8 /* the same for a local read, which only has to end in time */
 #define PIECE_DURATION_MAX_NS (2 * RP_NS_PER_S)
 #define SLOW_FINE_COUNT       ((UINT64_C(64) << 30) / SIM_FINE_BYTES)
 
@@ -29,6 +30,9 @@ static bool complete_route(struct sim_pod *pod, rp_conn destination, struct sim_
         return false;
     }
     if (destination == 0) {
+        /* The fetch timeout also bounds each disk call with which a node verifies a file. */
+        rp_time_ns call_ns = pod->config.replication_fetch_timeout_ns / CALLS_PER_TIMEOUT;
+        piece->duration_max_ns = call_ns < PIECE_DURATION_MAX_NS ? call_ns : PIECE_DURATION_MAX_NS;
         return true;
     }
     struct sim_pod *receiver =
