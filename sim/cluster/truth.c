@@ -577,6 +577,9 @@ static void on_deleted(struct sim_truth *truth, const struct rp_observation *see
     if (!record->file.is_registered) {
         /* The output of a merge has waited, and either was given up or is unknown to a new history. */
         const struct sim_version *output = version_of(truth, seen->path, seen->sha256);
+        if (output != record->file.version) {
+            record->file.delete_ns = sim_world_true_now(truth->world);
+        }
         if (record->file.version == NULL && output != NULL && output->was_undone) {
             record->file.departure = SIM_UNDONE;
         }
