@@ -263,7 +263,10 @@ static void apply_heartbeat_ack(struct node_handover *handover, const struct rp_
             file->verifier = 0;
         }
     }
-    if (verified > 0 && verified >= handover->question.verify_count) {
+    /* After a full question, more files may wait for the places that this answer frees. */
+    size_t named_count = handover->question.verify_count;
+    if (verified > 0 &&
+        (verified >= named_count || named_count == handover->node->traits->limits.handover_files)) {
         handover->pause_ns = PAUSE_FIRST_NS;
     }
 }
