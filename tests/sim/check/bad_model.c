@@ -48,18 +48,6 @@ static void log_and_apply_command(struct sim_world *world, int pod, struct comma
     log_one_apply_another(world, pod, command, command);
 }
 
-/* The reader restores the manifest of the writer. */
-static void restore_writer_snapshot(struct sim_world *world)
-{
-    struct rp_manifest *manifest = world->pods[READER].node.manifest;
-    struct rp_block *block = NULL;
-    ck_assert_int_eq(rp_manifest_snapshot(world->pods[WRITER].node.manifest, &block), 0);
-    ck_assert_int_eq(
-        rp_manifest_restore(manifest, rp_view_make(block->bytes, block->length_bytes), 0), 0);
-    rp_block_release(block);
-    fake_see_value(world, READER, RP_SEE_RESTORED, rp_manifest_applied_index(manifest), 0);
-}
-
 /* ---- Commands --------------------------------------------------------------------------------- */
 
 static void invalid_command_accepted(struct sim_world *world)
@@ -142,14 +130,14 @@ static void snapshot_callback_missing(struct sim_world *world)
     log_and_apply_command(world, WRITER, DELETE_A);
     log_and_apply_command(world, WRITER, REGISTER_B);
     world->extra_callbacks = -1;
-    restore_writer_snapshot(world);
+    story_restore_writer_snapshot(world);
 }
 
 static void snapshot_callback_duplicated(struct sim_world *world)
 {
     log_and_apply_command(world, WRITER, REGISTER_A);
     world->extra_callbacks = 1;
-    restore_writer_snapshot(world);
+    story_restore_writer_snapshot(world);
 }
 
 /* The writer's manifest is rebuilt without notifying the checkers. It has the same files but a
@@ -165,7 +153,7 @@ static void snapshot_omits_deletion_history(struct sim_world *world)
                                        encode_command(&command, DELETE_A)),
                      0);
     rp_buffer_clear(&command);
-    restore_writer_snapshot(world);
+    story_restore_writer_snapshot(world);
 }
 
 const struct bad_story bad_of_model[] = {

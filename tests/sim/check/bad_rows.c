@@ -35,6 +35,33 @@ static void output_and_source_both_visible(struct sim_world *world)
     story_pull(world, READER, output);
 }
 
+/* No file or entry changes after the node becomes ready, so only the scan of all its files can find the rows. */
+static void ready_with_output_and_source(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_publish(world, WRITER, output);
+    fake_commit(world, output);
+    story_pull(world, READER, output);
+    ck_assert_uint_eq(world->seen_count, 0);
+    story_become_ready(world, READER);
+}
+
+/* The scenario adds the output and the snapshot changes no entry, so only the scan can find the rows. */
+static void snapshot_shows_output_and_source(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    story_pull(world, READER, file);
+    story_become_ready(world, READER);
+    const struct fake_file *output = fake_made_from(world, "db/cpu/merged", file);
+    fake_publish(world, WRITER, output);
+    fake_commit(world, output);
+    fake_put(world, READER, output);
+    ck_assert_uint_eq(world->seen_count, 0);
+    story_restore_writer_snapshot(world);
+}
+
 /* ---- What a merge replaces --------------------------------------------------------------------- */
 
 static void merged_an_older_version(struct sim_world *world)
@@ -187,6 +214,8 @@ const struct bad_story bad_of_rows[] = {
     {"complete with a missing file", SIM_PROP_QUERY_COMPLETE, query_complete_despite_missing},
     {"source gone before the merged file came", SIM_PROP_ROWS_STAY, source_removed_before_output},
     {"merged file beside its source", SIM_PROP_ROWS_STAY, output_and_source_both_visible},
+    {"ready with duplicate rows", SIM_PROP_ROWS_STAY, ready_with_output_and_source},
+    {"duplicate rows after a snapshot", SIM_PROP_ROWS_STAY, snapshot_shows_output_and_source},
     {"merged an older version", SIM_PROP_MERGE_IS_CURRENT, merged_an_older_version},
     {"rewrote an older version", SIM_PROP_MERGE_IS_CURRENT, rewrote_an_older_version},
     {"deleted rows back under a reused name", SIM_PROP_ROWS_STAY,

@@ -404,3 +404,14 @@ void story_stage_one(struct sim_world *world, int number)
                                         .sha256 = rp_view_text("00")};
     stage(world, number, &version, 0);
 }
+
+void story_restore_writer_snapshot(struct sim_world *world)
+{
+    struct rp_manifest *manifest = world->pods[READER].node.manifest;
+    struct rp_block *block = NULL;
+    ck_assert_int_eq(rp_manifest_snapshot(world->pods[WRITER].node.manifest, &block), 0);
+    ck_assert_int_eq(
+        rp_manifest_restore(manifest, rp_view_make(block->bytes, block->length_bytes), 0), 0);
+    rp_block_release(block);
+    fake_see_value(world, READER, RP_SEE_RESTORED, rp_manifest_applied_index(manifest), 0);
+}

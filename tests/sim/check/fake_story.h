@@ -79,6 +79,8 @@ void story_stop(struct sim_world *world, int number, rp_time_ns duration_ns);
 void story_end_stop(struct sim_world *world, int number, rp_time_ns duration_ns);
 void story_crash(struct sim_world *world, int number);
 void story_stop_all(struct sim_world *world);
+/* Restores a snapshot of the writer's manifest on reader-1. */
+void story_restore_writer_snapshot(struct sim_world *world);
 /* The checkers see a staging object for the file grow, from nothing to these bytes. */
 void story_staged(struct sim_world *world, int pod, const struct fake_file *file, sim_body_key key,
                   uint64_t length_bytes);
