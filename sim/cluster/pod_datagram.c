@@ -158,6 +158,10 @@ void sim_pod_receive_message(void *context, const struct sim_net_arrival *arriva
 
 /* ---- Attackers --------------------------------------------------------------------------------- */
 
+/* A message to a stopped node is sealed with this session. With 0, a recording of it would be valid for every later
+ * process (struct sim_raft_envelope), which the real transport does not allow. */
+#define SESSION_OF_NO_PROCESS UINT32_MAX
+
 /* Never 0. */
 static uint64_t hash_of(struct rp_view bytes)
 {
@@ -181,8 +185,8 @@ void sim_pod_raft_bytes(const struct sim_pod *sender, struct rp_chunk chunk, uin
                         struct rp_buffer *bytes_out)
 {
     const struct message_block *holder = holder_of(chunk);
-    sim_raft_message_encode(holder->message, session, rp_view_text(sender->config.shared_secret),
-                            bytes_out);
+    sim_raft_message_encode(holder->message, session == 0 ? SESSION_OF_NO_PROCESS : session,
+                            rp_view_text(sender->config.shared_secret), bytes_out);
     if (holder->bytes_hash != 0) {
         memcpy(bytes_out->bytes + bytes_out->length_bytes - RP_SHA256_HEX, holder->mac,
                RP_SHA256_HEX);
