@@ -84,6 +84,15 @@ static bool is_note_being_removed(const struct check_pod *pod)
            sim_store_content(sim_pod_store(pod->pod), rp_view_text(RP_PROGRESS_NAME)) != NULL;
 }
 
+/* Returns true if the node has found a copy wrong while its disk may refuse to remove the note. */
+static bool may_note_outlive(const struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct sim_store *store = sim_pod_store(pod->pod);
+    return seen->kind == RP_SEE_ABSENT && seen->value2 != 0 &&
+           sim_store_faults(store).write_error != 0 &&
+           sim_store_content(store, rp_view_text(RP_PROGRESS_NAME)) != NULL;
+}
+
 /* What was damaged before a life is judged by its catch-up, so it is exempt no longer. An instant is
  * no measure: a disk may be lost in the one in which the node starts. Records that others ask for
  * stay. */
@@ -145,7 +154,7 @@ static void on_judged(struct check_pod *pod, const struct rp_observation *seen)
     if (damage == NULL || may_have_failed(pod, seen) || is_note_being_removed(pod)) {
         return;
     }
-    if (!damage->is_put && is_about_other_version(pod, seen)) {
+    if (may_note_outlive(pod, seen) || (!damage->is_put && is_about_other_version(pod, seen))) {
         damage->is_by_crash = false; /* the node has noticed that it lacks the file */
         return;
     }
