@@ -187,6 +187,20 @@ static bool is_displaced(struct check_pod *pod, const struct check_pod *other)
            (record == NULL || !rp_view_equal(record->address, sim_pod_address(other->pod)));
 }
 
+/* Returns true if the pod's disk has the bytes of the entry. A version that no flush made, such as a damaged file that
+ * recovery has registered, is known only by its hash. */
+static bool has_exact_bytes(struct check_pod *pod, const struct rp_file_entry *entry)
+{
+    const struct sim_version *version = CHECK_VERSION(pod, entry->path, entry->sha256);
+    const struct sim_content *content = check_stored(pod, entry->path);
+    if (content == NULL || (version != NULL && version->is_known)) {
+        return check_store_holds(pod, entry->path, entry->sha256);
+    }
+    char sha256[RP_SHA256_HEX];
+    sim_content_sha256(content, sha256);
+    return rp_view_equal(rp_view_make(sha256, sizeof sha256), entry->sha256);
+}
+
 bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_entry *entry)
 {
     for (struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
@@ -195,7 +209,7 @@ bool check_manifest_is_to_be_had(struct check_pod *pod, const struct rp_file_ent
         if (other != pod && is_awaited && !sim_pod_is_gone(other->pod) &&
             !sim_pod_is_hostile(other->pod) && sim_world_can_talk(pod->pod, other->pod) &&
             !sim_world_is_cut(pod->checks->world, pod->pod, other->pod) &&
-            check_store_holds(other, entry->path, entry->sha256) && !is_displaced(pod, other)) {
+            has_exact_bytes(other, entry) && !is_displaced(pod, other)) {
             return true;
         }
     }

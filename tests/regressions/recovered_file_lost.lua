@@ -1,0 +1,24 @@
+-- Recovery registers a damaged flush under a hash that no flush had. Then every copy of that version is damaged.
+return {
+  name = "recovered-file-lost",
+  about = "A node may become ready without a recovered file of which its peers have only other bytes.",
+  cluster = { writers = 1, readers = 2 },
+  closing = "short",
+  run = function(c)
+    local writer, reader = c:node("writer-1"), c:node("reader-1")
+    c.net:isolate("writer-1", { for_ = 1 })
+    local path = writer:flush{ bytes = 1000 }[1]
+    writer:kill()
+    writer:corrupt(path)
+    c:sleep(5)
+    writer:start()
+    c:sleep(10)
+    for _, name in ipairs{ "writer-1", "reader-1", "reader-2" } do
+      c:node(name):corrupt(path, { kind = "zero" })
+    end
+    reader:kill()
+    reader:replace{ identity = "stable", volume = "lost" }
+    c:sleep(20)
+    c:check(reader:ready(), "the reader waits for a file that no node has")
+  end,
+}
