@@ -299,6 +299,9 @@ static bool may_be_missing(struct rp_node *node, const struct rp_file_entry *ent
         return false;
     }
     bool is_here = is_known_here(node, entry);
+    if (is_here) {
+        node_partial_forget(node, entry); /* No pull will resume it. */
+    }
     if (is_here && rp_readiness_present(node->readiness, entry->path)) {
         node_see_entry(node, RP_SEE_OWED_FOUND, entry, 0, 0, 0);
     }

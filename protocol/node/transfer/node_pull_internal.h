@@ -179,8 +179,6 @@ void node_partial_leave(struct node_worker *worker);
 void node_partial_make_room(struct rp_node *node, uint64_t needed_bytes);
 /* Reports the end of a removal that counts in node->freeing_count. */
 void node_partial_freed(struct rp_node *node);
-/* This version is here, however it came. */
-void node_partial_forget(struct rp_node *node, const struct rp_file_entry *entry);
 /* Drops versions that the manifest has lost. Not from within apply. */
 void node_partial_tidy(struct rp_node *node);
 void node_partial_drop_all(struct rp_node *node);
