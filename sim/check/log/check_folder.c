@@ -53,13 +53,28 @@ bool check_folder_takes_foreign(struct check_pod *pod, const struct rp_observati
     }
 }
 
+/* Returns true if the leader's manifest has the pod as the member with their common raft id, and not the other pod. An
+ * earlier process has then taken the other's place (behaviour.md 17.3), so the other one is the duplicate. */
+static bool has_displaced(struct check_pod *pod, const struct sim_pod *other)
+{
+    struct sim_pod *leader = sim_world_leader(pod->checks->world);
+    struct sim_pod_log log;
+    if (leader == NULL || !sim_pod_log(pod->pod, &log)) {
+        return false;
+    }
+    const struct rp_node_record *record =
+        rp_manifest_node_by_raft_id(rp_node_manifest(sim_pod_node(leader)), log.raft_id);
+    return record != NULL && rp_view_equal(record->address, sim_pod_address(pod->pod)) &&
+           !rp_view_equal(record->address, sim_pod_address(other));
+}
+
 static void on_started(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct copied_volume_state *copied = pod->process_state[CHECK_FOLDER];
     const struct sim_pod *other = sim_pod_running_original(pod->pod);
     (void)seen;
     copied->began_foreign = sim_pod_is_foreign(pod->pod);
-    if (other != NULL) {
+    if (other != NULL && !has_displaced(pod, other)) {
         copied->original = other;
         copied->original_incarnation = sim_pod_life(other);
     }
