@@ -287,6 +287,21 @@ static void pull_sources(struct rp_node *node, struct rp_view merged)
     }
 }
 
+/* The sources of a merged file that a peer has are not pulled again, so they must not hold places that others need. */
+static void release_places_of_sources(struct rp_node *node, struct rp_view merged)
+{
+    if (!node->pulls->was_place_refused || !rp_manifest_has_replaced_any(node->manifest, merged)) {
+        return;
+    }
+    for (const struct rp_file_entry *source = NULL;
+         (source = node_file_next_stand_in(node, source)) != NULL;) {
+        if (rp_view_equal(node_file_stands_in_for(node, source->path), merged) &&
+            !is_pulled(node, source->path)) {
+            node_partial_forget(node, source);
+        }
+    }
+}
+
 /* Does the absence of this file count towards max_staleness? */
 static bool is_timed(const struct rp_node *node, struct rp_view path)
 {
@@ -333,6 +348,8 @@ static void end_pull(struct rp_node *node, struct node_worker *worker,
     }
     if (action->outcome == RP_PULL_FAILED && worker != NULL && worker->was_denied) {
         pull_sources(node, entry->path);
+    } else if (action->outcome == RP_PULL_FAILED) {
+        release_places_of_sources(node, entry->path);
     } else if (action->outcome == RP_PULL_PULLED &&
                entry == rp_manifest_replaced(node->manifest, entry->path)) {
         node_delete_take(node, entry); /* the source goes when the merged file arrives */

@@ -20,7 +20,7 @@ void node_pull_announce(struct rp_node *node, const struct rp_file_entry *entry,
 /* Hashes again a local copy that was considered intact, and pulls it if it is damaged. Returns false if there is no
  * such copy, or the release does not verify copies. */
 bool node_pull_recheck(struct rp_node *node, const struct rp_file_entry *entry);
-/* Discards the partial download of a version that is on the disk, if there is one. */
+/* Discards the partial download of a version that no pull will resume, if there is one. */
 void node_partial_forget(struct rp_node *node, const struct rp_file_entry *entry);
 /* Like node_pull_announce, but the caller updates the node's readiness. */
 enum rp_announce_result node_pull_offer(struct rp_node *node, const struct rp_file_entry *entry,
