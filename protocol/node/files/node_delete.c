@@ -116,7 +116,8 @@ struct node_delete {
     struct node_call call;
     struct rp_timer timer; /* the grace */
     const struct rp_file_entry *entry;
-    bool is_replaced; /* a newer version took the place of the copy */
+    bool is_replaced;        /* a newer version took the place of the copy */
+    uint64_t replayed_index; /* of a deletion that was taken while the node started, or 0 */
     struct node_delete *previous, *next;
     struct rp_multimap_link by_path;
     struct stand_ins *standing; /* NULL: it stands in for nothing, as far as is known */
@@ -285,13 +286,22 @@ static bool has_replayed_log(struct rp_node *node)
     return node->deletes->has_replayed;
 }
 
+/* behaviour.md 15.5: returns true if a forced cluster has undone a deletion that the node took while it started. The copy
+ * may then be of a later registration, which was undone as well. */
+static bool is_undone(const struct node_delete *deletion)
+{
+    const struct rp_node *node = deletion->node;
+    return rp_manifest_forgotten_index(node->manifest) < deletion->replayed_index &&
+           node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, deletion->entry->path);
+}
+
 static void on_grace(void *context)
 {
     struct node_delete *deletion = context;
     struct rp_node *node = deletion->node;
     struct rp_view path = deletion->entry->path;
     enum node_file_answer answer = node_file_ask(node, NODE_USE_REMOVE_DELETED, path);
-    if (deletion->is_replaced || answer == NODE_FILE_NEVER) {
+    if (deletion->is_replaced || answer == NODE_FILE_NEVER || is_undone(deletion)) {
         destroy(deletion);
         return;
     }
@@ -319,6 +329,9 @@ static void take_with_grace(struct rp_node *node, const struct rp_file_entry *en
     }
     deletion->node = node;
     deletion->entry = rp_file_entry_retain(entry);
+    if (!node->deletes->has_replayed && !rp_readiness_has_barrier(node->readiness)) {
+        deletion->replayed_index = rp_manifest_deletion(node->manifest, entry->path);
+    }
     node_call_init(&deletion->call, node, deletion);
     node_timer_init(&deletion->timer, on_grace, deletion);
     RP_LIST_ADD(node->deletes->first, deletion);
