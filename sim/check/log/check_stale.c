@@ -260,6 +260,17 @@ void check_stale_unready(struct check_pod *pod)
 
 /* ---- Rows that are removed to make room ------------------------------------------------------ */
 
+static bool reads_all_rows(struct check_pod *pod, const struct sim_version *version)
+{
+    for (size_t part = 0; version != NULL && part < version->part_count; part += 1) {
+        if (sim_pod_read_count(pod->pod, version->parts[part]) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A removal costs no rows if queries read them from another file. If a fault takes that file, stays-complete applies. */
 static void on_removed(struct check_pod *pod, struct rp_view path,
                        const struct sim_content *content)
 {
@@ -267,8 +278,12 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     if (!pod->process.has_caught_up || pod->process.is_ready) {
         return;
     }
+    const struct sim_version *version = CHECK_SHOWN(pod, path, content);
+    if (sim_pod_node(pod->pod) == NULL || reads_all_rows(pod, version)) {
+        return;
+    }
     struct removal_while_stale *removal = sim_allocate(&pod->memory.alloc, sizeof *removal);
-    removal->version = CHECK_SHOWN(pod, path, content);
+    removal->version = version;
     removal->next = staleness->removals;
     staleness->removals = removal;
 }
