@@ -577,7 +577,9 @@ static void on_deleted(struct sim_truth *truth, const struct rp_observation *see
     if (!record->file.is_registered) {
         /* The output of a merge has waited, and either was given up or is unknown to a new history. */
         const struct sim_version *output = version_of(truth, seen->path, seen->sha256);
-        if (output != record->file.version) {
+        /* Without a command, a node is restoring a snapshot, which repeats earlier deletions. */
+        bool is_new = truth->command.length_bytes != 0 || (output != NULL && output->was_undone);
+        if (is_new && output != record->file.version) {
             record->file.delete_ns = sim_world_true_now(truth->world);
         }
         if (record->file.version == NULL && output != NULL && output->was_undone) {
