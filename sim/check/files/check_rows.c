@@ -341,13 +341,20 @@ static void report_merge_violation(struct check_pod *pod, const struct sim_versi
                   text, CHECK_TEXT(path));
 }
 
-/* Returns true if the registration of one of this version's sources was rolled back (sim/cluster/history.h). */
+/* Returns true if the version's last registration was rolled back (sim/cluster/history.h), whether the version was
+ * current at that time or had been replaced or deleted. */
+static bool is_rolled_back(const struct sim_version *version)
+{
+    return version->undoing.cause != SIM_LOSS_NONE ||
+           (version->was_registered && version->was_undone && !version->was_recovered);
+}
+
 static bool has_rolled_back_source(const struct sim_version *version)
 {
-    while (version->undoing.cause == SIM_LOSS_NONE && version->source_count > 0) {
+    while (!is_rolled_back(version) && version->source_count > 0) {
         version = version->sources[0];
     }
-    return version->undoing.cause != SIM_LOSS_NONE;
+    return is_rolled_back(version);
 }
 
 /* behaviour.md 1.9: a rewrite of the node's own flush counts as a plain flush unless the manifest remembers the
