@@ -87,9 +87,16 @@ static void on_leader_changed(struct check_pod *pod, const struct rp_observation
     state->leader_ns = check_now(pod->checks);
 }
 
-/* With `needs_barrier`, only a peer counts whose process has been in contact with a leader. */
+/* Returns true if the process has been in contact with a leader and has applied the registration of the file. */
+static bool can_serve_without_leader(const struct check_pod *peer,
+                                     const struct sim_truth_file *file)
+{
+    return peer->process.has_barrier && peer->process.applied_index >= file->lsn;
+}
+
+/* With `is_leaderless`, only a peer counts that needs no leader to serve the file. */
 static bool peer_has_file(struct check_pod *pod, const struct sim_truth_file *file,
-                          bool needs_barrier)
+                          bool is_leaderless)
 {
     struct sim_world *world = pod->checks->world;
     const struct sim_truth *truth = sim_world_truth(world);
@@ -97,8 +104,9 @@ static bool peer_has_file(struct check_pod *pod, const struct sim_truth_file *fi
         struct sim_pod *other = sim_world_pod_at(world, index);
         if (other != pod->pod && sim_pod_state(other) == SIM_POD_UP &&
             sim_world_can_talk(pod->pod, other) && sim_truth_holds(truth, other, file) &&
-            (!needs_barrier ||
-             check_pod_by_number(pod->checks, sim_pod_number(other))->process.has_barrier)) {
+            (!is_leaderless ||
+             can_serve_without_leader(check_pod_by_number(pod->checks, sim_pod_number(other)),
+                                      file))) {
             return true;
         }
     }
@@ -139,7 +147,7 @@ static bool is_only_copy_overwritten(struct check_pod *pod, const struct sim_tru
 }
 
 /* Returns true if the node found its copy corrupt or outdated, and cannot replace it: no reachable peer has the file,
- * or no leader can end the barrier (behaviour.md 7.3) or admit the peer that has it. The node then keeps the copy, and counts the file as missing. */
+ * or no leader can end the barrier (behaviour.md 7.3) or admit or update the peer that has it. The node then keeps the copy, and counts the file as missing. */
 static bool is_known_damage_beyond_repair(struct check_pod *pod, const struct check_idle *idle,
                                           const struct sim_truth_file *file)
 {
