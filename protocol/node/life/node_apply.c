@@ -97,6 +97,7 @@ static void on_deleted(void *context, const struct rp_file_entry *removed, struc
     }
     node_pull_deleted(node, removed->path);
     if (is_undone(node, removed)) {
+        node_delete_doubt(node, removed); /* The copy stays, and its name may be used again. */
         node_recovery_again(node);
     } else {
         node_delete_take(node, removed);
