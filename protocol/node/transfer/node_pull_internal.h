@@ -33,10 +33,11 @@ struct node_partial;
 struct node_download {
     uint64_t kept_bytes; /* staged, and in the hash; 0: nothing */
     char peer_id[NODE_PEER_ID_MAX];
-    size_t peer_id_bytes; /* who sent them, and alone may go on */
-    bool is_promising;    /* it is only slow, and no other would be sooner: it is asked first */
-    bool has_moved;       /* in this pull: the next one may begin at once */
-    bool was_broken_off;  /* a peer has ended a body early */
+    size_t peer_id_bytes;     /* who sent them, and alone may go on */
+    bool is_promising;        /* it is only slow, and no other would be sooner: it is asked first */
+    uint64_t empty_try_count; /* consecutive tries that brought no byte */
+    bool has_moved;           /* in this pull: the next one may begin at once */
+    bool was_broken_off;      /* a peer has ended a body early */
     uint64_t rival_bytes; /* what the peer that was left before it sent in one try; 0: none was */
 };
 

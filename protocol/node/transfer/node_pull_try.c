@@ -79,6 +79,10 @@ static bool is_promising(const struct node_worker *worker)
            (size_bytes - worker->sink.size_bytes) / worker->sunk_bytes < tries_anew;
 }
 
+/* After this many tries without a byte, the next pull waits for a rescan. Immediate retries by all nodes would keep an
+ * overloaded peer too slow to serve any of them. */
+#define EMPTY_TRIES_MAX 8u
+
 static void keep_for_peer(struct node_worker *worker)
 {
     struct node_download *progress = &worker->progress;
@@ -86,7 +90,8 @@ static void keep_for_peer(struct node_worker *worker)
     progress->peer_id_bytes = worker->peer_id_bytes;
     progress->kept_bytes = worker->sink.size_bytes;
     progress->is_promising = is_promising(worker);
-    progress->has_moved = progress->has_moved || worker->has_run_out;
+    progress->empty_try_count = worker->sunk_bytes > 0 ? 0 : progress->empty_try_count + 1;
+    progress->has_moved |= worker->has_run_out && progress->empty_try_count < EMPTY_TRIES_MAX;
     if (progress->is_promising) {
         worker->verdict = RP_TRY_UNFINISHED;
     } else if (worker->has_run_out) {
