@@ -14,6 +14,8 @@ struct version_facts {
     bool is_early;
     bool is_refused;      /* its writer has dropped it as a stale rewrite or a repeated request */
     uint64_t waiting_lsn; /* of its registration as the output of a merge, or 0 */
+    /* The log index at which recovery took the version, after it was given up, for a flush of a new name; or 0. */
+    uint64_t recovered_index;
 };
 
 static struct version_facts *find_facts(struct check_pod *pod, const struct sim_version *version)
@@ -62,6 +64,10 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     struct version_facts *facts = is_early ? record_facts(pod, version) : find_facts(pod, version);
     if (facts != NULL) {
+        const struct rp_manifest *manifest = check_manifest_of(pod);
+        if (facts->is_in_doubt && manifest != NULL && check_entry(pod, seen->path) == NULL) {
+            facts->recovered_index = rp_manifest_applied_index(manifest);
+        }
         facts->is_in_doubt = facts->is_refused = false;
         facts->is_early = is_early;
     }
@@ -97,14 +103,18 @@ static bool is_flushed_over(const struct check_pod *pod, const struct sim_versio
 /* Returns true if the version's writer took the name for a new one, while another writer's version got it. */
 static bool has_lost_its_name(struct check_pod *pod, const struct sim_version *version)
 {
-    if (version->unused_until_index == 0 || version->source_count != 0) {
+    const struct version_facts *facts = find_facts(pod, version);
+    const uint64_t unused_index = facts != NULL && version->unused_until_index == 0
+                                      ? facts->recovered_index
+                                      : version->unused_until_index;
+    if (unused_index == 0 || version->source_count != 0) {
         return false;
     }
     const struct sim_version *other = NULL;
     do {
         other = sim_truth_older(CHECK_TRUTH(pod), version->path, other);
     } while (other != NULL && (other->origin_pod == version->origin_pod ||
-                               !is_registered_after(pod, other, version->unused_until_index)));
+                               !is_registered_after(pod, other, unused_index)));
     return other != NULL;
 }
 
