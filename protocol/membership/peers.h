@@ -54,7 +54,7 @@ struct rp_peer {
     uint64_t former_raft_id; /* that had the name before; 0: none was seen */
     uint64_t recorded_index;
     int64_t joined_unix_s;
-    int64_t left_unix_s;           /* its goodbye of this life, as signed; 0: none */
+    int64_t left_unix_s;           /* signed time of its leave notice, or 0 */
     uint64_t born_sequence;        /* order of first registration; never reused */
     uint64_t forward_connection;   /* earlier ones bring no command of it any more */
     uint64_t heartbeat_connection; /* the latest one that brought a heartbeat */

@@ -146,8 +146,7 @@ struct rp_fetch_request {
      * that prefix, and says so; at 0 it has not. */
     int64_t byte_offset;
     bool is_prefix_hashed;
-    bool
-        is_prefix_whole; /* the prefix is the whole file, so it is verified without asking the peer */
+    bool is_prefix_whole;        /* the whole file is staged, so no peer is asked */
     rp_time_ns fetch_timeout_ns; /* of the whole operation, from START */
 };
 

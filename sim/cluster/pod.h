@@ -155,7 +155,7 @@ struct sim_endpoint;
 struct sim_raft_message;
 /* The message that a datagram carries, borrowed; NULL: it carries none. */
 const struct sim_raft_message *sim_pod_raft_message(struct rp_chunk chunk);
-/* Its bytes as they pass in that session, signed by its sender. A datagram that an attacker made keeps its MAC. */
+/* Encodes the message for that session, signed by its sender. A datagram that an attacker made keeps its MAC. */
 void sim_pod_raft_bytes(const struct sim_pod *sender, struct rp_chunk chunk, uint64_t session,
                         struct rp_buffer *bytes_out);
 /* The checkers are told that somebody keeps them. */

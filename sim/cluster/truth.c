@@ -608,8 +608,6 @@ static void on_accepted(struct sim_truth *truth, const struct rp_observation *se
     }
 }
 
-/* Each committed command is taken over from the first node that applies it. What a snapshot brings
- * was applied before by whoever made it. */
 static void on_job_noted(struct sim_truth *truth, struct sim_pod *pod,
                          const struct rp_observation *seen)
 {
@@ -619,6 +617,8 @@ static void on_job_noted(struct sim_truth *truth, struct sim_pod *pod,
     }
 }
 
+/* Each committed command is taken over from the first node that applies it. What a snapshot brings
+ * was applied before by whoever made it. */
 void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
                        const struct rp_observation *observation)
 {

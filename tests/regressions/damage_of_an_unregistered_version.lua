@@ -1,4 +1,4 @@
--- The checker took a verdict on the registered version, which compares only sizes, for one on the damaged newer version.
+-- A check of the registered version compares only sizes, so it says nothing about the damaged newer version.
 return {
   name = "damage-of-an-unregistered-version",
   about = "Damage stays exempt while a node only looks for another version of the file.",

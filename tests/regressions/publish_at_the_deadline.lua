@@ -1,5 +1,5 @@
--- The deadline of a try cancelled the publishing of a file that had arrived just in time. If it came during the last
--- write, the next try asked for the offset at the end of the file, was refused, and began again.
+-- The fetch timeout expires while one reader publishes a file, and during the last write of another reader.
+-- Neither may fetch the file again.
 return {
   name = "publish-at-the-deadline",
   about = "A file whose last byte arrives shortly before the fetch timeout is published.",

@@ -1,5 +1,5 @@
--- A holder dropped the report of a wrong checksum if its disk failed at that moment, or if a pull of the file was queued.
--- It then kept the damaged copy until the next scrub.
+-- A holder receives the report of a wrong checksum while its disk fails, and another while a pull of the file is queued.
+-- It must repair both copies without waiting for a scrub.
 return {
   name = "report-meets-a-busy-holder",
   about = "A holder verifies a reported copy even if its disk refuses the request, or a pull of the file is queued.",

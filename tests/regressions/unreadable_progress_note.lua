@@ -1,5 +1,5 @@
--- A process that could not read the note of verified files left it on the disk. It found a listed file damaged and was
--- killed, and the next process took that file for intact.
+-- A process cannot read the note of verified files, finds a listed file damaged, and is killed. The next process must
+-- not take that file for intact.
 return {
   name = "unreadable-progress-note",
   about = "A node removes a note of verified files that it cannot read.",

@@ -11,9 +11,8 @@
 /* The state for a process. */
 struct deletions {
     struct check_marks applied; /* the paths whose deletion it has applied since their last flush */
-    struct check_marks
-        irrevocable;     /* the paths of deleted files whose removal cannot be cancelled */
-    rp_time_ns short_ns; /* when it last lacked memory while it applied the log */
+    struct check_marks irrevocable; /* the paths whose removal cannot be cancelled */
+    rp_time_ns short_ns;            /* when it last lacked memory while it applied the log */
 };
 
 static void on_queued(struct check_pod *pod, const struct rp_observation *seen)
@@ -61,7 +60,7 @@ bool check_delete_is_forgotten(struct check_pod *pod, const struct sim_truth_fil
 
 /* ---- Removals --------------------------------------------------------------------------------- */
 
-/* Also called for a published file, which no earlier removal may take. */
+/* Records whether a removal can be cancelled. Publishing the path clears the record. */
 static void on_removal_begins(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct deletions *state = pod->process_state[CHECK_DELETE];

@@ -13,8 +13,7 @@
 
 struct armed_fault {
     struct script_listener listener;
-    const char
-        *node; /* a label or the name of a Kubernetes pod, because the node may not exist yet */
+    const char *node; /* a label or a pod name, because the node may not exist yet */
     enum sim_node_fault kind;
     uint64_t count; /* counts down */
     rp_time_ns duration_ns;
