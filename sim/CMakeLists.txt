@@ -2,7 +2,7 @@
 replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig::JANSSON m)
 replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
-    FOLDERS engine lag result store consensus net cluster workload attack check check/* kubernetes nemesis run
+    FOLDERS engine lag result store consensus net cluster workload attack check check/* judge kubernetes nemesis run
         live/conform live/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
 replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim replisim_lua)
@@ -18,6 +18,7 @@ replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load search/sw
 replisim_library(replisim_search FOLDERS search search/preflight
     DEPENDS replisim_sweep replisim_lag_reports replisim_import replisim_lua)
 replisim_library(replisim_live FOLDERS live live/node live/conform/sockets live/calibrate
+        live/proxy live/driver live/fuzz live/volume live/run
     DEPENDS replisim_script replisim_process replisim_uv)
 
 # The program's own Lua modules are embedded (base/lua/host.h).

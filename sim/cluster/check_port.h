@@ -10,6 +10,7 @@
 struct sim_checks; /* all checkers of one cluster */
 struct check_pod;  /* the checkers' state for one pod */
 struct sim_pod;
+struct sim_report;
 struct rp_manifest;
 
 /* The kinds of request by a node whose effect other nodes can see. */
@@ -61,6 +62,9 @@ struct sim_check_port {
     void (*flush_offered)(struct check_pod *pod, struct rp_view path); /* by a client */
     void (*flush_refused)(struct check_pod *pod, int error); /* a client's flush has failed */
     void (*request_received)(struct check_pod *pod, struct rp_view path); /* a signed flush */
+
+    /* The process has answered a poll (report.h). This member may be NULL. */
+    void (*reported)(struct check_pod *pod, const struct sim_report *report);
 
     /* ---- Disks ---- */
     /* A file has become visible with this content. `sha256` is the hash for which it was staged. */

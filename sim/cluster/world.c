@@ -178,6 +178,11 @@ struct sim_pod *sim_world_pod_at(struct sim_world *world, size_t index)
 }
 
 /* The leader of the highest term among those that believe they lead. */
+const struct sim_live_port *sim_world_live(const struct sim_world *world)
+{
+    return world->run->live;
+}
+
 struct sim_pod *sim_world_leader(struct sim_world *world)
 {
     struct sim_pod *leader = NULL;

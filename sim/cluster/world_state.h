@@ -11,9 +11,11 @@
 #include "protocol/node/node.h"
 #include "protocol/replication/fetch_client.h"
 #include "sim/cluster/check_port.h"
+#include "sim/cluster/live_port.h"
 #include "sim/cluster/pod.h"
 #include "sim/cluster/port_watch.h"
 #include "sim/cluster/protocol_event.h"
+#include "sim/cluster/report.h"
 #include "sim/cluster/service.h"
 #include "sim/cluster/truth.h"
 #include "sim/consensus/consensus_ideal.h"
@@ -144,8 +146,10 @@ struct sim_pod {
     struct rp_entry_pool *pool;
     struct sim_consensus_raft *raft;
     struct sim_consensus_ideal *ideal;
-    struct rp_node *node;
-    struct sim_wait *waits; /* callbacks to run when the current process ends */
+    struct rp_node *node;            /* NULL in a live run */
+    struct live_process *process;    /* owned by the live port; NULL in a simulated run */
+    const struct sim_report *report; /* borrowed; NULL until the process has been asked */
+    struct sim_wait *waits;          /* callbacks to run when the current process ends */
     size_t wait_count, wait_max;
     struct sim_deferred *deferred; /* requests that wait for a frozen process */
     size_t deferred_count, deferred_max;
@@ -211,6 +215,10 @@ struct sim_run {
     struct sim_coarse_list coarse;
     struct rp_entry_pool *pool;
     const struct sim_check_port *check; /* borrowed */
+    /* These three are borrowed, and NULL in a simulated run. */
+    const struct sim_live_port *live;
+    struct live_run *live_run;
+    struct live_volumes *live_volumes;
     struct sim_paths paths;
     struct sim_lag_copies *copies;
     struct sim_staleness *staleness;

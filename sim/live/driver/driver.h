@@ -1,0 +1,49 @@
+/* Starts, signals and questions real processes, as a driver describes them (docs/live.md, "Writing a driver"). */
+#ifndef REPLISIM_SIM_LIVE_DRIVER_DRIVER_H
+#define REPLISIM_SIM_LIVE_DRIVER_DRIVER_H
+
+#include <jansson.h>
+
+#include "sim/base/builder.h"
+#include "sim/cluster/live_port.h"
+#include "sim/live/proxy/proxy.h"
+
+struct live_driver;
+struct live_process;
+
+/* Loads a bundled driver by name, or a file. Returns NULL after appending an error with file and line. */
+struct live_driver *live_driver_load(const char *name, uv_loop_t *loop,
+                                     struct sim_builder *error_out);
+void live_driver_free(struct live_driver *driver);
+/* Returns true if the driver defines this optional function, such as "delete" or "scrub". */
+bool live_driver_has(const struct live_driver *driver, const char *function);
+/* Returns the releases that the driver's program can run as, one bit for each. */
+uint32_t live_driver_releases(const struct live_driver *driver);
+/* Returns the first error that a function of the driver has raised, with file and line, or NULL. */
+const char *live_driver_error(const struct live_driver *driver);
+/* Returns the folder of the data files, relative to a node's volume. */
+const char *live_driver_files_folder(const struct live_driver *driver);
+/* Returns true if this path below that folder is a data file, and not a partial download or a note. */
+bool live_driver_is_data_file(struct live_driver *driver, const char *path);
+
+/* Starts the pod's process on the folder `volume`. Its output, clock and other private files go into `scratch`. The
+ * process is then polled (sim_pod_reported) until it ends (sim_pod_exited). Returns NULL with the reason in `note_out`. */
+struct live_process *live_process_start(struct live_driver *driver, struct sim_pod *pod,
+                                        const struct live_addresses *addresses, const char *volume,
+                                        const char *scratch, char note_out[160]);
+pid_t live_process_id(const struct live_process *process);
+void live_process_signal(struct live_process *process, enum sim_live_signal signal);
+/* Makes the process follow the pod's wall clock. Returns false with the reason if the program ignores libfaketime. */
+bool live_process_set_clock(struct live_process *process, char note_out[160]);
+/* Asks for a report and delivers it before returning. A process that does not answer in time keeps its last report. */
+void live_process_refresh(struct live_process *process);
+/* Kills the process with its descendants, waits for its end, and fails its pending calls. */
+void live_process_free(struct live_process *process);
+
+/* Calls a function of the driver with the node and `arguments`, whose reference is taken. Strings may hold any bytes.
+ * `done` is called once, from the loop, with a borrowed result, or with NULL and the reason of the failure. */
+void live_process_call(struct live_process *process, const char *function, json_t *arguments,
+                       void (*done)(void *context, json_t *result, const char *error),
+                       void *context);
+
+#endif

@@ -1,0 +1,22 @@
+/* Keeps the volumes of a live run as real folders, mirrors them in the pods' simulated disks, and gives files to the
+ * processes. */
+#ifndef REPLISIM_SIM_LIVE_VOLUME_VOLUME_H
+#define REPLISIM_SIM_LIVE_VOLUME_VOLUME_H
+
+#include "sim/live/driver/driver.h"
+
+struct live_volumes;
+
+/* Volumes are created below `folder`, which the caller removes in the end. */
+struct live_volumes *live_volumes_new(uv_loop_t *loop, struct sim_world *world,
+                                      struct live_driver *driver, const char *folder);
+/* The caller runs the loop afterwards, until its handles are closed. */
+void live_volumes_free(struct live_volumes *volumes);
+/* Returns the folder of the pod's volume, and creates it if necessary. */
+const char *live_volume_folder(struct live_volumes *volumes, struct sim_pod *pod);
+/* Brings the mirror of the pod's volume up to date. */
+void live_volume_refresh(struct live_volumes *volumes, struct sim_pod *pod);
+
+extern const struct sim_live_volume_port live_volume_port;
+
+#endif
