@@ -40,6 +40,13 @@ void live_process_refresh(struct live_process *process);
 /* Kills the process with its descendants, waits for its end, and fails its pending calls. */
 void live_process_free(struct live_process *process);
 
+/* The reason of a failed call begins with one of these, or the node has refused the request for another reason. */
+#define LIVE_RETRY_LATER "retry later"
+#define LIVE_NO_SPACE    "no space"
+#define LIVE_NOT_FOUND   "not found"
+#define LIVE_REPEATED    "repeated"
+#define LIVE_NO_ANSWER   "no answer" /* the request may have taken effect */
+
 /* Calls a function of the driver with the node and `arguments`, whose reference is taken. Strings may hold any bytes.
  * `done` is called once, from the loop, with a borrowed result, or with NULL and the reason of the failure. */
 void live_process_call(struct live_process *process, const char *function, json_t *arguments,
