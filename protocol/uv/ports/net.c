@@ -365,6 +365,11 @@ static size_t port_unsent_bytes(void *state, rp_conn handle)
     return conn == NULL ? 0 : net_stream_unsent_bytes(conn);
 }
 
+void real_net_set_tls_host(struct real_net *net, const char *host)
+{
+    net->tls_host = host;
+}
+
 struct rp_net_port real_net_port(struct real_net *net)
 {
     struct rp_net_port port = {net,        port_listen, port_listen_stop,

@@ -46,6 +46,8 @@ RP_MUST_USE int real_net_new(const struct rp_alloc *alloc, uv_loop_t *loop,
                              const struct real_net_spec *spec, struct real_net **net_out);
 /* Sets the handlers for connection events, which are copied. Call this before the port is used. */
 void real_net_set_event_handlers(struct real_net *net, const struct rp_net_events *events);
+/* Requires the certificates of dialled peers to be for `host`, which is borrowed, instead of for the dialled host. */
+void real_net_set_tls_host(struct real_net *net, const char *host);
 /* The port is valid until the loop runs again after real_net_close. */
 struct rp_net_port real_net_port(struct real_net *net);
 /* Returns the TCP port of the listening socket, or 0 if there is none. */

@@ -57,6 +57,7 @@ struct real_net {
     const struct rp_alloc *alloc;
     uv_loop_t *loop;
     const struct real_tls_context *tls;
+    const char *tls_host; /* borrowed; NULL selects the dialled host */
     struct rp_log_port log;
     struct rp_net_events events;
     struct real_address address;

@@ -437,7 +437,8 @@ void net_stream_begin(struct net_conn *conn)
     if (net->tls == NULL) {
         report_conn_open(conn);
     } else if (conn->dial != NULL) {
-        if (real_tls_new(net->tls, net_dial_host(conn->dial), &conn->tls) != 0) {
+        const char *host = net->tls_host != NULL ? net->tls_host : net_dial_host(conn->dial);
+        if (real_tls_new(net->tls, host, &conn->tls) != 0) {
             net_stream_fail(conn, RP_ERR_RESET);
         } else {
             advance_tls_handshake(conn);

@@ -49,7 +49,8 @@ static int report_tls_file_error(const char *what, const char *file, char note_o
     return RP_ERR_INVALID;
 }
 
-static int load_certificates(SSL_CTX *ssl, const struct real_tls_files *files, char note_out[160])
+static int load_own_certificate(SSL_CTX *ssl, const struct real_tls_files *files,
+                                char note_out[160])
 {
     SSL_CTX_set_default_passwd_cb(ssl, no_passphrase);
     if (SSL_CTX_use_certificate_chain_file(ssl, files->cert_file) != 1) {
@@ -63,6 +64,14 @@ static int load_certificates(SSL_CTX *ssl, const struct real_tls_files *files, c
         ERR_clear_error();
         (void)snprintf(note_out, 160, "tls_key_file %.100s: the key does not match the certificate",
                        files->key_file);
+        return RP_ERR_INVALID;
+    }
+    return 0;
+}
+
+static int load_certificates(SSL_CTX *ssl, const struct real_tls_files *files, char note_out[160])
+{
+    if (files->cert_file != NULL && load_own_certificate(ssl, files, note_out) != 0) {
         return RP_ERR_INVALID;
     }
     if (files->ca_file[0] == 0) {

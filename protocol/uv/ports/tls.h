@@ -12,8 +12,9 @@ struct real_tls_context; /* a node's certificates and verification settings */
 struct real_tls;         /* one connection */
 
 struct real_tls_files {
-    const char *cert_file, *key_file; /* PEM; the certificate may be followed by its chain */
-    const char *ca_file;              /* PEM; "" selects the system's roots */
+    /* PEM; the certificate may be followed by its chain. A client that has no certificate gives NULL for both. */
+    const char *cert_file, *key_file;
+    const char *ca_file; /* PEM; "" selects the system's roots */
 };
 
 /* Reads the files. Errors: RP_ERR_NOMEM, RP_ERR_INVALID (`note_out` names the file and the reason). */

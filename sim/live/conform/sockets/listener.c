@@ -31,7 +31,7 @@ struct cluster_member {
 };
 
 struct listener_run {
-    const struct conform_socket_options *options;
+    const struct conform_listen_options *options;
     struct cluster_member members[1 + VOTER_COUNT_MAX]; /* the first is the node under test */
     size_t member_count;
     uv_loop_t loop;
@@ -40,6 +40,8 @@ struct listener_run {
     struct real_net *net;
     struct rp_hasher *hasher;
     struct conform_listener *listener;
+    void (*on_result)(void *context, size_t index, const struct conform_result *result);
+    void *context;
     bool is_interrupted, is_over;
     int error;
 };
@@ -64,6 +66,11 @@ static int add_member(struct listener_run *run, const struct conform_spec *spec,
         run->options->on_message("--voters \"%s\": %s", member->address, note);
         return RP_ERR_IO;
     }
+    member->peer.tls = run->options->peer->tls;
+    if (run->member_count == 1) {
+        /* The certificate is for the host that the user named, not for its numeric address. */
+        memcpy(member->peer.host, run->options->peer->host, sizeof member->peer.host);
+    }
     member->port = conform_peer_io_interface(&member->peer);
     member->spec = *spec;
     member->spec.port = &member->port;
@@ -71,13 +78,13 @@ static int add_member(struct listener_run *run, const struct conform_spec *spec,
     return conform_query_node_id(member->session, member->node_id);
 }
 
-static bool is_voters_option_none(const struct conform_socket_options *options)
+static bool is_voters_option_none(const struct conform_listen_options *options)
 {
     return options->voters != NULL && strcmp(options->voters, "none") == 0;
 }
 
 static int add_members(struct listener_run *run, const struct conform_spec *spec,
-                       const struct conform_socket_options *options)
+                       const struct conform_listen_options *options)
 {
     int error = add_member(run, spec, rp_view_text(options->peer_address), options->is_own);
     const char *rest = is_voters_option_none(options) ? NULL : options->voters;
@@ -137,7 +144,7 @@ static bool keeps_quorum_after_join(const struct listener_run *run)
 /* Checks that joining cannot cost the cluster its quorum. The user must name the voters with --voters, because only a
  * node that has already joined can list the members. Errors: RP_ERR_NOMEM, or RP_ERR_IO after printing an error. */
 static int check_join_is_safe(struct listener_run *run,
-                              const struct conform_socket_options *options)
+                              const struct conform_listen_options *options)
 {
     enum conform_vote vote = CONFORM_VOTE_UNKNOWN;
     int error = conform_query_voter_status(run->members[0].session, &vote);
@@ -179,7 +186,7 @@ static void send_leave_notices(const struct listener_run *run)
 static void on_check_result(void *context, size_t index, const struct conform_result *result)
 {
     const struct listener_run *run = context;
-    run->options->on_result(run->options->context, index, result);
+    run->on_result(run->context, index, result);
 }
 
 static void on_done(void *context, int error)
@@ -263,7 +270,7 @@ static int run_listener_until_done(struct listener_run *run, const struct confor
 
 static int listen_and_check(struct listener_run *run, const struct conform_spec *spec)
 {
-    const struct conform_socket_options *options = run->options;
+    const struct conform_listen_options *options = run->options;
     struct conform_listen_spec listen_spec = {
         .net = real_net_port(run->net),
         .clock = real_clock_port(run->clock),
@@ -298,6 +305,7 @@ static int run_loop(struct listener_run *run, const struct conform_spec *spec)
 {
     const struct rp_alloc *alloc = sim_libc_alloc();
     const struct real_net_spec net = {.listen_address = rp_view_text(run->options->own_address),
+                                      .tls = run->options->peer->tls,
                                       .log = {run, on_log}};
     (void)signal(SIGPIPE, SIG_IGN);
     if (uv_loop_init(&run->loop) != 0) {
@@ -307,6 +315,7 @@ static int run_loop(struct listener_run *run, const struct conform_spec *spec)
     sim_must_succeed(real_clock_new(alloc, &run->loop, &run->clock));
     int error = real_net_new(alloc, &run->loop, &net, &run->net);
     if (error == 0) {
+        real_net_set_tls_host(run->net, run->options->peer->host);
         error = listen_and_check(run, spec);
         real_net_close(run->net);
     }
@@ -318,9 +327,12 @@ static int run_loop(struct listener_run *run, const struct conform_spec *spec)
 }
 
 int conform_listen_on_socket(const struct conform_spec *spec,
-                             const struct conform_socket_options *options)
+                             const struct conform_listen_options *options,
+                             void (*on_result)(void *context, size_t index,
+                                               const struct conform_result *result),
+                             void *context)
 {
-    struct listener_run run = {.options = options};
+    struct listener_run run = {.options = options, .on_result = on_result, .context = context};
     int error = add_members(&run, spec, options);
     if (error == 0) {
         error = run_loop(&run, spec);

@@ -5,17 +5,15 @@
 #ifndef REPLISIM_SIM_LIVE_CONFORM_SOCKETS_LISTENER_H
 #define REPLISIM_SIM_LIVE_CONFORM_SOCKETS_LISTENER_H
 
-#include "sim/live/conform/conform.h"
+#include "sim/live/conform/sockets/peer.h"
 
-struct conform_socket_options {
+struct conform_listen_options {
     const char *own_address; /* where the suite listens and the node dials it; port 0 selects any */
-    const char *peer_address; /* the numeric address of the node */
-    const char *peer_name;    /* the address as the user gave it */
-    const char *voters;       /* the value of --voters; NULL if not given */
-    bool is_own;              /* the user owns the nodes, so non-loopback addresses are allowed */
-    /* Receives the result of each conformance check, in catalogue order. */
-    void (*on_result)(void *context, size_t index, const struct conform_result *result);
-    void *context;
+    const struct conform_peer *peer; /* the node, with the TLS settings for both directions */
+    const char *peer_address;        /* the numeric address of the node */
+    const char *peer_name;           /* the address as the user gave it */
+    const char *voters;              /* the value of --voters; NULL if not given */
+    bool is_own; /* the user owns the nodes, so non-loopback addresses are allowed */
     /* Prints errors and notices as they occur, because leaving the cluster may delay the return by seconds. */
     bool (*on_message)(const char *format, ...) __attribute__((format(printf, 1, 2)));
 };
@@ -23,6 +21,9 @@ struct conform_socket_options {
 /* Errors: RP_ERR_NOMEM; RP_ERR_IO (after printing an error: it cannot listen, must not join, or the node is not the
  * leader); RP_ERR_NO_LEADER; RP_ERR_CANCELLED (by a signal). The release must accept forwarded commands. */
 RP_MUST_USE int conform_listen_on_socket(const struct conform_spec *spec,
-                                         const struct conform_socket_options *options);
+                                         const struct conform_listen_options *options,
+                                         void (*on_result)(void *context, size_t index,
+                                                           const struct conform_result *result),
+                                         void *context);
 
 #endif

@@ -4,14 +4,14 @@
 #include <netinet/in.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 #include <uv.h>
 
-#include "protocol/uv/ports/address.h"
+#include "protocol/base/error.h"
 #include "protocol/uv/ports/random.h"
-#include "protocol/uv/ports/tls.h"
 #include "sim/base/alloc.h"
 #include "sim/live/tcp.h"
 
@@ -68,11 +68,12 @@ enum conform_peer_result conform_peer_resolve(const char *address, bool is_own,
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
     struct real_address parts;
-    *peer_out = (struct conform_peer){NULL};
+    *peer_out = (struct conform_peer){0};
     if (real_address_parse(rp_view_text(address), &parts) != 0 || parts.host[0] == '\0') {
         (void)snprintf(note_out, CONFORM_NOTE_BYTES, "is no address as in 127.0.0.1:9100");
         return CONFORM_PEER_UNKNOWN;
     }
+    (void)snprintf(peer_out->host, sizeof peer_out->host, "%s", parts.host);
     int status = resolve(parts.host, parts.port, &hints, &peer_out->addresses);
     if (status != 0) {
         peer_out->addresses = NULL;
@@ -99,17 +100,12 @@ void conform_peer_clear(struct conform_peer *peer)
 {
     if (peer->addresses != NULL) {
         freeaddrinfo(peer->addresses);
-        peer->addresses = NULL;
     }
+    free(peer->sessions.items);
+    *peer = (struct conform_peer){0};
 }
 
 /* ---- Connections ------------------------------------------------------------------------------- */
-
-static int dial(void *state)
-{
-    const struct conform_peer *peer = state;
-    return live_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
-}
 
 bool conform_peer_connected_address(int connection, char address_out[CONFORM_PEER_ADDRESS_BYTES])
 {
@@ -127,6 +123,12 @@ bool conform_peer_connected_address(int connection, char address_out[CONFORM_PEE
     (void)snprintf(address_out, CONFORM_PEER_ADDRESS_BYTES,
                    address.ss_family == AF_INET6 ? "[%s]:%s" : "%s:%s", host, port);
     return true;
+}
+
+static int dial(void *state)
+{
+    const struct conform_peer *peer = state;
+    return live_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
 }
 
 static void hang_up(void *state, int connection)
@@ -174,6 +176,113 @@ bool conform_peer_speaks_tls(struct conform_peer *peer)
     return record_type == RECORD_ALERT || record_type == RECORD_HANDSHAKE;
 }
 
+/* ---- Connections with TLS ---------------------------------------------------------------------- */
+
+static bool send_tls_output(struct conform_peer *peer, int connection)
+{
+    struct real_tls *tls = peer->sessions.items[connection];
+    uint8_t bytes[16384];
+    bool is_sent = true;
+    for (size_t length; is_sent && (length = real_tls_output_bytes(tls)) > 0;) {
+        length = length < sizeof bytes ? length : sizeof bytes;
+        real_tls_read_output(tls, bytes, length);
+        is_sent = live_tcp_send(connection, rp_view_make(bytes, length));
+    }
+    return is_sent;
+}
+
+static enum conform_received receive_tls_input(struct conform_peer *peer, int connection,
+                                               rp_time_ns until_ns)
+{
+    const rp_time_ns now_ns = uv_hrtime();
+    uint8_t bytes[16384];
+    size_t length = 0;
+    enum conform_received received = receive(
+        peer, connection, until_ns > now_ns ? until_ns - now_ns : 0, bytes, sizeof bytes, &length);
+    sim_must_succeed(
+        real_tls_feed_received(peer->sessions.items[connection], rp_view_make(bytes, length)));
+    return received;
+}
+
+static void hang_up_tls(void *state, int connection)
+{
+    struct conform_peer *peer = state;
+    if (connection >= 0) {
+        real_tls_shutdown(peer->sessions.items[connection]);
+        (void)send_tls_output(peer, connection);
+        real_tls_free(peer->sessions.items[connection]);
+        hang_up(peer, connection);
+    }
+}
+
+/* Returns NULL, or why the handshake failed. */
+static const char *shake_hands(struct conform_peer *peer, int connection)
+{
+    const rp_time_ns until_ns = uv_hrtime() + DIAL_TIMEOUT_S * RP_NS_PER_S;
+    struct real_tls *tls = peer->sessions.items[connection];
+    for (bool is_done = false;;) {
+        if (real_tls_handshake(tls, &is_done) != 0) {
+            return real_tls_failure_reason(tls);
+        }
+        (void)send_tls_output(peer, connection);
+        if (is_done) {
+            return NULL;
+        }
+        if (receive_tls_input(peer, connection, until_ns) != CONFORM_RECEIVED) {
+            return "the handshake did not finish";
+        }
+    }
+}
+
+static int dial_tls(void *state)
+{
+    struct conform_peer *peer = state;
+    int connection = dial(peer);
+    if (connection < 0) {
+        return connection;
+    }
+    while (peer->sessions.count <= (size_t)connection) {
+        *SIM_APPEND(peer->sessions) = NULL;
+    }
+    sim_must_succeed(real_tls_new(peer->tls, peer->host, &peer->sessions.items[connection]));
+    const char *failure = shake_hands(peer, connection);
+    if (failure == NULL) {
+        return connection;
+    }
+    (void)snprintf(peer->tls_failure, sizeof peer->tls_failure, "%s", failure);
+    hang_up_tls(peer, connection);
+    errno = EPROTO;
+    return -1;
+}
+
+static bool send_tls(void *state, int connection, struct rp_view bytes)
+{
+    struct conform_peer *peer = state;
+    return real_tls_write(peer->sessions.items[connection], bytes) == 0 &&
+           send_tls_output(peer, connection);
+}
+
+static enum conform_received receive_tls(void *state, int connection, rp_time_ns timeout_ns,
+                                         uint8_t *buffer, size_t buffer_bytes, size_t *length_out)
+{
+    struct conform_peer *peer = state;
+    struct real_tls *tls = peer->sessions.items[connection];
+    const rp_time_ns until_ns = uv_hrtime() + timeout_ns;
+    enum conform_received received = CONFORM_RECEIVED;
+    while (received == CONFORM_RECEIVED) {
+        int error = real_tls_read(tls, buffer, buffer_bytes, length_out);
+        if (error == RP_ERR_RESET) {
+            (void)snprintf(peer->tls_failure, sizeof peer->tls_failure, "%s",
+                           real_tls_failure_reason(tls));
+        }
+        if (error != 0 || *length_out > 0) {
+            return error != 0 ? CONFORM_ENDED : CONFORM_RECEIVED;
+        }
+        received = receive_tls_input(peer, connection, until_ns);
+    }
+    return received;
+}
+
 /* ---- Time -------------------------------------------------------------------------------------- */
 
 static rp_time_ns now_ns(void *state)
@@ -198,12 +307,13 @@ static void pause_for(void *state, rp_time_ns span_ns)
 
 struct conform_port conform_peer_io_interface(struct conform_peer *peer)
 {
+    const bool is_tls = peer->tls != NULL;
     return (struct conform_port){
         .state = peer,
-        .dial = dial,
-        .hang_up = hang_up,
-        .send = send_all,
-        .receive = receive,
+        .dial = is_tls ? dial_tls : dial,
+        .hang_up = is_tls ? hang_up_tls : hang_up,
+        .send = is_tls ? send_tls : send_all,
+        .receive = is_tls ? receive_tls : receive,
         .pause = pause_for,
         .now_ns = now_ns,
         .wall_unix_s = wall_unix_s,

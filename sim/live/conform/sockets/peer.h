@@ -7,6 +7,9 @@
 
 #include <netdb.h>
 
+#include "protocol/uv/ports/address.h"
+#include "protocol/uv/ports/tls.h"
+#include "sim/base/memory.h"
 #include "sim/live/conform/conform.h"
 
 /* Has the contract of getaddrinfo; the result is released with freeaddrinfo. */
@@ -15,6 +18,11 @@ typedef int (*conform_resolver)(const char *host, const char *port, const struct
 
 struct conform_peer {
     struct addrinfo *addresses; /* owned */
+    char host[REAL_HOST_BYTES]; /* the peer's certificate must be for this host */
+    const struct real_tls_context
+        *tls;              /* borrowed; the caller sets it after resolving, or leaves it NULL */
+    char tls_failure[128]; /* why TLS last failed, or "" */
+    SIM_ARRAY(struct real_tls *) sessions; /* owned; indexed by the socket */
 };
 
 enum conform_peer_result { CONFORM_PEER_FOUND, CONFORM_PEER_UNKNOWN, CONFORM_PEER_FOREIGN };
@@ -31,7 +39,8 @@ void conform_peer_clear(struct conform_peer *peer);
 /* Writes the numeric remote address of a connection. Returns false with errno set. */
 bool conform_peer_connected_address(int connection, char address_out[CONFORM_PEER_ADDRESS_BYTES]);
 
-/* Returns the network, clock and randomness that the suite uses. The peer is borrowed. */
+/* Returns the network, clock and randomness that the suite uses. A connection is its socket, also with TLS.
+ * The peer is borrowed. */
 struct conform_port conform_peer_io_interface(struct conform_peer *peer);
 /* Returns true if the peer answers a TLS ClientHello with a TLS record. */
 bool conform_peer_speaks_tls(struct conform_peer *peer);
