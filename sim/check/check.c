@@ -214,6 +214,13 @@ static void allocated(struct check_pod *pod, size_t size_bytes)
 
 #define FORWARD(name, ...) .name = check_raise_##name,
 const struct sim_check_port SIM_CHECK_PORT = {
+    .create = sim_checks_new,
+    .destroy = sim_checks_free,
+    .disable = sim_checks_disable,
+    .rest = sim_checks_rest,
+    .is_damage_unnoticed = sim_checks_is_damage_unnoticed,
+    .end = sim_checks_end,
+    .memory = sim_checks_memory,
     .pod_added = pod_added,
     .life_begins = life_begins,
     .life_ends = life_ends,

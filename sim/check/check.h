@@ -12,13 +12,6 @@
 
 struct sim_checks;
 
-/* How the wait for rest ended. */
-enum sim_rest_end {
-    SIM_REST_LATE,  /* it did not come in time */
-    SIM_REST_QUIET, /* all is at rest */
-    SIM_REST_EXCUSED /* no leader is possible (sim/cluster/recover.h): liveness is not owed, safety is */
-};
-
 struct sim_checks *sim_checks_new(struct sim_world *world, const struct rp_alloc *alloc);
 void sim_checks_free(struct sim_checks *checks);
 

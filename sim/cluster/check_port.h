@@ -1,16 +1,18 @@
-/* The port through which a cluster reports events to its checkers. sim/check implements it and sim/run connects the
- * two, so that the cluster does not depend on any checker. */
+/* The port through which a cluster reports events to its checkers. sim/check and sim/judge implement it and sim/run
+ * connects the two sides, so that the cluster does not depend on any checker. */
 #ifndef REPLISIM_SIM_CLUSTER_CHECK_PORT_H
 #define REPLISIM_SIM_CLUSTER_CHECK_PORT_H
 
 #include "protocol/observe.h"
 #include "protocol/ports.h"
+#include "sim/result/property.h"
 #include "sim/store/store.h"
 
 struct sim_checks; /* all checkers of one cluster */
 struct check_pod;  /* the checkers' state for one pod */
 struct sim_pod;
 struct sim_report;
+struct sim_world;
 struct rp_manifest;
 
 /* The kinds of request by a node whose effect other nodes can see. */
@@ -39,7 +41,24 @@ struct sim_check_consensus {
     uint64_t identity[3];
 };
 
+/* How the wait for quiescence ended. */
+enum sim_rest_end {
+    SIM_REST_LATE,   /* the cluster did not become quiescent in time */
+    SIM_REST_QUIET,  /* the cluster is quiescent */
+    SIM_REST_EXCUSED /* no leader is possible (sim/cluster/recover.h), so only safety is required */
+};
+
 struct sim_check_port {
+    /* ---- The run; sim/check/check.h describes these members ---- */
+    struct sim_checks *(*create)(struct sim_world *world, const struct rp_alloc *alloc);
+    void (*destroy)(struct sim_checks *checks);
+    void (*disable)(struct sim_checks *checks, enum sim_property property);
+    void (*rest)(struct sim_checks *checks, enum sim_rest_end end,
+                 bool (*await_idle)(struct sim_pod *pod));
+    bool (*is_damage_unnoticed)(const struct check_pod *pod, struct rp_view path);
+    void (*end)(struct sim_checks *checks);
+    void (*memory)(struct sim_checks *checks, uint64_t block_count);
+
     /* Reports a new pod. The returned handle identifies it in the other calls. */
     struct check_pod *(*pod_added)(struct sim_checks *checks, struct sim_pod *pod);
 
@@ -63,8 +82,10 @@ struct sim_check_port {
     void (*flush_refused)(struct check_pod *pod, int error); /* a client's flush has failed */
     void (*request_received)(struct check_pod *pod, struct rp_view path); /* a signed flush */
 
-    /* The process has answered a poll (report.h). This member may be NULL. */
+    /* The process has answered a poll (report.h). This member and the next may be NULL. */
     void (*reported)(struct check_pod *pod, const struct sim_report *report);
+    /* The process has died of a signal that the run did not send, or of a panic. life_ends follows. */
+    void (*crashed)(struct check_pod *pod, struct rp_view reason);
 
     /* ---- Disks ---- */
     /* A file has become visible with this content. `sha256` is the hash for which it was staged. */

@@ -135,6 +135,11 @@ rp_time_ns sim_pod_frozen_ns(const struct sim_pod *pod)
     return pod->frozen_ns + present_ns;
 }
 
+rp_time_ns sim_pod_grace_ns(const struct sim_pod *pod)
+{
+    return pod->grace_ns;
+}
+
 const struct rp_config *sim_pod_config(const struct sim_pod *pod)
 {
     return &pod->config;

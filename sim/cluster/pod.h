@@ -40,6 +40,8 @@ bool sim_pod_is_ready(const struct sim_pod *pod);
 uint64_t sim_pod_life(const struct sim_pod *pod);         /* 1 for the first */
 uint64_t sim_pod_number(const struct sim_pod *pod);       /* order of birth, from 0 */
 rp_time_ns sim_pod_life_began(const struct sim_pod *pod); /* true virtual time of this life */
+/* Returns the grace period of the current or last stop. */
+rp_time_ns sim_pod_grace_ns(const struct sim_pod *pod);
 /* Truth about its disk, and what this life holds of the world (0 when down). */
 struct sim_store *sim_pod_store(struct sim_pod *pod);
 size_t sim_pod_armed_timers(const struct sim_pod *pod);

@@ -192,6 +192,9 @@ static void observe(void *context, const struct rp_observation *observation)
     if (observation->kind == RP_SEE_CRASHED && pod->crash_event == 0) {
         pod->is_frozen = true; /* no event reaches a process that is gone */
         pod->crash_event = schedule(pod, 0, on_crashed);
+        if (pod->world->check->crashed != NULL) {
+            pod->world->check->crashed(pod->checked, observation->code);
+        }
     }
     if (observation->kind == RP_SEE_READY || observation->kind == RP_SEE_CRASHED) {
         note_state(pod);

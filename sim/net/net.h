@@ -199,6 +199,7 @@ struct sim_net_passage {
     uint64_t offset_bytes; /* in the stream of that direction, before changes */
     bool is_end;           /* the sender's end of stream; no bytes */
     uint64_t session;      /* of a datagram: struct sim_net_arrival */
+    bool is_changed;       /* an earlier tap has replaced or dropped these bytes */
 };
 
 /* Called when the sender's bytes leave. It may replace `*chunk` (the new block's reference passes to

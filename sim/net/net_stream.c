@@ -291,14 +291,16 @@ bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to)
 void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
                   struct rp_chunk *chunk)
 {
+    struct sim_net_passage seen = *passage;
     struct sim_net_tap *tap = net->taps;
     while (tap != NULL) {
         struct sim_net_tap *next = tap->next;
         if (net_tap_matches(tap, passage->from, passage->to)) {
             struct rp_block *before = chunk->block;
-            tap->passes(tap->context, passage, chunk);
+            tap->passes(tap->context, &seen, chunk);
             if (chunk->block != before || chunk->length_bytes == 0) {
                 tap->has_interfered = tap->has_interfered || before != NULL;
+                seen.is_changed = seen.is_changed || before != NULL;
                 rp_block_release(before);
                 chunk->block = chunk->length_bytes == 0 ? NULL : chunk->block;
             }

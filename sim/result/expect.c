@@ -164,9 +164,21 @@ bool sim_is_unseen(const char *place)
 static void add_unseen(struct sim_result *result, enum sim_property property)
 {
     char detail[160];
-    (void)snprintf(detail, sizeof detail, "expected a violation of %s, and none was seen",
-                   sim_property_name(property));
+    (void)snprintf(detail, sizeof detail, "expected a violation of %s, and none was seen%s",
+                   sim_property_name(property),
+                   result->is_judged_from_outside ? " from outside" : "");
     add_judgement(result, UNSEEN_PLACE, "", result->virtual_seconds, detail);
+}
+
+/* Neither a pass nor a failure would be justified if nothing looked for the expected violation. */
+static void refuse_if_not_judged(const struct sim_expect *expect, struct sim_result *result)
+{
+    if (expect->has_violates && result->is_not_judged[expect->violates] &&
+        result->verdict != SIM_VERDICT_ERROR) {
+        result->verdict = SIM_VERDICT_ERROR;
+        result->error = sim_format("expect.violates: %s cannot be judged from outside",
+                                   sim_property_name(expect->violates));
+    }
 }
 
 #define LOSS_PLACE "expect/lost-"
@@ -368,6 +380,7 @@ void sim_expect_apply(const struct sim_expect *expect, struct sim_result *result
                       enum rp_release (*release_of)(void *context, const char *node))
 {
     bool is_seen = false, is_failed = false;
+    refuse_if_not_judged(expect, result);
     for (size_t index = 0; index < result->violation_count; index += 1) {
         struct sim_violation *violation = &result->violations[index];
         if (expect->has_violates &&

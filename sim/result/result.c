@@ -83,11 +83,11 @@ static json_t *make_names(char *const *names, size_t count)
     return list;
 }
 
-static json_t *make_without(const struct sim_result *result)
+static json_t *make_properties(const bool is_listed[SIM_PROPERTY_COUNT])
 {
     json_t *list = json_array();
     for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
-        if (result->is_without[i]) {
+        if (is_listed[i]) {
             json_array_append_new(list, sim_json_text(sim_property_name((enum sim_property)i)));
         }
     }
@@ -331,7 +331,7 @@ json_t *sim_result_members(const struct sim_result *result)
         {"reached", make_names(result->reached, result->reached_count)},
         {"missed", make_names(result->missed, result->missed_count)},
         {"reach", sim_reach_json(&result->reach)},
-        {"without", make_without(result)},
+        {"without", make_properties(result->is_without)},
         {"params", make_object(result->params_json)},
         {"config", make_object(result->config_json)},
         {"release", sim_json_text(result->releases != 0 ? rp_release_name(result->release) : NULL)},
@@ -351,6 +351,9 @@ json_t *sim_result_members(const struct sim_result *result)
         {0},
     };
     sim_json_set(object, members);
+    if (result->is_judged_from_outside) {
+        json_object_set_new(object, "not_judged", make_properties(result->is_not_judged));
+    }
     if (result->arguments != NULL) {
         sim_arguments_store(result->arguments, object);
     }

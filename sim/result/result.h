@@ -118,8 +118,9 @@ struct sim_result {
     size_t reached_count;
     char **missed; /* asked for by `c:sometimes`, and never so */
     size_t missed_count;
-    struct sim_reach reach;              /* what it went through, counted */
-    bool is_without[SIM_PROPERTY_COUNT]; /* checkers that were switched off */
+    struct sim_reach reach;                 /* what it went through, counted */
+    bool is_without[SIM_PROPERTY_COUNT];    /* checkers that were switched off */
+    bool is_not_judged[SIM_PROPERTY_COUNT]; /* properties that sim/judge cannot judge in this run */
     struct sim_lag_report lag;
     struct sim_metric_summary *metrics;
     size_t metric_count;
@@ -141,6 +142,7 @@ struct sim_result {
     struct json_t
         *arguments; /* These reproduce the run (sim/base/arguments.h); set by the caller. */
     bool is_closing_short;
+    bool is_judged_from_outside;
     struct sim_decision *decisions; /* of random trouble, in the order of their times */
     size_t decision_count;
     bool is_vacuous; /* random trouble was asked for, and did nothing, or no pull ended in it */

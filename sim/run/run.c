@@ -8,6 +8,7 @@
 #include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 #include "sim/engine/heap.h"
+#include "sim/judge/judge.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/run/run_internal.h"
 #include "sim/workload/compact.h"
@@ -144,7 +145,7 @@ static void end_world(struct sim_world *world)
     sim_world_end_lives(world);
     sim_kubernetes_free(world);
     sim_compact_drop_all(world);
-    sim_checks_free(world->checks);
+    world->check->destroy(world->checks);
     world->checks = NULL;
 }
 
@@ -255,7 +256,7 @@ static struct sim_run *run_new(const struct sim_world_spec *spec)
     run->zero_ns = setup_length(&spec->cluster);
     run->limit_ns = spec->limit_ns;
     run->closing = spec->closing;
-    run->check = &SIM_CHECK_PORT;
+    run->check = spec->is_judged_from_outside ? &SIM_JUDGE_PORT : &SIM_CHECK_PORT;
     run->result.seed = spec->seed;
     memcpy(run->result.is_without, spec->is_without, sizeof spec->is_without);
     run->result.is_closing_short = spec->closing == SIM_CLOSING_SHORT;
@@ -270,10 +271,10 @@ static struct sim_run *run_new(const struct sim_world_spec *spec)
 static struct sim_world *add_world(struct sim_run *run, const struct sim_world_spec *spec)
 {
     struct sim_world *world = sim_world_make(run, spec);
-    world->checks = sim_checks_new(world, &run->alloc);
+    world->checks = run->check->create(world, &run->alloc);
     for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
         if (run->result.is_without[row]) {
-            sim_checks_disable(world->checks, (enum sim_property)row);
+            run->check->disable(world->checks, (enum sim_property)row);
         }
     }
     return world;

@@ -1,7 +1,6 @@
 #include <stdlib.h>
 
 #include "sim/base/memory.h"
-#include "sim/check/check.h"
 #include "sim/cluster/converge.h"
 #include "sim/cluster/recover.h"
 #include "sim/run/run_internal.h"
@@ -44,7 +43,7 @@ static bool waits_for_file(struct sim_world *world, struct sim_pod *pod)
     size_t count = sim_truth_missing(world->truth, pod, files, 1024);
     for (size_t row = 0; row < count; row += 1) {
         if (sim_recover_file_for(world, pod, files[row]) == SIM_RECOVER_FILE_HELD &&
-            !sim_checks_is_damage_unnoticed(pod->checked, files[row]->path)) {
+            !world->check->is_damage_unnoticed(pod->checked, files[row]->path)) {
             return true;
         }
     }
@@ -252,8 +251,8 @@ static void rest_and_check(struct sim_run *run)
             is_quiet || judge_world(world) == QUIET ? SIM_REST_QUIET : SIM_REST_LATE;
         sim_recover_note(world);
         end = can_have_leader(world) ? end : SIM_REST_EXCUSED;
-        sim_checks_rest(world->checks, end,
-                        end == SIM_REST_QUIET ? await_pause_of_periodic_work : NULL);
+        run->check->rest(world->checks, end,
+                         end == SIM_REST_QUIET ? await_pause_of_periodic_work : NULL);
     }
 }
 
@@ -414,7 +413,7 @@ static void check_memory(struct sim_run *run)
         }
     }
     if (sim_net_live_connections(run->net) == 0) {
-        sim_checks_memory(run->worlds[0]->checks, run->memory.block_count);
+        run->check->memory(run->worlds[0]->checks, run->memory.block_count);
     }
 }
 
@@ -428,7 +427,7 @@ static void stop_all(struct sim_run *run)
     if (!run->is_interrupted) {
         (void)sim_run_until(run, sim_run_now(run) + RP_NS_PER_S);
         for (size_t row = 0; row < run->world_count; row += 1) {
-            sim_checks_end(run->worlds[row]->checks);
+            run->check->end(run->worlds[row]->checks);
         }
         check_memory(run);
     }

@@ -330,6 +330,9 @@ int sim_world_run(struct sim_world *world, const struct sim_story *story, char n
     struct sim_run *run = world->run;
     note_out[0] = '\0';
     run->story = story;
+    if (world->spec.is_judged_from_outside && run->live == NULL) {
+        sim_run_begin_polling(run);
+    }
     int error = set_up(run, note_out);
     if (error != 0) {
         drop_story(run);

@@ -137,6 +137,8 @@ static void apply_set(lua_State *lua, int params, const char *set)
         script_of(lua)->release = equals + 1;
     } else if (type == LUA_TNIL && strcmp(key, "fault_at") == 0) {
         script_of(lua)->fault_at = equals + 1;
+    } else if (type == LUA_TNIL && strcmp(set, "judge=outside") == 0) {
+        script_of(lua)->spec.is_judged_from_outside = true;
     } else if (type != LUA_TNIL) {
         push_value(lua, set, equals + 1, type);
         lua_setfield(lua, params, key);

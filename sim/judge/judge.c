@@ -1,0 +1,330 @@
+/* The judge's port, its violations, and the confirmation of its suspicions. */
+#include "sim/judge/judge.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "sim/engine/paths.h"
+#include "sim/judge/state.h"
+
+/* ---- Properties ------------------------------------------------------------------------------- */
+
+enum evidence { NOT_JUDGED, BY_STATE, BY_FRAMES };
+
+static const enum evidence EVIDENCE[SIM_PROPERTY_COUNT] = {
+    [SIM_PROP_MEMORY_SAFE] = BY_STATE,
+    [SIM_PROP_LIVENESS] = BY_STATE,
+    [SIM_PROP_SCENARIO_CHECK] = BY_STATE,
+};
+
+bool sim_judge_judges(const struct sim_world_spec *spec, enum sim_property property)
+{
+    const bool has_tls = spec->cluster.is_tls || spec->cluster.config.is_tls_enabled;
+    return EVIDENCE[property] == BY_STATE || (EVIDENCE[property] == BY_FRAMES && !has_tls);
+}
+
+static void list_unjudged(struct judge *judge)
+{
+    struct sim_result *result = sim_world_result(judge->world);
+    char text[160];
+    int count = 0;
+    for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
+        judge->is_disabled[row] =
+            !sim_judge_judges(sim_world_spec(judge->world), (enum sim_property)row);
+        result->is_not_judged[row] |= judge->is_disabled[row];
+        count += result->is_not_judged[row];
+    }
+    result->is_judged_from_outside = true;
+    (void)snprintf(
+        text, sizeof text,
+        "%d of %d properties were not judged from outside; see not_judged in the result.", count,
+        SIM_PROPERTY_COUNT);
+    sim_world_warn(judge->world, text);
+}
+
+/* ---- Violations ------------------------------------------------------------------------------- */
+
+static const char *state_of(const struct judge_pod *pod)
+{
+    if (!pod->process.is_running) {
+        return "down";
+    }
+    if (pod->process.stop_ns != 0) {
+        return "stopping";
+    }
+    return pod->process.is_ready ? "ready" : "starting";
+}
+
+static void violate(const struct judge_suspicion *finding, const char *detail)
+{
+    struct judge *judge = finding->pod->judge;
+    const struct rp_view role = sim_pod_role(finding->pod->pod);
+    char place[128];
+    if (judge->is_disabled[finding->property]) {
+        return;
+    }
+    judge->has_finding = true;
+    if (!judge->is_dry_run) {
+        (void)snprintf(place, sizeof place, "%.*s/%s/%s", JUDGE_TEXT(role),
+                       finding->state != NULL ? finding->state : state_of(finding->pod),
+                       finding->what);
+        sim_world_violate_as(judge->world, sim_property_name(finding->property), finding->pod->pod,
+                             finding->release, place, detail);
+    }
+}
+
+void judge_check(struct judge_pod *pod, enum sim_property property, bool holds, const char *what,
+                 const char *format, ...)
+{
+    sim_reach_checked(sim_world_reach(pod->judge->world), property);
+    if (!holds) {
+        char detail[512];
+        va_list arguments;
+        va_start(arguments, format);
+        (void)vsnprintf(detail, sizeof detail, format, arguments);
+        va_end(arguments);
+        violate(&(struct judge_suspicion){property, what, .pod = pod,
+                                          .release = sim_pod_release(pod->pod)},
+                detail);
+    }
+}
+
+void judge_violate_as(const struct judge_suspicion *finding)
+{
+    char detail[512];
+    (void)snprintf(detail, sizeof detail, "%.*s %s", JUDGE_TEXT(finding->path), finding->predicate);
+    violate(finding, detail);
+}
+
+void *judge_record(struct rp_table *table, struct rp_view key, size_t size_bytes)
+{
+    struct rp_view *record = rp_table_get(table, key);
+    if (record == NULL) {
+        record = sim_allocate(table->alloc, size_bytes + key.length_bytes);
+        uint8_t *copy = (uint8_t *)record + size_bytes;
+        *record = rp_view_place(&copy, key);
+        sim_table_put(table, *record, record);
+    }
+    return record;
+}
+
+/* ---- Suspicions ------------------------------------------------------------------------------- */
+
+void judge_suspect(struct judge_pod *pod, struct rp_view path, struct judge_suspicion suspicion)
+{
+    struct judge *judge = pod->judge;
+    suspicion.pod = pod;
+    suspicion.path = sim_paths_get(sim_world_paths(judge->world), path)->text;
+    suspicion.raised_ns = judge_now(pod);
+    suspicion.release = sim_pod_release(pod->pod);
+    suspicion.state = state_of(pod);
+    suspicion.next = judge->suspicions;
+    judge->suspicions = sim_allocate(&judge->memory.alloc, sizeof suspicion);
+    *judge->suspicions = suspicion;
+}
+
+/* Decides the suspicions that a report of `pod` can decide. An `asked_ns` of 0 drops those of its process instead. */
+static void decide_suspicions(struct judge_pod *pod, rp_time_ns asked_ns)
+{
+    struct judge_suspicion **link = &pod->judge->suspicions;
+    while (*link != NULL) {
+        struct judge_suspicion *suspicion = *link;
+        const bool is_own = suspicion->pod == pod && !suspicion->outlives_process;
+        const bool is_due = (is_own || suspicion->outlives_process) &&
+                            asked_ns >= suspicion->raised_ns + JUDGE_CONFIRM_NS;
+        if (is_due && suspicion->is_confirmed(suspicion)) {
+            judge_violate_as(suspicion);
+        }
+        if (is_due || (is_own && asked_ns == 0)) {
+            *link = suspicion->next;
+            rp_release(&pod->judge->memory.alloc, suspicion);
+        } else {
+            link = &suspicion->next;
+        }
+    }
+}
+
+/* ---- Processes -------------------------------------------------------------------------------- */
+
+static struct check_pod *pod_added(struct sim_checks *checks, struct sim_pod *added)
+{
+    struct judge *judge = (struct judge *)checks;
+    struct judge_pod *pod = sim_allocate(&judge->memory.alloc, sizeof *pod);
+    *pod = (struct judge_pod){.judge = judge, .pod = added};
+    sim_alloc_scope_init(&pod->memory, judge->memory.below);
+    rp_table_init(&pod->copies, &judge->memory.alloc);
+    *judge->pods_end = pod;
+    judge->pods_end = &pod->next;
+    return (struct check_pod *)pod;
+}
+
+static void forget_process(struct judge_pod *pod)
+{
+    if (pod->process.is_running) {
+        rp_config_clear(&pod->process.config);
+    }
+    sim_alloc_scope_clear(&pod->memory);
+    pod->process = (struct judge_process){0};
+}
+
+static void life_begins(struct check_pod *handle)
+{
+    struct judge_pod *pod = (struct judge_pod *)handle;
+    struct judge_process *process = &pod->process;
+    forget_process(pod);
+    process->is_running = true;
+    process->began_ns = judge_now(pod);
+    sim_must_succeed(rp_config_copy(sim_pod_config(pod->pod), &process->config));
+    rp_table_init(&process->entries, &pod->memory.alloc);
+    rp_table_init(&process->members, &pod->memory.alloc);
+    rp_table_init(&process->refusals, &pod->memory.alloc);
+    sim_dense_put(&pod->judge->memory.alloc, &pod->judge->pod_by_site, sim_pod_site(pod->pod), pod);
+}
+
+static void stop_begins(struct check_pod *handle)
+{
+    struct judge_pod *pod = (struct judge_pod *)handle;
+    pod->process.stop_ns = judge_now(pod);
+}
+
+static void life_ends(struct check_pod *handle, bool is_crash)
+{
+    struct judge_pod *pod = (struct judge_pod *)handle;
+    decide_suspicions(pod, 0);
+    pod->ended_ns = judge_now(pod);
+    pod->killed_ns = is_crash ? pod->ended_ns : pod->killed_ns;
+    forget_process(pod);
+}
+
+static void crashed(struct check_pod *handle, struct rp_view reason)
+{
+    judge_check((struct judge_pod *)handle, SIM_PROP_MEMORY_SAFE, false, "crash",
+                "the process died: %.*s", JUDGE_TEXT(reason));
+}
+
+static void reported(struct check_pod *handle, const struct sim_report *report)
+{
+    struct judge_pod *pod = (struct judge_pod *)handle;
+    if (pod->process.is_running) {
+        decide_suspicions(pod, report->asked_ns);
+    }
+}
+
+/* ---- The run ---------------------------------------------------------------------------------- */
+
+static struct sim_checks *create(struct sim_world *world, const struct rp_alloc *alloc)
+{
+    struct judge *judge = sim_allocate(alloc, sizeof *judge);
+    judge->world = world;
+    judge->pods_end = &judge->pods;
+    sim_alloc_scope_init(&judge->memory, alloc);
+    rp_table_init(&judge->leaders, &judge->memory.alloc);
+    rp_table_init(&judge->exchanges, &judge->memory.alloc);
+    list_unjudged(judge);
+    return (struct sim_checks *)judge;
+}
+
+static void destroy(struct sim_checks *checks)
+{
+    struct judge *judge = (struct judge *)checks;
+    const struct rp_alloc *alloc = judge->memory.below;
+    for (struct judge_pod *pod = judge->pods; pod != NULL; pod = pod->next) {
+        forget_process(pod);
+    }
+    sim_alloc_scope_clear(&judge->memory);
+    rp_release(alloc, judge);
+}
+
+static void disable(struct sim_checks *checks, enum sim_property property)
+{
+    ((struct judge *)checks)->is_disabled[property] = true;
+}
+
+static void rest(struct sim_checks *checks, enum sim_rest_end end,
+                 bool (*await_idle)(struct sim_pod *pod))
+{
+    (void)checks;
+    (void)end;
+    (void)await_idle;
+}
+
+bool sim_judge_is_satisfied(struct sim_checks *checks)
+{
+    struct judge *judge = (struct judge *)checks;
+    judge->is_dry_run = true;
+    judge->has_finding = false;
+    rest(checks, SIM_REST_QUIET, NULL);
+    judge->is_dry_run = false;
+    return !judge->has_finding && judge->suspicions == NULL;
+}
+
+static bool is_damage_unnoticed(const struct check_pod *pod, struct rp_view path)
+{
+    (void)pod;
+    (void)path;
+    return false;
+}
+
+/* X(name, parameters...): the events that the judge ignores. Most of them occur only inside a simulated node. */
+#define POD struct check_pod *pod
+#define IGNORED_EVENTS(X)                                                                          \
+    X(visible, POD, struct rp_view path, struct rp_view sha256, const struct sim_content *content, \
+      bool is_by_node)                                                                             \
+    X(vanished, POD, struct rp_view path, const struct sim_content *content, bool is_by_node)      \
+    X(damaged, POD, struct rp_view path)                                                           \
+    X(disk_moved, POD, struct check_pod *successor)                                                \
+    X(disk_restored, POD)                                                                          \
+    X(history_changed, POD, const struct rp_manifest *manifest)                                    \
+    X(end, struct sim_checks *checks)                                                              \
+    X(memory, struct sim_checks *checks, uint64_t block_count)                                     \
+    X(config_changes, POD)                                                                         \
+    X(turns_hostile, POD)                                                                          \
+    X(step, POD)                                                                                   \
+    X(observe, POD, const struct rp_observation *seen)                                             \
+    X(signed_as, POD, struct rp_view signer, uint64_t secret, const struct rp_observation *seen)   \
+    X(query, POD)                                                                                  \
+    X(flush_offered, POD, struct rp_view path)                                                     \
+    X(flush_refused, POD, int error)                                                               \
+    X(request_received, POD, struct rp_view path)                                                  \
+    X(called, POD, enum sim_store_call call, struct rp_view path)                                  \
+    X(staged, POD, struct rp_view path, struct rp_view sha256, const struct sim_content *content,  \
+      uint64_t from_bytes)                                                                         \
+    X(conn_opened, POD, uint64_t conn, bool is_inbound)                                            \
+    X(call_begins, POD, uint64_t conn, struct rp_chunk bytes)                                      \
+    X(call_ends, POD)                                                                              \
+    X(conn_sent, POD, uint64_t conn, struct rp_chunk bytes)                                        \
+    X(conn_closed, POD, uint64_t conn, bool is_by_node)                                            \
+    X(effect, POD, enum sim_effect effect)                                                         \
+    X(proposes, POD, struct rp_view command)                                                       \
+    X(allocated, POD, size_t size_bytes)                                                           \
+    X(votes_forgotten, POD)                                                                        \
+    X(voted, POD, uint64_t raft_id, uint64_t term, uint64_t vote)                                  \
+    X(command, POD, uint64_t index, uint64_t term, struct rp_view command)                         \
+    X(consensus, POD, const struct sim_check_consensus *seen)                                      \
+    X(consensus_recorded, POD, const uint64_t identity[3])                                         \
+    X(consensus_shown, POD, uint64_t bytes_hash)
+
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wunused-parameter"
+#define DEFINE_IGNORED(name, ...)                                                                  \
+    static void ignore_##name(__VA_ARGS__)                                                         \
+    {                                                                                              \
+    }
+IGNORED_EVENTS(DEFINE_IGNORED)
+#pragma GCC diagnostic pop
+
+#define LIST_IGNORED(name, ...) .name = ignore_##name,
+const struct sim_check_port SIM_JUDGE_PORT = {
+    .create = create,
+    .destroy = destroy,
+    .disable = disable,
+    .rest = rest,
+    .is_damage_unnoticed = is_damage_unnoticed,
+    .pod_added = pod_added,
+    .life_begins = life_begins,
+    .stop_begins = stop_begins,
+    .life_ends = life_ends,
+    .reported = reported,
+    .crashed = crashed,
+    IGNORED_EVENTS(LIST_IGNORED) /* each with its comma */
+};

@@ -1,0 +1,138 @@
+/* The state and the functions that the files of sim/judge share. All times are true times of the run. */
+#ifndef REPLISIM_SIM_JUDGE_STATE_H
+#define REPLISIM_SIM_JUDGE_STATE_H
+
+#include "sim/base/hash_set.h"
+#include "sim/base/memory.h"
+#include "sim/cluster/report.h"
+#include "sim/cluster/truth.h"
+#include "sim/net/net.h"
+
+/* A busy machine may take this long for something that a node does at once, such as a rename. */
+#define JUDGE_SLACK_NS (2 * RP_NS_PER_S)
+/* A report confirms a suspicion if it was requested this long afterwards. The disks' mirrors are current by then. */
+#define JUDGE_CONFIRM_NS (200 * RP_NS_PER_MS)
+
+/* The arguments of "%.*s" for a view. */
+#define JUDGE_TEXT(view)                                                                           \
+    (int)((view).length_bytes < 200 ? (view).length_bytes : 200), (const char *)(view).bytes
+
+/* The history of one path on one volume. */
+struct judge_copy {
+    struct rp_view path;
+    rp_time_ns written_ns;   /* when the node last wrote the file; 0 if it never did */
+    enum rp_release release; /* the release that wrote it */
+    rp_time_ns tampered_ns;  /* when the scenario damaged, removed or put it since; otherwise 0 */
+};
+
+/* The history of one path in the manifest that one process reports. */
+struct judge_entry {
+    struct rp_view path;
+    uint64_t files_version; /* of the last report that listed the path */
+    uint64_t lsn;
+    const struct sim_version *version; /* as last listed; NULL if no flush made it */
+    const struct sim_version *former;  /* the last version that was deleted or replaced, or NULL */
+    bool is_listed;
+    rp_time_ns changed_ns; /* when a report first showed the present state */
+};
+
+/* The state for one process. It is all zero while the pod is down. */
+struct judge_process {
+    bool is_running;
+    rp_time_ns began_ns;
+    struct rp_config config; /* owned; the configuration with which it started */
+    struct rp_table entries; /* path -> struct judge_entry */
+    struct rp_table members; /* node id -> the state of cluster.c */
+
+    /* These members describe the latest report. */
+    rp_time_ns answered_ns; /* 0 before the first one */
+    bool is_ready, is_leader, has_members;
+    const struct sim_pod *primary;
+    uint64_t files_version, applied_index, led_term;
+    uint64_t digest;          /* of the manifest */
+    rp_time_ns unchanged_ns;  /* since when manifest and applied index are the same */
+    rp_time_ns leaderless_ns; /* since when it knows no leader; 0 if it knows one */
+    int64_t skew_s;
+    bool was_ready, was_clock_set_back;
+
+    rp_time_ns stop_ns;        /* when a graceful stop was requested, or 0 */
+    rp_time_ns stop_frozen_ns; /* sim_pod_frozen_ns at that time */
+    bool had_taker;            /* a peer could have fetched its files at that time */
+
+    struct sim_hash_set received, accepted; /* requests, by kind, sender, nonce and timestamp */
+    struct rp_table refusals;               /* frame type -> the first refusal of a wrong MAC */
+};
+
+struct judge_pod {
+    struct judge *judge;
+    struct sim_pod *pod;
+    struct judge_pod *next;
+    struct sim_alloc_scope memory; /* for the process */
+    struct judge_process process;
+    struct rp_table copies; /* path -> struct judge_copy; moves with the volume */
+    rp_time_ns killed_ns;   /* when a process on this volume was last killed, or 0 */
+    rp_time_ns ended_ns;    /* when the last process ended, or 0 */
+    bool has_lost_log;      /* a volume of this pod was lost */
+};
+
+/* A finding that the delay of a report or of a disk's mirror could explain. */
+struct judge_suspicion {
+    enum sim_property property;
+    const char *what, *predicate; /* the violation's place, and the words after its path */
+    /* Returns true if the finding still holds. It is called once, JUDGE_CONFIRM_NS later. */
+    bool (*is_confirmed)(const struct judge_suspicion *suspicion);
+    const struct sim_version *version;
+    bool outlives_process; /* a report of any pod decides it */
+    /* judge_suspect sets the remaining members. */
+    struct judge_pod *pod;
+    struct rp_view path;
+    rp_time_ns raised_ns;
+    enum rp_release release;
+    const char *state;
+    struct judge_suspicion *next;
+};
+
+struct judge {
+    struct sim_world *world;
+    struct sim_alloc_scope memory;
+    struct judge_pod *pods, **pods_end;
+    struct sim_dense pod_by_site;
+    struct judge_suspicion *suspicions;
+    bool is_disabled[SIM_PROPERTY_COUNT];
+    bool is_dry_run, has_finding; /* for sim_judge_is_satisfied */
+
+    bool was_forced;         /* a process was killed, or used up the time for its stop */
+    bool was_rolled_back;    /* a volume was restored, or the cluster was forced */
+    struct rp_table leaders; /* term -> the pod that led in it */
+    struct sim_net_tap tap;
+    struct rp_table exchanges; /* connection number -> the state of wire.c */
+};
+
+/* ---- judge.c ---- */
+
+static inline rp_time_ns judge_now(const struct judge_pod *pod)
+{
+    return sim_world_true_now(pod->judge->world);
+}
+
+static inline struct sim_truth *judge_truth(const struct judge_pod *pod)
+{
+    return sim_world_truth(pod->judge->world);
+}
+
+static inline const struct rp_traits *judge_traits(const struct judge_pod *pod)
+{
+    return sim_world_traits(pod->judge->world, sim_pod_release(pod->pod));
+}
+
+/* Counts a check of the property, and reports a violation at "ROLE/STATE/`what`" unless it `holds`. */
+void judge_check(struct judge_pod *pod, enum sim_property property, bool holds, const char *what,
+                 const char *format, ...) __attribute__((format(printf, 5, 6)));
+/* Reports the violation "PATH PREDICATE" of a process that may have ended. */
+void judge_violate_as(const struct judge_suspicion *finding);
+/* Queues a suspicion. A later report of the same process decides it. */
+void judge_suspect(struct judge_pod *pod, struct rp_view path, struct judge_suspicion suspicion);
+/* Returns the record with this key, and creates it if necessary. The record's first member is a view of its key. */
+void *judge_record(struct rp_table *table, struct rp_view key, size_t size_bytes);
+
+#endif
