@@ -1,9 +1,10 @@
-/* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/search/fuzz.c found. */
+/* replisim fuzz: finds the target and its corpus, installed or in a checkout, and prints what sim/search/fuzz.c found.
+ * With --peer, fuzz_peer.c does the work. */
 #include <string.h>
 #include <unistd.h>
 
 #include "protocol/base/nearest.h"
-#include "sim/cli/commands/commands.h"
+#include "sim/cli/commands/fuzz_peer.h"
 #include "sim/search/fuzz.h"
 
 #define DEFAULT_SECONDS 60.0
@@ -91,9 +92,10 @@ static bool check_target(const char *name)
 
 static struct {
     const char *target, *source, *corpus; /* NULL if not given */
-    double seconds;
+    double seconds;                       /* 0 if not given */
     bool is_list;
-} given = {.seconds = DEFAULT_SECONDS};
+    struct cli_fuzz_peer_options peer;
+} given = {.peer = {.seed = 1, .case_count_max = UINT64_MAX}};
 
 static bool take_target(const char *word)
 {
@@ -110,10 +112,41 @@ static bool take_time(const char *value)
            cli_refuse("--time takes seconds above 0, not \"%s\"", value);
 }
 
+static int fuzz_peer(void)
+{
+    if (given.target != NULL || given.is_list || given.corpus != NULL || given.source != NULL) {
+        return cli_error("replisim fuzz: --peer takes no target, --list, --corpus or --source");
+    }
+    const bool is_limited_by_cases = given.peer.case_count_max != UINT64_MAX;
+    given.peer.seconds = given.seconds > 0 || is_limited_by_cases ? given.seconds : DEFAULT_SECONDS;
+    return cli_fuzz_peer(&given.peer);
+}
+
+/* Returns false after printing an error if an option of --peer is given without it. */
+static bool parse_arguments(const struct cli_command *command, int argc, char **argv)
+{
+    if (!cli_parse(command, argc, argv)) {
+        return false;
+    }
+    const struct cli_option *first = cli_option_find(command, rp_view_text("--peer"));
+    for (int index = 1; index < argc && cli_peer.address == NULL; index++) {
+        const struct rp_view name = rp_view_make(argv[index], strcspn(argv[index], "="));
+        const struct cli_option *row = cli_option_find(command, name);
+        if (row != NULL && row > first) {
+            return cli_refuse("%s needs --peer HOST:PORT", row->name);
+        }
+    }
+    return true;
+}
+
 static int fuzz_command(void)
 {
-    struct fuzz_run run = {
-        .target = given.target, .seconds = given.seconds, .on_progress = print_progress};
+    struct fuzz_run run = {.target = given.target,
+                           .seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS,
+                           .on_progress = print_progress};
+    if (cli_peer.address != NULL) {
+        return fuzz_peer();
+    }
     if (given.is_list) {
         for (const struct fuzz_target *target = fuzz_targets; target->name != NULL; target++) {
             printf("%-14s %s\n", target->name, target->about);
@@ -139,13 +172,29 @@ static const struct cli_option option_rows[] = {
      .help = "folder of the corpus; default ~/.cache/replisim/corpus/TARGET (or\n"
              "below XDG_CACHE_HOME), in a checkout build/fuzz/corpus/TARGET"},
     {"--source", "DIR", .folder = &given.source, .help = "builds the target from this checkout"},
+    CLI_HEADING("a running node:"),
+    {"--peer", "HOST:PORT", .text = &cli_peer.address, .help = "the node's address for peers"},
+    CLI_PEER_OPTIONS,
+    {"--unregistered", "PATH", .text = &given.peer.unregistered,
+     .help = "a file in the node's storage that is not in the manifest, and that\n"
+             "the node must therefore refuse"},
+    CLI_SEED_OPTION(.number = &given.peer.seed),
+    {"--cases", "N", .number = &given.peer.case_count_max, .min = 1,
+     .help = "stops after N cases; then --time has no default"},
+    {"--keep-going", .flag = &given.peer.keeps_going,
+     .help = "continues after a finding, as long as the node answers"},
+    {"--out", "DIR", .folder = &given.peer.out,
+     .help = "folder for the files of findings; default: the current folder"},
+    {"--replay", "FILE", .file = &given.peer.replay, .help = "tries only the case of this finding"},
+    {"--json", .flag = &given.peer.is_json, .help = "prints the summary as one JSON object"},
     {0},
 };
 
 const struct cli_command cli_fuzz_command = {
     .name = "fuzz",
-    .summary = "feeds random input to one part of the protocol",
+    .summary = "feeds random input to one part of the protocol, or to a node",
     .usage = "TARGET [OPTION...]\n"
+             "--peer HOST:PORT --secret-file FILE [OPTION...]\n"
              "--list",
     .prose =
         "Feeds random input to one part of the protocol (a target), and reports crashes, failed\n"
@@ -157,16 +206,23 @@ const struct cli_command cli_fuzz_command = {
         "Inputs that reach new code are kept in a folder, the corpus, and the next\n"
         "call goes on from there. Ctrl-C stops early and keeps them. "
         "An input that fails is written\n"
-        "to fuzz-TARGET-... in the current folder.\n",
+        "to fuzz-TARGET-... in the current folder.\n\n"
+        "With --peer it tests a running node of any implementation (docs/fuzzing.md). It reports\n"
+        "a node that dies, hangs, gives bytes that it must not give, or answers differently from\n"
+        "the model of --release. A finding is reduced to a small file for --replay.\n\n"
+        "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file PATH\n",
     .options = option_rows,
-    .epilogue = "exit codes: 0 nothing found; 1 an input fails; "
-                "2 the command is wrong, or the target has to\n"
-                "be built and clang, cmake or the sources are missing; 3 the target did not run;\n"
-                "130 interrupted\n\n"
-                "examples:\n"
-                "  replisim fuzz --list\n"
-                "  replisim fuzz fetch_client --time 600\n",
+    .epilogue =
+        "exit codes: 0 nothing found; 1 an input fails; "
+        "2 the command is wrong, or the target has to\n"
+        "be built and clang, cmake or the sources are missing; 3 the target did not run;\n"
+        "130 interrupted. With --peer: 1 a finding; 2 an option or the secret is wrong; 3 the\n"
+        "node cannot be reached, or the run could not be completed\n\n"
+        "examples:\n"
+        "  replisim fuzz --list\n"
+        "  replisim fuzz fetch_client --time 600\n",
     .take_word = take_target,
     .complete_first = complete_targets,
+    .parse = parse_arguments,
     .run = fuzz_command,
 };

@@ -1,0 +1,58 @@
+-- The summary of `replisim fuzz --peer`.
+local format = require("sim.base.lua.format")
+local terminal = require("sim.cli.views.terminal")
+local fuzz = {}
+
+local VERDICTS = {
+  pass = { "green", "PASS" }, fail = { "red", "FAIL" },
+  interrupted = { "yellow", "INTERRUPTED" }, incomplete = { "yellow", "INCOMPLETE" },
+}
+
+local HEADLINES = {
+  died = "The peer died.",
+  hang = "The peer hangs.",
+  bytes = "The peer gave bytes that it must not give.",
+  differs = "The peer behaves differently from the model.",
+}
+
+local STEPS_MAX = 12
+
+local function print_finding(out, finding)
+  out.line("%s", HEADLINES[finding.kind])
+  out.line("  expected  %s", finding.expected)
+  out.line("  observed  %s", finding.observed)
+  local steps, more = terminal.head(finding.steps, STEPS_MAX)
+  for index, step in ipairs(steps) do
+    if type(step) == "string" then out.line("  %-8s  %s", index == 1 and "steps" or "", step) end
+  end
+  if more > 0 then out.line("%12sand %d more", "", more) end
+  if not finding.reproduced and finding.rerun then
+    out.line("  note      These steps came last, and may not be the cause. To repeat the run:")
+    out.line("%12s%s", "", finding.rerun)
+  end
+  if finding.replay then out.line("replay: %s", finding.replay) end
+end
+
+---@param out terminal.Output
+---@param report table the output of `fuzz --peer --json`
+function fuzz.summary(out, report)
+  local verdict = VERDICTS[report.verdict]
+  out.write(out.paint(verdict[1], verdict[2]) .. "  ")
+  out.line("%s in %s to %s",
+    #report.findings == 0 and "no finding" or terminal.count(#report.findings, "finding"),
+    terminal.count(report.requests, "request"), report.peer)
+  out.line("  release   %s", report.release)
+  out.line("  cases     %d in %s with seed %s, %.0f requests a second", report.cases,
+    format.seconds(report.seconds), report.seed, report.requests / math.max(report.seconds, 0.001))
+  if report.unconfirmed > 0 then
+    out.line("  note      %s went wrong once and passed when repeated, as on an overloaded host.",
+      terminal.count(report.unconfirmed, "case"))
+  end
+  for _, note in ipairs(report.notes) do out.line("  note      %s", note) end
+  for _, finding in ipairs(report.findings) do
+    out.write("\n")
+    print_finding(out, finding)
+  end
+end
+
+return fuzz
