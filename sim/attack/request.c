@@ -6,12 +6,6 @@
 #include "sim/cluster/world_state.h"
 
 #define FRAME_BYTES_MAX (RP_FRAME_LENGTH_MAX + 4)
-/* The error of a deliberately wrong timestamp. It exceeds any clock skew and any network delay in a scenario. */
-#define STALE_S (INT64_C(400) * 86400)
-
-static const enum rp_message_type REQUEST_TYPES[] = {RP_MSG_JOIN_REQUEST, RP_MSG_HEARTBEAT,
-                                                     RP_MSG_LEAVE_NOTIFY, RP_MSG_FETCH_FILE,
-                                                     RP_MSG_FORWARD_APPLY};
 
 #define ROWS(table) (sizeof(table) / sizeof(table)[0])
 /* Makes a view of a string literal that may contain NUL. */
@@ -19,9 +13,6 @@ static const enum rp_message_type REQUEST_TYPES[] = {RP_MSG_JOIN_REQUEST, RP_MSG
     {                                                                                              \
         (const uint8_t *)(literal), sizeof(literal) - 1                                            \
     }
-
-#define NOBODY  "nobody"                     /* no node has this name */
-#define NO_FILE "db/cpu/never-there.parquet" /* no file has this path */
 
 static size_t random_below(struct sim_attack_request *request, size_t bound)
 {
@@ -54,86 +45,30 @@ void sim_request_clear(struct sim_attack_request *request)
     rp_buffer_clear(&request->text);
 }
 
-/* ---- Invalid frames (wire.md 1.2) ------------------------------------------------------------ */
-
-static void make_bad_frame(struct sim_attack_request *request)
-{
-    static const struct {
-        uint32_t length;
-        uint8_t type; /* 0 selects a random request type */
-        const char *json;
-    } frames[] = {
-        {0, 0, ""},
-        {RP_FRAME_LENGTH_MAX + 1, 0, "{}"},
-        {UINT32_MAX, 0, "{}"},
-        {3, 0x7f, "{}"},
-        {3, RP_MSG_FETCH_FILE_ACK, "{}"},
-        {3, RP_MSG_REPLICATE_SYNC, "{}"},
-        {1, 0, ""},
-        {3, 0, "{]"},
-        {14, 0, "{\"node_id\":7}"},
-        {1000, 0, "{\"node_id\":"}, /* the rest of the frame is never sent */
-    };
-    size_t row = random_below(request, ROWS(frames));
-    uint32_t length = frames[row].length;
-    uint8_t any = (uint8_t)REQUEST_TYPES[random_below(request, ROWS(REQUEST_TYPES))];
-    const uint8_t head[] = {(uint8_t)(length >> 24), (uint8_t)(length >> 16),
-                            (uint8_t)(length >> 8), (uint8_t)length,
-                            frames[row].type == 0 ? any : frames[row].type};
-    rp_buffer_reset(&request->frame);
-    sim_must_succeed(rp_buffer_append(&request->frame, rp_view_make(head, sizeof head)));
-    sim_must_succeed(rp_buffer_append_text(&request->frame, frames[row].json));
-    request->is_closed_by_node = row + 1 < ROWS(frames);
-}
-
 /* ---- Authentication -------------------------------------------------------------------------- */
 
-enum flaw {
-    FLAW_NO_MAC,
-    FLAW_WRONG_MAC,
-    FLAW_TOO_OLD,
-    FLAW_TOO_NEW,
-    /* Signed for another node. Like FLAW_NO_SECOND_MAC, it matters only to releases that require a second MAC. */
-    FLAW_FOR_ANOTHER,
-    FLAW_NO_SECOND_MAC,
-    FLAW_NONE
-};
-
 /* Returns true if this flaw makes every release refuse the request before it reads its content. */
-static bool is_refused_by_every_release(enum flaw flaw)
+static bool is_refused_by_every_release(enum sim_request_flaw flaw)
 {
-    return flaw < FLAW_FOR_ANOTHER;
+    return flaw < SIM_FLAW_FOR_ANOTHER;
 }
 
-static void fill_auth_fields_with_flaw(struct sim_attack_request *request, enum flaw flaw,
-                                       struct rp_message *message, struct sim_proof_texts *texts)
-{
-    struct sim_attacker *attacker = request->attacker;
-    struct sim_proof_fields fields = sim_proof_fields_of(message);
-    *fields.nonce = sim_attacker_nonce(attacker, texts);
-    *fields.timestamp =
-        sim_pod_wall_s(attacker->member != NULL ? attacker->member : request->target);
-    *fields.timestamp += flaw == FLAW_TOO_OLD ? -STALE_S : flaw == FLAW_TOO_NEW ? STALE_S : 0;
-    if (flaw == FLAW_NO_MAC) {
-        return;
-    }
-    if (flaw == FLAW_WRONG_MAC || attacker->member == NULL) {
-        *fields.hmac = *fields.nonce; /* use the nonce as a wrong but well-formed MAC */
-        return;
-    }
-    struct rp_view addressee =
-        flaw == FLAW_FOR_ANOTHER ? rp_view_text(NOBODY) : sim_pod_goes_by(request->target);
-    sim_attacker_sign(attacker, request->target, addressee, message, texts);
-    if (flaw == FLAW_NO_SECOND_MAC && fields.bound_hmac != NULL) {
-        *fields.bound_hmac = rp_view_make(NULL, 0);
-    }
-}
-
-static void sign_and_encode_request(struct sim_attack_request *request, enum flaw flaw,
+static void sign_and_encode_request(struct sim_attack_request *request, enum sim_request_flaw flaw,
                                     struct rp_message *message)
 {
-    struct sim_proof_texts texts;
-    fill_auth_fields_with_flaw(request, flaw, message, &texts);
+    struct sim_pod *member = request->attacker->member;
+    struct sim_attacker_signer signer = {0};
+    struct sim_request_builder builder = {
+        .choices = &request->attacker->rng,
+        .addressee = sim_pod_goes_by(request->target),
+        .timestamp_unix_s = sim_pod_wall_s(member != NULL ? member : request->target),
+    };
+    if (member != NULL) {
+        sim_attacker_signer_init(&signer, request->attacker, request->target);
+        builder.signer = &signer.base;
+    }
+    sim_request_authenticate(&builder, flaw, message);
+    sim_signer_clear(&signer.base);
     rp_buffer_reset(&request->frame);
     /* Encode in the format of release `current`, even if the target's release does not know the type or some keys. */
     sim_must_succeed(
@@ -145,7 +80,7 @@ static struct rp_view random_sender_id(struct sim_attack_request *request)
 {
     size_t choice = random_below(request, 8);
     if (choice == 0) {
-        return rp_view_text(NOBODY);
+        return rp_view_text(SIM_NO_NODE);
     }
     struct sim_pod *member = request->attacker->member;
     return sim_pod_goes_by(member != NULL && choice >= 4 ? member : random_pod(request));
@@ -154,7 +89,6 @@ static struct rp_view random_sender_id(struct sim_attack_request *request)
 /* ---- Paths and offsets of fetches ------------------------------------------------------------ */
 
 #define LISTED_MAX 64
-#define LONG_BYTES 5000 /* length of an overlong path; behaviour.md 1.4 allows 4096 bytes */
 
 static void append_request_text(struct sim_attack_request *request, struct rp_view text)
 {
@@ -181,7 +115,7 @@ static struct rp_view random_unregistered_path(struct sim_attack_request *reques
 {
     struct rp_view paths[LISTED_MAX];
     struct rp_view cursor = random_below(request, 2) == 0 ? near : rp_view_text("");
-    struct rp_view chosen = rp_view_text(NO_FILE);
+    struct rp_view chosen = rp_view_text(SIM_NO_FILE);
     size_t listed_count = sim_pod_files(request->target, cursor, paths, LISTED_MAX);
     size_t count = 0;
     for (size_t row = 0; row < listed_count; row += 1) {
@@ -195,38 +129,6 @@ static struct rp_view random_unregistered_path(struct sim_attack_request *reques
     return chosen;
 }
 
-/* Appends a variant of `path` that a careless parser would mostly treat as the same path. */
-static void append_path_variant(struct sim_attack_request *request, struct rp_view path)
-{
-    static const struct {
-        struct rp_view before, after;
-    } spellings[] = {
-        {TEXT("/"), TEXT("")},          {TEXT("./"), TEXT("")},
-        {TEXT("../"), TEXT("")},        {TEXT("db/../"), TEXT("")},
-        {TEXT("db/..\\"), TEXT("")},    {TEXT("file:"), TEXT("")},
-        {TEXT(""), TEXT("/")},          {TEXT(""), TEXT("//.")},
-        {TEXT(""), TEXT(".part")},      {TEXT(""), TEXT("\0")},
-        {TEXT(""), TEXT("\0/../../x")}, {TEXT("/"), TEXT("\",\"code\":\"%s\n")},
-    };
-    size_t row = random_below(request, ROWS(spellings));
-    append_request_text(request, spellings[row].before);
-    append_request_text(request, path);
-    append_request_text(request, spellings[row].after);
-}
-
-static void append_invalid_path(struct sim_attack_request *request)
-{
-    static const char *const paths[] = {"", ".", "..", "db", NO_FILE};
-    size_t row = random_below(request, ROWS(paths) + 1);
-    if (row < ROWS(paths)) {
-        append_request_text(request, rp_view_text(paths[row]));
-        return;
-    }
-    while (request->text.length_bytes < LONG_BYTES) {
-        append_request_text(request, rp_view_text("long/name"));
-    }
-}
-
 static bool is_offset_within_file(int64_t offset, int64_t size_bytes)
 {
     return offset == 0 || (offset > 0 && offset < size_bytes);
@@ -237,10 +139,7 @@ static int64_t random_boundary_offset(struct sim_attack_request *request, int64_
 {
     /* A registered file size is untrusted, and may be negative or huge. */
     int64_t size = size_bytes > 0 && size_bytes < INT64_MAX ? size_bytes : 0;
-    const int64_t offsets[] = {
-        0, 1, size / 2, size - 1, size, size + 1, -1, -size, INT64_MIN, INT64_MAX, INT64_C(1) << 32,
-    };
-    int64_t offset = offsets[random_below(request, ROWS(offsets))];
+    int64_t offset = sim_request_draw_offset(&request->attacker->rng, size);
     return is_refused && is_offset_within_file(offset, size) ? -1 : offset;
 }
 
@@ -251,14 +150,14 @@ static bool choose_fetch_path_and_offset(struct sim_attack_request *request, boo
                                          struct rp_fetch_file *fetch)
 {
     const struct sim_truth_file *file = random_registered_file(request);
-    struct rp_view path = file != NULL ? file->path : rp_view_text(NO_FILE);
+    struct rp_view path = file != NULL ? file->path : rp_view_text(SIM_NO_FILE);
     bool is_servable = false;
     rp_buffer_reset(&request->text);
     switch (random_below(request, 6)) {
     case 0: append_request_text(request, random_unregistered_path(request, path)); break;
-    case 1: append_invalid_path(request); break;
+    case 1: sim_request_append_invalid_path(&request->attacker->rng, &request->text); break;
     case 2:
-    case 3: append_path_variant(request, path); break;
+    case 3: sim_request_append_path_variant(&request->attacker->rng, path, &request->text); break;
     default: {
         int64_t size_bytes = file != NULL ? file->size_bytes : 0;
         append_request_text(request, path);
@@ -399,18 +298,18 @@ static int encode_random_invalid_command(struct sim_attack_request *request, str
 
 /* Builds a join request. A correctly signed one names a role that does not exist, so it is still refused. A join for
  * another node is forwarded to the leader. */
-static void make_join(struct sim_attack_request *request, enum flaw flaw)
+static void make_join(struct sim_attack_request *request, enum sim_request_flaw flaw)
 {
     const struct rp_traits *traits = target_release_traits(request);
     bool is_binding = traits->join_binding == RP_JOIN_BINDING_STATEMENT;
     if (!is_refused_by_every_release(flaw) && traits->unknown_role != RP_UNKNOWN_ROLE_REFUSED) {
-        flaw = FLAW_WRONG_MAC;
+        flaw = SIM_FLAW_WRONG_MAC;
     }
-    bool is_of_other_cluster = flaw == FLAW_WRONG_MAC && random_below(request, 2) == 0;
+    bool is_of_other_cluster = flaw == SIM_FLAW_WRONG_MAC && random_below(request, 2) == 0;
     struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
     message.as.join_request = (struct rp_join_request){
-        .node_id = rp_view_text(NOBODY),
-        .role = rp_view_text(flaw == FLAW_FOR_ANOTHER && is_binding ? "reader" : "intruder"),
+        .node_id = rp_view_text(SIM_NO_NODE),
+        .role = rp_view_text(flaw == SIM_FLAW_FOR_ANOTHER && is_binding ? "reader" : "intruder"),
         .cluster_name =
             rp_view_text(is_of_other_cluster ? "elsewhere" : sim_pod_cluster_name(request->target)),
         .is_bound_fetch = is_binding,
@@ -420,7 +319,7 @@ static void make_join(struct sim_attack_request *request, enum flaw flaw)
 
 /* Builds a heartbeat or a leave notice. One that could pass authentication names an unknown sender, so it is
  * harmless. */
-static void make_heartbeat_or_leave(struct sim_attack_request *request, enum flaw flaw,
+static void make_heartbeat_or_leave(struct sim_attack_request *request, enum sim_request_flaw flaw,
                                     enum rp_message_type type)
 {
     struct rp_message message = {.type = type};
@@ -429,11 +328,12 @@ static void make_heartbeat_or_leave(struct sim_attack_request *request, enum fla
         message.as.heartbeat.is_leaving = random_below(request, 4) == 0;
     }
     *sim_proof_fields_of(&message).node_id =
-        is_refused_by_every_release(flaw) ? random_sender_id(request) : rp_view_text(NOBODY);
+        is_refused_by_every_release(flaw) ? random_sender_id(request) : rp_view_text(SIM_NO_NODE);
     sign_and_encode_request(request, flaw, &message);
 }
 
-static void make_fetch(struct sim_attack_request *request, enum flaw flaw, bool is_refused)
+static void make_fetch(struct sim_attack_request *request, enum sim_request_flaw flaw,
+                       bool is_refused)
 {
     struct rp_message message = {.type = RP_MSG_FETCH_FILE};
     message.as.fetch_file.node_id = random_sender_id(request);
@@ -442,14 +342,15 @@ static void make_fetch(struct sim_attack_request *request, enum flaw flaw, bool 
     sign_and_encode_request(request, flaw, &message);
 }
 
-static void make_forwarded_command(struct sim_attack_request *request, enum flaw flaw, bool is_idle)
+static void make_forwarded_command(struct sim_attack_request *request, enum sim_request_flaw flaw,
+                                   bool is_idle)
 {
     struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
     struct rp_forward_apply *forward = &message.as.forward_apply;
     forward->node_id = random_sender_id(request);
     rp_buffer_reset(&request->text);
     /* With `is_idle` the command is a no-op: it deletes a file that does not exist. */
-    sim_must_succeed(is_idle ? rp_command_encode_delete(&request->text, rp_view_text(NO_FILE),
+    sim_must_succeed(is_idle ? rp_command_encode_delete(&request->text, rp_view_text(SIM_NO_FILE),
                                                         rp_view_text("retention"))
                              : encode_random_invalid_command(request, forward->node_id));
     forward->command_json = (struct rp_bytes){rp_buffer_view(&request->text), true};
@@ -459,12 +360,14 @@ static void make_forwarded_command(struct sim_attack_request *request, enum flaw
 }
 
 /* An attacker that is a cluster member authenticates half of its requests correctly. */
-static enum flaw random_auth_flaw(struct sim_attack_request *request)
+static enum sim_request_flaw random_auth_flaw(struct sim_attack_request *request)
 {
     if (request->attacker->member == NULL) {
-        return (enum flaw)random_below(request, FLAW_FOR_ANOTHER);
+        return (enum sim_request_flaw)random_below(request, SIM_FLAW_FOR_ANOTHER);
     }
-    return random_below(request, 2) == 0 ? FLAW_NONE : (enum flaw)random_below(request, FLAW_NONE);
+    return random_below(request, 2) == 0
+               ? SIM_FLAW_NONE
+               : (enum sim_request_flaw)random_below(request, SIM_FLAW_NONE);
 }
 
 void sim_request_build_invalid(struct sim_attack_request *request)
@@ -474,16 +377,18 @@ void sim_request_build_invalid(struct sim_attack_request *request)
         return; /* repeat the previous request */
     }
     if (choice <= 1) {
-        make_bad_frame(request);
+        rp_buffer_reset(&request->frame);
+        request->is_closed_by_node =
+            sim_request_append_bad_frame(&request->attacker->rng, &request->frame);
         return;
     }
-    enum rp_message_type type = REQUEST_TYPES[random_below(request, ROWS(REQUEST_TYPES))];
-    enum flaw flaw = random_auth_flaw(request);
+    enum rp_message_type type = sim_request_draw_type(&request->attacker->rng);
+    enum sim_request_flaw flaw = random_auth_flaw(request);
     request->is_closed_by_node = true;
     switch (type) {
     case RP_MSG_JOIN_REQUEST: make_join(request, flaw); break;
     case RP_MSG_FETCH_FILE: make_fetch(request, flaw, !is_refused_by_every_release(flaw)); break;
-    case RP_MSG_FORWARD_APPLY: make_forwarded_command(request, flaw, flaw != FLAW_NONE); break;
+    case RP_MSG_FORWARD_APPLY: make_forwarded_command(request, flaw, flaw != SIM_FLAW_NONE); break;
     default: make_heartbeat_or_leave(request, flaw, type); break;
     }
 }
@@ -491,11 +396,11 @@ void sim_request_build_invalid(struct sim_attack_request *request)
 void sim_request_build_fetch(struct sim_attack_request *request)
 {
     RP_ASSERT(request->attacker->member != NULL);
-    make_fetch(request, FLAW_NONE, false);
+    make_fetch(request, SIM_FLAW_NONE, false);
 }
 
 void sim_request_build_command(struct sim_attack_request *request)
 {
     RP_ASSERT(request->attacker->member != NULL);
-    make_forwarded_command(request, FLAW_NONE, random_below(request, 8) == 0);
+    make_forwarded_command(request, SIM_FLAW_NONE, random_below(request, 8) == 0);
 }

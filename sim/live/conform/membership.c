@@ -11,7 +11,7 @@ static bool is_answer_signed(struct conform_session *session)
 {
     const struct conform_port *port = session->spec->port;
     return session->traits->mac_scope == RP_MAC_SIGNS_MESSAGE &&
-           rp_auth_is_answer_right(session->auth, rp_view_text(RP_PROBE_NONCE),
+           rp_auth_is_answer_right(session->signer.auth, rp_view_text(RP_PROBE_NONCE),
                                    port->wall_unix_s(port->state), &session->answer);
 }
 

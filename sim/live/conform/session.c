@@ -11,8 +11,6 @@
 #define FRAME_HEAD_BYTES 5 /* length and type */
 #define ABSENT_PATH      "replisim-conform/no/such/file.parquet"
 
-static const char FORGED_MAC[] = "0000000000000000000000000000000000000000000000000000000000000000";
-
 /* ---- Sessions ---------------------------------------------------------------------------------- */
 
 struct conform_session *conform_session_new(const struct conform_spec *spec)
@@ -26,9 +24,13 @@ struct conform_session *conform_session_new(const struct conform_spec *spec)
     rp_frame_reader_init(&session->reader, alloc);
     /* Some test requests deliberately exceed the maximum frame length. */
     rp_buffer_init(&session->frame, alloc, (size_t)4 * RP_FRAME_LENGTH_MAX);
-    sim_must_succeed(rp_auth_new(session->traits, spec->secret, alloc, &session->auth));
-    sim_must_succeed(
-        rp_auth_new(rp_release_traits(RP_RELEASE_CURRENT), spec->secret, alloc, &session->binder));
+    sim_signer_init(&session->signer, spec->release, spec->secret, spec->cluster);
+    /* Nonces must differ between runs, since the peer remembers them. */
+    uint8_t key[32];
+    spec->port->random.fill(spec->port->random.state, RP_RANDOM_NONCE, key, sizeof key);
+    sim_rng_init(&session->nonces, 0, "nonces", rp_view_make(key, sizeof key), 0);
+    session->builder.choices = &session->nonces;
+    session->builder.signer = &session->signer;
     return session;
 }
 
@@ -36,8 +38,7 @@ void conform_session_free(struct conform_session *session)
 {
     if (session != NULL) {
         session_disconnect(session);
-        rp_auth_free(session->auth);
-        rp_auth_free(session->binder);
+        sim_signer_clear(&session->signer);
         rp_arena_clear(&session->arena);
         rp_frame_reader_clear(&session->reader);
         rp_buffer_clear(&session->frame);
@@ -56,17 +57,6 @@ struct rp_view conform_generate_nonce(const struct rp_random_port *random,
     return rp_view_make(nonce_out, RP_NONCE_HEX);
 }
 
-static struct rp_view compute_request_mac(struct conform_session *session,
-                                          const struct rp_auth *auth,
-                                          const struct rp_auth_tuple *tuple,
-                                          char mac[RP_SHA256_HEX])
-{
-    if (session->error == 0) {
-        session->error = rp_auth_sign(auth, tuple, mac);
-    }
-    return rp_view_make(mac, RP_SHA256_HEX);
-}
-
 /* ---- Requests ---------------------------------------------------------------------------------- */
 
 static void encode_request_frame(struct conform_session *session, const struct rp_message *message)
@@ -77,121 +67,83 @@ static void encode_request_frame(struct conform_session *session, const struct r
     }
 }
 
-void session_build_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged)
+/* Returns a request of the suite, and prepares the builder to sign it with a timestamp that is `age_s` old. */
+static struct rp_message begin_request(struct conform_session *session, enum rp_message_type type,
+                                       int64_t age_s)
 {
     const struct conform_port *port = session->spec->port;
-    struct rp_message message = {.type = RP_MSG_HEARTBEAT};
-    struct rp_heartbeat *heartbeat = &message.as.heartbeat;
-    int64_t now_unix_s = port->wall_unix_s(port->state);
-    heartbeat->node_id = rp_view_text(CONFORM_NODE_ID);
-    heartbeat->state = rp_view_text("healthy");
-    heartbeat->timestamp.unix_s = now_unix_s;
-    if (session->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
-        heartbeat->auth_nonce = conform_generate_nonce(&port->random, session->nonce);
-        heartbeat->auth_timestamp = now_unix_s - age_s;
-        const struct rp_auth_tuple tuple = {
-            .kind = RP_AUTH_HEARTBEAT,
-            .nonce = heartbeat->auth_nonce,
-            .node_id = heartbeat->node_id,
-            .cluster = session->spec->cluster,
-            .timestamp = heartbeat->auth_timestamp,
-            .message = &message,
-        };
-        heartbeat->auth_hmac =
-            is_forged ? rp_view_text(FORGED_MAC)
-                      : compute_request_mac(session, session->auth, &tuple, session->mac);
-    }
-    encode_request_frame(session, &message);
+    const int64_t now_unix_s = port->wall_unix_s(port->state);
+    session->builder.addressee = rp_view_text(session->peer_id);
+    session->builder.timestamp_unix_s = now_unix_s - age_s;
+    return sim_request_harmless(type, rp_view_text(CONFORM_NODE_ID), session->spec->cluster,
+                                now_unix_s);
+}
+
+static void finish_request(struct conform_session *session, enum sim_request_flaw flaw,
+                           struct rp_message *request)
+{
+    sim_request_authenticate(&session->builder, flaw, request);
+    encode_request_frame(session, request);
+}
+
+void session_build_heartbeat(struct conform_session *session, int64_t age_s, bool is_forged)
+{
+    struct rp_message request = begin_request(session, RP_MSG_HEARTBEAT, age_s);
+    finish_request(session, is_forged ? SIM_FLAW_WRONG_MAC : SIM_FLAW_NONE, &request);
+}
+
+/* Adds the second MAC of `current` to the fetch in `frame`. The peer's release does not know the key (wire.md 8.7). */
+static void insert_unknown_second_mac(struct conform_session *session, struct rp_message *request)
+{
+    struct sim_signer signer;
+    struct sim_proof_texts texts;
+    sim_signer_init(&signer, RP_RELEASE_CURRENT, session->spec->secret, session->spec->cluster);
+    sim_signer_sign(&signer, session->builder.addressee, request, &texts);
+    sim_signer_clear(&signer);
+    char *member = sim_format("\"bound_hmac\":\"%.*s\",", RP_SHA256_HEX, texts.bound_hmac);
+    session_insert_json(session, member);
+    free(member);
 }
 
 void session_build_fetch(struct conform_session *session, struct session_fetch_options fetch)
 {
-    const struct conform_port *port = session->spec->port;
-    struct rp_message message = {.type = RP_MSG_FETCH_FILE};
+    struct rp_message message = begin_request(session, RP_MSG_FETCH_FILE, fetch.age_s);
     struct rp_fetch_file *request = &message.as.fetch_file;
-    bool is_bound = session->traits->fetch_binding == RP_FETCH_BINDING_ADDRESSEE;
     request->path = rp_view_text(fetch.path != NULL ? fetch.path : ABSENT_PATH);
-    request->node_id = rp_view_text(CONFORM_NODE_ID);
-    request->nonce = conform_generate_nonce(&port->random, session->nonce);
-    request->timestamp = port->wall_unix_s(port->state) - fetch.age_s;
     request->byte_offset = fetch.byte_offset;
-    struct rp_auth_tuple tuple = {
-        .kind = RP_AUTH_FETCH,
-        .nonce = request->nonce,
-        .node_id = request->node_id,
-        .cluster = session->spec->cluster,
-        .timestamp = request->timestamp,
-        .path = request->path,
-        .addressee = rp_view_text(fetch.addressee != NULL ? fetch.addressee : session->peer_id),
-        .byte_offset = request->byte_offset,
-    };
-    request->hmac = fetch.is_forged
-                        ? rp_view_text(FORGED_MAC)
-                        : compute_request_mac(session, session->auth, &tuple, session->mac);
-    tuple.kind = RP_AUTH_BOUND_FETCH;
-    if (!fetch.is_unbound) {
-        request->bound_hmac =
-            compute_request_mac(session, session->binder, &tuple, session->bound_mac);
+    if (fetch.addressee != NULL) {
+        session->builder.addressee = rp_view_text(fetch.addressee);
+    }
+    sim_request_authenticate(&session->builder,
+                             fetch.is_unbound ? SIM_FLAW_NO_SECOND_MAC : SIM_FLAW_NONE, &message);
+    if (fetch.is_forged) {
+        /* The second MAC stays valid, so that the first is the only reason to refuse the fetch. */
+        request->hmac = request->nonce;
     }
     encode_request_frame(session, &message);
-    if (!is_bound && fetch.addressee != NULL) {
-        /* Peers that do not support the addressee MAC (wire.md 8.7) ignore this key. */
-        char *member = sim_format("\"bound_hmac\":\"%.*s\",", RP_SHA256_HEX, session->bound_mac);
-        session_insert_json(session, member);
-        free(member);
+    if (fetch.addressee != NULL && request->bound_hmac.length_bytes == 0) {
+        insert_unknown_second_mac(session, &message);
     }
 }
 
 void session_build_leave_notice(struct conform_session *session)
 {
-    const struct conform_port *port = session->spec->port;
-    struct rp_message message = {.type = RP_MSG_LEAVE_NOTIFY};
-    struct rp_leave_notify *notice = &message.as.leave_notify;
-    notice->node_id = rp_view_text(CONFORM_NODE_ID);
-    notice->reason = rp_view_text("shutdown");
-    notice->auth_nonce = conform_generate_nonce(&port->random, session->nonce);
-    notice->auth_timestamp = port->wall_unix_s(port->state);
-    const struct rp_auth_tuple tuple = {
-        .kind = RP_AUTH_LEAVE,
-        .nonce = notice->auth_nonce,
-        .node_id = notice->node_id,
-        .cluster = session->spec->cluster,
-        .timestamp = notice->auth_timestamp,
-        .message = &message,
-    };
-    notice->auth_hmac = compute_request_mac(session, session->auth, &tuple, session->mac);
-    encode_request_frame(session, &message);
+    struct rp_message request = begin_request(session, RP_MSG_LEAVE_NOTIFY, 0);
+    finish_request(session, SIM_FLAW_NONE, &request);
 }
 
 void session_build_forged_join(struct conform_session *session, struct rp_view cluster)
 {
-    const struct conform_port *port = session->spec->port;
-    struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
-    struct rp_join_request *request = &message.as.join_request;
-    request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
-    request->role = rp_view_text("reader");
-    request->cluster_name = cluster;
-    /* The join has no Raft address, so even a peer that fails to check the MAC cannot add a voter. */
-    request->api_addr = request->coord_addr = rp_view_text("127.0.0.1:1");
-    request->version = rp_view_text("0");
-    request->core_count = 1;
-    request->auth_nonce = conform_generate_nonce(&port->random, session->nonce);
-    request->auth_timestamp = port->wall_unix_s(port->state);
-    request->auth_hmac = rp_view_text(FORGED_MAC);
-    encode_request_frame(session, &message);
+    struct rp_message request = begin_request(session, RP_MSG_JOIN_REQUEST, 0);
+    request.as.join_request.cluster_name = cluster;
+    finish_request(session, SIM_FLAW_WRONG_MAC, &request);
 }
 
 void session_build_forged_command(struct conform_session *session)
 {
-    const struct conform_port *port = session->spec->port;
-    struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
-    struct rp_forward_apply *request = &message.as.forward_apply;
-    request->command_json = (struct rp_bytes){rp_view_text("{}"), true};
-    request->node_id = rp_view_text(session->peer_id);
-    request->nonce = conform_generate_nonce(&port->random, session->nonce);
-    request->timestamp = port->wall_unix_s(port->state);
-    request->hmac = rp_view_text(FORGED_MAC);
-    encode_request_frame(session, &message);
+    struct rp_message request = begin_request(session, RP_MSG_FORWARD_APPLY, 0);
+    request.as.forward_apply.node_id = rp_view_text(session->peer_id);
+    finish_request(session, SIM_FLAW_WRONG_MAC, &request);
 }
 
 void session_build_raw_request(struct conform_session *session, struct rp_view bytes)
@@ -274,7 +226,8 @@ void session_read_answer(struct conform_session *session)
     struct rp_frame frame;
     bool is_out_of_memory = false, is_begun = false;
     while (progress == RP_FRAME_NEED_MORE) {
-        enum conform_received received = session_receive(session, until_ns);
+        enum conform_received received =
+            session->rest.length_bytes > 0 ? CONFORM_RECEIVED : session_receive(session, until_ns);
         if (received != CONFORM_RECEIVED) {
             session->heard = is_begun                     ? HEARD_MALFORMED
                              : received == CONFORM_SILENT ? HEARD_SILENCE

@@ -1,4 +1,4 @@
-/* Builds valid and invalid requests, and reads their answers. This header is private to its folder.
+/* Builds valid and invalid requests, and reads their answers. Only `conform` and the fuzzer use this header.
  *
  * A request is built in `frame`, may be corrupted there, and is sent on a connection of its own. An error, such as a
  * message that the release lacks, stays in `error`, and nothing more is sent until the next item. */
@@ -10,6 +10,7 @@
 #include "protocol/wire/auth.h"
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
+#include "sim/attack/request_builder.h"
 #include "sim/live/conform/conform.h"
 
 enum session_response {
@@ -23,9 +24,9 @@ enum session_response {
 struct conform_session {
     const struct conform_spec *spec;
     const struct rp_traits *traits;
-    struct rp_auth *auth; /* owned; signs requests as the peer's release does */
-    /* owned; computes the addressee MAC (`bound_hmac`, wire.md 8.7) for any release */
-    struct rp_auth *binder;
+    struct sim_signer signer; /* signs requests as the peer's release does */
+    struct sim_rng nonces;
+    struct sim_request_builder builder;
     char peer_id[256]; /* the peer's node id; "" until the first check has run */
     int error;
     const char *reason; /* why the check failed; NULL if the peer's answer explains it */
@@ -38,7 +39,6 @@ struct conform_session {
     struct rp_view rest;      /* bytes after the frame; points into `piece` */
     struct rp_arena arena;
     struct rp_frame_reader reader;
-    char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX], bound_mac[RP_SHA256_HEX];
     uint8_t piece[65536];
 };
 

@@ -246,12 +246,15 @@ static void push_signed(lua_State *lua, struct sim_attacker *attacker, struct si
         *proof.node_id = sim_pod_goes_by(attacker->member);
     }
     if (!script_get(lua, fields, "nonce")) {
-        *proof.nonce = sim_attacker_nonce(attacker, &texts);
+        *proof.nonce = sim_request_draw_nonce(&attacker->rng, &texts);
     }
     if (!script_get(lua, fields, "timestamp")) {
         *proof.timestamp = sim_pod_wall_s(attacker->member);
     }
-    sim_attacker_sign(attacker, target, sim_pod_goes_by(target), &message, &texts);
+    struct sim_attacker_signer signer;
+    sim_attacker_signer_init(&signer, attacker, target);
+    sim_signer_sign(&signer.base, sim_pod_goes_by(target), &message, &texts);
+    sim_signer_clear(&signer.base);
     if (script_get(lua, fields, "hmac")) {
         *proof.hmac = given_hmac;
     }
