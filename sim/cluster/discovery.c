@@ -163,5 +163,6 @@ bool sim_pod_bootstraps(struct sim_pod *pod)
         return pod->is_bootstrap;
     }
     return is_pod_in_id_list(pod->world->spec.cluster.bootstrap, pod) &&
-           (pod->release == RP_RELEASE_CURRENT || !is_cluster_reachable(pod));
+           (pod->release == RP_RELEASE_CURRENT || pod->world->run->live != NULL ||
+            !is_cluster_reachable(pod));
 }

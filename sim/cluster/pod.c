@@ -1,6 +1,7 @@
 #include "sim/cluster/pod.h"
 
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -63,7 +64,25 @@ bool sim_pod_is_up(const struct sim_pod *pod)
 
 bool sim_pod_is_ready(const struct sim_pod *pod)
 {
-    return pod->node != NULL && pod->state == SIM_POD_UP && rp_node_is_ready(pod->node);
+    if (pod->state != SIM_POD_UP) {
+        return false;
+    }
+    return pod->node != NULL ? rp_node_is_ready(pod->node)
+                             : pod->report != NULL && pod->report->is_ready;
+}
+
+struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod)
+{
+    const struct sim_report *report = pod->report;
+    if (pod->node != NULL) {
+        return pod->ports.consensus.status(pod->ports.consensus.state);
+    }
+    if (report == NULL) {
+        return (struct rp_consensus_status){.has_leader = false};
+    }
+    return (struct rp_consensus_status){.is_leader = report->is_leader,
+                                        .has_leader = report->leader_id.length_bytes > 0,
+                                        .term = report->term};
 }
 
 uint64_t sim_pod_life(const struct sim_pod *pod)
@@ -349,13 +368,15 @@ void sim_pod_scrub(struct sim_pod *pod)
     pod->is_damaged_unseen = pod->is_damaged_unseen && !is_able;
     if (pod->node != NULL) {
         rp_node_scrub(pod->node);
+    } else if (pod->process != NULL) {
+        pod->world->run->live->scrub(pod);
     }
 }
 
 /* A node that is down judges its files when it starts. */
 static int damaged(struct sim_pod *pod, int error)
 {
-    pod->is_damaged_unseen = pod->is_damaged_unseen || (error == 0 && pod->node != NULL);
+    pod->is_damaged_unseen = pod->is_damaged_unseen || (error == 0 && sim_pod_is_up(pod));
     return error;
 }
 
@@ -394,6 +415,13 @@ static void note_wall(struct sim_pod *pod)
     pod->wall_changed_life = pod->life;
 }
 
+static void update_process_clock(struct sim_pod *pod)
+{
+    if (pod->process != NULL) {
+        pod->world->run->live->clock_changed(pod);
+    }
+}
+
 void sim_pod_clock(struct sim_pod *pod, const int64_t *skew_ns, const int64_t *drift_ppm,
                    const int64_t *jump_ns)
 {
@@ -429,12 +457,12 @@ void sim_pod_clock(struct sim_pod *pod, const int64_t *skew_ns, const int64_t *d
     if (jump_ns != NULL) {
         sim_clock_jump(pod->clock, *jump_ns);
     }
+    update_process_clock(pod);
 }
 
 static int64_t true_wall(const struct sim_run *run)
 {
-    return SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S + (int64_t)sim_event_queue_now(run->queue) -
-           (int64_t)run->zero_ns;
+    return sim_run_epoch_unix_ns(run) + (int64_t)sim_event_queue_now(run->queue);
 }
 
 static void set_wall(struct sim_pod *pod, int64_t wall_unix_ns)
@@ -442,6 +470,7 @@ static void set_wall(struct sim_pod *pod, int64_t wall_unix_ns)
     static const int64_t NONE = 0;
     sim_pod_clock(pod, &NONE, &NONE, NULL);
     sim_clock_jump(pod->clock, wall_unix_ns - sim_clock_wall(pod->clock));
+    update_process_clock(pod);
 }
 
 void sim_pod_clock_right(struct sim_pod *pod)
@@ -620,30 +649,41 @@ static bool is_gauge(const char *name)
     return strcmp(name, "queue_depth") == 0 || strcmp(name, "inflight_count") == 0;
 }
 
+/* Reads the counters of the running process, or zeros. */
+static void read_counters(const struct sim_pod *pod, uint64_t values_out[RP_PULL_COUNTER_COUNT])
+{
+    struct rp_node_inspection inspection = {0};
+    const json_t *reported = pod->node == NULL && pod->report != NULL ? pod->report->stats : NULL;
+    if (pod->node != NULL) {
+        rp_node_inspect(pod->node, &inspection);
+    }
+    for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
+        values_out[row] =
+            reported != NULL
+                ? (uint64_t)json_integer_value(json_object_get(reported, rp_pull_counter_name(row)))
+                : rp_pull_counter_value(&inspection.puller, row);
+    }
+}
+
 void sim_pod_keep_counters(struct sim_pod *pod)
 {
-    struct rp_node_inspection inspection;
-    rp_node_inspect(pod->node, &inspection);
+    uint64_t values[RP_PULL_COUNTER_COUNT];
+    read_counters(pod, values);
     for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
-        if (!is_gauge(rp_pull_counter_name(row))) {
-            pod->counters[row] += rp_pull_counter_value(&inspection.puller, row);
-        }
+        pod->counters[row] += is_gauge(rp_pull_counter_name(row)) ? 0 : values[row];
     }
 }
 
 struct sim_node_counters sim_pod_counters(struct sim_pod *pod)
 {
     struct sim_node_counters node = {.counter_count = RP_PULL_COUNTER_COUNT};
-    struct rp_node_inspection inspection = {0};
+    uint64_t values[RP_PULL_COUNTER_COUNT];
     _Static_assert(RP_PULL_COUNTER_COUNT <= sizeof node.counters / sizeof node.counters[0],
                    "a result holds all counters");
-    if (pod->node != NULL) {
-        rp_node_inspect(pod->node, &inspection);
-    }
+    read_counters(pod, values);
     for (size_t row = 0; row < RP_PULL_COUNTER_COUNT; row += 1) {
         node.counters[row].name = rp_pull_counter_name(row);
-        node.counters[row].value =
-            pod->counters[row] + rp_pull_counter_value(&inspection.puller, row);
+        node.counters[row].value = pod->counters[row] + values[row];
     }
     return node;
 }

@@ -25,8 +25,10 @@ static enum sim_serving serving_of(const struct sim_pod *pod)
     if (pod->keeper == NULL) {
         return SIM_SERVING_IF_READY;
     }
-    bool is_serving = pod->is_in_service && pod->node != NULL && !rp_node_is_query_gated(pod->node);
-    return is_serving ? SIM_SERVING_YES : SIM_SERVING_NO;
+    const bool admits_queries = pod->node != NULL
+                                    ? !rp_node_is_query_gated(pod->node)
+                                    : pod->report != NULL && !pod->report->is_query_gated;
+    return pod->is_in_service && admits_queries ? SIM_SERVING_YES : SIM_SERVING_NO;
 }
 
 /* Reports whether the node answers queries. A frozen node does not. */
@@ -50,8 +52,7 @@ static void note_serving(struct sim_pod *pod)
     sim_staleness_says(pod->world->run->staleness, pod->number, says, sim_world_now(pod->world));
 }
 
-/* Call this after anything that may change the state of the process. */
-static void note_state(struct sim_pod *pod)
+void sim_pod_note_state(struct sim_pod *pod)
 {
     note_serving(pod);
     sim_service_changed(pod->world);
@@ -197,7 +198,7 @@ static void observe(void *context, const struct rp_observation *observation)
         }
     }
     if (observation->kind == RP_SEE_READY || observation->kind == RP_SEE_CRASHED) {
-        note_state(pod);
+        sim_pod_note_state(pod);
     }
 }
 
@@ -441,8 +442,12 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     cancel_event(pod, &pod->life_event);
     world->check->life_ends(pod->checked, is_kill);
     sim_lag_life_ends(world->run->copies, pod->number, sim_world_true_now(world));
+    sim_pod_keep_counters(pod);
+    pod->report = NULL;
+    if (world->run->live != NULL) {
+        world->run->live->end(pod, is_host);
+    }
     if (pod->node != NULL) {
-        sim_pod_keep_counters(pod);
         rp_node_free(pod->node);
         pod->node = NULL;
     }
@@ -457,7 +462,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     }
     sim_store_detach(pod->store);
     pod->crashed_ns = is_kill && pod->state != SIM_POD_STOPPING ? sim_world_true_now(world) : 0;
-    if (is_kill) {
+    if (is_kill && world->run->live == NULL) {
         pod->harm = SIM_LOSS_POWER;
         sim_store_killed(pod->store, is_host);
         pod->harm = SIM_LOSS_NONE;
@@ -471,7 +476,7 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     unfreeze(pod);
     pod->is_stopped = false;
     pod->stop_at_event = 0;
-    note_state(pod);
+    sim_pod_note_state(pod);
     sim_trace_note(world->trace, is_kill ? "life-killed" : "life-stopped", pod->label,
                    strlen(pod->label));
     for (size_t row = 0; row < pod->wait_count; row += 1) {
@@ -536,6 +541,14 @@ static int make_node(struct sim_pod *pod, char note[160])
     return 0;
 }
 
+/* Returns false with the reason in `note`. */
+static bool make_process(struct sim_pod *pod, char note[160])
+{
+    const struct sim_live_port *live = pod->world->run->live;
+    return live != NULL ? live->start(pod, note)
+                        : make_ports(pod) == 0 && make_node(pod, note) == 0;
+}
+
 static void boot(void *context, uint64_t argument)
 {
     struct sim_pod *pod = context;
@@ -565,11 +578,7 @@ static void boot(void *context, uint64_t argument)
     sim_pod_place_config(pod);
     pod->judgement = rp_config_judge(&pod->config, rp_release_traits(pod->release),
                                      world->spec.cluster.has_clustering_license, note);
-    int error = make_ports(pod);
-    if (error == 0) {
-        error = make_node(pod, note);
-    }
-    if (error != 0) {
+    if (!make_process(pod, note)) {
         fail_boot(pod, note);
         return;
     }
@@ -581,11 +590,11 @@ static void boot(void *context, uint64_t argument)
     sim_truth_life_begins(world->truth, pod);
     world->check->life_begins(pod->checked);
     pod->state = SIM_POD_UP;
-    if (rp_node_start(pod->node) != 0) {
+    if (pod->node != NULL && rp_node_start(pod->node) != 0) {
         fail_boot(pod, "the node did not start");
         return;
     }
-    note_state(pod);
+    sim_pod_note_state(pod);
 }
 
 void sim_pod_boot_at(struct sim_pod *pod, rp_time_ns at_ns)
@@ -641,6 +650,19 @@ static void on_node_stopped(void *context)
     pod->life_event = schedule(pod, 0, end_stopped);
 }
 
+/* A process that was ready has crashed, and is restarted as a simulated one is. Any other has refused to run. */
+void sim_pod_exited(struct sim_pod *pod, const char *error)
+{
+    if (error == NULL && pod->state == SIM_POD_STOPPING) {
+        on_node_stopped(pod);
+        return;
+    }
+    error = error != NULL ? error : "the process exited with code 0";
+    (void)snprintf(pod->boot_note, sizeof pod->boot_note, "%s", error);
+    sim_world_log(pod->world, sim_pod_label(pod), error);
+    pod->crash_event = schedule(pod, 0, sim_pod_is_ready(pod) ? on_crashed : end_failed);
+}
+
 static void on_grace_over(void *context, uint64_t argument)
 {
     struct sim_pod *pod = context;
@@ -656,6 +678,10 @@ static void on_grace_over(void *context, uint64_t argument)
  * scenario stands for an operator who fits `shutdown_timeout` to each stop, unless the key is set. */
 static void begin_stop(struct sim_pod *pod)
 {
+    if (pod->process != NULL) {
+        pod->world->run->live->signal(pod, SIM_LIVE_TERMINATE);
+        return;
+    }
     rp_time_ns grace_ns = pod->grace_ns;
     rp_time_ns limit_ns = grace_ns - (grace_ns / 2 < REST_MAX_NS ? grace_ns / 2 : REST_MAX_NS);
     if (pod->keeper == NULL && !pod->has_shutdown_timeout) {
@@ -672,7 +698,7 @@ static void begin_grace(struct sim_pod *pod, rp_time_ns grace_ns)
     sim_reach_fault(sim_world_reach(world), "stop");
     sim_pod_publish_fault(pod, (struct sim_fault_record){.kind = SIM_FAULT_STOP});
     pod->grace_event = schedule(pod, grace_ns, on_grace_over);
-    note_state(pod);
+    sim_pod_note_state(pod);
     world->check->stop_begins(pod->checked);
 }
 
@@ -732,10 +758,14 @@ void sim_pod_thaw(struct sim_pod *pod)
     if (pod->state == SIM_POD_DOWN) {
         return;
     }
-    note_state(pod);
+    sim_pod_note_state(pod);
     sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_PAUSE, .is_end = true});
-    judge_port(pod);
-    sim_pod_go_on(pod);
+    if (pod->process != NULL) {
+        pod->world->run->live->signal(pod, SIM_LIVE_RESUME);
+    } else {
+        judge_port(pod);
+        sim_pod_go_on(pod);
+    }
     if (pod->state == SIM_POD_STOPPING) { /* asked while frozen, or already on its way: refused */
         begin_stop(pod);
     }
@@ -759,8 +789,11 @@ void sim_pod_pause(struct sim_pod *pod, rp_time_ns duration_ns)
     cancel_event(pod, &pod->thaw_event);
     sim_pod_hold(pod);
     pod->is_frozen = true;
+    if (pod->process != NULL) {
+        pod->world->run->live->signal(pod, SIM_LIVE_PAUSE);
+    }
     sim_coarse_interrupt_all(&pod->world->run->coarse);
-    note_state(pod);
+    sim_pod_note_state(pod);
     pod->thaw_event = schedule(pod, duration_ns, on_thaw);
 }
 

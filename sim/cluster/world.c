@@ -189,10 +189,10 @@ struct sim_pod *sim_world_leader(struct sim_world *world)
     uint64_t highest_term = 0;
     for (size_t index = 0; index < world->pod_count; index += 1) {
         struct sim_pod *pod = world->pods[index];
-        if (pod->node == NULL || (pod->state != SIM_POD_UP && pod->state != SIM_POD_STOPPING)) {
+        if (pod->state != SIM_POD_UP && pod->state != SIM_POD_STOPPING) {
             continue;
         }
-        struct rp_consensus_status status = pod->ports.consensus.status(pod->ports.consensus.state);
+        const struct rp_consensus_status status = sim_pod_consensus_status(pod);
         if (status.is_leader && !sim_pod_is_foreign(pod) &&
             (leader == NULL || status.term > highest_term)) {
             leader = pod;
@@ -205,11 +205,15 @@ struct sim_pod *sim_world_leader(struct sim_world *world)
 /* Whom PromoteWriter named, as the leader knows it. */
 static struct sim_pod *promoted_writer(struct sim_world *world)
 {
-    struct sim_pod *leader = sim_world_leader(world);
-    const struct rp_manifest *manifest = leader == NULL ? NULL : rp_node_manifest(leader->node);
-    const struct rp_node_record *record =
-        manifest == NULL ? NULL : rp_manifest_primary_writer(manifest);
-    struct sim_pod *pod = record == NULL ? NULL : sim_pod_means(leader, record->id);
+    struct sim_pod *leader = sim_world_leader(world), *pod = NULL;
+    if (leader != NULL && leader->node == NULL) {
+        pod = sim_world_pod(world, leader->report->primary_id);
+    } else if (leader != NULL) {
+        const struct rp_manifest *manifest = rp_node_manifest(leader->node);
+        const struct rp_node_record *record =
+            manifest == NULL ? NULL : rp_manifest_primary_writer(manifest);
+        pod = record == NULL ? NULL : sim_pod_means(leader, record->id);
+    }
     return pod != NULL && pod->state == SIM_POD_UP ? pod : NULL;
 }
 
@@ -239,6 +243,12 @@ static const struct sim_node_spec *exception_of(const struct sim_world *world, c
     return NULL;
 }
 
+int64_t sim_run_epoch_unix_ns(const struct sim_run *run)
+{
+    return run->live != NULL ? run->live_epoch_unix_ns
+                             : SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S - (int64_t)run->zero_ns;
+}
+
 static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct sim_add_spec *spec)
 {
     const struct sim_node_spec *exception = exception_of(world, pod->id);
@@ -256,8 +266,7 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
         rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config));
     sim_world_note_macs(world, pod);
     pod->site = sim_net_site(world->net, sim_pod_label(pod));
-    int64_t wall_base_ns = SIM_WALL_AT_ZERO_S * (int64_t)RP_NS_PER_S - (int64_t)world->run->zero_ns;
-    pod->clock = sim_clock_new(&world->alloc, world->queue, wall_base_ns);
+    pod->clock = sim_clock_new(&world->alloc, world->queue, sim_run_epoch_unix_ns(world->run));
     sim_pod_new_address(pod);
     sim_pod_new_volume(pod);
     if (spec->has_capacity) {

@@ -54,7 +54,7 @@ bool sim_world_is_cut(struct sim_world *world, const struct sim_pod *from, const
  * Then it may have files from nodes of its own release. */
 bool sim_world_is_outside(struct sim_world *world, const struct sim_pod *pod)
 {
-    if (pod->node == NULL || pod->state != SIM_POD_UP) {
+    if (pod->state != SIM_POD_UP) {
         return false;
     }
     if (pod->judgement == RP_CONFIG_STANDALONE || sim_pod_is_foreign(pod)) {
@@ -68,8 +68,7 @@ bool sim_world_is_outside(struct sim_world *world, const struct sim_pod *pod)
     if (core == NULL || sim_world_can_talk(pod, core)) {
         return false;
     }
-    struct rp_consensus_status status = pod->ports.consensus.status(pod->ports.consensus.state);
-    return !status.has_leader || !sim_world_agree_on_secrets(pod, core) ||
+    return !sim_pod_consensus_status(pod).has_leader || !sim_world_agree_on_secrets(pod, core) ||
            !is_of_one_cluster(pod, core);
 }
 

@@ -29,6 +29,9 @@ void sim_world_note_macs(struct sim_world *world, const struct sim_pod *pod);
 void sim_world_cut_off_see(struct sim_world *world, struct sim_pod *pod,
                            const struct rp_observation *observation);
 
+/* world.c: Returns what the true wall clock showed when the run was created. */
+int64_t sim_run_epoch_unix_ns(const struct sim_run *run);
+
 /* pod_names.c */
 void sim_pod_took_alias(struct sim_pod *pod, struct rp_view name); /* in this life; copied */
 /* The peer of an observation for traces and reports: the server of a fetch and the origin of a file are told by
@@ -67,12 +70,16 @@ struct rp_view sim_pod_connected_address(const struct sim_pod *pod,
                                          struct rp_view address);
 
 /* pod.c, pod_life.c, address.c */
+/* Returns the leadership and the term as the running process sees them, or zeros. */
+struct rp_consensus_status sim_pod_consensus_status(const struct sim_pod *pod);
 void sim_pod_place_config(struct sim_pod *pod);
 void sim_pod_keep_leases(struct sim_pod *pod); /* at the address of its new life */
 void sim_pod_new_address(struct sim_pod *pod);
 void sim_pod_vacate(struct sim_pod *pod); /* its host answers no more */
 void sim_pod_new_folder(struct sim_pod *pod);
 void sim_pod_new_volume(struct sim_pod *pod);
+/* Call this after anything that may change the state or the readiness of the process. */
+void sim_pod_note_state(struct sim_pod *pod);
 void sim_pod_keep_counters(struct sim_pod *pod);
 void sim_pod_thaw(struct sim_pod *pod);
 void sim_pod_clear(struct sim_pod *pod); /* frees all that the world does not hold */

@@ -104,7 +104,11 @@ static void say_state(const struct sim_pod *pod, char *text_out, size_t text_byt
     const struct rp_catchup_status *catchup = &inspection.catchup;
     int64_t owed_count =
         catchup->catchup_inflight + catchup->catchup_failed + catchup->catchup_dropped;
-    if (pod->state != SIM_POD_UP || pod->node == NULL) {
+    if (pod->process != NULL) {
+        what = pod->report == NULL                        ? "does not answer the driver"
+               : sim_pod_consensus_status(pod).has_leader ? "knows the leader"
+                                                          : "knows no leader";
+    } else if (pod->state != SIM_POD_UP || pod->node == NULL) {
         what = pod->state == SIM_POD_BOOTING ? "still boots" : "does not run";
     } else if (!inspection.has_leader) {
         what =
@@ -156,7 +160,9 @@ static void say_not_ready(const struct sim_pod *pod, char note_out[160])
 /* Nothing more is to come of it: ready, or one that may not run, or not with the others. */
 static bool has_come_up(const struct sim_pod *pod)
 {
-    return sim_pod_is_ready(pod) || sim_world_is_outside(pod->world, pod) ||
+    /* Some programs report that they are ready before they have joined. */
+    const bool has_joined = pod->process == NULL || sim_pod_consensus_status(pod).has_leader;
+    return (sim_pod_is_ready(pod) && has_joined) || sim_world_is_outside(pod->world, pod) ||
            (pod->life != 0 && pod->judgement != RP_CONFIG_RUN);
 }
 

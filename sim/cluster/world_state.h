@@ -239,6 +239,10 @@ struct sim_run {
 
     enum sim_phase phase;
     rp_time_ns zero_ns, limit_ns;
+    int64_t live_epoch_unix_ns; /* the real wall clock when a live run was created */
+    rp_time_ns live_rest_ns;    /* how long a live run waits for the cluster to become idle */
+    rp_time_ns longest_rest_ns; /* the longest time that the cluster needed to become idle */
+    const struct sim_pod *last_leader; /* when the scenario ended; NULL if no node led */
     enum sim_closing closing;
     rp_time_ns restart_began_ns; /* start of the final rolling restart; 0 before it */
     const struct sim_story *story;

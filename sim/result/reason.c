@@ -202,7 +202,7 @@ void sim_result_reason(const struct sim_result *result, char text_out[SIM_REASON
 {
     const struct sim_violation *cause = find_primary_violation(result);
     text_out[0] = '\0';
-    if (result->verdict == SIM_VERDICT_ERROR) {
+    if (result->verdict == SIM_VERDICT_ERROR || result->verdict == SIM_VERDICT_INCONCLUSIVE) {
         append(text_out, "the run ended without a verdict: ");
         append_excerpt(text_out, result->error != NULL ? result->error : "", "\n");
         append(text_out, ".");

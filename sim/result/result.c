@@ -54,8 +54,10 @@ void sim_result_make_printable(struct sim_result *result)
 
 const char *sim_verdict_name(enum sim_verdict verdict)
 {
-    static const char *const names[] = {
-        [SIM_VERDICT_PASS] = "pass", [SIM_VERDICT_FAIL] = "fail", [SIM_VERDICT_ERROR] = "error"};
+    static const char *const names[] = {[SIM_VERDICT_PASS] = "pass",
+                                        [SIM_VERDICT_FAIL] = "fail",
+                                        [SIM_VERDICT_ERROR] = "error",
+                                        [SIM_VERDICT_INCONCLUSIVE] = "inconclusive"};
     return names[verdict];
 }
 
@@ -343,6 +345,7 @@ json_t *sim_result_members(const struct sim_result *result)
         {"unrecoverable", make_unrecoverable(result)},
         {"lost", make_lost(result)},
         {"service", json_incref(result->service)},
+        {"live", json_incref(result->live)},
         {"t_conv_s", sim_json_real(result->t_conv_s)},
         {"decisions", make_decisions(result)},
         {"vacuous", json_boolean(result->is_vacuous)},

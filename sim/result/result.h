@@ -13,7 +13,13 @@
 
 struct sim_world;
 
-enum sim_verdict { SIM_VERDICT_PASS, SIM_VERDICT_FAIL, SIM_VERDICT_ERROR };
+/* A live run is inconclusive if it failed while the machine was overloaded. */
+enum sim_verdict {
+    SIM_VERDICT_PASS,
+    SIM_VERDICT_FAIL,
+    SIM_VERDICT_ERROR,
+    SIM_VERDICT_INCONCLUSIVE
+};
 
 /* An invariant of liveness that did not hold when a wait of the story ended in vain. */
 struct sim_unmet {
@@ -107,7 +113,7 @@ struct sim_result {
     char *scenario; /* set by the caller of the run */
     uint64_t seed;
     enum sim_verdict verdict;
-    char *error; /* of verdict `error`, else NULL */
+    char *error; /* of the verdicts `error` and `inconclusive`, else NULL */
     struct sim_warnings warnings;
     struct sim_fingerprint fingerprint;
     double virtual_seconds, wall_seconds; /* wall: set by the CLI */
@@ -134,6 +140,7 @@ struct sim_result {
     struct sim_lost *lost; /* the first of them, in the order of their times */
     size_t lost_listed_count;
     struct json_t *service; /* see sim/cluster/service.h; NULL in a run without controllers */
+    struct json_t *live;    /* the member `live` of result.json; NULL in a simulated run */
     double t_conv_s;   /* bound of `converges` (sim/cluster/converge.h); 0: closing not reached */
     char *params_json; /* one JSON object, set by the caller */
     char *config_json; /* likewise: what is set for all nodes */
@@ -153,7 +160,7 @@ struct sim_violation *sim_result_add_violation(struct sim_result *result);
 
 /* Version of the object below, its key `version`: docs/results.md. */
 #define SIM_RESULT_VERSION 1
-/* "pass", "fail", "error". */
+/* "pass", "fail", "error", "inconclusive". */
 const char *sim_verdict_name(enum sim_verdict verdict);
 /* Escapes what the texts of an ended run took from its scenario and paths (sim/base/printable.h); once, before
  * anybody shows them. Decisions keep their paths, by which they are repeated. */

@@ -138,6 +138,7 @@ static void clear_result(struct sim_result *result)
     free(result->config_json);
     json_decref(result->arguments);
     json_decref(result->service);
+    json_decref(result->live);
 }
 
 static void end_world(struct sim_world *world)

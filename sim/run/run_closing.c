@@ -5,6 +5,7 @@
 #include "sim/cluster/recover.h"
 #include "sim/run/run_internal.h"
 #include "sim/nemesis/nemesis.h"
+#include "sim/workload/settle.h"
 
 /* How a run ends (invariants.md, When): all faults end, quiescence, check; a rolling restart, quiescence, check
  * again, because a restart hides many defects of liveness; stop of all, check. */
@@ -72,6 +73,23 @@ static bool lacks_log(const struct sim_world *world, const struct rp_node_inspec
 
 enum quiet { QUIET, BUSY_IN_VAIN, BUSY };
 
+static bool knows_leader(const struct sim_pod *pod)
+{
+    return pod->report != NULL && pod->report->leader_id.length_bytes > 0;
+}
+
+static enum quiet judge_process(struct sim_pod *pod)
+{
+    if (!knows_leader(pod) ||
+        pod->report->file_count != sim_truth_registered_count(pod->world->truth)) {
+        return BUSY;
+    }
+    if (pod->missing_count > 0 && pod->config.is_replication_enabled) {
+        return waits_for_file(pod->world, pod) ? BUSY : BUSY_IN_VAIN;
+    }
+    return sim_pod_looks_idle(pod) && sim_pod_is_ready(pod) ? QUIET : BUSY;
+}
+
 /* One-shot timers belong to waits, and whoever waits is not idle (rp_node_inspection). */
 static enum quiet judge_pod(struct sim_pod *pod)
 {
@@ -83,6 +101,9 @@ static enum quiet judge_pod(struct sim_pod *pod)
     }
     if (pod->state != SIM_POD_UP || pod->is_frozen) {
         return BUSY;
+    }
+    if (pod->process != NULL) {
+        return judge_process(pod);
     }
     struct rp_node_inspection inspection;
     rp_node_inspect(pod->node, &inspection);
@@ -128,7 +149,9 @@ static bool is_liveness_tolerated(const struct sim_run *run)
 /* Arc's nodes may never converge. A scenario that accepts this waits for two minutes at most. */
 static rp_time_ns longest_wait_ns(const struct sim_run *run)
 {
-    return is_liveness_tolerated(run) ? 2 * RP_RESCAN_FIRST_NS : REST_BOUND_NS;
+    return run->live != NULL            ? run->live_rest_ns
+           : is_liveness_tolerated(run) ? 2 * RP_RESCAN_FIRST_NS
+                                        : REST_BOUND_NS;
 }
 
 static struct rest begin_rest(struct sim_run *run)
@@ -147,7 +170,7 @@ static struct rest begin_rest(struct sim_run *run)
     return (struct rest){
         .needed_ns = health_ns,
         .end_ns = sim_run_now(run) + (bound_ns < longest_ns ? bound_ns : longest_ns),
-        .in_vain_ns = sim_run_now(run) + 3 * RP_RESCAN_FIRST_NS,
+        .in_vain_ns = sim_run_now(run) + (run->live != NULL ? 1 : 3) * RP_RESCAN_FIRST_NS,
         .since_ns = RP_TIME_NEVER,
     };
 }
@@ -185,7 +208,7 @@ static bool has_waiting_output(const struct sim_run *run)
 {
     for (size_t index = 0; index < run->pod_count; index += 1) {
         struct rp_node_inspection inspection = {0};
-        if (run->pods[index]->state == SIM_POD_UP) {
+        if (run->pods[index]->state == SIM_POD_UP && run->live == NULL) {
             rp_node_inspect(run->pods[index]->node, &inspection);
         }
         if (inspection.manifest != NULL &&
@@ -219,7 +242,7 @@ static bool come_to_rest(struct sim_run *run)
 static bool has_only_periodic_work(struct sim_pod *pod)
 {
     struct rp_node_inspection inspection = {0};
-    if (pod->state == SIM_POD_UP) {
+    if (pod->state == SIM_POD_UP && pod->node != NULL) {
         rp_node_inspect(pod->node, &inspection);
     }
     return inspection.has_only_periodic_work;
@@ -244,7 +267,11 @@ static bool await_pause_of_periodic_work(struct sim_pod *pod)
 
 static void rest_and_check(struct sim_run *run)
 {
+    const rp_time_ns began_ns = sim_run_now(run);
     bool is_quiet = come_to_rest(run);
+    if (is_quiet && sim_run_now(run) - began_ns > run->longest_rest_ns) {
+        run->longest_rest_ns = sim_run_now(run) - began_ns;
+    }
     for (size_t row = 0; row < run->world_count && !run->is_interrupted; row += 1) {
         struct sim_world *world = run->worlds[row];
         enum sim_rest_end end =
@@ -276,6 +303,9 @@ static bool is_back(struct sim_world *world, struct sim_pod *pod)
     if (pod->state != SIM_POD_UP) {
         return false;
     }
+    if (pod->process != NULL) {
+        return knows_leader(pod) && !waits_for_file(world, pod);
+    }
     struct rp_node_inspection inspection;
     rp_node_inspect(pod->node, &inspection);
     return inspection.has_leader && inspection.is_joined && inspection.is_missing_any &&
@@ -286,7 +316,8 @@ static void wait_for_back(struct sim_world *world, struct sim_pod *const *pods, 
 {
     struct sim_run *run = world->run;
     rp_time_ns bound_ns =
-        sim_run_now(run) + (is_liveness_tolerated(run) ? 30 : 5 * 60) * RP_NS_PER_S;
+        sim_run_now(run) +
+        (is_liveness_tolerated(run) || run->live != NULL ? 30 : 5 * 60) * RP_NS_PER_S;
     while (sim_run_now(run) < bound_ns) {
         size_t back = 0;
         for (size_t row = 0; row < count; row += 1) {
@@ -374,9 +405,13 @@ static void restart_rolling(struct sim_world *world)
 
 /* ---- The end --------------------------------------------------------------------------------- */
 
-/* The volumes outlive the run and nobody will take the files, so the operator turns the handover off. */
+/* The volumes outlive the run and nobody will take the files, so the operator turns the handover off. That is not
+ * possible in a running real process, which is killed instead. */
 static void stop_for_good(struct sim_pod *pod)
 {
+    if (pod->process != NULL) {
+        sim_pod_kill(pod, false);
+    }
     if (pod->state == SIM_POD_UP) {
         pod->config.shutdown_timeout_ns = 0;
         pod->has_shutdown_timeout = true;

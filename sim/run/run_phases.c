@@ -33,9 +33,18 @@ static bool step(struct sim_run *run)
     return true;
 }
 
+/* Returns true if the next event is due by `until_ns`. A live run first waits for that event, or for that time. */
+static bool has_event_by(struct sim_run *run, rp_time_ns until_ns)
+{
+    if (run->live != NULL) {
+        run->live->wait(run->worlds[0], until_ns);
+    }
+    return !run->is_interrupted && sim_event_queue_next_time(run->queue) <= until_ns;
+}
+
 bool sim_run_until(struct sim_run *run, rp_time_ns until_ns)
 {
-    while (!run->is_interrupted && sim_event_queue_next_time(run->queue) <= until_ns) {
+    while (has_event_by(run, until_ns)) {
         if (!step(run)) {
             return false;
         }
@@ -211,6 +220,44 @@ static int set_up(struct sim_run *run, char note_out[160])
     return error == 0 && !sim_world_check_leader(world, note_out) ? RP_ERR_INVALID : error;
 }
 
+#define LIVE_SETUP_MAX_NS (90 * RP_NS_PER_S)
+
+static bool has_failed_to_start(const struct sim_world *world)
+{
+    size_t index = 0;
+    while (index < world->pod_count && (world->pods[index]->boot_note[0] == '\0' ||
+                                        world->pods[index]->judgement != RP_CONFIG_RUN)) {
+        index += 1;
+    }
+    return index < world->pod_count;
+}
+
+/* Real processes get at least as much time as simulated ones, so that the leader has given out the same roles. */
+static int set_up_live(struct sim_run *run, char note_out[160])
+{
+    struct sim_world *world = run->worlds[0];
+    const rp_time_ns least_ns = run->zero_ns;
+    bool is_up = false;
+    run->zero_ns = RP_TIME_NEVER;
+    int error = sim_world_make_nodes(world, note_out);
+    if (error != 0) {
+        return error;
+    }
+    sim_world_boot_all(world);
+    while (!is_up && sim_run_until(run, sim_run_now(run) + SIM_REPORT_INTERVAL_NS)) {
+        const bool is_hopeless = has_failed_to_start(world) || sim_run_now(run) > LIVE_SETUP_MAX_NS;
+        is_up =
+            (is_hopeless || sim_run_now(run) >= least_ns) && sim_world_has_come_up(world, note_out);
+        if (is_hopeless && !is_up) {
+            return RP_ERR_TIMEOUT;
+        }
+    }
+    run->zero_ns = sim_run_now(run) + sim_fill_length(&world->spec.cluster);
+    sim_trace_set_zero(run->trace, run->zero_ns);
+    error = !is_up ? RP_ERR_CANCELLED : is_begun_with_files(world) ? fill(run, note_out) : 0;
+    return error == 0 && !sim_world_check_leader(world, note_out) ? RP_ERR_INVALID : error;
+}
+
 /* ---- The story --------------------------------------------------------------------------------------------- */
 
 static void begin_story(void *context, uint64_t argument)
@@ -284,8 +331,7 @@ static void run_story(struct sim_run *run)
     sim_lag_story_begins(run->copies, sim_run_now(run));
     rp_time_ns limit_ns = run->zero_ns + run->limit_ns;
     (void)sim_event_queue_add(run->queue, 0, SIM_EVENT_STORY, begin_story, run, 0);
-    while (!run->is_story_done && !run->is_interrupted &&
-           sim_event_queue_next_time(run->queue) <= limit_ns) {
+    while (!run->is_story_done && has_event_by(run, limit_ns)) {
         if (!step(run)) {
             break;
         }
@@ -299,6 +345,7 @@ static void run_story(struct sim_run *run)
         sim_world_fail_liveness(run->worlds[0], "story/limit", detail);
     }
     run->result.virtual_seconds = sim_world_seconds(run->worlds[0], sim_run_now(run));
+    run->last_leader = sim_world_leader(run->worlds[0]);
     sim_lag_story_ends(run->copies, sim_run_now(run));
     sim_service_end(run->worlds[0]);
     sim_reach_checked(&run->result.reach, SIM_PROP_LIVENESS);
@@ -333,7 +380,7 @@ int sim_world_run(struct sim_world *world, const struct sim_story *story, char n
     if (world->spec.is_judged_from_outside && run->live == NULL) {
         sim_run_begin_polling(run);
     }
-    int error = set_up(run, note_out);
+    int error = run->live != NULL ? set_up_live(run, note_out) : set_up(run, note_out);
     if (error != 0) {
         drop_story(run);
         finish(run);

@@ -47,8 +47,7 @@ static void find_unmet(struct sim_world *world, struct sim_unmet unmet[SIM_UNMET
 {
     for (size_t index = 0; index < world->run->pod_count; index += 1) {
         struct sim_pod *pod = world->run->pods[index];
-        if (pod->state == SIM_POD_UP && pod->node != NULL &&
-            !sim_world_is_outside(pod->world, pod)) {
+        if (pod->state == SIM_POD_UP && !sim_world_is_outside(pod->world, pod)) {
             look_at(pod, unmet);
         }
     }

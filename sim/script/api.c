@@ -1,6 +1,7 @@
 #include "sim/script/api.h"
 
 #include "sim/base/json_value.h"
+#include "sim/cluster/live_port.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/declare/script_declare.h"
@@ -82,6 +83,19 @@ enum script_call_kind script_call_named(const char *method, size_t length)
 
 /* ---- Methods ----------------------------------------------------------------------------------- */
 
+/* Conditions read the latest polls. Other code gets fresh answers, so that it sees the effects of what it waited for. */
+static void prepare_live_call(lua_State *lua, const struct script_call *call)
+{
+    struct script *script = script_of(lua);
+    script_check_live(lua, call->name, NULL);
+    const struct sim_live_port *live = script->world == NULL ? NULL : sim_world_live(script->world);
+    if (live != NULL && call->kind == SCRIPT_CALL_LOOK && !call->works_in_drills &&
+        !script->is_condition && script->refreshed_ns != sim_world_true_now(script->world)) {
+        script->refreshed_ns = sim_world_true_now(script->world);
+        live->refresh(script->world);
+    }
+}
+
 /* Every method is a closure of this function. It applies the guard, and then runs the call in the same stack frame. */
 static int dispatch_method_call(lua_State *lua)
 {
@@ -94,6 +108,9 @@ static int dispatch_method_call(lua_State *lua)
         script_check_change(lua);
     } else if (binding->guard == SCRIPT_SLEEPS) {
         script_check_sleep(lua);
+    }
+    if (script_of(lua)->live != NULL) {
+        prepare_live_call(lua, binding->call);
     }
     return binding->function(lua);
 }

@@ -27,6 +27,7 @@ static void free_run(struct script *script)
     script_story_free(script->story);
     script_record_free(script->record);
     json_decref(script->steps);
+    free(script->live_refusal);
     rp_config_clear(&script->scratch_config);
     sim_world_spec_clear(&script->further_spec);
     sim_world_spec_clear(&script->spec);
@@ -68,6 +69,12 @@ json_t *script_arguments(const struct script_options *options)
     }
     if (options->decisions_path != NULL) {
         sim_arguments_add(arguments, "--decisions", options->decisions_path);
+    }
+    if (options->driver != NULL) {
+        sim_arguments_add(arguments, "--live", options->driver);
+    }
+    if (options->is_compared) {
+        sim_arguments_add(arguments, "--compare", NULL);
     }
     return arguments;
 }
@@ -117,6 +124,7 @@ static struct script *new_run(const struct script_options *options, FILE *log, F
     struct script *script = script_new(options->path, options->seed, log);
     script->text = options->text;
     script->fault_at = options->fault_at;
+    script->live = options->live;
     script->steps = options->lists_steps ? json_array() : NULL;
     script->push_tables = script_push_tables;
     script_story_new(script, &(struct script_clock){script, world_now, world_schedule, world_end,
@@ -201,10 +209,15 @@ static void judge(struct script_outcome *outcome)
     result->arguments = json_incref(outcome->arguments);
     sim_expect_apply(&outcome->expect, result, outcome->world, release_of);
     judge_faults(outcome->script, result);
+    if (outcome->script->live_refusal != NULL && result->verdict != SIM_VERDICT_ERROR) {
+        script_place_error(outcome->script, outcome->script->live_refusal);
+        sim_world_story_error(outcome->world, outcome->script->error);
+    }
     outcome->steps = outcome->script->steps;
     switch (result->verdict) {
     case SIM_VERDICT_PASS: outcome->end = SCRIPT_END_PASS; break;
     case SIM_VERDICT_FAIL: outcome->end = SCRIPT_END_FAIL; break;
+    case SIM_VERDICT_INCONCLUSIVE:
     case SIM_VERDICT_ERROR:
         fail_outcome(outcome, SCRIPT_END_ERROR, result->error == NULL ? "" : result->error);
         break;
@@ -216,8 +229,13 @@ static void run_world(struct script *script, const struct script_options *option
                       struct script_outcome *outcome)
 {
     char note[160] = "";
+    const bool is_live = options->live != NULL && options->live->connect != NULL;
+    script->spec.is_judged_from_outside |= is_live;
     outcome->world = sim_world_new(&script->spec);
     script->world = outcome->world;
+    if (is_live) {
+        options->live->connect(options->live->context, outcome->world);
+    }
     for (size_t index = 0; index < script->early_warnings.count; index += 1) {
         sim_world_warn(script->world, script->early_warnings.texts[index]);
     }

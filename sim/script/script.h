@@ -14,6 +14,7 @@
 #include "sim/result/result.h"
 #include "sim/script/declare/breaks.h"
 #include "sim/script/sandbox/constants.h"
+#include "sim/script/sandbox/script_live.h"
 
 /* What the user asked for on the command line; all borrowed for the call. */
 struct script_options {
@@ -29,7 +30,10 @@ struct script_options {
     bool is_no_loss;            /* as if the file said expect = { lost = 0 } */
     const char *decisions_path; /* of --decisions, for the line that repeats the run; NULL: none */
     const char *fault_at;       /* like the set "fault_at=VALUE", or NULL */
-    bool lists_steps;           /* fills `steps` of the outcome */
+    const char *driver;         /* the value of --live, or NULL; see sim/live/run/run.h */
+    bool is_compared;           /* --compare */
+    const struct script_live *live; /* or NULL */
+    bool lists_steps;               /* fills `steps` of the outcome */
     FILE *
         record; /* what the story does (sim/script/record/script_record.h); borrowed; NULL: nowhere */
     FILE *log; /* `print` and the world's log lines; NULL: dropped */
@@ -40,12 +44,13 @@ struct script_options {
     void (*world_ends)(void *watch_context, struct sim_world *world);
 };
 
-/* How a run ended; the values are the exit codes of the command line. */
+/* How a run ended; the first four values are the exit codes of the command line. */
 enum script_end {
-    SCRIPT_END_PASS = 0,  /* all held, or what was expected was seen */
-    SCRIPT_END_FAIL = 1,  /* a property failed */
-    SCRIPT_END_ERROR = 2, /* the file, a parameter or the script is wrong */
-    SCRIPT_END_BROKEN = 3 /* the program itself failed: out of memory, the cluster never booted */
+    SCRIPT_END_PASS = 0,    /* all held, or what was expected was seen */
+    SCRIPT_END_FAIL = 1,    /* a property failed */
+    SCRIPT_END_ERROR = 2,   /* the file, a parameter or the script is wrong */
+    SCRIPT_END_BROKEN = 3,  /* the program itself failed: out of memory, the cluster never booted */
+    SCRIPT_END_INCONCLUSIVE /* a live run failed on an overloaded machine; exit code 3 */
 };
 
 struct script;

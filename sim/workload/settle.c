@@ -15,6 +15,7 @@ struct sim_settling {
     struct sim_world *world;
     size_t version_count; /* flushed when the wait began */
     rp_time_ns looked_ns;
+    rp_time_ns unsettled_ns; /* when the cluster was last found unsettled */
     /* The pod and the file that prolonged the wait at the last look. The next look starts with them. */
     size_t pod_cursor, file_cursor;
     rp_time_ns mark_ns;    /* all that was flushed before the wait is committed; 0: not yet known */
@@ -42,9 +43,20 @@ static bool has_all(const struct sim_pod *pod)
     return !is_counted(pod) || (pod->state == SIM_POD_UP && !lacks_any(pod));
 }
 
+static bool is_idle(const struct sim_pod *pod)
+{
+    return pod->node != NULL ? rp_node_is_idle(pod->node) : sim_pod_looks_idle(pod);
+}
+
+bool sim_pod_looks_idle(const struct sim_pod *pod)
+{
+    const struct sim_report *report = pod->report;
+    return report != NULL && !report->is_busy && !sim_workload_has_registrations(pod);
+}
+
 static bool pod_is_settled(const struct sim_pod *pod)
 {
-    return has_all(pod) && (!is_counted(pod) || rp_node_is_idle(pod->node));
+    return has_all(pod) && (!is_counted(pod) || is_idle(pod));
 }
 
 /* Asked at every instant that a story waits: what one number tells comes before any node is asked. */
@@ -112,10 +124,22 @@ static bool has_caught_up(struct sim_settling *settling)
     return true;
 }
 
+/* Real processes are polled at different moments, so they must look idle for several rounds of polls. */
+static bool has_stayed_at_rest(struct sim_settling *settling)
+{
+    struct sim_world *world = settling->world;
+    if (!is_at_rest(world)) {
+        settling->unsettled_ns = sim_world_true_now(world);
+        return false;
+    }
+    return world->run->live == NULL ||
+           sim_world_true_now(world) >= settling->unsettled_ns + 4 * SIM_REPORT_INTERVAL_NS;
+}
+
 bool sim_settling_is_over(struct sim_settling *settling)
 {
     return settling->world->deletion_count == 0 &&
-           (is_at_rest(settling->world) || has_caught_up(settling));
+           (has_stayed_at_rest(settling) || has_caught_up(settling));
 }
 
 /* ---- Birth and death ------------------------------------------------------------------------- */
@@ -136,6 +160,7 @@ struct sim_settling *sim_settling_new(struct sim_world *world)
     settling->world = world;
     settling->version_count = sim_truth_version_count(world->truth);
     settling->pod_count = world->pod_count;
+    settling->unsettled_ns = sim_world_true_now(world);
     judge_damage(world);
     return settling;
 }

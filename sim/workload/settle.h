@@ -23,4 +23,7 @@ size_t sim_unsettled_text(struct sim_pod *pod, char *text_out, size_t text_bytes
 /* The same of everybody that is waited for. */
 void sim_settling_text(const struct sim_settling *settling, char *text_out, size_t text_bytes);
 
+/* Returns true if a real process has no work left, as far as that can be seen from outside. */
+bool sim_pod_looks_idle(const struct sim_pod *pod);
+
 #endif

@@ -16,6 +16,7 @@ local EXIT_PASS, EXIT_FAIL, EXIT_WRONG = 0, 1, 2
 local ENDS = {
   pass = "passed", fail = "failed", error = "had an error in the scenario",
   broken = "ended with an error of replisim", crash = "crashed", timeout = "took too long",
+  inconclusive = "were inconclusive",
   memory = "ran out of memory", sanitizer = "were stopped by a sanitizer",
   lost = "ended without a result",
 }

@@ -303,6 +303,7 @@ static int attacker_send(lua_State *lua)
         (void)script_get(lua, 3, "type");
         const char *type = script_take_text(lua, -1, "a:send: type");
         if (rp_raft_kind_parse(type, &kind)) {
+            script_check_live(lua, "attacker", "consensus");
             return script_send_raft(lua, attacker, pod, kind);
         }
         push_request(lua, attacker->self, pod, type);

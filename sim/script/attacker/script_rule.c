@@ -103,6 +103,9 @@ static void read_type(const struct script_value *value)
     if (!selector->has_type) {
         (void)script_refuse_message_type(value->lua, value->what, name);
     }
+    if ((selector->type & SCRIPT_RAFT_TYPE) != 0) {
+        script_check_live(value->lua, "attacker", "consensus");
+    }
 }
 
 static void read_site(const struct script_value *value)

@@ -1,8 +1,11 @@
 /* A node's handle: fields, life, clock, disk and what it sees (docs/scenario-api.md, A node). */
+#include <jansson.h>
+
 #include "protocol/base/error.h"
 #include "protocol/node/node.h"
 #include "protocol/raft/generation.h"
 #include "sim/cluster/history.h"
+#include "sim/cluster/report.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/scheduler/script_memo.h"
 
@@ -272,6 +275,37 @@ static void inspect(struct sim_pod *pod, struct rp_node_inspection *inspection_o
     }
 }
 
+/* Returns the latest report of a real process, or NULL if the node is simulated or has not answered yet. */
+static const struct sim_report *live_report(lua_State *lua)
+{
+    struct sim_pod *pod = script_self_node(lua);
+    return sim_pod_node(pod) == NULL ? sim_pod_report(pod) : NULL;
+}
+
+static void require_reported(lua_State *lua, const void *part)
+{
+    if (part == NULL) {
+        luaL_error(lua, "%s: cannot be used in this live run: the driver does not report it",
+                   script_call_name(lua));
+    }
+}
+
+/* Copies the numbers and booleans of a report to the table on top of the stack. */
+static void add_reported(lua_State *lua, json_t *values)
+{
+    const char *name = NULL;
+    json_t *value = NULL;
+    require_reported(lua, values);
+    json_object_foreach(values, name, value)
+    {
+        if (json_is_boolean(value)) {
+            script_set_flag(lua, name, json_is_true(value));
+        } else {
+            script_set_integer(lua, name, (uint64_t)json_integer_value(value));
+        }
+    }
+}
+
 /* Of the bytes on its disk, whatever the manifest says; nil: no such file. */
 static int node_sha256(lua_State *lua)
 {
@@ -347,6 +381,9 @@ static int node_stats(lua_State *lua)
     inspect(script_self_node(lua), &inspection);
     lua_newtable(lua);
     add_catchup_counters(lua, &inspection.catchup);
+    if (live_report(lua) != NULL) {
+        add_reported(lua, live_report(lua)->stats);
+    }
     for (size_t index = 0; index < node.counter_count; index += 1) {
         script_set_integer(lua, node.counters[index].name, node.counters[index].value);
     }
@@ -364,6 +401,9 @@ static int node_status(lua_State *lua)
     }
     script_set_flag(lua, "ready", inspection.is_ready);
     script_set_flag(lua, "degraded", inspection.is_degraded);
+    if (live_report(lua) != NULL) {
+        add_reported(lua, live_report(lua)->status);
+    }
     return 1;
 }
 
@@ -371,8 +411,17 @@ static int node_status(lua_State *lua)
 static int node_members(lua_State *lua)
 {
     const struct rp_node *node = sim_pod_node(script_self_node(lua));
+    const struct sim_report *report = live_report(lua);
     size_t cursor = 0;
     lua_newtable(lua);
+    if (report != NULL) {
+        require_reported(lua, report->members);
+    }
+    for (size_t row = 0; report != NULL && row < report->member_count; row += 1) {
+        script_push_view(lua, report->members[row].id);
+        script_push_view(lua, report->members[row].state);
+        lua_rawset(lua, -3);
+    }
     for (const struct rp_peer *peer;
          node != NULL && (peer = rp_node_next_listed(node, &cursor)) != NULL;) {
         script_push_view(lua, peer->id);

@@ -64,10 +64,14 @@ struct script {
     uint64_t task_number; /* of the running coroutine; 0 for the `run` function */
     /* Reports a value that was drawn from the range at `index`. NULL unless the run is recorded. */
     void (*on_draw)(lua_State *lua, int index, int64_t value, bool is_duration);
-    const char *fault_at;               /* borrowed; the value of `--set fault_at=`, or NULL */
-    bool is_fault_injected;             /* that fault has struck */
-    bool has_late_error;                /* `error` was raised after that */
-    struct json_t *steps;               /* owned; NULL unless the steps are listed */
+    const char *fault_at;   /* borrowed; the value of `--set fault_at=`, or NULL */
+    bool is_fault_injected; /* that fault has struck */
+    bool has_late_error;    /* `error` was raised after that */
+    const struct script_live
+        *live;               /* borrowed; NULL unless the run is live, or rehearses a live run */
+    char *live_refusal;      /* owned; the first refusal, which pcall may have caught */
+    rp_time_ns refreshed_ns; /* when the reports of real processes were last refreshed */
+    struct json_t *steps;    /* owned; NULL unless the steps are listed */
     struct sim_warnings early_warnings; /* raised before the world exists */
     char error[SCRIPT_TEXT_MAX];
 };

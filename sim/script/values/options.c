@@ -2,6 +2,8 @@
 
 #include <limits.h>
 
+#include "sim/script/sandbox/script_live.h"
+
 #define KEY_COUNT_MAX   40
 #define LABEL_BYTES_MAX 160
 
@@ -216,6 +218,24 @@ void script_read_table(const struct script_table *table)
     script_read_passes(table, 0, INT_MAX);
 }
 
+void script_check_live(lua_State *lua, const char *name, const char *key)
+{
+    struct script *script = script_of(lua);
+    const struct script_live *live = script->live;
+    const char *reason = live == NULL ? NULL : live->obstacle(live->context, name, key);
+    if (reason == NULL) {
+        return;
+    }
+    luaL_where(lua, 1);
+    lua_pushfstring(lua, "%s%s%s: cannot be used in a live run: %s", name, key == NULL ? "" : ".",
+                    key == NULL ? "" : key, reason);
+    lua_concat(lua, 2);
+    if (script->live_refusal == NULL) {
+        script->live_refusal = sim_copy_text(lua_tostring(lua, -1));
+    }
+    (void)lua_error(lua);
+}
+
 void script_check_table(const struct script_table *table)
 {
     const char *keys[KEY_COUNT_MAX + 1];
@@ -228,6 +248,12 @@ void script_check_table(const struct script_table *table)
     }
     keys[count] = NULL;
     script_check_keys(table->lua, table->index, table->what, keys);
+    for (size_t row = 0; script_of(table->lua)->live != NULL && row < count; row += 1) {
+        if (script_get(table->lua, table->index, keys[row])) {
+            script_check_live(table->lua, table->what, keys[row]);
+        }
+        lua_pop(table->lua, 1);
+    }
 }
 
 struct script_table script_open_nested(const struct script_value *value)

@@ -20,6 +20,9 @@ const char *script_call_name(lua_State *lua);
 void script_check_receiver(
     lua_State *lua); /* raises unless `self` is the right object (SCRIPT_READS) */
 
+/* Raises an error if the run is live and cannot have this call (`key` is NULL), or this key of the named table. */
+void script_check_live(lua_State *lua, const char *name, const char *key);
+
 /* A table on the Lua stack, with the option definitions that describe its keys. */
 struct script_table {
     lua_State *lua;

@@ -26,13 +26,14 @@
 #define SWEEP_END_TABLE(X)                                                                         \
     X(SWEEP_END_PASS, "pass", 0)                                                                   \
     X(SWEEP_END_FAIL, "fail", 1)                                                                   \
-    X(SWEEP_END_ERROR, "error", 2)         /* the scenario or a parameter is wrong */              \
-    X(SWEEP_END_BROKEN, "broken", 3)       /* the program said so itself */                        \
-    X(SWEEP_END_CRASH, "crash", 3)         /* ended by a signal */                                 \
-    X(SWEEP_END_TIMEOUT, "timeout", 3)     /* --timeout */                                         \
-    X(SWEEP_END_MEMORY, "memory", 3)       /* out of memory, or killed for it */                   \
-    X(SWEEP_END_SANITIZER, "sanitizer", 3) /* its report is in `error` */                          \
-    X(SWEEP_END_LOST, "lost", 3)           /* ended without a result and without a reason */
+    X(SWEEP_END_ERROR, "error", 2)               /* the scenario or a parameter is wrong */        \
+    X(SWEEP_END_BROKEN, "broken", 3)             /* the program said so itself */                  \
+    X(SWEEP_END_CRASH, "crash", 3)               /* ended by a signal */                           \
+    X(SWEEP_END_TIMEOUT, "timeout", 3)           /* --timeout */                                   \
+    X(SWEEP_END_MEMORY, "memory", 3)             /* out of memory, or killed for it */             \
+    X(SWEEP_END_SANITIZER, "sanitizer", 3)       /* its report is in `error` */                    \
+    X(SWEEP_END_LOST, "lost", 3)                 /* ended without a result and without a reason */ \
+    X(SWEEP_END_INCONCLUSIVE, "inconclusive", 3) /* a live run failed on an overloaded machine */
 
 #define SWEEP_END_ENUM(name, text, code) name,
 enum sweep_end { SWEEP_END_TABLE(SWEEP_END_ENUM) SWEEP_END_COUNT };

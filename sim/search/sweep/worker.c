@@ -150,6 +150,7 @@ static enum sweep_end end_of(const struct sweep_task *task, struct script_outcom
     case SCRIPT_END_PASS: return SWEEP_END_PASS;
     case SCRIPT_END_FAIL: return SWEEP_END_FAIL;
     case SCRIPT_END_ERROR: return SWEEP_END_ERROR;
+    case SCRIPT_END_INCONCLUSIVE: return SWEEP_END_INCONCLUSIVE;
     case SCRIPT_END_BROKEN: break;
     }
     return SWEEP_END_BROKEN;
