@@ -62,7 +62,7 @@ static bool is_stranded(const struct sim_world *world, const struct sim_rows *ro
 
 static bool is_scanned(const struct sim_pod *pod)
 {
-    return pod->node != NULL && pod->answers.life == pod->life;
+    return (pod->node != NULL || pod->process != NULL) && pod->answers.life == pod->life;
 }
 
 /* Adds the rows to the pod's counts, or with a `sign` of -1 takes them out. */
@@ -194,7 +194,7 @@ rp_time_ns sim_answers_update(struct sim_answers *answers, rp_time_ns now_ns)
 const struct sim_pod_answers *sim_answers_of(struct sim_answers *answers, struct sim_pod *pod)
 {
     if (!is_scanned(pod)) {
-        const struct rp_manifest *manifest = rp_node_manifest(pod->node);
+        const struct rp_manifest *manifest = pod->node == NULL ? NULL : rp_node_manifest(pod->node);
         pod->answers.follows_manifest = manifest != NULL && rp_manifest_knows_merges(manifest);
         pod->answers.life = pod->life;
         pod->answers.missing_count = pod->answers.doubled_count = 0;

@@ -7,6 +7,7 @@
 
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
+#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/world_internal.h"
@@ -380,18 +381,34 @@ static int damaged(struct sim_pod *pod, int error)
     return error;
 }
 
+/* In a live run a change is made to the up-to-date mirror, and is then written to the real folder. */
+static struct sim_store *current_store(struct sim_pod *pod)
+{
+    if (sim_pod_live_volumes(pod) != NULL) {
+        sim_pod_live_volumes(pod)->refresh(pod, RP_TIME_NEVER);
+    }
+    return pod->store;
+}
+
+static int write_back(struct sim_pod *pod, struct rp_view path, bool is_damage, int error)
+{
+    const struct sim_live_volume_port *volumes = sim_pod_live_volumes(pod);
+    return error != 0 || volumes == NULL ? error : volumes->write_back(pod, path, is_damage);
+}
+
 int sim_pod_remove(struct sim_pod *pod, struct rp_view path)
 {
     sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_REMOVE, .text = path});
     sim_reach_fault(sim_world_reach(pod->world), "remove");
-    return damaged(pod, sim_store_remove(pod->store, path));
+    return damaged(pod, write_back(pod, path, false, sim_store_remove(current_store(pod), path)));
 }
 
 int sim_pod_corrupt(struct sim_pod *pod, struct rp_view path, enum sim_store_damage kind)
 {
     sim_reach_fault(sim_world_reach(pod->world), "corrupt");
     sim_pod_publish_fault(pod, (struct sim_fault_record){SIM_FAULT_CORRUPT, .text = path});
-    return damaged(pod, sim_store_damage(pod->store, path, kind));
+    const int error = sim_store_damage(current_store(pod), path, kind);
+    return damaged(pod, write_back(pod, path, true, error));
 }
 
 int sim_pod_put(struct sim_pod *pod, struct rp_view path, uint64_t size_bytes)
@@ -399,8 +416,13 @@ int sim_pod_put(struct sim_pod *pod, struct rp_view path, uint64_t size_bytes)
     struct sim_world *world = pod->world;
     sim_body_key key =
         sim_body_key_make(world->spec.seed, rp_view_text("put"), ++world->run->flush_number, false);
+    if (world->run->live != NULL && size_bytes > SIM_LIVE_FILE_BYTES_MAX) {
+        return RP_ERR_TOO_LARGE;
+    }
     sim_truth_put(world->truth, path, key, size_bytes);
-    return sim_store_put(pod->store, path, key, size_bytes, sim_clock_wall(pod->clock));
+    const int error =
+        sim_store_put(current_store(pod), path, key, size_bytes, sim_clock_wall(pod->clock));
+    return write_back(pod, path, false, error);
 }
 
 /* ---- Clock, counters ---------------------------------------------------------------------------- */

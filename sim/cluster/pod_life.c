@@ -3,6 +3,7 @@
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
 #include "sim/cluster/history.h"
+#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/engine/heap.h"
@@ -826,6 +827,9 @@ static void lose_volume(struct sim_pod *pod, const struct fault_disk_spec *old_f
 {
     const struct fault_disk_spec faults = set_since(old_faults, sim_store_faults(pod->store));
     const bool was_sick = !sim_store_is_healthy(pod->store);
+    if (sim_pod_live_volumes(pod) != NULL) {
+        sim_pod_live_volumes(pod)->wipe(pod);
+    }
     sim_pod_mark(pod, "volume-lost", rp_view_text(""));
     pod->harm = SIM_LOSS_VOLUME;
     pod->volume_lost_ns = sim_event_queue_now(pod->world->queue);

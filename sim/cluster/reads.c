@@ -2,7 +2,7 @@
 
 #include "protocol/node/node.h"
 #include "sim/cluster/truth.h"
-#include "sim/cluster/world.h"
+#include "sim/cluster/world_state.h"
 #include "sim/store/store.h"
 
 /* Returns true if the pod's disk has this version. Comparing the path is enough, unless the path was reused: then
@@ -22,9 +22,16 @@ static bool is_entry_on_disk(const void *context, const struct rp_file_entry *ve
     return shown != NULL && rp_view_equal(shown->sha256, version->sha256);
 }
 
+bool sim_pod_is_query_gated(const struct sim_pod *pod)
+{
+    return pod->node != NULL ? rp_node_is_query_gated(pod->node)
+                             : pod->report == NULL || pod->report->is_query_gated;
+}
+
 bool sim_pod_reads(struct sim_pod *pod, struct rp_view path)
 {
-    const struct rp_manifest *manifest = rp_node_manifest(sim_pod_node(pod));
+    /* A real process is taken to read every file on its disk, as Arc does. */
+    const struct rp_manifest *manifest = pod->node == NULL ? NULL : rp_node_manifest(pod->node);
     if (manifest == NULL || !rp_manifest_knows_merges(manifest)) {
         return true;
     }

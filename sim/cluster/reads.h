@@ -16,4 +16,7 @@ bool sim_pod_reads_version(struct sim_pod *pod, const struct sim_version *versio
 /* Returns the number of files from which a query would read these rows. */
 size_t sim_pod_read_count(struct sim_pod *pod, const struct sim_rows *rows);
 
+/* Returns true if the pod refuses queries. A real process does so until its first report. */
+bool sim_pod_is_query_gated(const struct sim_pod *pod);
+
 #endif

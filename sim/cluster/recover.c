@@ -176,9 +176,35 @@ static struct sim_recover_log judge_ideal(const struct sim_world *world,
                                     .lost_count = !has_up && !has_down};
 }
 
+/* The logs of real processes are unknown. So a leader always counts as possible now, and a question about absent pods
+ * gets the answer for the worst case, in which all pods that do not run are voters. */
+static struct sim_recover_log judge_live(const struct sim_world *world,
+                                         const struct absence *absence)
+{
+    size_t member_count = 0, down_count = 0;
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const struct sim_pod *pod = world->pods[index];
+        if (!pod->is_gone && !is_outside(pod)) {
+            member_count += 1;
+            down_count += !is_up(pod) || is_among(pod, absence->pods, absence->pod_count);
+        }
+    }
+    if (absence->pod_count == 0) {
+        return (struct sim_recover_log){.voter_count = 1, .up_count = 1};
+    }
+    const size_t voter_max = world->spec.cluster.voter_max;
+    const size_t voter_count = member_count < voter_max ? member_count : voter_max;
+    down_count = down_count < voter_count ? down_count : voter_count;
+    return (struct sim_recover_log){voter_count, voter_count - down_count,
+                                    .down_count = down_count};
+}
+
 static struct sim_recover_log judge_log(const struct sim_world *world,
                                         const struct absence *absence)
 {
+    if (world->run->live != NULL) {
+        return judge_live(world, absence);
+    }
     return world->spec.cluster.consensus == SIM_CONSENSUS_IDEAL ? judge_ideal(world, absence)
                                                                 : judge_raft(world, absence);
 }
@@ -212,7 +238,7 @@ bool sim_recover_is_voter(struct sim_world *world, const struct sim_pod *pod)
     }
     struct voters voters;
     find_voters(world, &voters);
-    return has_vote(&voters, pod);
+    return world->run->live != NULL || has_vote(&voters, pod);
 }
 
 size_t sim_recover_voters(struct sim_world *world, uint64_t *ids_out, size_t max)
@@ -224,17 +250,18 @@ size_t sim_recover_voters(struct sim_world *world, uint64_t *ids_out, size_t max
     return count;
 }
 
-/* With ideal consensus every member is as good as a voter. */
+/* With ideal consensus, and in a live run, every member counts as a voter. */
 const struct sim_pod *sim_recover_core(const struct sim_world *world)
 {
     struct voters voters;
     const struct sim_pod *up[VOTERS_MAX];
     size_t up_count = 0;
-    bool is_ideal = world->spec.cluster.consensus == SIM_CONSENSUS_IDEAL;
+    bool are_all_voters =
+        world->spec.cluster.consensus == SIM_CONSENSUS_IDEAL || world->run->live != NULL;
     find_voters(world, &voters);
     for (size_t index = 0; index < world->pod_count && up_count < VOTERS_MAX; index += 1) {
         const struct sim_pod *pod = world->pods[index];
-        if (is_up(pod) && !is_outside(pod) && (is_ideal || has_vote(&voters, pod))) {
+        if (is_up(pod) && !is_outside(pod) && (are_all_voters || has_vote(&voters, pod))) {
             up[up_count++] = pod;
         }
     }
@@ -325,6 +352,9 @@ bool sim_recover_is_within_reach(struct sim_world *world, struct sim_pod *pod,
 /* A leader has admitted it, and recorded it before. Until then nobody knows that it is there. */
 static bool has_joined(const struct sim_world *world, const struct sim_pod *pod)
 {
+    if (world->run->live != NULL) {
+        return pod->report != NULL && pod->report->leader_id.length_bytes != 0;
+    }
     if (world->spec.cluster.consensus == SIM_CONSENSUS_IDEAL) {
         return sim_ideal_log_is_member(world->ideal_log, pod->ideal_raft_id);
     }

@@ -6,6 +6,7 @@
 #include "sim/cluster/pod.h"
 
 struct json_t;
+struct sim_version;
 
 #define SIM_REPORT_INTERVAL_NS (50 * RP_NS_PER_MS)
 
@@ -43,9 +44,24 @@ struct sim_report {
     struct json_t *status, *stats; /* the results of n:status and n:stats; NULL if unknown */
 };
 
+/* The facts that report.c keeps between the reports of a pod in a live run. */
+struct sim_report_history {
+    rp_time_ns asked_ns;         /* of the previous report */
+    rp_time_ns leading_since_ns; /* 0 unless the node is the sole leader */
+    rp_time_ns compared_ns;      /* when the manifest was last compared with the ground truth */
+    uint64_t files_version;      /* of that manifest */
+    const struct sim_version *flushed; /* the last acknowledged flush, or NULL */
+    rp_time_ns flushed_ns;
+};
+
 /* Returns the latest report of the pod's running process, or NULL if there is none. It is valid until the next one. */
 const struct sim_report *sim_pod_report(const struct sim_pod *pod);
 /* Delivers a report, which stays borrowed until the next one or the end of the process. */
 void sim_pod_reported(struct sim_pod *pod, const struct sim_report *report);
+
+/* Records that the pod's real process has acknowledged the flush of this version. */
+void sim_report_expect_registration(struct sim_pod *pod, const struct sim_version *version);
+/* Returns true if the pod's real process may have registrations that the ground truth does not show yet. */
+bool sim_report_has_registrations(const struct sim_pod *pod);
 
 #endif

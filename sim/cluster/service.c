@@ -4,6 +4,7 @@
 
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
+#include "sim/cluster/reads.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
@@ -103,13 +104,13 @@ static enum pod_state state_of(const struct sim_pod *node)
     if (node->keeper == NULL || node->is_gone) {
         return ABSENT;
     }
-    if (node->node == NULL) {
+    if (node->node == NULL && node->process == NULL) {
         return DOWN;
     }
     if (!node->is_in_service || node->is_frozen) {
         return UNREADY;
     }
-    return rp_node_is_query_gated(node->node) ? REFUSING : ANSWERING;
+    return sim_pod_is_query_gated(node) ? REFUSING : ANSWERING;
 }
 
 /* Adds the node to the sample of its pod. Returns true if it answers the queries that `no_reader` is about. */

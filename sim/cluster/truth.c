@@ -450,25 +450,36 @@ static void set_registered(struct sim_truth *truth, struct file_record *record, 
     record->file.is_registered = is_registered;
 }
 
+/* Returns when a holder got its copy. A live run can learn of a commit after the first copies have arrived. */
+static rp_time_ns arrival_ns(const struct sim_pod *pod, struct rp_view path, rp_time_ns earliest_ns)
+{
+    const rp_time_ns now_ns = sim_world_true_now(pod->world);
+    const rp_time_ns stored_ns =
+        earliest_ns == now_ns ? now_ns : (rp_time_ns)sim_store_stat(pod->store, path).mtime_unix_ns;
+    return stored_ns < earliest_ns ? earliest_ns : stored_ns < now_ns ? stored_ns : now_ns;
+}
+
 /* Each node owes the new version, but for its maker. */
 static void owe_copies(struct sim_truth *truth, struct file_record *record, uint64_t index)
 {
     struct sim_lag_copies *copies = truth->world->run->copies;
-    rp_time_ns now_ns = sim_world_true_now(truth->world);
-    record->committed = sim_lag_commits(copies, record->file.path, index, now_ns);
+    const rp_time_ns commit_ns = record->file.commit_ns;
+    record->committed = sim_lag_commits(copies, record->file.path, index, commit_ns);
     for (size_t place = 0; place < truth->world->pod_count; place += 1) {
         uint64_t number = truth->world->pods[place]->number;
         sim_lag_lapses(copies, record->file.path, number, SIM_LAG_SUPERSEDED);
         if (number != record->origin_pod) {
-            sim_lag_owes(copies, record->committed, number, now_ns);
+            sim_lag_owes(copies, record->committed, number, commit_ns);
         }
         if (is_holder_of(record, number)) {
-            sim_lag_arrives(copies, record->file.path, number, now_ns);
+            sim_lag_arrives(copies, record->file.path, number,
+                            arrival_ns(truth->world->pods[place], record->file.path, commit_ns));
         }
     }
 }
 
-static void on_registered(struct sim_truth *truth, const struct rp_observation *seen)
+static void register_at(struct sim_truth *truth, const struct rp_observation *seen,
+                        rp_time_ns commit_ns)
 {
     struct file_record *record = file_of(truth, seen->path);
     bool was_registered = record->file.is_registered;
@@ -496,7 +507,7 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     record->file.sha256 = version != NULL ? version->sha256 : rp_view_make(NULL, 0);
     record->file.size_bytes = seen->size_bytes;
     record->file.lsn = seen->lsn;
-    record->file.commit_ns = sim_world_true_now(truth->world);
+    record->file.commit_ns = commit_ns;
     struct sim_pod *origin = sim_world_origin(truth->world, seen);
     record->origin_pod = origin == NULL ? UINT64_MAX : sim_pod_number(origin);
     record->file.origin_node_id =
@@ -507,6 +518,11 @@ static void on_registered(struct sim_truth *truth, const struct rp_observation *
     }
     sim_loss_registered(&record->file, truth->world, holder_count, is_renewed);
     truth->gone_count += is_gone(record);
+}
+
+static void on_registered(struct sim_truth *truth, const struct rp_observation *seen)
+{
+    register_at(truth, seen, sim_world_true_now(truth->world));
 }
 
 void sim_truth_command(struct sim_truth *truth, struct rp_view command)
@@ -801,6 +817,73 @@ void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
         rp_file_entry_release(entry);
     }
     mark_overruled_versions(truth, manifest);
+}
+
+/* ---- Live runs -------------------------------------------------------------------------------- */
+
+/* Returns the earliest plausible time of a version's first commit, so that lag is rather overestimated. It follows
+ * the file's appearance on the writer's disk, and precedes the first copy on another disk. */
+static rp_time_ns estimate_commit(const struct sim_truth *truth, const struct sim_version *version,
+                                  rp_time_ns after_ns)
+{
+    rp_time_ns written_ns = version->flushed_ns, copied_ns = sim_world_true_now(truth->world);
+    for (size_t index = 0; index < truth->world->pod_count; index += 1) {
+        const struct sim_pod *pod = truth->world->pods[index];
+        if (sim_store_verify(pod->store, version->path, version->key, version->length_bytes)) {
+            const rp_time_ns stored_ns = arrival_ns(pod, version->path, version->flushed_ns);
+            if (pod->number == version->origin_pod) {
+                written_ns = stored_ns;
+            } else if (stored_ns < copied_ns) {
+                copied_ns = stored_ns;
+            }
+        }
+    }
+    after_ns = after_ns > written_ns ? after_ns : written_ns;
+    return after_ns < copied_ns ? after_ns : copied_ns;
+}
+
+void sim_truth_take_registration(struct sim_truth *truth, const struct rp_observation *seen,
+                                 rp_time_ns after_ns)
+{
+    struct sim_world *world = truth->world;
+    struct rp_observation completed = *seen;
+    for (size_t index = 0;
+         index < world->pod_count && version_of(truth, seen->path, seen->sha256) == NULL;
+         index += 1) {
+        adopt_put_file(truth, world->pods[index], seen->path);
+    }
+    const struct sim_version *version = version_of(truth, seen->path, seen->sha256);
+    if (version != NULL && seen->peer_id.length_bytes == 0) {
+        completed.peer_id = sim_pod_id(world->run->pods[version->origin_pod]);
+    }
+    truth->last_index = seen->lsn > truth->last_index ? seen->lsn : truth->last_index;
+    register_at(truth, &completed,
+                version == NULL || version->was_registered
+                    ? after_ns
+                    : estimate_commit(truth, version, after_ns));
+}
+
+void sim_truth_expect_deletion(struct sim_truth *truth, struct rp_view path)
+{
+    struct file_record *record = find_file(truth, path);
+    if (record != NULL && record->file.is_registered) {
+        record->file.is_deletion_requested = true;
+    }
+}
+
+void sim_truth_take_removal(struct sim_truth *truth, const struct sim_pod *pod, struct rp_view path,
+                            enum sim_departure departure)
+{
+    struct file_record *record = find_file(truth, path);
+    record->file.is_deletion_requested = false;
+    if (departure == SIM_UNDONE) {
+        undo(truth, record, pod);
+        return;
+    }
+    if (departure == SIM_DELETED) {
+        sim_rows_deleted(record->file.version);
+    }
+    take_out(truth, record, departure);
 }
 
 /* ---- Disks -------------------------------------------------------------------------------------------- */

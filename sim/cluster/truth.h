@@ -27,6 +27,7 @@ struct sim_truth_file {
     const struct sim_version *version; /* NULL: no body is known for it */
     struct sim_copies copies;          /* of the current version */
     const struct sim_version *former;  /* that this one took the place of; NULL: none */
+    bool is_deletion_requested;        /* see sim_truth_expect_deletion */
 };
 
 struct sim_truth *sim_truth_new(struct sim_world *world, const struct rp_alloc *alloc);
@@ -87,6 +88,14 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
 /* What is committed is from now on what this manifest has, which is from the log of that pod. */
 void sim_truth_follow(struct sim_truth *truth, const struct sim_pod *pod,
                       const struct rp_manifest *manifest);
+/* These three functions take the place of observations in a live run (report.c). A reported registration was
+ * committed after about `after_ns`. */
+void sim_truth_take_registration(struct sim_truth *truth, const struct rp_observation *seen,
+                                 rp_time_ns after_ns);
+void sim_truth_take_removal(struct sim_truth *truth, const struct sim_pod *pod, struct rp_view path,
+                            enum sim_departure departure);
+/* Records that the scenario has asked a node to delete the file, if it is registered. */
+void sim_truth_expect_deletion(struct sim_truth *truth, struct rp_view path);
 /* `content` is NULL if the path shows nothing any more.
  * `cause`: why what the path showed before is gone, unless the pod knows better. */
 void sim_truth_visible(struct sim_truth *truth, struct sim_pod *pod, struct rp_view path,

@@ -1,5 +1,6 @@
 #include "sim/cluster/volume_snapshot.h"
 
+#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/world_internal.h"
 #include "sim/consensus/snapshot_damage.h"
@@ -9,6 +10,7 @@ struct sim_volume_snapshot {
     struct sim_store_image *files;  /* owned */
     struct sim_raft_folder *folder; /* owned */
     uint64_t ideal_raft_id;
+    int live_number;     /* identifies the copy of the real folder in a live run */
     struct rp_view name; /* in `text` */
     uint8_t text[];
 };
@@ -29,8 +31,14 @@ int sim_pod_snapshot_volume(struct sim_pod *pod, struct rp_view name)
     if (find_snapshot_by_name(pod, name) != NULL) {
         return RP_ERR_INVALID;
     }
+    const struct sim_live_volume_port *volumes = sim_pod_live_volumes(pod);
+    const int live_number = volumes == NULL ? 0 : volumes->snapshot(pod);
+    if (live_number < 0) {
+        return live_number;
+    }
     struct sim_volume_snapshot *snapshot =
         sim_world_hold(pod->world, sizeof *snapshot + name.length_bytes);
+    snapshot->live_number = live_number;
     snapshot->files = sim_store_image_new(pod->store);
     snapshot->folder = sim_raft_folder_copy(pod->folder, sim_pod_is_up(pod));
     if (sim_raft_folder_cluster(snapshot->folder) == NULL) {
@@ -94,11 +102,11 @@ bool sim_pod_meets_working_cluster(const struct sim_pod *pod)
     size_t peer_count = 0;
     for (size_t index = 0; index < pod->world->pod_count; index += 1) {
         const struct sim_pod *other = pod->world->pods[index];
-        if (other == pod || other->node == NULL) {
+        if (other == pod || (other->node == NULL && other->process == NULL)) {
             continue;
         }
         if (!sim_recover_could_serve(pod->world, pod, other) ||
-            !other->ports.consensus.status(other->ports.consensus.state).has_leader) {
+            !sim_pod_consensus_status(other).has_leader) {
             return false;
         }
         peer_count += 1;
@@ -129,10 +137,15 @@ int sim_pod_restore_volume(struct sim_pod *pod, const struct sim_pod *source, st
     pod->ideal_raft_id = source == pod ? snapshot->ideal_raft_id : pod->ideal_raft_id;
     pod->is_restored = true;
     pod->harm = SIM_LOSS_RESTORED;
-    sim_store_restore(pod->store, snapshot->files);
+    int error = 0;
+    if (sim_pod_live_volumes(pod) != NULL) {
+        error = sim_pod_live_volumes(pod)->restore(pod, snapshot->live_number, snapshot->files);
+    } else {
+        sim_store_restore(pod->store, snapshot->files);
+    }
     pod->harm = SIM_LOSS_NONE;
     world->check->disk_restored(pod->checked);
-    return 0;
+    return error;
 }
 
 void sim_pod_free_snapshots(struct sim_pod *pod)

@@ -153,6 +153,7 @@ struct sim_pod {
     size_t wait_count, wait_max;
     struct sim_deferred *deferred; /* requests that wait for a frozen process */
     size_t deferred_count, deferred_max;
+    struct sim_report_history reports;
 
     /* The pod's hostile behaviour, which survives restarts. */
     bool is_hostile, was_hostile;

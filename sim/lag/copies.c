@@ -32,6 +32,11 @@ void sim_lag_copies_free(struct sim_lag_copies *copies)
     rp_release(alloc, copies);
 }
 
+void sim_lag_omit_stages(struct sim_lag_copies *copies)
+{
+    copies->omits_stages = true;
+}
+
 /* ---- The scenario ---------------------------------------------------------------------------- */
 
 void sim_lag_story_begins(struct sim_lag_copies *copies, rp_time_ns now_ns)
@@ -163,7 +168,9 @@ void sim_lag_arrives(struct sim_lag_copies *copies, struct rp_view path, uint64_
     struct lag_ended_copy *ended = append_finished_copy(
         copies, node, open, now_ns > copies->over_ns ? SIM_LAG_AFTER_STORY : SIM_LAG_ARRIVED);
     ended->lag_ns = now_ns - open->from_ns;
-    lag_split_into_stages(node, open, now_ns, ended->stages_ns);
+    if (!copies->omits_stages) {
+        lag_split_into_stages(node, open, now_ns, ended->stages_ns);
+    }
     record_if_among_slowest(copies, open, ended, ended->stages_ns);
     rp_release(copies->alloc, open);
 }
@@ -291,8 +298,10 @@ static void mark_pending_copies_missing(struct sim_lag_copies *copies, struct la
 {
     size_t cursor = 0;
     for (struct lag_pending_copy *open; (open = sim_dense_next(&node->open, &cursor)) != NULL;) {
-        rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT];
-        lag_split_into_stages(node, open, now_ns, stages_ns);
+        rp_time_ns stages_ns[SIM_LAG_STAGE_COUNT] = {0};
+        if (!copies->omits_stages) {
+            lag_split_into_stages(node, open, now_ns, stages_ns);
+        }
         record_if_among_slowest(
             copies, open, append_finished_copy(copies, node, open, SIM_LAG_MISSING), stages_ns);
     }

@@ -17,6 +17,9 @@ struct sim_lag_copies;
 struct sim_lag_copies *sim_lag_copies_new(const struct rp_alloc *alloc, struct sim_paths *paths);
 void sim_lag_copies_free(struct sim_lag_copies *copies);
 
+/* Declares that the nodes report no protocol events, so that lag cannot be divided into stages. */
+void sim_lag_omit_stages(struct sim_lag_copies *copies);
+
 /* ---- The scenario. No copy is tracked before it begins. */
 void sim_lag_story_begins(struct sim_lag_copies *copies, rp_time_ns now_ns);
 /* Begins a named time window, for which lag is reported separately. It lasts until the next window begins. */

@@ -78,6 +78,7 @@ struct lag_slow_copy {
 #define LAG_SLOW_MAX 20
 
 struct sim_lag_copies {
+    bool omits_stages;            /* see sim_lag_omit_stages */
     const struct rp_alloc *alloc; /* borrowed */
     struct sim_paths *paths;      /* borrowed */
     struct rp_arena arena;        /* owns the nodes, versions and names */

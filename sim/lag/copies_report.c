@@ -45,7 +45,7 @@ static void write_copy_csv_row(const struct sim_lag_copies *copies,
             sim_lag_kind_keys[ended->kind], sim_lag_end_keys[ended->end]);
     for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
         fputc(',', file);
-        if (has_arrived) {
+        if (has_arrived && !copies->omits_stages) {
             fprintf(file, "%.9f", lag_seconds(ended->stages_ns[stage]));
         }
     }

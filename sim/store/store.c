@@ -540,6 +540,22 @@ int sim_store_remove(struct sim_store *store, struct rp_view path)
     return 0;
 }
 
+void sim_store_mirror(struct sim_store *store, struct rp_view path, struct rp_view sha256_hex,
+                      const struct sim_content *content)
+{
+    struct store_record *record = store_find(store, path);
+    if (content != NULL) {
+        struct store_object *object =
+            sim_must(store_object_new(store_alloc(store), store->disks->spec.bodies));
+        sim_must_succeed(sim_content_copy(content, &object->content));
+        object->mtime_unix_ns = (int64_t)store_now(store);
+        store->used_bytes += content->length_bytes;
+        sim_must_succeed(store_show(store, path, sha256_hex, object, true));
+    } else if (record != NULL) {
+        store_hide(store, record, path, true);
+    }
+}
+
 /* Readers that have the object open see the damage too, as they would on a disk. */
 static void damage_content(struct sim_store *store, struct sim_content *content,
                            enum sim_store_damage damage)

@@ -206,6 +206,10 @@ RP_MUST_USE int sim_store_put(struct sim_store *store, struct rp_view path, sim_
                               uint64_t length_bytes, int64_t mtime_unix_ns);
 /* Errors: RP_ERR_NOT_FOUND. */
 RP_MUST_USE int sim_store_remove(struct sim_store *store, struct rp_view path);
+/* Records that the node of a live run has stored a copy of `content`, or has removed the file if that is NULL. The
+ * file's modification time is the queue's time. */
+void sim_store_mirror(struct sim_store *store, struct rp_view path, struct rp_view sha256_hex,
+                      const struct sim_content *content);
 enum sim_store_damage {
     SIM_STORE_FLIP,     /* one bit, at a drawn place */
     SIM_STORE_TRUNCATE, /* the last part is gone, a drawn length >= 1 */

@@ -8,6 +8,7 @@
 #include "protocol/node/node.h"
 #include "protocol/wire/auth.h"
 #include "sim/base/memory.h"
+#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 
@@ -240,6 +241,38 @@ static void register_batch(void *context, uint64_t argument)
     }
 }
 
+/* ---- Live runs ------------------------------------------------------------------------------- */
+
+static void on_live_files_flushed(void *context, int error, const struct sim_flush_result *result)
+{
+    struct sim_fill *fill = context;
+    (void)error;
+    fill->registered_count = result->path_count;
+}
+
+/* Real processes get the files by ordinary flushes, and replicate them. */
+static int flush_live_files(struct sim_fill *fill, char note_out[160])
+{
+    const struct sim_flush_spec spec = {.file_count = fill->file_count,
+                                        .size_bytes = fill->world->spec.cluster.file_bytes,
+                                        .patience_ns = 60 * RP_NS_PER_S};
+    const struct sim_flush_wait wait = {on_live_files_flushed, fill};
+    if (fill->file_count > SIM_LIVE_INITIAL_FILE_MAX) {
+        (void)snprintf(note_out, 160, "cluster.files: a live run can begin with at most %u files",
+                       SIM_LIVE_INITIAL_FILE_MAX);
+        return RP_ERR_INVALID;
+    }
+    return sim_workload_flush(fill->origin, &spec, &wait, note_out);
+}
+
+static bool has_live_files(const struct sim_pod *pod)
+{
+    const size_t registered_count = sim_truth_registered_count(pod->world->truth);
+    return pod->report != NULL && !pod->report->is_busy && !sim_workload_has_registrations(pod) &&
+           pod->report->file_count >= registered_count &&
+           (pod->missing_count == 0 || !pod->config.is_replication_enabled);
+}
+
 /* ---- Starting and finishing ------------------------------------------------------------------ */
 
 int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char note_out[160])
@@ -257,6 +290,9 @@ int sim_fill_begin(struct sim_world *world, struct sim_fill **fill_out, char not
         (void)snprintf(note_out, 160, "cluster.files: no writer takes them");
         return RP_ERR_INVALID;
     }
+    if (run->live != NULL) {
+        return flush_live_files(fill, note_out);
+    }
     run->flush_number += fill->file_count;
     generate_file_bodies(fill);
     int error = store_all_files_on_nodes(fill, note_out);
@@ -273,6 +309,10 @@ bool sim_fill_is_over(const struct sim_fill *fill, bool must_be_idle)
     bool is_over = fill->registered_count == fill->file_count;
     for (size_t index = 0; index < world->pod_count && is_over; index += 1) {
         const struct sim_pod *pod = world->pods[index];
+        if (pod->process != NULL) {
+            is_over = sim_world_is_outside(world, pod) || has_live_files(pod);
+            continue;
+        }
         is_over = pod->node == NULL || sim_world_is_outside(world, pod) ||
                   (pod->missing_count == 0 && (!must_be_idle || rp_node_is_idle(pod->node)) &&
                    rp_manifest_applied_index(rp_node_manifest(pod->node)) >=

@@ -48,7 +48,9 @@ static void look_at_manifest(struct query *query)
         query->answer.looked_count += 1;
         if (!is_read(query, file)) {
             query->answer.missing_count += 1;
-            rp_node_missed(query->pod->node, file->path, file->sha256);
+            if (query->pod->node != NULL) {
+                rp_node_missed(query->pod->node, file->path, file->sha256);
+            }
         }
     }
 }
@@ -107,13 +109,13 @@ int sim_query(struct sim_pod *pod, struct rp_view prefix, struct sim_query_answe
 {
     struct query query = {.pod = pod, .prefix = prefix};
     memset(answer_out, 0, sizeof *answer_out);
-    if (pod->node == NULL) {
+    if (pod->node == NULL && pod->process == NULL) {
         return RP_ERR_STOPPED;
     }
-    query.answer.is_gated = rp_node_is_query_gated(pod->node);
-    if (query.answer.is_gated) {
+    query.answer.is_gated = sim_pod_is_query_gated(pod);
+    if (query.answer.is_gated && pod->node != NULL) {
         (void)rp_node_query(pod->node, prefix); /* refused there, and counted */
-    } else {
+    } else if (!query.answer.is_gated) {
         look_at_manifest(&query);
         look_at_disk(&query);
         /* A paused process answers nothing, and has not seen the writes that its disk has completed meanwhile. */

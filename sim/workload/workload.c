@@ -7,6 +7,7 @@
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 #include "sim/base/arena.h"
+#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 
@@ -132,6 +133,11 @@ static void on_flushed(struct rp_flush_request *request, int error)
         flush->is_refused = true;
         return;
     }
+    flush->is_refused = error == RP_ERR_FULL && flush->world->run->live != NULL;
+    if (error == RP_ERR_OVERTAKEN && flush->world->run->live != NULL) { /* see on_admitted */
+        end_flush(flush, 0);
+        return;
+    }
     if (error == RP_ERR_INVALID) { /* the path, which stays what it is */
         end_flush(flush, error);
         return;
@@ -145,8 +151,7 @@ static void on_flushed(struct rp_flush_request *request, int error)
     flush->failed_ns = 0;
     flush->next_file += 1;
     *SIM_APPEND_IN(&flush->world->held.alloc, flush->stored, flush->stored_count,
-                   flush->stored_max) =
-        sim_arena_copy(&flush->arena, rp_view_make(flush->path, flush->path_bytes));
+                   flush->stored_max) = sim_arena_copy(&flush->arena, request->path);
     if (flush->next_file == flush->spec.file_count) {
         end_flush(flush, 0);
         return;
@@ -258,7 +263,7 @@ static bool finds_process(struct sim_flush *flush)
         flush->pod = primary;
         is_running = true;
     }
-    return is_running && flush->pod->node != NULL &&
+    return is_running && (flush->pod->node != NULL || flush->pod->process != NULL) &&
            (flush->pod->life == flush->life || flush->spec.patience_ns > 0);
 }
 
@@ -291,6 +296,11 @@ static void submit_file(struct sim_flush *flush)
     flush->is_busy = flush->is_asking = true;
     flush->is_refused = false;
     world->check->flush_offered(pod->checked, request->path);
+    if (pod->process != NULL) {
+        flush->is_asking = false;
+        sim_pod_live_volumes(pod)->flush(pod, request, flush->key);
+        return;
+    }
     rp_node_flush(pod->node, request);
     flush->is_asking = false;
     if (flush->is_refused) {
@@ -344,11 +354,15 @@ static void flush_next(struct sim_flush *flush)
     if (sim_pod_defer_if_frozen(pod, resume, flush)) {
         return;
     }
+    if (pod->process != NULL && pod->report == NULL) { /* The process does not listen yet. */
+        schedule(flush, SIM_REPORT_INTERVAL_NS, resume);
+        return;
+    }
     if (!flush->is_refused) {
         name_file(flush);
         make_body(flush);
     }
-    if (flush->request.request_id == 0) {
+    if (flush->request.request_id == 0 || pod->process != NULL) {
         submit_file(flush);
         return;
     }
@@ -460,6 +474,15 @@ static bool are_registrable(const struct sim_flush_spec *spec, char note_out[160
     return is_good;
 }
 
+static bool fits_live_run(const struct sim_flush *flush)
+{
+    bool fits = flush->real_files != NULL || flush->spec.size_bytes.high <= SIM_LIVE_FILE_BYTES_MAX;
+    for (size_t row = 0; row < flush->spec.from_count; row += 1) {
+        fits = fits && flush->real_files[row].size_bytes <= SIM_LIVE_FILE_BYTES_MAX;
+    }
+    return fits;
+}
+
 int sim_workload_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
                        const struct sim_flush_wait *wait, char note_out[160])
 {
@@ -479,6 +502,12 @@ int sim_workload_flush(struct sim_pod *pod, const struct sim_flush_spec *spec,
             destroy(flush);
             return error;
         }
+    }
+    if (pod->world->run->live != NULL && !fits_live_run(flush)) {
+        (void)snprintf(note_out, 160, "a file of a live run can have at most %u MiB",
+                       (unsigned)(SIM_LIVE_FILE_BYTES_MAX >> 20));
+        destroy(flush);
+        return RP_ERR_INVALID;
     }
     if (flush->spec.file_count == 0) {
         end_flush(flush, 0);
@@ -584,7 +613,7 @@ void sim_workload_propose(struct sim_pod *pod, struct rp_view command,
 bool sim_workload_has_registrations(const struct sim_pod *pod)
 {
     if (pod->node == NULL) {
-        return false;
+        return sim_report_has_registrations(pod);
     }
     struct rp_node_inspection inspection;
     rp_node_inspect(pod->node, &inspection);
@@ -604,9 +633,29 @@ bool sim_workload_is_on_its_way(struct sim_world *world, struct rp_view path)
     return row < world->pod_count;
 }
 
+static void on_live_deletion(void *deletion, int error)
+{
+    end_deletion(deletion, error, "",
+                 error == RP_ERR_STOPPED ? "the node is down" : rp_strerror(error));
+}
+
+/* Real programs accept deletions from clients on a writer only. */
+static void delete_live(struct sim_world *world, struct rp_view path,
+                        const struct sim_propose_wait *wait)
+{
+    struct sim_pod *pod = sim_world_primary_writer(world);
+    pod = pod != NULL ? pod : world->pods[0];
+    sim_pod_live_volumes(pod)->delete_file(pod, path, on_live_deletion,
+                                           deletion_new(world, rp_view_text(""), wait));
+}
+
 void sim_workload_delete(struct sim_world *world, struct rp_view path, struct rp_view reason,
                          const struct sim_propose_wait *wait)
 {
+    if (world->run->live != NULL) {
+        delete_live(world, path, wait);
+        return;
+    }
     struct sim_pod *pod = sim_world_leader(world);
     if (pod == NULL) {
         pod = sim_world_primary_writer(world);
