@@ -1,5 +1,7 @@
 #include "sim/net/dns.h"
 
+#include <stdio.h>
+
 #include "protocol/base/error.h"
 #include "sim/base/arena.h"
 #include "sim/engine/rng.h"
@@ -85,15 +87,25 @@ uint64_t sim_dns_stale_count(const struct sim_dns *dns)
     return dns->stale_count;
 }
 
-/* The host that a lookup now sees; empty: none. */
-static struct rp_view seen_host(struct sim_dns *dns, rp_time_ns now_ns, const struct entry *entry)
+static bool is_entry_stale(const struct sim_dns *dns, rp_time_ns now_ns, const struct entry *entry)
 {
-    bool is_stale = dns->stale_ns != 0 && now_ns - entry->changed_ns < dns->stale_ns;
-    dns->stale_count += is_stale;
+    return dns->stale_ns != 0 && now_ns - entry->changed_ns < dns->stale_ns;
+}
+
+static struct rp_view visible_host(const struct entry *entry, bool is_stale)
+{
     if (is_stale && entry->has_host && entry->former_host.length_bytes > 0) {
         return entry->former_host;
     }
     return entry->has_host || is_stale ? entry->host : rp_view_text(NULL);
+}
+
+/* The host that a lookup now sees; empty: none. */
+static struct rp_view seen_host(struct sim_dns *dns, rp_time_ns now_ns, const struct entry *entry)
+{
+    bool is_stale = is_entry_stale(dns, now_ns, entry);
+    dns->stale_count += is_stale;
+    return visible_host(entry, is_stale);
 }
 
 static bool is_digits(struct rp_view host)
@@ -130,13 +142,46 @@ static struct rp_view pick_member(struct sim_dns *dns, rp_time_ns now_ns, struct
     return rp_view_text(NULL);
 }
 
+/* Returns the offset after the last colon, or 0 if there is none. */
+static size_t port_offset(struct rp_view address)
+{
+    size_t offset = address.length_bytes;
+    while (offset > 0 && address.bytes[offset - 1] != ':') {
+        offset -= 1;
+    }
+    return offset;
+}
+
+size_t sim_dns_peek(const struct sim_dns *dns, rp_time_ns now_ns, struct rp_view address,
+                    char text[SIM_ADDRESS_BYTES_MAX])
+{
+    const size_t offset = port_offset(address);
+    if (offset < 2) {
+        return 0;
+    }
+    const struct rp_view name = rp_view_make(address.bytes, offset - 1);
+    const bool is_numeric = is_digits(name);
+    struct rp_view found = name;
+    size_t count = is_numeric;
+    for (size_t index = 0; !is_numeric && index < dns->entry_count; index += 1) {
+        const struct entry *entry = &dns->entries[index];
+        struct rp_view host = visible_host(entry, is_entry_stale(dns, now_ns, entry));
+        if (host.length_bytes > 0 &&
+            (rp_view_equal(entry->name, name) || rp_view_equal(entry->service, name))) {
+            found = host;
+            count += 1;
+        }
+    }
+    (void)snprintf(text, SIM_ADDRESS_BYTES_MAX, "%.*s:%.*s", (int)found.length_bytes,
+                   (const char *)found.bytes, (int)(address.length_bytes - offset),
+                   (const char *)address.bytes + offset);
+    return count;
+}
+
 int sim_dns_resolve(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view caller,
                     struct rp_view *address, char text[SIM_ADDRESS_BYTES_MAX])
 {
-    size_t colon = address->length_bytes;
-    while (colon > 0 && address->bytes[colon - 1] != ':') {
-        colon -= 1;
-    }
+    size_t colon = port_offset(*address);
     if (colon < 2) {
         return RP_ERR_INVALID;
     }

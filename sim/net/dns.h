@@ -33,4 +33,9 @@ uint64_t sim_dns_stale_count(const struct sim_dns *dns);
 RP_MUST_USE int sim_dns_resolve(struct sim_dns *dns, rp_time_ns now_ns, struct rp_view caller,
                                 struct rp_view *address, char text[SIM_ADDRESS_BYTES_MAX]);
 
+/* Returns how many hosts "name:port" may resolve to, and writes one of them with the port to `text`. A numeric address
+ * counts as one. It draws no random number. */
+size_t sim_dns_peek(const struct sim_dns *dns, rp_time_ns now_ns, struct rp_view address,
+                    char text[SIM_ADDRESS_BYTES_MAX]);
+
 #endif

@@ -106,6 +106,11 @@ static struct net_host *who_answers(struct net_host *host)
     return is_forwarded ? host->stand_in : host;
 }
 
+struct net_host *net_answering_host(const struct sim_net *net, struct rp_view address)
+{
+    return who_answers(host_lookup(net, address));
+}
+
 struct net_host *net_dialed_host(struct net_conn *conn)
 {
     if (conn->dialed == NULL) {
@@ -428,7 +433,7 @@ static void datagram_send(struct sim_endpoint *from, struct rp_view address, str
                         text) != 0) {
         return;
     }
-    struct net_host *host = who_answers(host_lookup(net, address));
+    struct net_host *host = net_answering_host(net, address);
     if (host == NULL || !host->is_present) {
         return;
     }

@@ -198,6 +198,7 @@ struct sim_net_passage {
     bool is_from_dialer;
     uint64_t offset_bytes; /* in the stream of that direction, before changes */
     bool is_end;           /* the sender's end of stream; no bytes */
+    bool is_consensus;     /* a consensus stream of a live run (net_live.h) */
     uint64_t session;      /* of a datagram: struct sim_net_arrival */
     bool is_changed;       /* an earlier tap has replaced or dropped these bytes */
 };
@@ -211,6 +212,7 @@ struct sim_net_tap {
     void (*passes)(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
     bool
         is_passive; /* the tap only watches messages, so file bodies may bypass it in coarse pieces */
+    bool sees_consensus;      /* the tap also gets the consensus streams of a live run */
     bool has_interfered;      /* the network sets it when the tap changes or drops something */
     struct sim_net_tap *next; /* the network's */
 };

@@ -3,6 +3,7 @@
 #include "protocol/base/list.h"
 #include "sim/base/memory.h"
 #include "sim/net/net_internal.h"
+#include "sim/net/net_live.h"
 
 static void dial_outcome(struct net_conn *conn, int outcome, rp_time_ns at_ns)
 {
@@ -35,6 +36,27 @@ static struct rp_view port_of(const uint8_t *address, size_t address_bytes)
     return rp_view_make(address + port, address_bytes - port);
 }
 
+static bool is_consensus_address(struct rp_view address)
+{
+    return rp_view_is(port_of(address.bytes, address.length_bytes), SIM_NET_CONSENSUS_PORT);
+}
+
+enum sim_net_inbound net_host_inbound(const struct sim_net *net, const struct net_host *host,
+                                      struct rp_view address)
+{
+    const struct sim_endpoint *endpoint = host->endpoint;
+    if (is_consensus_address(address) && endpoint != NULL && endpoint->is_listening_for_consensus) {
+        return SIM_NET_ANSWERS;
+    }
+    if (net->sites[host->site].inbound != SIM_NET_ANSWERS) {
+        return net->sites[host->site].inbound;
+    }
+    bool is_same_port = rp_view_equal(port_of(address.bytes, address.length_bytes),
+                                      port_of(host->address, host->address_bytes));
+    return endpoint != NULL && endpoint->is_listening && is_same_port ? SIM_NET_ANSWERS
+                                                                      : SIM_NET_REFUSES;
+}
+
 /* The SYN comes: it is answered, or a later one may be (net_kick). */
 static void syn_due(void *context, uint64_t argument)
 {
@@ -49,7 +71,8 @@ static void syn_due(void *context, uint64_t argument)
     conn->sites[1] = host->site;
     conn->links[0] = net_link(net, conn->sites[0], host->site);
     conn->links[1] = net_link(net, host->site, conn->sites[0]);
-    enum sim_net_inbound inbound = net->sites[host->site].inbound;
+    const struct rp_view address = rp_view_make(conn->address, conn->address_bytes);
+    enum sim_net_inbound inbound = net_host_inbound(net, host, address);
     if (net_is_cut(net, conn->links[0]) || net_is_cut(net, conn->links[1]) ||
         inbound == SIM_NET_BLACKHOLE) {
         if (inbound == SIM_NET_BLACKHOLE) {
@@ -57,18 +80,15 @@ static void syn_due(void *context, uint64_t argument)
         }
         return;
     }
-    struct sim_endpoint *endpoint = host->endpoint;
-    bool is_same_port = rp_view_equal(port_of(conn->address, conn->address_bytes),
-                                      port_of(host->address, host->address_bytes));
-    if (endpoint == NULL || !endpoint->is_listening || !is_same_port ||
-        inbound == SIM_NET_REFUSES) {
-        if (inbound == SIM_NET_REFUSES) {
+    if (inbound == SIM_NET_REFUSES) {
+        if (net->sites[host->site].inbound == SIM_NET_REFUSES) {
             sim_reach_fault(net->spec.reach, "refuse");
         }
         dial_outcome(conn, RP_ERR_REFUSED, net_now(net) + net_latency(net, conn->links[1]));
         return;
     }
-    conn_accept(conn, endpoint);
+    conn->is_consensus = is_consensus_address(address);
+    conn_accept(conn, host->endpoint);
 }
 
 static void syn_send(struct net_conn *conn, rp_time_ns at_ns)
@@ -130,5 +150,12 @@ void net_dial_again(struct net_conn *conn)
 {
     if (conn->syn_event == 0 && !conn->sides[0].has_outcome) {
         syn_send(conn, net_retry_ns(conn->net, conn->dialed_ns, RP_NS_PER_S));
+    }
+}
+
+void net_dial_hurry(struct net_conn *conn)
+{
+    if (sim_event_queue_cancel(conn->net->spec.queue, conn->syn_event)) {
+        syn_due(conn, 0);
     }
 }

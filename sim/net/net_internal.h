@@ -115,6 +115,7 @@ struct net_stream {
     rp_time_ns stalled_ns; /* since when a cut holds it up; 0: not */
     uint32_t size_next;    /* of the link's cutting sizes */
     bool is_ended;
+    bool ends_with_reset; /* the receiver gets a reset in place of the end of the stream */
     struct net_ack first_acks[NET_RING_FIRST];
     struct net_piece first_pieces[NET_RING_FIRST];
 };
@@ -149,7 +150,8 @@ struct net_conn {
     uint64_t serial;
     uint32_t hold_count; /* calls on the stack: not freed meanwhile */
     bool is_dialing;
-    bool is_rejected; /* forgotten, and answered with resets */
+    bool is_consensus; /* it was dialed at SIM_NET_CONSENSUS_PORT */
+    bool is_rejected;  /* forgotten, and answered with resets */
     rp_time_ns dialed_ns;
     rp_time_ns forgotten_ns; /* by a firewall: what would arrive from then on does not; 0: not */
     sim_event syn_event;
@@ -178,7 +180,7 @@ struct sim_endpoint {
     sim_datagram_fn receive;
     void *receive_context;
     uint64_t session;
-    bool is_listening;
+    bool is_listening, is_listening_for_consensus;
     struct net_handle *handles; /* owned */
     uint32_t handle_max, handle_count;
     uint32_t handle_next; /* none before it is free */
@@ -245,6 +247,7 @@ static inline rp_time_ns net_later(rp_time_ns left_ns, rp_time_ns right_ns)
 /* net.c */
 /* Who answers at the address that was dialed; NULL: nobody ever did. */
 struct net_host *net_dialed_host(struct net_conn *conn);
+struct net_host *net_answering_host(const struct sim_net *net, struct rp_view address);
 /* How long what leaves now takes besides the shared lines; draws latency and loss. What a stream lost is
  * sent again, and only streams can be late. */
 rp_time_ns net_passage(struct sim_net *net, struct net_link *link, size_t wire_bytes,
@@ -271,6 +274,8 @@ void net_add_coarse_lines(struct sim_net *net, const struct net_link *link, stru
 struct net_link *net_link(struct sim_net *net, sim_site from, sim_site to);
 struct net_channel *net_link_channel(struct sim_net *net, struct net_link *link);
 bool net_is_cut(const struct sim_net *net, const struct net_link *link);
+/* Returns the same as net_is_cut, but does not count the fault as having acted. */
+bool net_would_cut(const struct sim_net *net, const struct net_link *link);
 /* Something passes a link: those of its faults that act on all that passes. */
 void net_count_faults(const struct sim_net *net, const struct net_link *link);
 rp_time_ns net_latency(struct sim_net *net, struct net_link *link);
@@ -293,6 +298,11 @@ void net_firewalls_free(struct sim_net *net);
 int net_dial(void *state, struct rp_view address, rp_conn *conn_out);
 /* An unanswered SYN is sent again at its next retransmission. */
 void net_dial_again(struct net_conn *conn);
+/* Lets a SYN that is under way arrive now. */
+void net_dial_hurry(struct net_conn *conn);
+/* Returns how a reachable host treats a dial of this address. */
+enum sim_net_inbound net_host_inbound(const struct sim_net *net, const struct net_host *host,
+                                      struct rp_view address);
 
 /* net_stream.c */
 /* The endpoint gets a handle of that side. */
@@ -303,6 +313,7 @@ bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to);
 void net_port_init(struct sim_endpoint *endpoint);
 void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
                   struct rp_chunk *chunk);
+void net_send_end(struct net_conn *conn, unsigned index);
 void net_conn_free(struct net_conn *conn);
 void net_side_schedule(struct net_conn *conn, unsigned index);
 /* The process at that side is gone: an orderly close, or silence. */

@@ -143,9 +143,14 @@ static bool is_isolated(const struct sim_net *net, const struct net_link *link)
     return from != to && (from->isolated_count > 0 || to->isolated_count > 0);
 }
 
+bool net_would_cut(const struct sim_net *net, const struct net_link *link)
+{
+    return link->cut_count > 0 || is_isolated(net, link);
+}
+
 bool net_is_cut(const struct sim_net *net, const struct net_link *link)
 {
-    if (link->cut_count > 0 || is_isolated(net, link)) {
+    if (net_would_cut(net, link)) {
         sim_reach_fault(net->spec.reach, link->cut_count > 0 ? "partition" : "isolate");
         return true;
     }

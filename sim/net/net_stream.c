@@ -295,7 +295,8 @@ void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passa
     struct sim_net_tap *tap = net->taps;
     while (tap != NULL) {
         struct sim_net_tap *next = tap->next;
-        if (net_tap_matches(tap, passage->from, passage->to)) {
+        if (net_tap_matches(tap, passage->from, passage->to) &&
+            (!passage->is_consensus || tap->sees_consensus)) {
             struct rp_block *before = chunk->block;
             tap->passes(tap->context, &seen, chunk);
             if (chunk->block != before || chunk->length_bytes == 0) {
@@ -318,6 +319,7 @@ static void run_taps(struct net_conn *conn, unsigned index, struct rp_chunk *chu
     passage.is_from_dialer = index == 0;
     passage.offset_bytes = conn->sides[index].out.sent_bytes;
     passage.is_end = is_end;
+    passage.is_consensus = conn->is_consensus;
     net_run_taps(conn->net, &passage, chunk);
 }
 
@@ -398,7 +400,7 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     }
     stream->sent_bytes += sent_bytes;
     stream->unacked_bytes += unacked_bytes;
-    if (is_fine && chunk.length_bytes > 0 &&
+    if (is_fine && !conn->is_consensus && chunk.length_bytes > 0 &&
         sim_rng_chance(&link->rng, link->trouble->faults.corrupt)) {
         struct fault_random random = {&link->rng, draw};
         fault_piece_corrupt(net->spec.alloc, &random, &chunk);
@@ -412,6 +414,9 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     }
     bool is_lost;
     rp_time_ns rest_ns = is_fine ? net_passage(net, link, chunk.length_bytes, true, &is_lost) : 0;
+    if (conn->is_consensus) {
+        rest_ns -= link->trouble->faults.late_ns;
+    }
     if (!conn->sides[1 - index].is_open && !conn->is_dialing) {
         rp_block_release(chunk.block);
         if (!is_end) {
@@ -424,7 +429,8 @@ static void send_taken(struct net_conn *conn, unsigned index, struct rp_chunk ch
     piece->unacked_bytes = (uint32_t)unacked_bytes;
     piece->arrive_ns = RP_TIME_NEVER;
     piece->is_end = is_end;
-    piece->is_reset = is_fine && !is_end && sim_rng_chance(&link->rng, link->trouble->faults.reset);
+    piece->is_reset = is_fine && !is_end && !conn->is_consensus &&
+                      sim_rng_chance(&link->rng, link->trouble->faults.reset);
     piece->transit =
         is_fine ? net_transit_new(net, link, &stream->flows, chunk.length_bytes) : NULL;
     if (piece->transit == NULL) {
@@ -494,7 +500,7 @@ static void port_pause(void *state, rp_conn handle, bool is_paused)
 
 /* ---- Ends -------------------------------------------------------------------------------------- */
 
-static void send_end(struct net_conn *conn, unsigned index)
+void net_send_end(struct net_conn *conn, unsigned index)
 {
     struct net_stream *stream = &conn->sides[index].out;
     if (!stream->is_ended) {
@@ -565,7 +571,7 @@ void net_side_end(struct net_conn *conn, unsigned index, bool is_silent)
             side->is_silent = true;
             /* What had not left the host's card is gone; what had is on its way. */
         } else {
-            send_end(conn, index);
+            net_send_end(conn, index);
             incoming_refused(conn, index);
         }
     }
@@ -706,7 +712,7 @@ static void tell_stream(struct net_conn *conn, unsigned index, const struct sim_
     rp_conn handle = side->handle;
     if (net_piece_at(incoming, 0)->is_end) {
         piece_pop(incoming);
-        events.ended(events.context, handle, 0);
+        tell_ended(conn, index, endpoint, incoming->ends_with_reset ? RP_ERR_RESET : 0);
         return;
     }
     if (conn->links[1 - index]->trouble->segment.is_coalesced) {

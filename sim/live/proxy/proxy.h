@@ -1,5 +1,10 @@
 /* Carries the TCP connections of real processes through the simulated network (sim/net), so that its faults and
- * attackers act on them. All sockets are on loopback. */
+ * attackers act on them. All sockets are on loopback.
+ *
+ *   process --TCP--> listener --> bridge ==sim/net==> bridge --TCP--> process
+ *
+ * Each simulated address has a listener, and processes are told only the listeners' addresses. All addresses of a run
+ * have the same host, a random one in 127.0.0.0/8. docs/live.md lists the limits. */
 #ifndef REPLISIM_SIM_LIVE_PROXY_PROXY_H
 #define REPLISIM_SIM_LIVE_PROXY_PROXY_H
 
@@ -19,15 +24,22 @@ struct live_addresses {
 };
 
 struct live_proxy *live_proxy_new(uv_loop_t *loop, struct sim_world *world);
-/* Closes all sockets. The caller runs the loop afterwards, until they are closed. */
+/* Closes all sockets. The caller runs the loop afterwards, until they are closed. The world must still exist if a pod
+ * is attached. */
 void live_proxy_free(struct live_proxy *proxy);
+/* Returns why the run cannot continue faithfully, or NULL. */
+const char *live_proxy_error(const struct live_proxy *proxy);
+/* Returns the address under which processes reach a simulated address; it is valid as long as the proxy. An empty
+ * address and the proxy's own ones stay as they are. After an error the result is empty. */
+const char *live_proxy_translate(struct live_proxy *proxy, struct rp_view address);
 
 /* Attaches the pod to the network before its process starts. Returns false with the reason in `note_out`. */
 bool live_proxy_attach(struct live_proxy *proxy, struct sim_pod *pod,
                        struct live_addresses *addresses_out, char note_out[160]);
 /* Attributes the connections that this process and its descendants open to the pod. */
 void live_proxy_set_process(struct live_proxy *proxy, struct sim_pod *pod, pid_t process);
-/* Detaches the pod after its process has ended. A lost host falls silent instead of closing its connections. */
+/* Detaches the pod after its process has ended. A lost host falls silent instead of closing its connections, so
+ * the loop must not run between the kill and this call. */
 void live_proxy_detach(struct live_proxy *proxy, struct sim_pod *pod, bool is_host_lost);
 
 #endif
