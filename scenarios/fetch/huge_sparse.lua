@@ -26,10 +26,8 @@ return {
     c:sleep("5s")
     c:check(not whole:has(huge), "the huge file came faster than the link allows")
     for _, path in ipairs(small) do c:check(whole:has(path), path .. " waits behind the huge file") end
-    local watcher = c:attacker{ on_path = { whole, "all" } }
-    c:every("1s", function()
-      local request = watcher:capture{ type = "FetchFile", from = whole }
-      c:check(request.fields.path ~= huge, "the undisturbed reader asks for the huge file again")
+    c:at(began_s + size / BYTES_PER_S + 5, function()
+      c:check(whole:has(huge), "the undisturbed reader needs longer than one attempt")
     end)
 
     -- Make the reader retry at the writer: the other reader would start from the first byte.
@@ -54,6 +52,7 @@ return {
       c:check(stats.failed == 0, "a pull was given up in between")
       c:check(stats.body_bytes == size + 10 * 65536, reader.id .. " has received " .. stats.body_bytes .. " bytes")
     end
+    c:check(whole:stats().resumed == 0, "a try was given up in between")
     broken:restart{ down = "1s" }
     c:sleep("30s")
     c:check(broken:ready(), "the reader does not find its huge file intact")
