@@ -253,8 +253,13 @@ static void on_sighup_reload_certs(uv_signal_t *handle, int number)
 
 static struct real_status_source status_source_of(const struct host *host)
 {
-    return (struct real_status_source){host->node, &host->config, host->spec->release, host->lag,
-                                       real_consensus_bridge(host->consensus)};
+    const struct rp_consensus_port *port = &host->ports.consensus;
+    return (struct real_status_source){host->node,
+                                       &host->config,
+                                       host->spec->release,
+                                       host->lag,
+                                       real_consensus_bridge(host->consensus),
+                                       port->status(port->state)};
 }
 
 static bool is_ready(void *context)
@@ -279,6 +284,18 @@ static int write_status(void *context, struct rp_buffer *out)
 {
     struct real_status_source subject = status_source_of(context);
     return real_status_write(&subject, out);
+}
+
+static int write_manifest(void *context, struct rp_view after_path, struct rp_buffer *out)
+{
+    const struct host *host = context;
+    return real_manifest_write(rp_node_manifest(host->node), after_path, out);
+}
+
+static void scrub(void *context)
+{
+    const struct host *host = context;
+    rp_node_scrub(host->node);
 }
 
 static void run_request(void *context, struct real_request *request)
@@ -311,7 +328,7 @@ static int open_control_server(struct host *host)
         .second_secret = secondary_shared_secret(host),
         .cluster_name = rp_view_text(config->cluster_name),
         .host = {host, is_ready, is_stopping, write_metrics, write_status, run_request,
-                 report_write_failure},
+                 report_write_failure, write_manifest, scrub},
         .is_reader = strcmp(config->role, "reader") == 0,
         .store = host->node_ports.store,
         .clock = host->ports.clock,

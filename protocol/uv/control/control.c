@@ -14,6 +14,7 @@
 #define WATCH_NS         (5 * RP_NS_PER_S)
 #define FLUSH_PATH       "/flush/"
 #define DELETE_PATH      "/delete/"
+#define NEXT_PAGE        "/manifest?after="
 
 /* ---- Connections ------------------------------------------------------------------------------- */
 
@@ -275,9 +276,44 @@ static bool is_upload_limit_reached(const struct real_control *control)
            count >= real_net_idle_connections_max(control->net);
 }
 
+static void send_manifest_page(struct control_conn *conn, struct rp_view target)
+{
+    const struct real_control_callbacks *host = &conn->control->spec.host;
+    const size_t prefix = begins_with(target, NEXT_PAGE) ? strlen(NEXT_PAGE) : target.length_bytes;
+    struct rp_buffer after;
+    rp_buffer_init(&after, conn->control->alloc, REAL_HTTP_HEAD_BYTES_MAX);
+    if (real_http_percent_decode(rp_view_make(target.bytes + prefix, target.length_bytes - prefix),
+                                 &after) != 0) {
+        control_send_error(conn, 400, "the path cannot be read");
+    } else if (host->write_manifest(host->context, rp_buffer_view(&after), &conn->text) != 0) {
+        control_send_error(conn, 500, "out of memory");
+    } else {
+        control_send_response(conn, 200, "application/json", rp_buffer_view(&conn->text));
+    }
+    rp_buffer_clear(&after);
+}
+
+static void handle_manifest_or_scrub(struct control_conn *conn, const struct real_http_head *head)
+{
+    const struct real_control_callbacks *host = &conn->control->spec.host;
+    struct real_control_signed_fields order;
+    const char *reason = authorization_error(conn, head, &order);
+    if (reason != NULL) {
+        control_send_error(conn, 403, reason);
+    } else if (is_read_only(head)) {
+        send_manifest_page(conn, head->target);
+    } else {
+        host->scrub(host->context);
+        control_send_response(conn, 200, "application/json", rp_view_text("{}\n"));
+    }
+}
+
 static void dispatch_request(struct control_conn *conn, const struct real_http_head *head)
 {
-    if (is_read_only(head)) {
+    if ((is_read_only(head) && rp_view_is(head->path, "/manifest")) ||
+        (rp_view_is(head->method, "POST") && rp_view_is(head->path, "/scrub"))) {
+        handle_manifest_or_scrub(conn, head);
+    } else if (is_read_only(head)) {
         handle_get_request(conn, head->path);
     } else if (is_upload_limit_reached(conn->control)) {
         control_send_error(conn, 503, "too many concurrent uploads");
@@ -285,7 +321,7 @@ static void dispatch_request(struct control_conn *conn, const struct real_http_h
                (begins_with(head->target, FLUSH_PATH) || begins_with(head->target, DELETE_PATH))) {
         handle_signed_request(conn, head);
     } else {
-        control_send_error(conn, 405, "GET, or POST below /flush/ or /delete/");
+        control_send_error(conn, 405, "GET, or POST below /flush/ or /delete/, or to /scrub");
     }
 }
 

@@ -6,6 +6,8 @@
  *     GET  /ready        as in Arc: 200 until the node is asked to stop, even during catch-up
  *     GET  /metrics      for Prometheus
  *     GET  /status       the metrics and the peers, as JSON
+ *     GET  /manifest     a page of the file manifest, as JSON; signed, since paths are not public
+ *     POST /scrub        verifies all local files now; signed
  *     POST /flush/PATH   a file that the database produced; signed (control_auth.h)
  *     POST /delete/PATH  deletes a file from the cluster; signed, without a body
  *
@@ -37,6 +39,10 @@ struct real_control_callbacks {
     void (*run)(void *context, struct real_request *request);
     /* Works like rp_node_write_failed. */
     bool (*write_failed)(void *context, int error, uint64_t size_bytes);
+    /* Works like real_manifest_write. */
+    int (*write_manifest)(void *context, struct rp_view after_path, struct rp_buffer *out);
+    /* Works like rp_node_scrub. */
+    void (*scrub)(void *context);
 };
 
 struct real_control_options {

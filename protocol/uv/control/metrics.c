@@ -9,6 +9,9 @@
 #include "protocol/limits.h"
 #include "protocol/raft/bridge.h"
 #include "protocol/raft/generation.h"
+#include "protocol/uv/control/http.h"
+
+#define PAGE_FILE_COUNT 500u
 
 /* A writer keeps its first error, so that a long text needs only one check. */
 struct text_writer {
@@ -254,6 +257,34 @@ static void write_last_log_position(struct text_writer *writer, struct rp_log_en
           rp_generation_of_index(end.index), end.term, end.index);
 }
 
+static void write_leader_and_primary(struct text_writer *writer,
+                                     const struct real_status_source *subject,
+                                     const struct rp_manifest *manifest)
+{
+    const struct rp_consensus_status *status = &subject->consensus_status;
+    const struct rp_node_record *leader =
+        status->has_leader ? rp_manifest_node_by_raft_id(manifest, status->leader_raft_id) : NULL;
+    const struct rp_node_record *primary = rp_manifest_primary_writer(manifest);
+    if (status->is_leader || leader != NULL) {
+        write_string(writer, ",\"leader_id\":",
+                     status->is_leader ? rp_node_name(subject->node) : leader->id);
+    }
+    if (primary != NULL) {
+        write_string(writer, ",\"primary_id\":", primary->id);
+    }
+}
+
+static void write_activity(struct text_writer *writer, const struct real_status_source *subject,
+                           const struct rp_node_inspection *seen)
+{
+    print(writer,
+          ",\"term\":%" PRIu64 ",\"query_gated\":%s,\"degraded\":%s,\"idle\":%s"
+          ",\"pending_registrations\":%" PRIu64,
+          subject->consensus_status.term, json_bool_text(rp_node_is_query_gated(subject->node)),
+          json_bool_text(seen->is_degraded), json_bool_text(seen->is_idle),
+          (uint64_t)(seen->registrar.queue_depth + seen->registrar.under_way_count));
+}
+
 int real_status_write(const struct real_status_source *subject, struct rp_buffer *out)
 {
     struct text_writer writer = {out, 0};
@@ -281,12 +312,41 @@ int real_status_write(const struct real_status_source *subject, struct rp_buffer
     write_last_log_position(&writer, rp_bridge_log_end(subject->consensus));
     if (seen.manifest != NULL) {
         write_manifest(&writer, subject, seen.manifest);
+        write_leader_and_primary(&writer, subject, seen.manifest);
     }
+    write_activity(&writer, subject, &seen);
     print(&writer,
           ",\"lag_seconds\":{\"copies\":%" PRIu64
           ",\"last\":%.6f,\"worst\":%.6f,\"refilled\":%" PRIu64 "}",
           lag->count, ns_to_seconds(lag->last_ns), ns_to_seconds(lag->worst_ns), lag->refill_count);
     write_catchup_and_pull_counts(&writer, &seen);
     print(&writer, "}\n");
+    return writer.error;
+}
+
+int real_manifest_write(const struct rp_manifest *manifest, struct rp_view after_path,
+                        struct rp_buffer *out)
+{
+    struct text_writer writer = {out, 0};
+    const struct rp_file_entry *entries[PAGE_FILE_COUNT];
+    const size_t count = rp_manifest_page(manifest, after_path, entries, PAGE_FILE_COUNT);
+    print(&writer, "{\"index\":%" PRIu64, rp_manifest_applied_index(manifest));
+    if (count == PAGE_FILE_COUNT) {
+        print(&writer, ",\"next\":\"/manifest?after=");
+        writer.error = writer.error != 0 ? writer.error
+                                         : real_http_percent_encode(entries[count - 1]->path, out);
+        print(&writer, "\"");
+    }
+    print(&writer, ",\"files\":[");
+    for (size_t index = 0; index < count; index += 1) {
+        const struct rp_file_entry *entry = entries[index];
+        write_string(&writer, index == 0 ? "{\"path\":" : ",{\"path\":", entry->path);
+        write_string(&writer, ",\"sha256\":", entry->sha256);
+        write_string(&writer, ",\"origin_node_id\":", entry->origin_node_id);
+        print(&writer, ",\"size_bytes\":%" PRId64 ",\"lsn\":%" PRIu64 "}", entry->size_bytes,
+              entry->lsn);
+        rp_file_entry_release(entry);
+    }
+    print(&writer, "]}\n");
     return writer.error;
 }

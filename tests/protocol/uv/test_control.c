@@ -68,6 +68,21 @@ static int write_status(void *context, struct rp_buffer *out)
     return rp_buffer_append_text(out, "{}\n");
 }
 
+static int write_manifest(void *context, struct rp_view after_path, struct rp_buffer *out)
+{
+    (void)context;
+    ck_assert_int_eq(rp_buffer_append_text(out, "files after "), 0);
+    return rp_buffer_append(out, after_path);
+}
+
+static unsigned scrub_count;
+
+static void scrub(void *context)
+{
+    (void)context;
+    scrub_count += 1;
+}
+
 static void on_published(struct rp_store_request *call, int error)
 {
     static uint8_t stored[BODY_BYTES + 1];
@@ -206,7 +221,7 @@ static void setup(void)
         .second_secret = rp_view_text("second"),
         .cluster_name = rp_view_text("arc"),
         .host = {NULL, is_ready, is_stopping, write_metrics, write_status, handle_host_request,
-                 NULL},
+                 NULL, write_manifest, scrub},
         .clock = offset_clock_port(),
         .hash = rp_hasher_port(hasher),
         .log = {NULL, discard_log_line},
@@ -314,6 +329,45 @@ static const struct signed_request RIGHT = {"secret",   "arc",      PATH, NONCE,
                                             BODY_BYTES, BODY_BYTES, 0};
 
 /* ---- Tests ------------------------------------------------------------------------------------- */
+
+static const char *send_bodyless_request(const char *method, const char *target, const char *secret,
+                                         const char *nonce)
+{
+    char hash[RP_SHA256_HEX + 1], header[REAL_CONTROL_AUTH_BYTES], head[1024];
+    const struct real_control_key key = {rp_view_text(secret), rp_view_text("arc")};
+    hash_body_prefix(0, hash);
+    const struct real_control_signed_fields order = {.method = rp_view_text(method),
+                                                     .target = rp_view_text(target),
+                                                     .sha256 = rp_view_text(hash),
+                                                     .nonce = rp_view_text(nonce),
+                                                     .time_unix_s = begun_unix_s};
+    ck_assert_int_eq(real_control_sign_request(&key, &order, header), 0);
+    (void)snprintf(head, sizeof head, "%s %s HTTP/1.1\r\nAuthorization: %s\r\n\r\n", method, target,
+                   header);
+    return send_http_request(head, 0);
+}
+
+TEST(the_manifest_needs_a_fresh_signature)
+{
+    const char *const page = "/manifest?after=db/a%20b";
+    ck_assert_ptr_nonnull(strstr(send_http_request("GET /manifest HTTP/1.1\r\n\r\n", 0), "403 "));
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", page, "wrong", NONCE), "403 "));
+    ck_assert_ptr_nonnull(
+        strstr(send_bodyless_request("GET", page, "secret", NONCE), "\r\n\r\nfiles after db/a b"));
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", page, "secret", NONCE), "403 "));
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", "/manifest?after=%z", "secret",
+                                                       "1123456789abcdef0123456789abcdef"),
+                                 "400 "));
+}
+
+TEST(a_scrub_needs_a_signature)
+{
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("POST", "/scrub", "wrong", NONCE), "403 "));
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", "/scrub", "secret", NONCE), "404 "));
+    ck_assert_uint_eq(scrub_count, 0);
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("POST", "/scrub", "secret", NONCE), "200 "));
+    ck_assert_uint_eq(scrub_count, 1);
+}
 
 TEST(probes_are_answered)
 {
