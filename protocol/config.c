@@ -1,11 +1,14 @@
 #include "protocol/config.h"
 
+#include <inttypes.h>
 #include <openssl/crypto.h>
+#include <stdio.h>
 
 #include "protocol/base/cron.h"
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "protocol/base/quantity.h"
+#include "protocol/config_file.h"
 #include "protocol/limits.h"
 #include "protocol/role.h"
 
@@ -365,6 +368,32 @@ static int replace_text(struct rp_config *config, const struct row *row, struct 
     release_text(config->alloc, row, *field);
     *field = copy;
     return 0;
+}
+
+const char *rp_config_format(const struct rp_config *config, size_t index, char room[32])
+{
+    const struct row *row = &ROWS[index];
+    const void *field = (const char *)config + row->offset;
+    if (row->type == FIELD_UNUSED) {
+        return row->key.default_text;
+    }
+    if (is_text_field(row)) {
+        return *(char *const *)field;
+    }
+    if (row->type == FIELD_BOOL) {
+        return *(const bool *)field ? "true" : "false";
+    }
+    if (row->type == FIELD_COUNT) {
+        (void)snprintf(room, 32, "%" PRIu32, *(const uint32_t *)field);
+    } else if (row->type == FIELD_SHARE) {
+        (void)snprintf(room, 32, "%g", *(const uint32_t *)field / (double)PPM_PER_ONE);
+    } else {
+        const rp_time_ns duration_ns = *(const rp_time_ns *)field;
+        const bool is_whole = duration_ns % row->unit_ns == 0;
+        (void)snprintf(room, 32, "%" PRIu64 "%s",
+                       is_whole ? duration_ns / row->unit_ns : duration_ns, is_whole ? "" : "ns");
+    }
+    return room;
 }
 
 /* ---- Notes ----------------------------------------------------------------------------------- */

@@ -40,4 +40,8 @@ RP_MUST_USE int rp_config_environment_apply(struct rp_config *config,
                                             char *(*look_up)(const char *name),
                                             char note_out[RP_CONFIG_FILE_NOTE_BYTES]);
 
+/* Returns the value of the key rp_config_key_at(index) as text that rp_config_set_text accepts. The result is borrowed
+ * from `config` or from `room`. */
+const char *rp_config_format(const struct rp_config *config, size_t index, char room[32]);
+
 #endif

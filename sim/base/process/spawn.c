@@ -78,6 +78,7 @@ static _Noreturn void set_up_child_and_exec(const struct process_spec *spec, con
     }
 #endif
     if ((spec->dies_with_parent && getppid() != parent) ||
+        (spec->has_own_group && setpgid(0, 0) != 0) ||
         (spec->folder != NULL && chdir(spec->folder) != 0) ||
         !redirect_standard_stream(spec->input, STDIN_FILENO) ||
         !redirect_standard_stream(spec->output, STDOUT_FILENO) ||
@@ -105,6 +106,9 @@ pid_t process_spawn(const struct process_spec *spec)
         set_up_child_and_exec(spec, variables, parent);
     }
     const int fork_errno = errno;
+    if (child > 0 && spec->has_own_group) {
+        (void)setpgid(child, child); /* The caller may signal the group before the child has run. */
+    }
     free((void *)variables);
     errno = fork_errno;
     return child;

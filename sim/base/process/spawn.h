@@ -22,6 +22,7 @@ struct process_spec {
     const char *folder; /* The working directory. NULL keeps the parent's. */
     int input, output, errors;
     bool dies_with_parent;
+    bool has_own_group;     /* The child leads a new process group. */
     bool prints_exec_error; /* Writes the reason for PROCESS_EXIT_EXEC_FAILED to `errors`. */
 };
 

@@ -14,12 +14,19 @@ struct live_process;
 /* Loads a bundled driver by name, or a file. Returns NULL after appending an error with file and line. */
 struct live_driver *live_driver_load(const char *name, uv_loop_t *loop,
                                      struct sim_builder *error_out);
+/* Frees the driver, after all its processes, and removes the run's folder. Accepts NULL. */
 void live_driver_free(struct live_driver *driver);
+/* Creates the run's private temporary folder, once and before any process starts. The folder is removed even if this
+ * process is killed. Returns its path, or NULL after appending an error. */
+const char *live_driver_create_folder(struct live_driver *driver, struct sim_builder *error_out);
+/* Preloads libfaketime into the processes that start from now on. Returns false with the reason if it is missing. */
+bool live_driver_enable_clocks(struct live_driver *driver, char note_out[160]);
 /* Returns true if the driver defines this optional function, such as "delete" or "scrub". */
 bool live_driver_has(const struct live_driver *driver, const char *function);
 /* Returns the releases that the driver's program can run as, one bit for each. */
 uint32_t live_driver_releases(const struct live_driver *driver);
-/* Returns the first error that a function of the driver has raised, with file and line, or NULL. */
+/* Returns the first reason why the run cannot continue, or NULL: an error in the driver, with file and line, or a
+ * program that ignores libfaketime. */
 const char *live_driver_error(const struct live_driver *driver);
 /* Returns the folder of the data files, relative to a node's volume. */
 const char *live_driver_files_folder(const struct live_driver *driver);
@@ -33,11 +40,14 @@ struct live_process *live_process_start(struct live_driver *driver, struct sim_p
                                         const char *scratch, char note_out[160]);
 pid_t live_process_id(const struct live_process *process);
 void live_process_signal(struct live_process *process, enum sim_live_signal signal);
-/* Makes the process follow the pod's wall clock. Returns false with the reason if the program ignores libfaketime. */
+/* Drift moves only the wall clock of a real process, so it must be too small to matter to timers. */
+#define LIVE_DRIFT_PPM_MAX 1000
+/* Gives the process the offset of the pod's wall clock. Returns false with the reason if that is not possible. */
 bool live_process_set_clock(struct live_process *process, char note_out[160]);
 /* Asks for a report and delivers it before returning. A process that does not answer in time keeps its last report. */
 void live_process_refresh(struct live_process *process);
-/* Kills the process with its descendants, waits for its end, and fails its pending calls. */
+/* Kills the process with its descendants, waits for its end, and fails its pending calls. The caller runs the
+ * loop afterwards, until its handles are closed. Callbacks of this module may call this function. */
 void live_process_free(struct live_process *process);
 
 /* The reason of a failed call begins with one of these, or the node has refused the request for another reason. */
@@ -48,7 +58,7 @@ void live_process_free(struct live_process *process);
 #define LIVE_NO_ANSWER   "no answer" /* the request may have taken effect */
 
 /* Calls a function of the driver with the node and `arguments`, whose reference is taken. Strings may hold any bytes.
- * `done` is called once, from the loop, with a borrowed result, or with NULL and the reason of the failure. */
+ * `done` may be NULL. It is called once, from the loop, with a borrowed result, or with NULL and the reason. */
 void live_process_call(struct live_process *process, const char *function, json_t *arguments,
                        void (*done)(void *context, json_t *result, const char *error),
                        void *context);

@@ -1,0 +1,38 @@
+/* The state that the files of this folder share. runtime.lua stands between this C code and a driver: it catches the
+ * driver's errors and checks its results, so C can rely on their shapes. */
+#ifndef REPLISIM_SIM_LIVE_DRIVER_DRIVER_INTERNAL_H
+#define REPLISIM_SIM_LIVE_DRIVER_DRIVER_INTERNAL_H
+
+#include <lauxlib.h>
+
+#include "sim/live/driver/driver.h"
+#include "sim/live/driver/supervisor_internal.h"
+
+/* Between calls, the Lua stack holds only these tables. */
+enum { RUNTIME_INDEX = 1, LOADED_INDEX };
+
+struct live_driver {
+    uv_loop_t *loop;
+    lua_State *lua;
+    char *error; /* owned; see live_driver_error */
+    uint32_t releases;
+    const char *files_folder; /* borrowed from the Lua state */
+    struct folder_guard folder;
+    char *faketime_library;     /* owned; NULL unless clocks are enabled */
+    uint32_t forced_generation; /* the highest so far */
+    bool has_certificate;
+};
+
+/* Records the reason why the run cannot continue, unless there already is one. */
+void driver_fail(struct live_driver *driver, const char *reason);
+/* Calls a function of runtime.lua with the values above LOADED_INDEX, and leaves its results in their place. */
+void driver_call_runtime(struct live_driver *driver, const char *function, int result_count);
+
+/* Returns the fields of a driver's `node` table (node_settings.c), or NULL with the reason in `note_out`. */
+json_t *driver_describe_node(struct live_driver *driver, struct sim_pod *pod,
+                             const struct live_addresses *addresses, char note_out[160]);
+
+/* Returns true if libfaketime controls the wall clocks of a running process and its descendants (faketime.c). */
+bool faketime_is_effective(pid_t process, char note_out[160]);
+
+#endif

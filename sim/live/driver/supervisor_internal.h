@@ -1,0 +1,43 @@
+/* Ensures that no process and no file outlives a run, even if this process is killed.
+ *
+ *   replisim --pipe--> folder guard                  removes the folder once all writers of its pipe are gone
+ *      |                    ^
+ *      +--socket--> supervisor --> program --> ...   kills all descendants once the program or the socket ends
+ *
+ * Guard and supervisors are forks in sessions of their own, so signals to the terminal's or a sweep worker's process
+ * group do not reach them. A supervisor adopts orphans, so a program cannot escape by becoming a daemon. */
+#ifndef REPLISIM_SIM_LIVE_DRIVER_SUPERVISOR_INTERNAL_H
+#define REPLISIM_SIM_LIVE_DRIVER_SUPERVISOR_INTERNAL_H
+
+#include "sim/base/builder.h"
+#include "sim/base/process/spawn.h"
+
+struct folder_guard {
+    char *path; /* owned; NULL if there is no folder */
+    pid_t id;
+    int pipe;
+};
+
+/* Creates a private temporary folder. Returns false after appending an error. */
+bool folder_guard_start(struct folder_guard *guard_out, struct sim_builder *error_out);
+/* Returns when the folder has been removed. */
+void folder_guard_stop(struct folder_guard *guard);
+
+struct supervisor {
+    pid_t id;      /* 0 once it has been stopped */
+    pid_t program; /* also the id of the program's process group */
+    int socket;    /* becomes readable when the program and its descendants have ended */
+};
+
+/* Starts a program, whose output and errors go to `spec.output`. Returns false with errno set. */
+bool supervisor_start(struct supervisor *supervisor_out, const struct folder_guard *guard,
+                      struct process_spec spec);
+/* Kills the program and its descendants, and waits for their end. The first call returns the program's status as
+ * waitpid does. The caller closes the socket. */
+int supervisor_stop(struct supervisor *supervisor);
+
+/* Calls `visit` for each child of a process. Returns their number. */
+size_t supervisor_visit_children(pid_t parent, void (*visit)(void *context, pid_t child),
+                                 void *context);
+
+#endif
