@@ -39,6 +39,7 @@ struct live_process *live_process_start(struct live_driver *driver, struct sim_p
                                         const struct live_addresses *addresses, const char *volume,
                                         const char *scratch, char note_out[160]);
 pid_t live_process_id(const struct live_process *process);
+/* A pause has taken effect when this function returns. */
 void live_process_signal(struct live_process *process, enum sim_live_signal signal);
 /* Drift moves only the wall clock of a real process, so it must be too small to matter to timers. */
 #define LIVE_DRIFT_PPM_MAX 1000

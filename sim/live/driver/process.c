@@ -2,7 +2,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "protocol/base/list.h"
@@ -353,15 +352,13 @@ static void on_program_ended(uv_poll_t *watch, int error, int events)
     (void)error;
     (void)events;
     (void)uv_poll_stop(watch);
-    const int status = supervisor_stop(&process->supervisor);
+    const int code = supervisor_stop(&process->supervisor);
     cancel_report(process);
     lua_State *lua = push_state(process);
     driver_call_runtime(process->driver, "last_output", 1);
-    (void)snprintf(
-        reason, sizeof reason, "%s %d%s", WIFEXITED(status) ? "exit code" : "killed by signal",
-        WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status), lua_tostring(lua, -1));
+    (void)snprintf(reason, sizeof reason, "exit code %d%s", code, lua_tostring(lua, -1));
     lua_settop(lua, LOADED_INDEX);
-    sim_pod_exited(process->pod, status == 0 ? NULL : reason);
+    sim_pod_exited(process->pod, code == 0 ? NULL : reason);
 }
 
 /* Returns the strings of a Lua list as a NULL-terminated array, which the caller frees. */
@@ -463,7 +460,7 @@ void live_process_signal(struct live_process *process, enum sim_live_signal sign
     if (signal == SIM_LIVE_TERMINATE) {
         (void)kill(program, SIGTERM);
     } else if (signal == SIM_LIVE_PAUSE && process->paused_ns == 0) {
-        (void)kill(-program, SIGSTOP);
+        supervisor_pause(&process->supervisor);
         process->paused_ns = uv_hrtime();
         cancel_report(process);
     } else if (signal == SIM_LIVE_RESUME && process->paused_ns != 0) {
@@ -525,6 +522,8 @@ void live_process_free(struct live_process *process)
     process->closing_count = 2;
     uv_close((uv_handle_t *)&process->timer, on_handle_closed);
     uv_close((uv_handle_t *)&process->exit_watch, on_handle_closed);
-    (void)supervisor_stop(&process->supervisor);
+    if (process->supervisor.id != 0) {
+        (void)supervisor_stop(&process->supervisor);
+    }
     (void)close(process->supervisor.socket);
 }

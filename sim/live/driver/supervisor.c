@@ -47,10 +47,13 @@ static pid_t fork_helper(const char *name, const int kept[KEPT_FD_COUNT])
     return 0;
 }
 
-static void await_exit(pid_t id)
+/* Returns the exit code, as a shell reports it. */
+static int await_exit(pid_t id)
 {
-    while (waitpid(id, NULL, 0) < 0 && errno == EINTR) {
+    int status = 0;
+    while (waitpid(id, &status, 0) < 0 && errno == EINTR) {
     }
+    return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
 static bool receive_int(int fd, int *value_out)
@@ -96,7 +99,7 @@ void folder_guard_stop(struct folder_guard *guard)
 {
     if (guard->path != NULL) {
         (void)close(guard->pipe);
-        await_exit(guard->id);
+        (void)await_exit(guard->id);
         free(guard->path);
         guard->path = NULL;
     }
@@ -124,7 +127,21 @@ static void kill_child(void *context, pid_t child)
 {
     (void)context;
     (void)kill(child, SIGKILL);
-    await_exit(child);
+    (void)await_exit(child);
+}
+
+/* Pauses the program when the owner asks for it, and confirms that. Returns false if the owner is gone. */
+static bool serve_pause_request(pid_t program)
+{
+    int request = 0;
+    siginfo_t child;
+    if (!receive_int(CHANNEL_FD, &request)) {
+        return false;
+    }
+    (void)kill(-program, SIGSTOP);
+    (void)waitid(P_PID, (id_t)program, &child, WSTOPPED | WEXITED | WNOWAIT);
+    (void)send(CHANNEL_FD, &request, sizeof request, MSG_NOSIGNAL);
+    return true;
 }
 
 /* Returns when the program has ended, or when the owner has closed the socket or died. The program is not reaped, so
@@ -135,11 +152,12 @@ static void await_program_or_owner(pid_t program)
     (void)sigemptyset(&signals);
     (void)sigaddset(&signals, SIGCHLD);
     struct pollfd events[] = {{CHANNEL_FD, POLLIN, 0}, {signalfd(-1, &signals, 0), POLLIN, 0}};
-    for (;;) {
-        siginfo_t child = {0};
+    siginfo_t child = {0};
+    while (waitid(P_PID, (id_t)program, &child, WEXITED | WNOHANG | WNOWAIT) == 0 &&
+           child.si_pid == 0) {
         struct signalfd_siginfo unused;
-        (void)waitid(P_PID, (id_t)program, &child, WEXITED | WNOHANG | WNOWAIT);
-        if (child.si_pid != 0 || (poll(events, 2, -1) > 0 && events[0].revents != 0) ||
+        (void)poll(events, 2, -1);
+        if ((events[0].revents != 0 && !serve_pause_request(program)) ||
             (events[1].revents != 0 && read(events[1].fd, &unused, sizeof unused) < 0)) {
             return;
         }
@@ -156,10 +174,10 @@ static void remove_faketime_objects(pid_t program)
     (void)sem_unlink(name);
 }
 
-/* Sends the program's id, and after its end its status. */
+/* Sends the program's id, and exits with its exit code. */
 static _Noreturn void supervise(struct process_spec spec)
 {
-    int status = 0;
+    int code = 0;
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
     (void)signal(SIGPIPE, SIG_DFL);
     (void)signal(SIGCHLD, SIG_DFL);
@@ -172,13 +190,12 @@ static _Noreturn void supervise(struct process_spec spec)
         await_program_or_owner(program);
         (void)kill(-program, SIGKILL);
         (void)kill(program, SIGKILL);
-        (void)waitpid(program, &status, 0);
+        code = await_exit(program);
         while (supervisor_visit_children(getpid(), kill_child, NULL) > 0) {
         }
         remove_faketime_objects(program);
-        (void)send(CHANNEL_FD, &status, sizeof status, MSG_NOSIGNAL);
     }
-    _exit(0);
+    _exit(code);
 }
 
 bool supervisor_start(struct supervisor *supervisor_out, const struct folder_guard *guard,
@@ -198,21 +215,24 @@ bool supervisor_start(struct supervisor *supervisor_out, const struct folder_gua
         return true;
     }
     if (id > 0) {
-        await_exit(id);
+        (void)await_exit(id);
     }
     (void)close(ends[0]);
     errno = EAGAIN;
     return false;
 }
 
+void supervisor_pause(const struct supervisor *supervisor)
+{
+    int request = 0;
+    (void)send(supervisor->socket, &request, sizeof request, MSG_NOSIGNAL);
+    (void)receive_int(supervisor->socket, &request);
+}
+
 int supervisor_stop(struct supervisor *supervisor)
 {
-    int status = 0;
     (void)shutdown(supervisor->socket, SHUT_WR);
-    if (supervisor->id != 0) {
-        await_exit(supervisor->id);
-        supervisor->id = 0;
-    }
-    /* If the supervisor was killed, the program has died with it. */
-    return receive_int(supervisor->socket, &status) ? status : SIGKILL;
+    const int code = await_exit(supervisor->id);
+    supervisor->id = 0;
+    return code;
 }

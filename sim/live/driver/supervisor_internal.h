@@ -32,8 +32,10 @@ struct supervisor {
 /* Starts a program, whose output and errors go to `spec.output`. Returns false with errno set. */
 bool supervisor_start(struct supervisor *supervisor_out, const struct folder_guard *guard,
                       struct process_spec spec);
-/* Kills the program and its descendants, and waits for their end. The first call returns the program's status as
- * waitpid does. The caller closes the socket. */
+/* Sends SIGSTOP to the program's group, and returns when all threads of the program have stopped. */
+void supervisor_pause(const struct supervisor *supervisor);
+/* Kills the program and its descendants, and waits for their end. Returns the program's exit code, or 128 plus the
+ * signal that has ended it. The caller closes the socket. */
 int supervisor_stop(struct supervisor *supervisor);
 
 /* Calls `visit` for each child of a process. Returns their number. */
