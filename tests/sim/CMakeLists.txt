@@ -93,6 +93,7 @@ replisim_add_test(sim.trace_chrome SOURCES engine/test_trace_chrome.c LINK repli
 replisim_add_test(sim.transfers SOURCES lag/test_transfers.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.twins SOURCES cluster/test_twins.c search/shrink_lua.c
     LINK replisim_shrink LABELS sim TIMEOUT 120)
+replisim_add_test(sim.volume SOURCES live/test_volume.c LINK replisim_live LABELS unit)
 replisim_add_test(sim.watching SOURCES engine/test_watching.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.world SOURCES cluster/test_world.c LINK replisim_script LABELS sim TIMEOUT 300)
 add_test(NAME sim.world_whole COMMAND test_sim_world whole)

@@ -152,6 +152,7 @@ void live_load_flush(struct sim_pod *pod, struct rp_flush_request *request, sim_
 {
     struct sim_world *world = pod->world;
     struct call *call = call_new(pod, request->path);
+    RP_ASSERT(!request->is_update);
     call->request = request;
     call->version_count = sim_truth_version_count(world->truth);
     if (!live_folder_is_confined(request->path)) {
@@ -165,9 +166,7 @@ void live_load_flush(struct sim_pod *pod, struct rp_flush_request *request, sim_
                                             .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
                                             .key = key,
                                             .length_bytes = request->size_bytes,
-                                            .pod = pod,
-                                            .sources = &call->path,
-                                            .source_count = request->is_update ? 1 : 0};
+                                            .pod = pod};
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
     }
     live_process_call(pod->process, "flush", flush_arguments(pod, request, key), on_flush_answered,
