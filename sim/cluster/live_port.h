@@ -32,6 +32,11 @@ struct sim_live_port {
 
 /* Returns NULL in a simulated run. */
 const struct sim_live_port *sim_world_live(const struct sim_world *world);
+/* Completes the network of a pod whose endpoint has just been attached: the pod takes over its leased addresses, and
+ * n:hostile can change its answers. Replaces `*events` by those for the endpoint, and returns the port to use instead of
+ * `net` until the process ends. */
+const struct rp_net_port *sim_pod_connect_live(struct sim_pod *pod, const struct rp_net_port *net,
+                                               struct rp_net_events *events);
 /* Reports that the pod's real process has ended by itself. `error` is NULL after exit code 0. */
 void sim_pod_exited(struct sim_pod *pod, const char *error);
 

@@ -303,13 +303,13 @@ static void note_misdeed(void *context, enum fault_hostile_kind kind, struct rp_
 }
 
 /* Always in between, so that a node can turn hostile within a life. */
-static void make_hostile(struct sim_pod *pod)
+static void make_hostile(struct sim_pod *pod, const struct rp_net_port *net)
 {
     struct sim_world *world = pod->world;
     sim_rng_init(&pod->hostile_random, world->spec.seed, "hostile", sim_pod_label(pod), pod->life);
     struct fault_hostile_params params = {
         .alloc = &world->alloc,
-        .net = *sim_endpoint_port(pod->endpoint),
+        .net = *net,
         .clock = pod->ports.clock,
         .random = {&pod->hostile_random, next_hostile},
         .traits = sim_world_traits(pod->world, pod->release),
@@ -321,6 +321,16 @@ static void make_hostile(struct sim_pod *pod)
     if (pod->is_hostile) {
         fault_hostile_set(pod->hostile, &pod->hostile_spec);
     }
+}
+
+const struct rp_net_port *sim_pod_connect_live(struct sim_pod *pod, const struct rp_net_port *net,
+                                               struct rp_net_events *events)
+{
+    pod->ports.clock = *sim_clock_attach(pod->clock, NULL, pod->number);
+    sim_pod_keep_leases(pod);
+    make_hostile(pod, net);
+    *events = *fault_hostile_events(pod->hostile, events);
+    return &pod->ports.net;
 }
 
 static int make_ports(struct sim_pod *pod)
@@ -350,7 +360,7 @@ static int make_ports(struct sim_pod *pod)
     }
     sim_endpoint_set_owner(pod->endpoint, pod);
     sim_pod_keep_leases(pod);
-    make_hostile(pod);
+    make_hostile(pod, sim_endpoint_port(pod->endpoint));
     sim_endpoint_datagrams(pod->endpoint, pod, sim_pod_receive_message);
     if (world->spec.cluster.consensus == SIM_CONSENSUS_RAFT) {
         error = make_raft(pod);

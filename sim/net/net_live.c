@@ -60,7 +60,7 @@ void sim_endpoint_shutdown(struct sim_endpoint *endpoint, rp_conn handle)
     net_send_end(found.conn, found.side);
 }
 
-void sim_endpoint_reset(struct sim_endpoint *endpoint, rp_conn handle)
+void sim_endpoint_reset(void *endpoint, rp_conn handle)
 {
     const struct net_handle found = find_open(endpoint, handle);
     struct net_stream *stream = &found.conn->sides[found.side].out;

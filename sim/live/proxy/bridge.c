@@ -22,6 +22,7 @@ struct proxy_bridge {
     int fd;
     int watched; /* the events that `poll` waits for */
     bool is_dialing;
+    bool is_hostile; /* n:hostile may change the answer on this connection */
     rp_time_ns dialed_ns;
 
     struct rp_chunk outbound; /* owned; read from the socket and not yet taken by the network */
@@ -57,7 +58,7 @@ static void release(struct proxy_bridge *bridge, bool is_reset)
 
 static void reset(struct proxy_bridge *bridge)
 {
-    sim_endpoint_reset(bridge->process->endpoint, bridge->conn);
+    bridge->port->abort(bridge->port->state, bridge->conn);
     release(bridge, true);
 }
 
@@ -95,6 +96,8 @@ static bool read_socket(struct proxy_bridge *bridge)
             bridge->outbound = rp_chunk_of(block);
         } else if (bridge->is_reset) {
             return false;
+        } else if (bridge->is_hostile) { /* The decorator decides when the stream ends. */
+            bridge->is_outbound_ended = bridge->is_inbound_ended = true;
         } else {
             bridge->is_outbound_ended = true;
             sim_endpoint_shutdown(bridge->process->endpoint, bridge->conn);
@@ -187,7 +190,7 @@ static struct proxy_bridge *bridge_new(struct proxy_process *process, int fd, rp
 {
     struct proxy_bridge *bridge = sim_calloc(1, sizeof *bridge);
     bridge->process = process;
-    bridge->port = sim_endpoint_port(process->endpoint);
+    bridge->port = process->port;
     bridge->conn = conn;
     bridge->fd = fd;
     rp_frame_reader_init(&bridge->guard.reader, sim_libc_alloc());
@@ -206,11 +209,12 @@ static void on_accepted(void *context, rp_conn conn)
         &process->addresses[is_consensus ? PROXY_RAFT : PROXY_PEER].socket;
     int fd = proxy_open_socket(process->proxy);
     if (fd < 0) {
-        sim_endpoint_reset(process->endpoint, conn);
+        process->port->abort(process->port->state, conn);
         return;
     }
     struct proxy_bridge *bridge = bridge_new(process, fd, conn);
     bridge->guard.is_off = is_consensus;
+    bridge->is_hostile = !is_consensus && sim_pod_is_hostile(process->pod);
     if (connect(fd, (const struct sockaddr *)address, sizeof *address) != 0 &&
         errno != EINPROGRESS) {
         proxy_fail(process->proxy, "connect to a process", strerror(errno));
@@ -269,9 +273,8 @@ struct rp_net_events proxy_bridge_events(struct proxy_process *process)
 
 void proxy_bridge_dial(struct proxy_process *process, int fd, const char *address)
 {
-    const struct rp_net_port *port = sim_endpoint_port(process->endpoint);
     rp_conn conn;
-    if (port->dial(port->state, rp_view_text(address), &conn) != 0) {
+    if (process->port->dial(process->port->state, rp_view_text(address), &conn) != 0) {
         proxy_reset_socket(fd);
         return;
     }

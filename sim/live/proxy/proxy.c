@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "protocol/base/list.h"
+#include "sim/cluster/live_port.h"
 #include "sim/cluster/world_state.h"
 #include "sim/live/proxy/proxy_internal.h"
 
@@ -156,7 +157,10 @@ bool live_proxy_attach(struct live_proxy *proxy, struct sim_pod *pod,
     struct proxy_process *process = sim_calloc(1, sizeof *process);
     *process = (struct proxy_process){.proxy = proxy, .pod = pod, .endpoint = endpoint};
     RP_LIST_ADD(proxy->processes, process);
-    const struct rp_net_events events = proxy_bridge_events(process);
+    struct rp_net_events events = proxy_bridge_events(process);
+    struct rp_net_port port = *sim_endpoint_port(endpoint);
+    port.abort = sim_endpoint_reset;
+    process->port = sim_pod_connect_live(pod, &port, &events);
     sim_endpoint_events(endpoint, &events);
     *addresses_out = assign_addresses(process);
     if (live_proxy_error(proxy) != NULL) {

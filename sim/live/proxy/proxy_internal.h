@@ -23,8 +23,9 @@ struct proxy_process {
     struct live_proxy *proxy;
     struct sim_pod *pod;
     struct sim_endpoint *endpoint;
-    pid_t root;   /* 0 until the process has started */
-    pid_t dialer; /* the root or the descendant that opened the last connection */
+    const struct rp_net_port *port; /* the endpoint's port behind the decorator for n:hostile */
+    pid_t root;                     /* 0 until the process has started */
+    pid_t dialer;                   /* the root or the descendant that opened the last connection */
     struct proxy_address addresses[PROXY_CHANNEL_COUNT]; /* where the process listens */
     bool is_listening[PROXY_CONTROL];
     struct sim_builder seeds;

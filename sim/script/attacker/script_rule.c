@@ -278,6 +278,9 @@ static int add_rule(lua_State *lua)
     rule->is_drop = options.variant == DROP;
     rule->chance = SIM_CHANCE_ALWAYS;
     script_read_table(&options);
+    if (rule->has_match && !rule->selector.has_type) { /* It would judge consensus messages too. */
+        script_check_live(lua, "attacker", "consensus");
+    }
     lua_pushvalue(lua, 3);
     rule->reference = luaL_ref(lua, LUA_REGISTRYINDEX);
     struct script_rule **link = &attacker->rules;

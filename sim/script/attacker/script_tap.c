@@ -309,6 +309,20 @@ static bool is_taken_up(struct script_attacker *attacker, const struct sim_net_p
            (bytes.length_bytes >= HEADER_BYTES && is_frame_begin(bytes));
 }
 
+/* The consensus stream of real processes cannot be read, so a drop without a type discards whole pieces of it. */
+static void pass_consensus(struct script_attacker *attacker, const struct sim_net_passage *passage,
+                           struct rp_chunk *chunk)
+{
+    const struct script_passing passing = {attacker, passage, .type = SCRIPT_RAFT_TYPE};
+    const struct script_rule *rule = attacker->rules;
+    for (; rule != NULL && chunk->length_bytes > 0; rule = rule->next) {
+        if (!rule->selector.has_type && script_rule_acts(rule, &passing)) {
+            lua_pop(attacker->script->lua, 1);
+            chunk->length_bytes = 0;
+        }
+    }
+}
+
 static void see_passage(void *context, const struct sim_net_passage *passage,
                         struct rp_chunk *chunk)
 {
@@ -319,6 +333,10 @@ static void see_passage(void *context, const struct sim_net_passage *passage,
     }
     if (passage->connection == 0) {
         script_tap_datagram(attacker, passage, chunk);
+        return;
+    }
+    if (passage->is_consensus) {
+        pass_consensus(attacker, passage, chunk);
         return;
     }
     if (passage->is_end) {
@@ -350,7 +368,8 @@ void script_tap_begin(struct script_attacker *attacker)
     attacker->tap = (struct sim_net_tap){.context = attacker,
                                          .left = attacker->left,
                                          .right = attacker->right,
-                                         .passes = see_passage};
+                                         .passes = see_passage,
+                                         .sees_consensus = true};
     attacker->is_tapped = true;
     sim_net_tap(sim_world_net(attacker->script->world), &attacker->tap);
 }

@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "fault/hostile.h"
 #include "protocol/manifest/command.h"
 #include "protocol/uv/ports/address.h"
 #include "protocol/wire/message.h"
@@ -366,4 +367,27 @@ TEST(command_with_a_forged_address_is_an_error)
     rp_buffer_clear(&command);
     ck_assert_uint_eq(receive_request().length_bytes, 0);
     ck_assert_ptr_nonnull(strstr(live_proxy_error(proxy), "forged address"));
+}
+
+/* ---- Hostile peers ----------------------------------------------------------------------------- */
+
+TEST(hostile_server_withholds_its_answer_and_its_close)
+{
+    const struct fault_hostile_spec spec = {FAULT_HOSTILE_NEVER_ACK, .chance = SIM_CHANCE_ALWAYS};
+    sim_pod_set_hostile(server, &spec, 0);
+    int fd = dial_and_send(addresses.advertised_peer,
+                           encode((struct rp_message){.type = RP_MSG_FETCH_FILE}));
+    run_for(100 * MS);
+    int accepted = accept(listener, NULL, NULL);
+    char request[1024];
+    ck_assert_int_gt(recv(accepted, request, sizeof request, 0), 0);
+    const struct rp_view ack = encode((struct rp_message){
+        RP_MSG_FETCH_FILE_ACK, .as.fetch_file_ack = {.status = rp_view_text("ok")}});
+    ck_assert_int_gt(send(accepted, ack.bytes, ack.length_bytes, 0), 0);
+    (void)close(accepted);
+    run_for(RP_NS_PER_S);
+    ck_assert(!is_ready(fd, POLLIN, 0));
+    sim_pod_set_hostile(server, NULL, 0);
+    run_for(100 * MS);
+    ck_assert_int_eq(recv(fd, request, sizeof request, 0), 0);
 }
