@@ -389,7 +389,7 @@ static void start_library(struct rp_bridge *bridge)
     bridge->is_starting = true;
     const int status = raft_start(&bridge->raft);
     bridge->is_starting = false;
-    if (status != 0 || rp_guards_started(&bridge->guards) != 0) {
+    if (status != 0 || rp_guards_started(&bridge->guards, bridge->forcing.is_stored) != 0) {
         bridge->is_started = false;
         rp_bridge_fail(bridge, "consensus cannot start from this log");
     } else if (bridge->restored_index != bridge->raft.trail.snapshot.index) {

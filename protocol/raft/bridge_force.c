@@ -131,6 +131,7 @@ static void on_snapshot_stored(struct raft_io_snapshot_put *request, int status)
                    bridge->params.force.generation, bridge->forcing.last_index);
     free_forced_snapshot(bridge);
     if (status == 0 && !bridge->is_stopping) {
+        bridge->forcing.is_stored = true;
         rp_bridge_tell(bridge, RP_LOG_WARN, text);
         rp_bridge_start_soon(bridge);
     }

@@ -24,6 +24,7 @@ struct bridge_forcing {
     struct raft_snapshot snapshot; /* its members are owned */
     struct raft_buffer state;      /* owned */
     uint64_t last_index;           /* of the log that it replaces */
+    bool is_stored;                /* the other members are then cleared */
 };
 
 /* A member that lacks entries which it had confirmed. */

@@ -108,11 +108,17 @@ static bool is_only_voter(const struct raft *raft, raft_id id)
     return voter_count == 1 && voter == id;
 }
 
-int rp_guards_started(const struct rp_guards *guards)
+int rp_guards_started(const struct rp_guards *guards, bool is_forced)
 {
     struct raft *raft = guards->raft;
     raft_set_heartbeat_timeout(raft, HEARTBEAT_GAP_MS);
-    return raft->state == RAFT_LEADER ? begin_new_term(raft) : 0;
+    if (is_forced) { /* Nobody has entries of the snapshot's term, and the snapshot has made it durable. */
+        raft->current_term = raft->trail.snapshot.term;
+        raft->voted_for = raft->id;
+        return 0;
+    }
+    const bool has_led_unrecorded = raft->current_term < raft->trail.snapshot.term;
+    return raft->state == RAFT_LEADER || has_led_unrecorded ? begin_new_term(raft) : 0;
 }
 
 /* A sole voter must store a new term before it leads. If that fails, it tries again at the next tick. */

@@ -25,8 +25,9 @@ struct rp_guards {
 
 /* Sets up the guards. Call this after libraft is initialised. */
 void rp_guards_init(struct rp_guards *guards, struct raft *raft);
-/* Call this after libraft has started. Errors: those of the raft_io when it cannot write a term. */
-int rp_guards_started(const struct rp_guards *guards);
+/* Call this after libraft has started. `is_forced` says that this process has just stored the snapshot of a forced
+ * cluster; it then leads without a further write. Errors: those of the raft_io when it cannot write a term. */
+int rp_guards_started(const struct rp_guards *guards, bool is_forced);
 /* Runs libraft's periodic tick. */
 void rp_guards_tick(const struct rp_guards *guards);
 /* Passes a received message to libraft, which takes ownership of its payload. */

@@ -680,12 +680,6 @@ bool sim_consensus_raft_deliver(struct sim_consensus_raft *member, struct sim_ra
     return true;
 }
 
-rp_time_ns sim_consensus_raft_blocked_ns(const struct sim_consensus_raft *member)
-{
-    return member != NULL && member->disk.is_held_up ? now_of(member) - member->held_up_since_ns
-                                                     : 0;
-}
-
 /* ---- Birth and death ------------------------------------------------------------------------- */
 
 static void seed_streams(struct sim_consensus_raft *member, uint64_t seed, uint64_t incarnation)

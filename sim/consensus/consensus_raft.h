@@ -174,8 +174,6 @@ struct rp_consensus_port sim_consensus_raft_port(struct sim_consensus_raft *memb
  * `is_trusting` is for tests of the checkers: a member that asks none of this. */
 bool sim_consensus_raft_deliver(struct sim_consensus_raft *member, struct sim_raft_message *message,
                                 const struct sim_raft_arrival *arrival, bool is_trusting);
-/* Returns how long the member has been waiting for its term and vote to become durable, or 0. NULL is fine. */
-rp_time_ns sim_consensus_raft_blocked_ns(const struct sim_consensus_raft *member);
 /* The process died, with or without its host: no event, no `done` any more. Frees the member. Not
  * from inside one of its events. NULL is fine. */
 void sim_consensus_raft_kill(struct sim_consensus_raft *member, bool is_power_loss);

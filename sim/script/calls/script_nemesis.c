@@ -59,9 +59,6 @@ static int native_log_end(lua_State *lua)
     return 1;
 }
 
-/* A member that cannot store its term for this long counts as silent, like one with a stuck disk. */
-#define BLOCKED_MAX_NS (250 * RP_NS_PER_MS)
-
 /* Returns true if the second node runs, and can exchange messages with the first, which may be down. */
 static int native_reaches(lua_State *lua)
 {
@@ -70,7 +67,6 @@ static int native_reaches(lua_State *lua)
     struct sim_net *net = sim_world_net(script_world(lua));
     lua_pushboolean(lua, other->state == SIM_POD_UP && !other->is_frozen &&
                              sim_store_faults(other->store).stuck_ns == 0 &&
-                             sim_consensus_raft_blocked_ns(other->raft) < BLOCKED_MAX_NS &&
                              sim_world_can_talk(pod, other) && !sim_pod_shares_address(other) &&
                              sim_net_is_clear(net, pod->site, other->site) &&
                              sim_net_is_clear(net, other->site, pod->site));
