@@ -34,10 +34,16 @@ void sim_pod_set_memory_fault(struct sim_pod *pod, sim_chance chance, rp_time_ns
     sim_pod_publish_fault(pod, record);
 }
 
-bool sim_pod_lacked_memory(const struct sim_pod *pod, bool is_ever)
+bool sim_pod_lacked_memory(const struct sim_pod *pod)
 {
     const struct sim_memory_fault *fault = &pod->memory_fault;
-    return fault->failed_life == pod->life && (is_ever || fault->failed_event == pod->event_count);
+    return fault->failed_life == pod->life && fault->failed_event == pod->event_count;
+}
+
+bool sim_pod_lacked_memory_since(const struct sim_pod *pod, rp_time_ns since_ns)
+{
+    const struct sim_memory_fault *fault = &pod->memory_fault;
+    return fault->failed_life == pod->life && fault->failed_ns >= since_ns;
 }
 
 static bool draw_failure(void *context)
@@ -47,6 +53,7 @@ static bool draw_failure(void *context)
     if (fails) {
         pod->memory_fault.failed_life = pod->life;
         pod->memory_fault.failed_event = pod->event_count;
+        pod->memory_fault.failed_ns = sim_world_true_now(pod->world);
         sim_reach_fault(sim_world_reach(pod->world), "memory");
     }
     return fails;

@@ -13,9 +13,10 @@ struct sim_run;
 
 /* Sets the probability that an allocation fails; 0 ends the fault. A duration of 0 is unlimited. */
 void sim_pod_set_memory_fault(struct sim_pod *pod, sim_chance chance, rp_time_ns duration_ns);
-/* Returns true if an allocation of the node has failed in the event that it is handling, or else, with `is_ever`, at any
- * time in this process. */
-bool sim_pod_lacked_memory(const struct sim_pod *pod, bool is_ever);
+/* Returns true if an allocation of the node has failed in the event that it is handling. */
+bool sim_pod_lacked_memory(const struct sim_pod *pod);
+/* Returns true if an allocation of this process has failed at the true time `since_ns` or later. */
+bool sim_pod_lacked_memory_since(const struct sim_pod *pod, rp_time_ns since_ns);
 /* Applies the fault of `pod` to the allocations of nodes from now on, or none if it is NULL. Returns the pod whose
  * fault applied before. */
 struct sim_pod *sim_run_fail_allocations(struct sim_run *run, struct sim_pod *pod);

@@ -167,6 +167,7 @@ struct sim_pod {
         struct sim_rng random;
         sim_event end_event;
         uint64_t failed_life, failed_event; /* the pod's counters at the last failure */
+        rp_time_ns failed_ns;               /* the true time of that failure */
         bool was_set;                       /* at any time in this run */
         struct rp_entry_pool *pool;         /* owned, or NULL */
     } memory_fault;

@@ -31,7 +31,7 @@ static void on_applied(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct deletions *state = pod->process_state[CHECK_DELETE];
     (void)seen;
-    if (sim_pod_lacked_memory(pod->pod, false)) {
+    if (sim_pod_lacked_memory(pod->pod)) {
         state->short_ns = check_now(pod->checks);
     }
 }

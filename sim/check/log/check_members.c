@@ -18,6 +18,7 @@ struct membership_check_state {
     struct rp_table leave_notices; /* maps a node id to its struct leave_notice */
     struct rp_table silences;      /* maps a node id to its struct silent_peer */
     size_t notices_owed_count; /* peers that were healthy and reachable when the handover ended */
+    rp_time_ns handed_over_ns;
     rp_time_ns leader_changed_ns;
 };
 
@@ -155,6 +156,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
     size_t cursor = 0;
     const struct rp_peer *peer;
+    members->handed_over_ns = check_now(pod->checks);
     while ((peer = rp_node_next_listed(sim_pod_node(pod->pod), &cursor)) != NULL) {
         members->notices_owed_count += !peer->is_self && peer->is_reached &&
                                        peer->state == RP_PEER_HEALTHY &&
@@ -168,7 +170,8 @@ static void on_stopped(struct check_pod *pod, const struct rp_observation *seen)
     const struct membership_check_state *members = pod->process_state[CHECK_MEMBERS];
     const struct sent_leave_notices *sent_notices = pod->state[CHECK_MEMBERS];
     size_t sent_count = rp_table_count(&sent_notices->nonces);
-    if (sent_count < members->notices_owed_count && !sim_pod_lacked_memory(pod->pod, true)) {
+    if (sent_count < members->notices_owed_count &&
+        !sim_pod_lacked_memory_since(pod->pod, members->handed_over_ns)) {
         check_violate(pod, SIM_PROP_LISTS_MEMBERS, "stopped/no-notice",
                       "the node stops with leave notices to %zu of its %zu healthy peers",
                       sent_count, members->notices_owed_count);

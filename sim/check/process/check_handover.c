@@ -14,7 +14,15 @@
 /* State for one process. Times are by check_clock. */
 struct handover_state {
     rp_time_ns sampled_ns, free_since_ns;
+    rp_time_ns sampled_true_ns;
 };
+
+/* Returns true if an allocation of `subject` has failed since the last sample of the stopping `pod`. */
+static bool has_just_lacked_memory(const struct check_pod *pod, const struct sim_pod *subject)
+{
+    const struct handover_state *state = pod->process_state[CHECK_HANDOVER];
+    return sim_pod_lacked_memory_since(subject, state->sampled_true_ns);
+}
 
 static bool is_healthy_peer(struct check_pod *pod, const struct rp_peer *peer)
 {
@@ -26,7 +34,7 @@ static bool is_healthy_peer(struct check_pod *pod, const struct rp_peer *peer)
     const struct check_pod *checked = check_pod_by_number(pod->checks, sim_pod_number(other));
     return checked->process.is_ready && checked->config->is_replication_enabled &&
            checked->process.owed_count == 0 && !sim_pod_has_twin(other) &&
-           !sim_pod_lacked_memory(other, true) &&
+           !has_just_lacked_memory(pod, other) &&
            sim_truth_missing_count(CHECK_TRUTH(pod), other) == 0 &&
            sim_recover_could_serve(world, pod->pod, other) &&
            (leader == other || sim_recover_could_serve(world, leader, other));
@@ -37,7 +45,7 @@ static bool has_reason_to_wait(struct check_pod *pod)
     struct rp_node_inspection node;
     rp_node_inspect(sim_pod_node(pod->pod), &node);
     if (!pod->process.has_caught_up || !node.has_leader || sim_pod_has_twin(pod->pod) ||
-        sim_pod_lacked_memory(pod->pod, true) ||
+        has_just_lacked_memory(pod, pod->pod) ||
         node.registrar.queue_depth + node.registrar.under_way_count != 0) {
         return true;
     }
@@ -93,6 +101,7 @@ static void on_signed(struct check_pod *pod, const struct rp_observation *seen)
                       (unsigned long long)((now_ns - state->free_since_ns) / RP_NS_PER_S));
     }
     state->sampled_ns = now_ns;
+    state->sampled_true_ns = check_now(pod->checks);
 }
 
 static void on_consensus(struct check_pod *pod, const struct sim_check_consensus *seen)

@@ -5,8 +5,10 @@
 
 /* State for one process. */
 struct switch_state {
-    bool
-        has_missed_a_file; /* a pull ended without its file, or found no place in the queue or no memory */
+    bool has_missed_a_file;  /* a pull ended without its file, or found no place in the queue */
+    rp_time_ns rescanned_ns; /* when the last rescan ended */
+    rp_time_ns
+        repaired_ns; /* rescans have made up for the allocations that failed before this time */
 };
 
 static void need_replication(struct check_pod *pod, const char *work)
@@ -21,7 +23,6 @@ static void on_download(struct check_pod *pod, const struct rp_observation *seen
     state->has_missed_a_file |= seen->kind == RP_SEE_ANNOUNCED ? seen->value == RP_ANNOUNCE_DROPPED
                                                                : seen->value != RP_PULL_PULLED &&
                                                                      seen->value != RP_PULL_PRESENT;
-    state->has_missed_a_file |= sim_pod_lacked_memory(pod->pod, true);
 }
 
 static void on_catchup(struct check_pod *pod, const struct rp_observation *seen)
@@ -35,10 +36,14 @@ static void on_catchup(struct check_pod *pod, const struct rp_observation *seen)
 /* behaviour.md 10.4: periodic rescans are a part of catch-up. Those of `current` repeat failed pulls. */
 static void on_rescan(struct check_pod *pod, const struct rp_observation *seen)
 {
-    (void)seen;
-    const struct switch_state *state = pod->process_state[CHECK_SWITCH];
+    struct switch_state *state = pod->process_state[CHECK_SWITCH];
     bool is_retry =
-        check_traits(pod)->rescan == RP_RESCAN_WHILE_MISSING && state->has_missed_a_file;
+        check_traits(pod)->rescan == RP_RESCAN_WHILE_MISSING &&
+        (state->has_missed_a_file || sim_pod_lacked_memory_since(pod->pod, state->repaired_ns));
+    if (seen->value == 0) { /* No file is missing. */
+        state->repaired_ns = state->rescanned_ns;
+    }
+    state->rescanned_ns = check_now(pod->checks);
     need_replication(pod, "rescans its manifest");
     check_switched_on(pod, is_retry || pod->config->is_replication_catchup_enabled,
                       "rescans its manifest", "replication_catchup_enabled");

@@ -123,8 +123,8 @@ static bool is_judged(struct check_pod *pod, const struct check_pull *pull, stru
            check_traits(pod)->candidates != RP_CANDIDATES_ORIGIN &&
            pull->peer_changes == pod->process.peer_change_count &&
            sim_store_held_up_until(sim_pod_store(pod->pod)) < pull->began_ns &&
-           !sim_pod_lacked_memory(pod->pod, true) && !may_have_lost_a_try(pod, pull) &&
-           !is_fetch_deferred(pod, path);
+           !sim_pod_lacked_memory_since(pod->pod, pull->began_ns) &&
+           !may_have_lost_a_try(pod, pull) && !is_fetch_deferred(pod, path);
 }
 
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)

@@ -170,7 +170,7 @@ static void on_step(struct check_pod *pod)
 {
     struct rp_node *node = pod->process.is_owed_changed ? sim_pod_node(pod->pod) : NULL;
     /* A file that the node had no memory to track counts as dropped. */
-    if (node == NULL || !is_judged(pod) || sim_pod_lacked_memory(pod->pod, true)) {
+    if (node == NULL || !is_judged(pod) || sim_pod_lacked_memory_since(pod->pod, 0)) {
         return;
     }
     struct rp_catchup_status status;

@@ -112,7 +112,7 @@ static bool is_overrun(struct check_pod *pod, const struct rp_observation *seen)
     const struct rp_node *node = sim_pod_node(pod->pod);
     if (seen->value != RP_ANNOUNCE_QUEUED || pod->process.waiting_count <= high_water(pod) ||
         node == NULL) {
-        return seen->value == RP_ANNOUNCE_DROPPED && !sim_pod_lacked_memory(pod->pod, false);
+        return seen->value == RP_ANNOUNCE_DROPPED && !sim_pod_lacked_memory(pod->pod);
     }
     struct rp_catchup_status status;
     rp_node_catchup_status(node, &status);

@@ -13,6 +13,8 @@ struct rescan_state {
         *cause; /* of the rescan that is due; NULL if no pull has failed since the last one */
     rp_time_ns due_ns;
     rp_time_ns pulled_ns; /* when the last pull ended */
+    rp_time_ns short_ns;  /* the first heartbeat after the last failed allocation */
+    rp_time_ns heartbeat_true_ns;
 };
 
 static void expect_rescan(struct check_pod *pod, rp_time_ns delay_ns, const char *cause)
@@ -26,7 +28,9 @@ static void expect_rescan(struct check_pod *pod, rp_time_ns delay_ns, const char
 
 static void on_announced(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (seen->value == RP_ANNOUNCE_DROPPED) {
+    if (seen->value == RP_ANNOUNCE_DROPPED && sim_pod_lacked_memory(pod->pod)) {
+        expect_rescan(pod, RP_RESCAN_MAX_NS, "the longest pause is over");
+    } else if (seen->value == RP_ANNOUNCE_DROPPED) {
         expect_rescan(pod, 0, "its queue has room again");
     }
 }
@@ -58,15 +62,20 @@ static void on_rescan(struct check_pod *pod, const struct rp_observation *seen)
     state->cause = NULL;
 }
 
-/* Heartbeats serve as a clock. */
+/* Heartbeats serve as a clock. A rescan that lacks memory pauses and continues. */
 static void on_heartbeat(struct check_pod *pod, const struct rp_observation *seen)
 {
     (void)seen;
-    const struct rescan_state *state = pod->process_state[CHECK_RESCAN];
+    struct rescan_state *state = pod->process_state[CHECK_RESCAN];
+    if (sim_pod_lacked_memory_since(pod->pod, state->heartbeat_true_ns)) {
+        state->short_ns = check_clock(pod);
+    }
+    state->heartbeat_true_ns = check_now(pod->checks);
     if (state->cause != NULL && pod->process.owed_count == 0 && !pod->process.is_stop_asked &&
         pod->process.is_walked && check_traits(pod)->rescan == RP_RESCAN_WHILE_MISSING &&
         check_clock(pod) > state->due_ns + SLACK_NS &&
-        check_clock(pod) > state->pulled_ns + SLACK_NS && !sim_pod_lacked_memory(pod->pod, true)) {
+        check_clock(pod) > state->pulled_ns + SLACK_NS &&
+        check_clock(pod) > state->short_ns + SLACK_NS) {
         check_violate(pod, SIM_PROP_CONVERGES, "rescan/late",
                       "the node does not rescan its manifest, though %s", state->cause);
     }

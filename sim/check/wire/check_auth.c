@@ -138,7 +138,7 @@ static void on_refused(struct check_pod *pod, const struct rp_observation *seen)
         !rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_id(pod->pod))) {
         return;
     }
-    if (sim_pod_lacked_memory(pod->pod, false)) {
+    if (sim_pod_lacked_memory(pod->pod)) {
         return; /* A node that cannot remember the nonce must refuse the request. */
     }
     auth->review_count += 1;

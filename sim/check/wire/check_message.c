@@ -365,7 +365,7 @@ static void check_goodbye(struct check_pod *pod, const struct call *call)
 static void check_first_frame(struct check_pod *pod, const struct call *call)
 {
     bool has_acted = call->is_closed || call->request_count != 0;
-    if (call->first == FIRST_PARTIAL && has_acted && !sim_pod_lacked_memory(pod->pod, false)) {
+    if (call->first == FIRST_PARTIAL && has_acted && !sim_pod_lacked_memory(pod->pod)) {
         check_violate(
             pod, SIM_PROP_EXACT_STREAM, "received/partial",
             "the node does not wait for the rest of a frame of which %llu bytes have come",
@@ -390,7 +390,7 @@ static void on_call_ends(struct check_pod *pod)
         check_goodbye(pod, call);
     }
     if (call->is_open && call->is_inbound && is_lone_refusal && !call->is_trusted) {
-        if (!sim_pod_lacked_memory(pod->pod, false)) { /* An answer needs memory. */
+        if (!sim_pod_lacked_memory(pod->pod)) { /* An answer needs memory. */
             check_uniform(pod, call);
         }
         check_traces(pod, call);

@@ -218,6 +218,64 @@ static void stopped_without_a_leave_notice(struct sim_world *world)
     story_stop(world, READER, 0);
 }
 
+/* ---- A failed allocation excuses no later work ------------------------------------------------ */
+
+static void lack_memory_briefly(struct sim_world *world)
+{
+    fake_pass(world, SECONDS(1));
+    world->pods[READER].lacked_memory_ns = world->now_ns;
+    fake_pass(world, SECONDS(1));
+}
+
+static void skipped_a_peer_after_lack_of_memory(struct sim_world *world)
+{
+    lack_memory_briefly(world);
+    failed_at_the_origin_alone(world);
+}
+
+static void no_leave_notice_after_lack_of_memory(struct sim_world *world)
+{
+    lack_memory_briefly(world);
+    stopped_without_a_leave_notice(world);
+}
+
+static void endless_rescans_after_lack_of_memory(struct sim_world *world)
+{
+    lack_memory_briefly(world);
+    story_pull(world, READER, story_flushed(world, "db/cpu/a"));
+    for (int count = 0; count < 3; count += 1) {
+        rescanned_without_catchup(world);
+        fake_pass(world, RP_RESCAN_FIRST_NS);
+    }
+}
+
+static void no_rescan_after_lack_of_memory(struct sim_world *world)
+{
+    story_become_ready(world, READER);
+    lack_memory_briefly(world);
+    fake_see_file(world, READER, RP_SEE_ANNOUNCED, story_flushed(world, "db/cpu/a"),
+                  RP_ANNOUNCE_DROPPED, 0);
+    for (int count = 0; count < 5; count += 1) {
+        fake_see_value(world, READER, RP_SEE_HEARTBEAT, 0, 0);
+        fake_pass(world, SECONDS(1));
+    }
+}
+
+static void slow_handover_after_lack_of_memory(struct sim_world *world)
+{
+    story_all_ready(world);
+    story_list_peer(world, READER, "writer-1")->is_reached = true;
+    world->pods[READER].node.inspection.has_leader = true;
+    world->voters = (struct sim_recover_log){.voter_count = 1, .up_count = 1};
+    lack_memory_briefly(world);
+    fake_see_value(world, READER, RP_SEE_STOP_BEGIN, 0, 0);
+    fake_see_value(world, READER, RP_SEE_HANDOVER_BEGIN, SECONDS(25), 0);
+    for (int count = 0; count < 20; count += 1) {
+        fake_see_value(world, READER, RP_SEE_SIGNED, 0, 0);
+        fake_pass(world, SECONDS(1));
+    }
+}
+
 static void role_stays_vacant(struct sim_world *world)
 {
     world->pods[OTHER].role = "compactor";
@@ -319,6 +377,11 @@ const struct bad_story bad_of_config[] = {
     {"departed peer awaited", SIM_PROP_EVERY_WAIT_BOUNDED, departed_peer_awaited},
     {"resumed after a refused write", SIM_PROP_STAGING_DISCIPLINE, resumed_after_a_refused_write},
     {"stopped without a leave notice", SIM_PROP_LISTS_MEMBERS, stopped_without_a_leave_notice},
+    {"peer skipped, memory back", SIM_PROP_ASKS_EVERY_PEER, skipped_a_peer_after_lack_of_memory},
+    {"no leave notice, memory back", SIM_PROP_LISTS_MEMBERS, no_leave_notice_after_lack_of_memory},
+    {"endless rescans, memory back", SIM_PROP_STAYS_OFF, endless_rescans_after_lack_of_memory},
+    {"no rescan, memory back", SIM_PROP_CONVERGES, no_rescan_after_lack_of_memory},
+    {"slow handover, memory back", SIM_PROP_STOPS_IN_TIME, slow_handover_after_lack_of_memory},
     {"role stays vacant", SIM_PROP_FAILS_OVER, role_stays_vacant},
     {"vote stays with an absent node", SIM_PROP_KEEPS_MAJORITY, vote_stays_with_an_absent_node},
     {"flush refused while idle", SIM_PROP_STAYS_AVAILABLE, flush_refused_while_idle},

@@ -51,6 +51,7 @@ struct sim_pod {
     enum rp_release release;
     enum sim_pod_state state;
     rp_time_ns life_began_ns, frozen_ns;
+    rp_time_ns lacked_memory_ns; /* when an allocation last failed, or 0 */
     bool is_hostile;
     bool is_foreign;                /* its volume is of another cluster */
     const struct sim_pod *original; /* of whose volume its own is a copy; or NULL */

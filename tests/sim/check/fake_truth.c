@@ -5,11 +5,14 @@
 #include "sim/cluster/room.h"
 #include "tests/sim/check/fake_cluster.h"
 
-bool sim_pod_lacked_memory(const struct sim_pod *pod, bool is_ever)
+bool sim_pod_lacked_memory(const struct sim_pod *pod)
 {
-    (void)pod;
-    (void)is_ever;
-    return false;
+    return sim_pod_lacked_memory_since(pod, pod->world->now_ns);
+}
+
+bool sim_pod_lacked_memory_since(const struct sim_pod *pod, rp_time_ns since_ns)
+{
+    return pod->lacked_memory_ns != 0 && pod->lacked_memory_ns >= since_ns;
 }
 
 /* ---- sim/cluster/truth.h ------------------------------------------------------------------------------ */
