@@ -33,7 +33,8 @@ struct applied {
 
 struct given_up {
     struct rp_view path;
-    bool was_out_of_reach; /* no node could supply the file at that time */
+    /* The version that no node could supply at that time; all zero if one could. */
+    char out_of_reach_sha256[RP_SHA256_HEX];
 };
 
 /* ---- Agreement -------------------------------------------------------------------------------- */
@@ -234,13 +235,14 @@ static bool is_lost_after_catchup(struct check_pod *pod, struct rp_view path)
                                           check_marks_get(pod, &applied->harmed, path) != 0);
 }
 
-/* Before it is ready the node has to say that it goes without the file; later it may not have missed it. A file
+/* Before it is ready the node has to say that it goes without the file; later it may not have missed it. A version
  * that it rightly gave up may turn up again, and then stays-complete limits how long it is missing. */
 static bool is_excused(struct check_pod *pod, const struct rp_file_entry *entry)
 {
     const struct applied *applied = pod->process_state[CHECK_MANIFEST];
     const struct given_up *given_up = rp_table_get(&applied->given_up, entry->path);
-    if (given_up != NULL && given_up->was_out_of_reach) {
+    if (given_up != NULL &&
+        rp_view_equal(entry->sha256, rp_view_make(given_up->out_of_reach_sha256, RP_SHA256_HEX))) {
         return true;
     }
     return (pod->process.has_caught_up || given_up != NULL) &&
@@ -253,7 +255,11 @@ static void on_given_up(struct check_pod *pod, const struct rp_observation *seen
     const struct rp_file_entry *entry = check_entry(pod, seen->path);
     struct given_up *given_up =
         check_record(&applied->given_up, &pod->memory.alloc, seen->path, sizeof *given_up);
-    given_up->was_out_of_reach = entry != NULL && !check_manifest_is_to_be_had(pod, entry);
+    memset(given_up->out_of_reach_sha256, 0, RP_SHA256_HEX);
+    if (entry != NULL && entry->sha256.length_bytes == RP_SHA256_HEX &&
+        !check_manifest_is_to_be_had(pod, entry)) {
+        memcpy(given_up->out_of_reach_sha256, entry->sha256.bytes, RP_SHA256_HEX);
+    }
 }
 
 static bool is_owed(struct check_pod *pod, const struct rp_file_entry *entry, uint64_t index)

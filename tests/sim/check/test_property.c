@@ -233,6 +233,15 @@ static void given_up_though_it_is_there(struct sim_world *world)
     story_become_ready(world, READER);
 }
 
+static void ready_without_a_later_version_of_a_lost_file(struct sim_world *world)
+{
+    const struct fake_file *file = story_flushed(world, "db/cpu/a");
+    ck_assert_int_eq(sim_store_remove(world->pods[WRITER].store, file->version.path), 0);
+    fake_see_file(world, READER, RP_SEE_GIVEN_UP, file, 0, 0);
+    (void)story_flushed(world, "db/cpu/a");
+    story_become_ready(world, READER);
+}
+
 static void given_up_though_a_listed_twin_has_it(struct sim_world *world)
 {
     const struct rp_node_record record = {.id = rp_view_text("writer-1"),
@@ -555,6 +564,8 @@ static const struct bad_story bad_of_pulls[] = {
     {"ready with a damaged file", SIM_PROP_QUERY_COMPLETE, ready_with_a_damaged_file},
     {"ready without an own file", SIM_PROP_QUERY_COMPLETE, ready_without_an_own_file},
     {"given up though a node has it", SIM_PROP_QUERY_COMPLETE, given_up_though_it_is_there},
+    {"another version given up", SIM_PROP_QUERY_COMPLETE,
+     ready_without_a_later_version_of_a_lost_file},
     {"given up though a listed twin has it", SIM_PROP_QUERY_COMPLETE,
      given_up_though_a_listed_twin_has_it},
     {"ready below what was committed", SIM_PROP_QUERY_COMPLETE, ready_below_what_was_committed},
