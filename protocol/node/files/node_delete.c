@@ -116,6 +116,8 @@ struct node_delete {
     struct node_call call;
     struct rp_timer timer; /* the grace */
     const struct rp_file_entry *entry;
+    const struct rp_file_entry
+        *record;             /* owned reference to the manifest's record of the deletion, or NULL */
     bool is_replaced;        /* a newer version took the place of the copy */
     uint64_t replayed_index; /* of a deletion that was taken while the node started, or 0 */
     struct node_delete *previous, *next;
@@ -256,6 +258,7 @@ static void destroy(struct node_delete *deletion)
     node_disarm(node, &deletion->timer);
     RP_LIST_REMOVE(node->deletes->first, deletion);
     rp_file_entry_release(deletion->entry);
+    rp_file_entry_release(deletion->record);
     rp_release(node->ports.alloc, deletion);
 }
 
@@ -295,6 +298,28 @@ static bool is_undone(const struct node_delete *deletion)
            node->file_facts[NODE_FILE_IS_UNHEARD_OF](node, deletion->entry->path);
 }
 
+/* Returns the missing merged file that has the rows of the copy, or an empty view. If the manifest has forgotten a merge,
+ * the records of the pending deletions still name its output. */
+static struct rp_view missing_output_of(const struct node_delete *deletion)
+{
+    const struct rp_node *node = deletion->node;
+    if (rp_manifest_last_deletion(node->manifest, deletion->entry->path) != NULL) {
+        return node_file_stands_in_for(node, deletion->entry->path);
+    }
+    const struct rp_file_entry *record = deletion->record;
+    while (record != NULL && record->origin_node_id.length_bytes > 0) {
+        const struct node_delete *output =
+            rp_multimap_latest(&node->deletes->by_path, record->origin_node_id);
+        if (output == NULL || output->record == NULL || output->record->lsn <= record->lsn) {
+            break;
+        }
+        record = node_file_is_here(node, output->record) ? NULL : output->record;
+    }
+    struct rp_view merged =
+        rp_manifest_missing_successor(node->manifest, record, node_file_is_here, node);
+    return rp_readiness_is_evicting(node->readiness, merged) ? rp_view_make(NULL, 0) : merged;
+}
+
 static void on_grace(void *context)
 {
     struct node_delete *deletion = context;
@@ -305,11 +330,11 @@ static void on_grace(void *context)
         destroy(deletion);
         return;
     }
-    struct rp_view merged = node_file_stands_in_for(node, path);
+    struct rp_view merged = missing_output_of(deletion);
     if (merged.length_bytes > 0 && stand_in(deletion, merged)) {
         return;
     }
-    if (answer == NODE_FILE_LATER || !has_replayed_log(node)) {
+    if (merged.length_bytes > 0 || answer == NODE_FILE_LATER || !has_replayed_log(node)) {
         node_arm_after(node, &deletion->timer, RP_DELETE_GRACE_NS);
         return;
     }
@@ -329,6 +354,7 @@ static void take_with_grace(struct rp_node *node, const struct rp_file_entry *en
     }
     deletion->node = node;
     deletion->entry = rp_file_entry_retain(entry);
+    deletion->record = rp_file_entry_retain(rp_manifest_last_deletion(node->manifest, entry->path));
     if (!node->deletes->has_replayed && !rp_readiness_has_barrier(node->readiness)) {
         deletion->replayed_index = rp_manifest_deletion(node->manifest, entry->path);
     }

@@ -145,18 +145,27 @@ static bool were_rows_lost_to_fault(const struct check_pod *pod, struct rp_view 
     return false;
 }
 
+/* behaviour.md 1.7: returns true, and warns, if the manifest no longer says which file this one stands in for. */
+static bool warn_if_forgotten(struct check_pod *pod, struct rp_view path)
+{
+    bool is_forgotten = check_delete_is_forgotten(pod, CHECK_TRUE_FILE(pod, path));
+    if (is_forgotten) {
+        sim_world_warn(pod->checks->world,
+                       "Queries missed rows: the manifest forgot the sources of a merged file "
+                       "before that file had reached a ready node.");
+    }
+    return is_forgotten;
+}
+
 static void check_rows_still_readable(struct check_pod *pod, struct rp_view path,
                                       const struct sim_version *version)
 {
-    if (check_delete_is_forgotten(pod, CHECK_TRUE_FILE(pod, path))) {
-        return; /* The manifest no longer says which file this one stands in for. */
-    }
     for (size_t part = 0; version != NULL && is_serving_queries(pod) && part < version->part_count;
          part += 1) {
         const struct sim_rows *rows = version->parts[part];
         check_reached(pod, SIM_PROP_ROWS_STAY);
         if (sim_rows_must_be_retained(rows) && sim_pod_read_count(pod->pod, rows) == 0 &&
-            !were_rows_lost_to_fault(pod, path, rows)) {
+            !were_rows_lost_to_fault(pod, path, rows) && !warn_if_forgotten(pod, path)) {
             check_violate(pod_to_blame_for_rows(pod, rows), SIM_PROP_ROWS_STAY, "gone",
                           "queries lose the rows of %.*s, which nobody has deleted",
                           CHECK_TEXT(path));

@@ -187,7 +187,8 @@ static bool may_stop_while_holding_rows(struct check_pod *pod, const struct sim_
     return damage_weight >= 2 || stop->has_lost_a_peer;
 }
 
-/* Nobody fetches a version that a rewrite has replaced, or a merge source that the manifest has forgotten. */
+/* Nobody fetches a version that a rewrite has replaced, or a merge source that the manifest has forgotten. If such
+ * a source is the last copy, the result lists the merged file as lost. */
 static bool is_fetchable(struct check_pod *pod, const struct sim_version *version)
 {
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, version->path);
@@ -517,8 +518,7 @@ static void on_removed(struct check_pod *pod, struct rp_view path,
     const struct sim_truth_file *file = CHECK_TRUE_FILE(pod, path);
     const bool is_source = file != NULL && file->version == version && !file->is_registered &&
                            file->departure == SIM_MERGED;
-    if (version == NULL || !counts_as_copy(pod, version) || was_restored_too_late(pod, file) ||
-        (is_source && check_delete_is_forgotten(pod, file))) {
+    if (version == NULL || !counts_as_copy(pod, version) || was_restored_too_late(pod, file)) {
         return;
     }
     struct graceful_stop_state *state = pod->process_state[CHECK_COPIES];
