@@ -47,8 +47,9 @@ struct sim_truth {
     const struct rp_command *decoded; /* the same, once somebody asked what is in it */
     size_t operation_next;            /* in it: those before have been heard of */
     size_t registered_count;
-    size_t gone_count;   /* registered, and on no disk */
-    uint64_t last_index; /* of the last command taken over */
+    size_t gone_count;        /* registered, and on no disk */
+    uint64_t last_index;      /* of the last command taken over */
+    uint64_t forgotten_index; /* of the manifest after that command */
     /* Whose callbacks of that index are taken, and in which life: a restart replays the log. */
     uint64_t last_pod, last_life;
     struct file_record **sorted; /* owned; the first `sorted_count` of `files` in path order */
@@ -659,6 +660,10 @@ void sim_truth_observe(struct sim_truth *truth, struct sim_pod *pod,
     truth->last_index = observation->value;
     truth->last_pod = sim_pod_number(pod);
     truth->last_life = sim_pod_life(pod);
+    const struct rp_node *node = sim_pod_node(pod);
+    if (node != NULL && rp_node_manifest(node) != NULL) {
+        truth->forgotten_index = rp_manifest_forgotten_index(rp_node_manifest(node));
+    }
     if (observation->kind == RP_SEE_FILE_REGISTERED) {
         on_registered(truth, observation);
     } else {
@@ -1040,6 +1045,11 @@ const struct sim_truth_file *sim_truth_deleted(struct sim_truth *truth, size_t *
 size_t sim_truth_registered_count(const struct sim_truth *truth)
 {
     return truth->registered_count;
+}
+
+uint64_t sim_truth_forgotten_index(const struct sim_truth *truth)
+{
+    return truth->forgotten_index;
 }
 
 uint64_t sim_truth_last_index(const struct sim_truth *truth)

@@ -43,11 +43,13 @@ static bool is_version_on_any_disk(const struct sim_world *world, const struct s
     return index < world->pod_count;
 }
 
-/* Returns true if disks still have all sources of a merged file, which contain its rows too. */
+/* Returns true if disks still have all sources of a merged file, which contain its rows too. Once the manifest has
+ * forgotten the merge, no node reads or serves them. */
 static bool are_merge_sources_on_disk(const struct sim_world *world,
                                       const struct sim_version *version)
 {
-    bool has_all = version != NULL && sim_version_is_merge(version);
+    bool has_all = version != NULL && sim_version_is_merge(version) &&
+                   version->lsn > sim_truth_forgotten_index(world->truth);
     for (size_t row = 0; has_all && row < version->source_count; row += 1) {
         const struct sim_version *source = version->sources[row];
         has_all = is_version_on_any_disk(world, source) || are_merge_sources_on_disk(world, source);
@@ -55,14 +57,22 @@ static bool are_merge_sources_on_disk(const struct sim_world *world,
     return has_all;
 }
 
+/* A registration may claim any size, and Arc's releases accept negative ones. */
+static uint64_t true_size_bytes(const struct sim_truth_file *file)
+{
+    if (file->version != NULL) {
+        return file->version->length_bytes;
+    }
+    return file->size_bytes < 0 ? 0 : (uint64_t)file->size_bytes;
+}
+
 static void add_file_if_lost(struct lost_file_list *losses, struct sim_world *world,
                              const struct sim_truth_file *file)
 {
     if (file->copies.cause != SIM_LOSS_NONE && !was_merged_or_rewritten(file) &&
         !are_merge_sources_on_disk(world, file->version)) {
-        *SIM_APPEND(*losses) =
-            (struct lost_file){world, &file->copies, file->path,   (uint64_t)file->size_bytes,
-                               file,  NULL,          file->version};
+        *SIM_APPEND(*losses) = (struct lost_file){
+            world, &file->copies, file->path, true_size_bytes(file), file, NULL, file->version};
     }
 }
 

@@ -334,7 +334,12 @@ static void fill_request(struct sim_compaction *compaction)
     request->sources = compaction->sources;
     request->source_count = compaction->input_count;
     for (size_t row = 0; row < compaction->input_count; row += 1) {
-        request->size_bytes += (uint64_t)compaction->inputs[row]->size_bytes;
+        const struct rp_file_entry *input = compaction->inputs[row];
+        /* Arc's releases register negative sizes. */
+        request->size_bytes +=
+            input->size_bytes >= 0
+                ? (uint64_t)input->size_bytes
+                : sim_store_content(compaction->pod->store, input->path)->length_bytes;
     }
     compaction->key =
         sim_body_key_share(compaction->world->bodies, compaction->key, request->size_bytes, 0);

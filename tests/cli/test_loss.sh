@@ -216,4 +216,29 @@ run sweep kept.lua --seeds 1..2 -q
 GITHUB_ACTIONS=true "$program" sweep lost.lua --seeds 1 -q >out.txt 2>err.txt
 has err.txt '^::warning file=lost.lua,line=1,title=1 file lost in 1 run::' annotations
 
+# A lost file counts with its true size, whatever its registration claims.
+cat >claimed.lua <<'LUA'
+return { name = "claimed", about = "A size is wrong.", closing = "short", expect = { properties = "report" },
+  cluster = { writers = 1, readers = 0, release = "arc" }, params = { size = -1 },
+  run = function(c)
+    local path = c:flush{ bytes = 1000 }[1]
+    c:settle()
+    c:leader():propose{ type = "UpdateFile", path = path, sha256 = c:manifest()[1].sha256, size_bytes = c.params.size }
+    c:leader():remove(path)
+  end }
+LUA
+for size in -1 4611686018427387904; do
+    run sweep claimed.lua --seeds 1..2 --set size=$size
+    has out.txt 'lost 2 files \(1.95 KiB\)' "a registered size of $size"
+done
+
+sed 's/c:leader():remove(path)/c:flush{ bytes = 1000 } c:leader():remove(c:compact{ inputs = 2 }) c:sleep(5)/' claimed.lua >merged.lua
+run run merged.lua --json
+has out.txt '"size_bytes":2000,' "a merge of a file with a negative size"
+
+# Sources are not a copy of a merged file once the manifest has forgotten the merge.
+run run "$2/tests/regressions/forgotten_source_is_kept.lua" --no-loss
+expect 1 '' "forgotten sources"
+has out.txt 'lost +1 file' "forgotten sources"
+
 finish
