@@ -66,6 +66,23 @@ static void record_probe_success(struct kube_pod *pod, enum sim_probe_kind kind)
     }
 }
 
+/* The leader cannot reach a pod by a name that DNS publishes only once the pod is ready. */
+static void warn_if_unready_for_lack_of_dns(const struct kube_pod *pod)
+{
+    struct sim_world *world = sim_pod_world(pod->node);
+    const struct kube_probe *probe = &pod->probes[SIM_PROBE_READINESS];
+    const rp_time_ns failing_ns =
+        probe->failure_count * pod_probe_spec(pod, SIM_PROBE_READINESS)->period_ns;
+    if (sim_world_spec(world)->cluster.advertises_names && pod->published == NULL &&
+        !pod->is_deleted && !pod->controller->spec.publishes_not_ready &&
+        failing_ns >= 60 * RP_NS_PER_S) {
+        sim_world_warn(
+            world,
+            "A pod stays unready while DNS does not resolve the name that it advertises: the "
+            "headless Service lists only ready pods. Set publishNotReadyAddresses = true.");
+    }
+}
+
 static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
 {
     static const char *const FAILED[SIM_PROBE_COUNT] = {
@@ -82,6 +99,7 @@ static void record_probe_failure(struct kube_pod *pod, enum sim_probe_kind kind)
     }
     if (kind == SIM_PROBE_READINESS) {
         pod->passes_readiness = false;
+        warn_if_unready_for_lack_of_dns(pod);
     } else {
         kube_stop_container(pod, pod->revision->template.grace_ns, FAILED[kind]);
     }

@@ -90,4 +90,18 @@ name="the majority is lost after the failure"
 explain '' 'c:check(false, "always") '"$down"
 head -n 1 out.txt | grep -q '^the majority of voters was lost by the end of the run: ' || fail "$name: $(cat out.txt)"
 
+name="a pod cannot become ready without DNS"
+cat >dns.lua <<'LUA'
+return { name = "dns", about = "A reader restarts.", closing = "short",
+  cluster = { writers = 1, readers = 2, advertise = "name" },
+  run = function(c)
+    local set = c:statefulset{ name = "db", role = "reader", readinessProbe = { path = "/readyz" } }
+    set:pod(1):delete_pod()
+    c:sleep("1s")
+    set:wait("2m")
+  end }
+LUA
+run explain dns.lua --jobs 1
+grep -q 'DNS does not resolve.*publishNotReadyAddresses' out.txt || fail "$name: $(cat out.txt)"
+
 finish
