@@ -109,7 +109,7 @@
 
 ---@class (exact) replisim.Cluster.fault_at
 ---@field node string
----@field kind "crash"|"power-cut"|"stop"|"partition"|"pause"
+---@field kind "crash"|"power-cut"|"stop"|"partition"|"pause"|"kill"
 ---@field count? replisim.Count
 ---@field for_? replisim.Duration
 

@@ -114,6 +114,8 @@ local function list_kinds(self, names)
   for _, name in ipairs(names) do
     if name == "everything" then
       append_all_kinds(kinds)
+    elseif name == "crash" then
+      kinds[#kinds + 1] = "kill"
     elseif fits(name) then
       kinds[#kinds + 1] = name
     else

@@ -3,8 +3,8 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/world_state.h"
 
-const char *const sim_node_fault_names[] = {"crash",     "power-cut", "stop",
-                                            "partition", "pause",     NULL};
+const char *const sim_node_fault_names[] = {"crash", "power-cut", "stop", "partition",
+                                            "pause", "kill",      NULL};
 
 void sim_node_fault_inject(struct sim_pod *pod, enum sim_node_fault fault, rp_time_ns duration_ns)
 {

@@ -12,7 +12,8 @@ enum sim_node_fault {
     SIM_NODE_PAUSE,
     SIM_NODE_FAULT_COUNT
 };
-extern const char *const sim_node_fault_names[SIM_NODE_FAULT_COUNT + 1]; /* ends with NULL */
+/* The names of the faults, then "kill", which is the name of a crash in c:nemesis, and NULL. */
+extern const char *const sim_node_fault_names[SIM_NODE_FAULT_COUNT + 2];
 
 /* The pod must be up. A process that the fault ends starts again after the duration, unless it was stopping anyway or a
  * kubelet decides that. */

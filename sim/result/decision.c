@@ -221,6 +221,9 @@ const char *sim_trouble_about(enum sim_trouble kind)
 
 bool sim_trouble_parse(struct rp_view name, enum sim_trouble *kind_out)
 {
+    if (rp_view_is(name, "crash")) { /* c:fault_at uses this name. */
+        name = rp_view_text(kinds[SIM_TROUBLE_KILL].name);
+    }
     for (int kind = 0; kind < SIM_TROUBLE_COUNT; kind += 1) {
         if (rp_view_equal(name, rp_view_text(kinds[kind].name))) {
             *kind_out = (enum sim_trouble)kind;

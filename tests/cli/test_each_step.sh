@@ -104,6 +104,10 @@ says '^No fault was tried' "a failure without a fault"
 # The final checks wait until the fault has healed, and a fault that never strikes is reported.
 run run tiny.lua --set fault_at=partition:reader-1:download-published:1:50s
 says '^  ran +50(\.[0-9]+)? s of virtual time' "a fault that outlasts the scenario"
+scenario names '' 'c:fault_at("file-stored", { node = "writer-1", kind = "kill", for_ = 1 }) c:flush{}
+    c:nemesis{ faults = { "crash" }, every = 1, until_ = 3 }'
+run run names.lua
+expect 0 '' "kill and crash name the same fault"
 scenario unused '' 'c:fault_at("stop-begin", { node = "reader-1", kind = "crash" })'
 run run unused.lua
 says "warning +unused.lua:[0-9]+: A fault of c:fault_at was not injected: reader-1 .* 'stop-begin'" "an unused fault"

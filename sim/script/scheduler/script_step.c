@@ -70,6 +70,7 @@ static int call_fault_at(lua_State *lua)
                                .duration_ns = 20 * RP_NS_PER_S,
                                .is_from_command_line = script_running_task(lua) == NULL};
     script_read_options(lua, &read);
+    read.kind = read.kind == SIM_NODE_FAULT_COUNT ? SIM_NODE_CRASH : read.kind; /* "kill" */
     const size_t label_bytes = strlen(read.node) + 1;
     struct armed_fault *fault =
         script_listen(script_of(lua), read.listener, sizeof read + label_bytes);
