@@ -1,6 +1,7 @@
 #include <math.h>
 
 #include "protocol/base/error.h"
+#include "protocol/config_file.h"
 #include "protocol/config.h"
 #include "tests/lib/test.h"
 #include "tests/lib/test_alloc.h"
@@ -408,6 +409,22 @@ TEST(copies_are_whole_and_their_own)
     ck_assert_str_eq(copy.shared_secret, "hush");
     rp_config_clear(&copy);
     ck_assert_str_eq(config.shared_secret, "other");
+}
+
+TEST(a_formatted_value_sets_the_same_value)
+{
+    char room[32];
+    for (size_t index = 0; index < rp_config_key_count(); index += 1) {
+        ck_assert_str_eq(rp_config_format(&config, index, room),
+                         rp_config_key_at(index)->default_text);
+    }
+    size_t index = 0;
+    while (strcmp(rp_config_key_at(index)->name, "max_staleness") != 0) {
+        index += 1;
+    }
+    ck_assert_int_eq(set("max_staleness", "1500ms"), 0);
+    ck_assert_int_eq(set("health_check_interval", rp_config_format(&config, index, room)), 0);
+    ck_assert_uint_eq(config.health_check_interval_ns, 1500 * RP_NS_PER_MS);
 }
 
 /* Memory fails at the k-th call of init: nothing is left behind. */

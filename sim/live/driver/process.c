@@ -355,8 +355,12 @@ static void on_program_ended(uv_poll_t *watch, int error, int events)
     const int code = supervisor_stop(&process->supervisor);
     cancel_report(process);
     lua_State *lua = push_state(process);
-    driver_call_runtime(process->driver, "last_output", 1);
-    (void)snprintf(reason, sizeof reason, "exit code %d%s", code, lua_tostring(lua, -1));
+    lua_pushinteger(lua, code);
+    driver_call_runtime(process->driver, "describe_exit", 2);
+    (void)snprintf(reason, sizeof reason, "%s", lua_tostring(lua, -2));
+    if (!lua_isnil(lua, -1)) {
+        driver_fail(process->driver, lua_tostring(lua, -1));
+    }
     lua_settop(lua, LOADED_INDEX);
     sim_pod_exited(process->pod, code == 0 ? NULL : reason);
 }

@@ -8,6 +8,7 @@ local runtime = {}
 
 local REQUEST, RETURNED, FAILED, DRIVER_ERROR = 1, 2, 3, 4 -- enum step_outcome in process.c
 local INSTRUCTIONS_MAX = 200000000
+local SECRET_BYTES_MIN = 16 -- a shorter one may occur in any text
 local INHERITED = { "PATH", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LLVM_PROFILE_FILE" }
 
 local driver, chunk_name, file_name
@@ -279,7 +280,8 @@ local function describe_command(node)
   local arguments, variables = {}, { TMPDIR = node.scratch }
   for index = 1, #command do
     arguments[index] = check_string(command[index], "argument " .. index)
-    local has_secret = #node.secret >= 16 and arguments[index]:find(node.secret, 1, true)
+    local has_secret = #node.secret >= SECRET_BYTES_MIN
+      and arguments[index]:find(node.secret, 1, true)
     expect(not has_secret, "start", "passes the secret as an argument, which all users can read")
   end
   for _, name in ipairs(INHERITED) do variables[name] = os.getenv(name) end
@@ -301,6 +303,8 @@ function runtime.start(node, volume, scratch, faketime, offset_ns)
     node = node, log_file = scratch .. "/output.log", clock_file = faketime and scratch .. "/clock",
     files_version = 0,
   }
+  local log <close> = io.open(process.log_file, "rb")
+  process.log_start = log and log:seek("end") or 0 -- earlier processes share the file
   node.volume, node.scratch = volume, scratch
   node.environment, node.request, node.write = arc_variables(node), request, write
   node.time = function() return math.floor(native.time() + process.offset_s) end
@@ -310,21 +314,34 @@ function runtime.start(node, volume, scratch, faketime, offset_ns)
   if faketime then add_faketime(command[2], faketime, process.clock_file) end
   local changes = { "" } -- the empty prefix removes all inherited variables
   for name, value in pairs(command[2]) do changes[#changes + 1] = name .. "=" .. value end
+  process.program = command[1][1]
   return process, command[1], changes
 end
 
 --- Returns ": " and the last line that the process has written, or "".
----@param process table
----@return string
-function runtime.last_output(process)
+local function last_output(process)
   local file <close> = io.open(process.log_file, "rb")
   if not file then return "" end
-  file:seek("set", math.max(0, file:seek("end") - 1024))
+  file:seek("set", math.max(process.log_start, file:seek("end") - 1024))
   local line = (file:read("a") or ""):match("([^\n]*%S)%s*$")
-  if line and #process.node.secret > 0 then
-    line = line:gsub(process.node.secret:gsub("%p", "%%%0"), "SECRET")
+  if not line then return "" end
+  for _, secret in ipairs({ process.node.secret, process.node.second_secret }) do
+    if #secret >= SECRET_BYTES_MIN then line = line:gsub(secret:gsub("%p", "%%%0"), "SECRET") end
   end
-  return line and ": " .. line:gsub("%c", " ") or ""
+  local is_decoded, record = pcall(native.json, line) -- structured logs have the text in one field
+  local text = is_decoded and type(record) == "table" and (record.message or record.msg)
+  return ": " .. tostring(text or line):gsub("%c", " ")
+end
+
+--- Returns why a process has ended, and an error if its program could not be run at all.
+---@param process table
+---@param code integer
+---@return string, string?
+function runtime.describe_exit(process, code)
+  local output = last_output(process)
+  local has_not_run = (code == 126 or code == 127) and not process.files
+  return ("exit code %d%s"):format(code, output),
+    has_not_run and ("%s: cannot run %s%s"):format(file_name, process.program, output) or nil
 end
 
 -- ---- Reports and calls -----------------------------------------------------------------------------
@@ -353,8 +370,9 @@ end
 --- Fetches the manifest. Returns the applied index to which it belongs, if the driver knows that.
 local function update_manifest(process)
   local entries, applied_index = invoke("manifest", process.node)
-  local is_valid = type(entries) == "table" and kind_of(applied_index or 0) == "integer"
-  expect(is_valid, "manifest", "must return a list, and optionally an integer")
+  local is_valid = type(entries) == "table" and (#entries > 0 or next(entries) == nil)
+  expect(is_valid and kind_of(applied_index or 0) == "integer", "manifest",
+    "must return a list, and optionally an integer")
   local files = {}
   for index, entry in ipairs(entries) do files[index] = copy_fields("manifest", entry, ENTRY) end
   table.sort(files, function(left, right) return left.path < right.path end)

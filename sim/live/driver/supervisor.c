@@ -56,12 +56,14 @@ static int await_exit(pid_t id)
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
+/* Waits even on a descriptor that libuv has made non-blocking. Returns false at the end of the stream. */
 static bool receive_int(int fd, int *value_out)
 {
     ssize_t length = 0;
     do {
+        (void)poll(&(struct pollfd){fd, POLLIN, 0}, 1, -1);
         length = read(fd, value_out, sizeof *value_out);
-    } while (length < 0 && errno == EINTR);
+    } while (length < 0 && (errno == EINTR || errno == EAGAIN));
     return length == sizeof *value_out;
 }
 
