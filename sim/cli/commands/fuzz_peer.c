@@ -5,7 +5,7 @@
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/views/view.h"
-#include "sim/live/fuzz/run.h"
+#include "sim/live/fuzz/server.h"
 
 /* The version of the format of a finding's file. */
 #define FINDING_FORMAT 1
@@ -159,9 +159,8 @@ static int print_summary(const struct cli_fuzz_peer_options *options,
 /* Returns the exit code that the run would have without findings. */
 static int fuzz_tested_side(const struct cli_fuzz_peer_options *options, struct live_fuzz_run *run)
 {
-    (void)options;
-    sim_builder_text(&run->error, "--peer is not implemented yet");
-    return CLI_EXIT_WRONG;
+    int error = live_fuzz_server(&cli_peer.spec, options->unregistered, run);
+    return error == 0 ? CLI_EXIT_PASS : error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
 }
 
 static int fuzz_and_report(const struct cli_fuzz_peer_options *options, const json_t *replay)
