@@ -3,6 +3,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/converge.h"
 #include "sim/cluster/recover.h"
+#include "sim/judge/judge.h"
 #include "sim/run/run_internal.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/workload/settle.h"
@@ -196,6 +197,9 @@ static enum quiet judge_run(struct sim_run *run)
 static bool is_at_rest(struct sim_run *run, struct rest *rest)
 {
     enum quiet quiet = judge_run(run);
+    if (quiet == QUIET && run->live != NULL && !sim_judge_is_satisfied(run->worlds[0]->checks)) {
+        quiet = BUSY;
+    }
     if (quiet != QUIET) {
         rest->since_ns = RP_TIME_NEVER;
         return quiet == BUSY_IN_VAIN && sim_run_now(run) >= rest->in_vain_ns;

@@ -96,6 +96,10 @@ char *sweep_params_json(const struct script_options *options, uint64_t memory_mi
     if (options->is_no_loss) {
         json_array_append_new(list, json_string("--no-loss"));
     }
+    if (options->driver != NULL) {
+        json_array_append_new(list, json_sprintf("--live %s%s", options->driver,
+                                                 options->is_compared ? " --compare" : ""));
+    }
     if (memory_mib > 0) {
         json_array_append_new(list, json_sprintf("--memory %" PRIu64, memory_mib));
     }

@@ -9,6 +9,7 @@
 #include "sim/cli/views/run_progress.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
+#include "sim/live/run/run.h"
 #include "sim/nemesis/nemesis.h"
 #include "sim/result/result.h"
 #include "sim/run/run.h"
@@ -28,7 +29,9 @@ static struct {
     const char *decisions_path;        /* NULL: random trouble draws */
     struct search_decisions decisions; /* owned; of that file */
     enum sim_trace_format trace_format;
-    double timeout_s; /* 0: none */
+    double timeout_s;   /* 0: none */
+    const char *driver; /* NULL: the run is simulated */
+    bool is_compared;
     bool is_json, is_quiet, is_determinism_checked, are_hashes_checked, is_no_loss;
     int (*write_report)(const char *folder, const char *plots_folder, char *note_out);
 } given = {.seed = 1, .write_report = report_run_write};
@@ -120,6 +123,8 @@ static void run_once(struct run *run, FILE *log)
         .without_count = given.withouts.count,
         .is_no_loss = given.is_no_loss,
         .decisions_path = given.decisions_path,
+        .driver = given.driver,
+        .is_compared = given.is_compared,
         .log = log != NULL && run->progress.is_shown ? run->progress.log : log,
         .watch_context = run,
         .world_begins = world_begins,
@@ -127,7 +132,7 @@ static void run_once(struct run *run, FILE *log)
     };
     double began_s = cli_watch_now();
     cli_watch_script(given.path);
-    sim_must_succeed(script_run_file(&script, &run->outcome));
+    sim_must_succeed(live_or_simulated_run(&script, &run->outcome));
     double wall_s = cli_watch_now() - began_s;
     cli_watch_world(NULL);
     cli_run_progress_hide(&run->progress);
@@ -343,7 +348,8 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
     if (run->hashes.differing_count > 0) {
         note_wrong_hashes(run);
     }
-    int code = (int)run->outcome.end;
+    int code =
+        run->outcome.end == SCRIPT_END_INCONCLUSIVE ? CLI_EXIT_BROKEN : (int)run->outcome.end;
     if (code != CLI_EXIT_BROKEN && run->outcome.is_run && given.is_determinism_checked) {
         bool is_equal = check_determinism(run);
         if (cli_watch_is_interrupted()) {
@@ -407,6 +413,13 @@ static int run_command(void)
         return cli_error("replisim run: no scenario named, as in `replisim run FILE.lua`; "
                          "replisim list scenarios lists those that come with the program");
     }
+    if (given.is_compared && given.driver == NULL) {
+        return cli_error(CLI_COMPARE_NEEDS_LIVE);
+    }
+    if (given.driver != NULL && given.is_determinism_checked) {
+        return cli_error("--check-determinism cannot be combined with --live: real processes never "
+                         "run the same way twice");
+    }
     struct atomic_file trace = {.file = NULL};
     struct run run = {.sink = NULL};
     struct sim_builder error = {0};
@@ -464,6 +477,7 @@ static const struct cli_option option_rows[] = {
      .help = "computes the SHA-256 of every copy from its bytes, and compares it with\n"
              "the one that the simulator has remembered; slower, and the same run"},
     CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s),
+    CLI_LIVE_OPTIONS(&given.driver, &given.is_compared),
     CLI_HEADING("results:"),
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
      .help = "writes result.json, lag.csv and a report, DIR/index.html"},
@@ -499,10 +513,11 @@ const struct cli_command cli_run_command = {
         "2 the command, an option or the\n"
         "scenario is wrong; 3 the program itself failed (a crash, "
         "a time-out, two equal runs that differ,\n"
-        "a wrong hash)\n\n"
+        "a wrong hash), or a live run is inconclusive\n\n"
         "examples:\n"
         "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
-        "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n",
+        "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n"
+        "  replisim run pod-rotation --live replisim --compare\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

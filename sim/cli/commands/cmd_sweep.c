@@ -39,7 +39,8 @@ static struct {
     uint64_t curve_runs;
     bool is_each_step, is_explored, has_seeds, is_seed_alone;
     bool is_unjudged; /* --no-verdict */
-    bool is_no_loss;
+    bool is_no_loss, is_compared;
+    const char *driver; /* NULL: the runs are simulated */
     bool is_fail_fast, is_resumed, is_forced, is_json, is_quiet, is_reach_demanded, is_sharded;
     struct atomic_file junit_file;
     struct cli_progress progress;
@@ -144,6 +145,12 @@ static bool check_options(void)
     if (given.is_unjudged && given.db_path == NULL) {
         return cli_refuse("--no-verdict needs --db FILE: without it nobody would see what failed");
     }
+    if (given.is_compared && given.driver == NULL) {
+        return cli_refuse(CLI_COMPARE_NEEDS_LIVE);
+    }
+    if (given.driver != NULL && (given.is_each_step || given.memory_mib > 0)) {
+        return cli_refuse("--live cannot be combined with --each-step or --memory");
+    }
     if (given.is_each_step) {
         return check_each_step();
     }
@@ -218,7 +225,9 @@ static struct script_options script_options(void)
                                    .set_count = given.sets.count,
                                    .withouts = given.withouts.items,
                                    .without_count = given.withouts.count,
-                                   .is_no_loss = given.is_no_loss};
+                                   .is_no_loss = given.is_no_loss,
+                                   .driver = given.driver,
+                                   .is_compared = given.is_compared};
 }
 
 static struct sweep_db *open_db(void)
@@ -474,7 +483,7 @@ static int sweep_command(void)
     if (given.is_explored && !given.has_seeds) {
         given.plan.seed_last = SEED_LAST_EXPLORED;
     }
-    if (given.is_each_step && !given.has_seeds) {
+    if ((given.is_each_step || given.driver != NULL) && !given.has_seeds) {
         given.plan.seed_last = given.plan.seed_first;
     }
     bool is_ready =
@@ -491,8 +500,9 @@ static int sweep_command(void)
 static const struct cli_option option_rows[] = {
     CLI_HEADING("which runs:"),
     {"--seeds", "A..B", .flag = &given.has_seeds, .take = take_seeds,
-     .help = "every seed from A to B, up to 2^64-1; default 1..100. `--seeds 10` is seed\n"
-             "10 alone. All scenarios run with one seed before any runs with the next"},
+     .help = "every seed from A to B, up to 2^64-1; default 1..100, and 1 with --live.\n"
+             "`--seeds 10` is seed 10 alone. All scenarios run with one seed before any\n"
+             "runs with the next"},
     {"--set", "KEY=VALUE", .parameters = &given.sets,
      .help = "sets a parameter of every scenario; may be given again"},
     {"--set", "FILE", .help = "sets all that a file of TOML assigns, such as machine.toml"},
@@ -520,6 +530,7 @@ static const struct cli_option option_rows[] = {
              "graceful stop, a partition and a pause at each protocol step of each node"},
     {"--fault-for", "TIME", .text = &given.fault_duration, .take = take_fault_duration,
      .help = "how long each fault of --each-step lasts; default 20s"},
+    CLI_LIVE_OPTIONS(&given.driver, &given.is_compared),
     CLI_HEADING("when to stop:"),
     {"--budget", "TIME", .take = take_budget,
      .help = "after so long, such as 10m (a plain number counts seconds); the summary\n"

@@ -42,6 +42,15 @@ void cli_complete_described(void);
 #define CLI_WITHOUT_OPTION(...) \
     {"--without", "PROPERTY", __VA_ARGS__, \
      .help = "does not check this property; may be given again"}
+#define CLI_LIVE_OPTIONS(driver, is_compared) \
+    CLI_HEADING("real processes (docs/live.md):"), \
+    {"--live", "DRIVER", .file = (driver), \
+     .help = "runs the nodes as processes on this machine, in real time. DRIVER is\n" \
+             "replisim, arc, or a Lua file that says how to run another program"}, \
+    {"--compare", .flag = (is_compared), \
+     .help = "with --live, fails if the simulation of the same seed differs in verdict,\n" \
+             "lost files, leader or lag"}
+#define CLI_COMPARE_NEEDS_LIVE "--compare needs --live DRIVER, as in --live replisim --compare"
 #define CLI_NODE_OPTION(...) \
     {"--node", "HOST:PORT", __VA_ARGS__, \
      .help = "control address of the node; default: " LIVE_CONTROL_ADDRESS}

@@ -10,19 +10,27 @@ local run = {}
 
 local GROUPS_SHOWN, SAMPLES_SHOWN, CUT_OFFS_SHOWN, UNRECOVERABLE_SHOWN = 12, 3, 12, 5
 
+local VERDICT_COLOURS = { pass = "green", inconclusive = "yellow" }
+
 local function label_prefix(name) return name and name .. ": " or "" end
 
 local function print_run_header(out, result)
   out.raw("%s  %s  seed %s",
-    out.paint(result.verdict == "pass" and "green" or "red", result.verdict:upper()),
+    out.paint(VERDICT_COLOURS[result.verdict] or "red", result.verdict:upper()),
     out.paint("bold", result.scenario or ""), result.seed)
   verdict.remarks(out, result)
   out.line("  scenario     %s", result.path)
   if result.params_text and result.params_text ~= "{}" then
     out.line("  parameters   %s", result.params_text)
   end
-  out.raw("  ran          %s of virtual time in %s, %d events",
-    format.seconds(result.virtual_seconds), format.seconds(result.wall_seconds), result.events)
+  if result.live then
+    out.line("  ran          live with the driver %s: %s of scenario, %s in all",
+      result.live.driver, format.seconds(result.virtual_seconds),
+      format.seconds(result.wall_seconds))
+  else
+    out.raw("  ran          %s of virtual time in %s, %d events",
+      format.seconds(result.virtual_seconds), format.seconds(result.wall_seconds), result.events)
+  end
   out.raw("  cluster      %s, %s, %s replicated", count(result.nodes, "node"),
     count(result.files, "registered file"), format.bytes(result.bytes_replicated))
 end
@@ -105,6 +113,18 @@ local function print_coverage(out, result)
   end
 end
 
+--- Prints the table of `--compare`.
+local function print_comparison(out, rows)
+  local width = #"simulated"
+  for _, row in ipairs(rows) do width = math.max(width, #row.simulated) end
+  local function pad(text) return text .. (" "):rep(width - #text) end
+  out.raw("  compared     %-8s  %s  live", "", pad("simulated"))
+  for _, row in ipairs(rows) do
+    out.raw("               %-8s  %s  %s%s", row.what, terminal.escape(pad(row.simulated)),
+      terminal.escape(row.live), row.agrees and "" or out.paint("red", "  DIFFERS"))
+  end
+end
+
 --- Prints violations of one property at one place.
 local function print_violation_group(out, group, is_rule_shown)
   local first = group[1]
@@ -157,7 +177,8 @@ function run.summary(out, result)
   print_cut_off_nodes(out, result.cut_off_sentences)
   print_unrecoverable(out, result)
   print_coverage(out, result)
-  out.raw("  fingerprint  %s", result.fingerprint)
+  if not result.live then out.raw("  fingerprint  %s", result.fingerprint) end
+  if result.live and result.live.compared then print_comparison(out, result.live.compared) end
   print_violations(out, result.violations)
   if result.verdict ~= "pass" then out.raw("") end
   if result.is_repeated then out.raw("  determinism: a second run was the same, event by event") end

@@ -28,7 +28,8 @@ local function options_if_reproducible(arguments)
   if not (arguments and arguments.command == "run" and arguments.options) then return nil end
   local options = {}
   for _, option in ipairs(arguments.options) do options[option[1]] = true end
-  return not (options["--decisions"] or options["--without"]) and options or nil
+  return not (options["--decisions"] or options["--without"] or options["--live"]) and options
+    or nil
 end
 
 --- Prints the `explain` and `shrink` commands for a failed run. Without a property, they use the first violation.

@@ -15,6 +15,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/world.h"
 #include "sim/lag/copies.h"
+#include "sim/live/run/run.h"
 #include "sim/result/novelty.h"
 #include "sim/run/run.h"
 
@@ -171,7 +172,7 @@ int sweep_worker_run(const struct sweep_task *task, const struct sweep_clockwork
     script.world_ends = world_ends;
     double began_s = clockwork->now();
     clockwork->begin(task->timeout_s);
-    int status = script_run_file(&script, &outcome);
+    int status = live_or_simulated_run(&script, &outcome);
     double wall_s = clockwork->now() - began_s;
     enum sweep_end end = end_of(task, &outcome, status, clockwork->is_timed_out());
     status = write_result(task, &outcome, wall_s, file);

@@ -1,0 +1,172 @@
+/* Decides which scenarios can run live. Whatever real processes cannot do faithfully is refused. */
+#include "sim/cluster/live_volume_port.h"
+#include "sim/live/run/run_internal.h"
+
+#define VOTER_MAX      5u /* A real node has no setting for this. */
+#define NODE_COUNT_MAX 32u
+#define FILE_COUNT_MAX 5000u
+#define DATA_BYTES_MAX (UINT64_C(1) << 30) /* of all versions of all files, on all nodes */
+
+/* Lists are words, each with a space on both sides. A call that is not listed here is refused. */
+static const char working_calls[] =
+    " c:sleep c:now c:go c:at c:every c:wait c:settle c:always c:eventually c:check c:sometimes"
+    " c:warn c:metric c:window c:node c:nodes c:writers c:readers c:compactors c:leader c:add"
+    " c:manifest c:rotate c:flush c:delete c:attacker c:machine c:statefulset c:deployment"
+    " c:controller n:up n:stop n:kill n:start n:restart n:pause n:replace n:clock n:ready n:has"
+    " n:sha256 n:holds_all n:files n:stats n:status n:members n:corrupt n:remove n:put n:scrub"
+    " n:flush n:rewrite n:hostile n:query n:snapshot_volume n:restore_volume n:pod n:delete_pod "
+    "n:evict"
+    " net:partition net:isolate net:heal net:link net:refuse net:blackhole net:firewall net:late"
+    " net:segment net:stale_dns a:capture a:replay a:send a:tamper a:drop a:flood a:stop"
+    " rng:int rng:chance rng:pick rng:shuffle rng:duration set:rollout set:patch set:undo"
+    " set:scale set:wait set:pod set:pods set:status set:events m:cordon m:uncordon m:drain"
+    " m:power_off m:disconnect m:recover m:destroy ";
+
+static const struct {
+    const char *calls, *reason;
+} refused_calls[] = {
+    {" n:disk n:resize n:corrupt_snapshot ", "it needs a simulated disk"},
+    {" c:wait_event c:fault_at c:protocol_events c:events n:stop_at n:kill_at ",
+     "the events inside a real process cannot be seen"},
+    {" c:compact c:reconcile c:snapshot c:truncate_log c:transfer_leader c:force_election"
+     " n:propose ",
+     "a driver cannot ask a node for this"},
+    {" c:cluster ", "a live run has one cluster"},
+    {" c:nemesis ", "its faults need a simulated node; draw faults with c.rng instead"},
+};
+
+/* A NULL table matches every table. */
+static const struct {
+    const char *table, *keys, *reason;
+} refused_keys[] = {
+    {"storage", " read write latency sync hash ", "it needs a simulated disk"},
+    {"network", " redial ", "a real process decides when it dials"},
+    {"cluster", " limits license ", "it is compiled into a real program"},
+    {"c:nodes", " votes ", "a driver does not report the voters"},
+    {NULL, " force_new_cluster ", "the judge cannot follow a forced cluster from outside"},
+    {"attacker", " consensus ",
+     "the attacker cannot read the consensus messages of real processes"},
+};
+
+static bool is_listed(const char *list, const char *word)
+{
+    char spaced[64];
+    (void)snprintf(spaced, sizeof spaced, " %s ", word);
+    return strstr(list, spaced) != NULL;
+}
+
+static const char *call_obstacle(struct live_run *live, const char *call)
+{
+    live->uses_clocks = live->uses_clocks || strcmp(call, "n:clock") == 0;
+    if (is_listed(" c:delete n:scrub ", call) && !live_driver_has(live->driver, call + 2)) {
+        return "the driver does not define this function";
+    }
+    if (is_listed(working_calls, call)) {
+        return NULL;
+    }
+    for (size_t row = 0; row < sizeof refused_calls / sizeof refused_calls[0]; row += 1) {
+        if (is_listed(refused_calls[row].calls, call)) {
+            return refused_calls[row].reason;
+        }
+    }
+    return "it needs a simulated node";
+}
+
+/* The speeds in the output of `replisim calibrate` describe this machine, and so suit both sides of --compare. */
+static bool is_calibrated(const struct script_options *options, const char *key)
+{
+    char prefix[64];
+    const size_t length = (size_t)snprintf(prefix, sizeof prefix, "storage.%s=", key);
+    size_t index = 0;
+    while (index < options->set_count && strncmp(options->sets[index], prefix, length) != 0) {
+        index += 1;
+    }
+    return options->is_compared && index < options->set_count;
+}
+
+const char *live_obstacle(void *context, const char *name, const char *key)
+{
+    struct live_run *live = context;
+    if (key == NULL) {
+        return call_obstacle(live, name);
+    }
+    for (size_t row = 0; row < sizeof refused_keys / sizeof refused_keys[0]; row += 1) {
+        const char *table = refused_keys[row].table;
+        if ((table == NULL || strcmp(table, name) == 0) && is_listed(refused_keys[row].keys, key) &&
+            !is_calibrated(live->options, key)) {
+            return refused_keys[row].reason;
+        }
+    }
+    return NULL;
+}
+
+/* ---- What the rehearsal shows -------------------------------------------------------------------- */
+
+static bool check_releases(const struct live_run *live, uint32_t releases,
+                           struct sim_builder *reason)
+{
+    const uint32_t lacking = releases & ~live_driver_releases(live->driver);
+    if (lacking != 0) {
+        sim_builder_format(reason, "the driver %s cannot run the release %s", live->options->driver,
+                           rp_release_name((enum rp_release)__builtin_ctz(lacking)));
+    }
+    return lacking == 0;
+}
+
+static bool check_sizes(const struct sim_world *world, struct sim_builder *reason)
+{
+    uint64_t data_bytes = 0, largest_bytes = 0, capacity_bytes = UINT64_MAX;
+    size_t cursor = 0;
+    for (const struct sim_version *version;
+         (version = sim_truth_next_version(world->truth, &cursor)) != NULL;) {
+        data_bytes += version->length_bytes;
+        largest_bytes =
+            version->length_bytes > largest_bytes ? version->length_bytes : largest_bytes;
+    }
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        const uint64_t own_bytes = sim_store_capacity(world->pods[index]->store);
+        capacity_bytes = own_bytes < capacity_bytes ? own_bytes : capacity_bytes;
+    }
+    if (world->pod_count > NODE_COUNT_MAX) {
+        sim_builder_format(reason, "it has %zu nodes, and the limit is %u", world->pod_count,
+                           NODE_COUNT_MAX);
+    } else if (sim_truth_version_count(world->truth) > FILE_COUNT_MAX) {
+        sim_builder_format(reason, "it writes %zu files, and the limit is %u",
+                           sim_truth_version_count(world->truth), FILE_COUNT_MAX);
+    } else if (largest_bytes > SIM_LIVE_FILE_BYTES_MAX) {
+        sim_builder_format(reason, "it writes a file of %llu MiB, and the limit is %llu MiB",
+                           (unsigned long long)(largest_bytes >> 20),
+                           (unsigned long long)(SIM_LIVE_FILE_BYTES_MAX >> 20));
+    } else if (data_bytes * world->pod_count > DATA_BYTES_MAX) {
+        sim_builder_format(reason, "its nodes store %llu MiB, and the limit is %llu MiB",
+                           (unsigned long long)(data_bytes * world->pod_count >> 20),
+                           (unsigned long long)(DATA_BYTES_MAX >> 20));
+    } else if (capacity_bytes < 2 * data_bytes) {
+        sim_builder_text(reason, "it may fill a volume, and real volumes have no size limit");
+    }
+    return reason->length_bytes == 0;
+}
+
+bool live_check_rehearsal(const struct live_run *live, const struct script_outcome *rehearsal,
+                          struct sim_builder *reason_out)
+{
+    const struct sim_cluster_spec *cluster = &rehearsal->world->spec.cluster;
+    if (cluster->consensus != SIM_CONSENSUS_RAFT) {
+        sim_builder_text(reason_out, "cluster.consensus is \"ideal\"");
+        return false;
+    }
+    const size_t voter_max = cluster->voter_max, node_count = rehearsal->world->pod_count;
+    if (voter_max != VOTER_MAX && (node_count > voter_max || node_count > VOTER_MAX)) {
+        sim_builder_format(reason_out, "cluster.voters is %zu, and real nodes keep %u voters",
+                           voter_max, VOTER_MAX);
+        return false;
+    }
+    for (size_t index = 0; index < live->options->set_count; index += 1) {
+        if (strncmp(live->options->sets[index], "fault_at=", strlen("fault_at=")) == 0) {
+            sim_builder_text(reason_out, "--set fault_at needs the events inside a node");
+            return false;
+        }
+    }
+    return check_releases(live, rehearsal->result->releases, reason_out) &&
+           check_sizes(rehearsal->world, reason_out);
+}

@@ -1,0 +1,167 @@
+#include <stdlib.h>
+
+#include "sim/base/json_value.h"
+#include "sim/live/run/run_internal.h"
+
+/* A pause of 0.5 s causes an election, and processes suffer longer pauses than the run's mostly idle loop. */
+#define STALL_MAX_NS (250 * RP_NS_PER_MS)
+/* The final checks wait this much longer than twice the rehearsal's wait. It covers one periodic rescan. */
+#define REST_MARGIN_NS (90 * RP_NS_PER_S)
+
+static void end_with(struct script_outcome *outcome, enum script_end end, const char *text)
+{
+    outcome->end = end;
+    (void)snprintf(outcome->error, sizeof outcome->error, "%s", text);
+    if (outcome->result != NULL) {
+        outcome->result->verdict =
+            end == SCRIPT_END_INCONCLUSIVE ? SIM_VERDICT_INCONCLUSIVE : SIM_VERDICT_ERROR;
+        free(outcome->result->error);
+        outcome->result->error = sim_copy_text(outcome->error);
+    }
+}
+
+/* Simulates the scenario. Returns false if it cannot run live; `rehearsal` then has the error. */
+static bool rehearse(struct live_run *live, struct script_options options,
+                     struct script_outcome *rehearsal)
+{
+    struct sim_builder reason = {0};
+    options.live = &(struct script_live){live, live_obstacle, NULL};
+    options.log = NULL;
+    options.world_begins = options.world_ends = NULL;
+    sim_must_succeed(script_run_file(&options, rehearsal));
+    if (rehearsal->end != SCRIPT_END_PASS && rehearsal->end != SCRIPT_END_FAIL) {
+        return false;
+    }
+    char note[160];
+    if (live_check_rehearsal(live, rehearsal, &reason) && live->uses_clocks &&
+        !live_driver_enable_clocks(live->driver, note)) {
+        sim_builder_text(&reason, note);
+    }
+    if (reason.length_bytes > 0) {
+        char *text = sim_format("%s: cannot run live: %s", options.path, reason.bytes);
+        end_with(rehearsal, SCRIPT_END_ERROR, text);
+        free(text);
+    }
+    sim_builder_clear(&reason);
+    live->rest_ns = 2 * rehearsal->world->run->longest_rest_ns + REST_MARGIN_NS;
+    return rehearsal->end != SCRIPT_END_ERROR;
+}
+
+static void announce(const struct script_options *options, const struct script_outcome *rehearsal)
+{
+    if (options->log != NULL) {
+        (void)fprintf(options->log,
+                      "starting real processes with the driver %s; the run should take %.0f s\n",
+                      options->driver, (double)sim_world_true_now(rehearsal->world) / 1e9);
+    }
+}
+
+/* Adds the comparison, and withdraws a failure that the machine may have caused. */
+static void conclude(const struct live_run *live, const struct script_outcome *rehearsal,
+                     struct script_outcome *outcome)
+{
+    struct sim_result *result = outcome->result;
+    const double stall_s = (double)live->stall_ns / 1e9;
+    const bool is_compared = live->options->is_compared && result->verdict != SIM_VERDICT_ERROR;
+    result->live = json_pack("{so so so*}", "driver", sim_json_text(live->options->driver),
+                             "stall_s", sim_json_real(stall_s), "compared",
+                             is_compared ? live_compare(rehearsal, outcome) : NULL);
+    if (result->verdict == SIM_VERDICT_FAIL && live->stall_ns > STALL_MAX_NS) {
+        char text[256];
+        (void)snprintf(
+            text, sizeof text,
+            "the machine was overloaded and stalled the run for %.1f s, which may have "
+            "caused its violations; repeat it on a quieter machine, or with fewer --jobs",
+            stall_s);
+        end_with(outcome, SCRIPT_END_INCONCLUSIVE, text);
+    } else if (result->verdict == SIM_VERDICT_FAIL) {
+        outcome->end = SCRIPT_END_FAIL;
+    }
+}
+
+static void run_live(struct live_run *live, struct script_options options,
+                     const struct script_outcome *rehearsal, struct script_outcome *outcome)
+{
+    options.live = &(struct script_live){live, live_obstacle, live_connect};
+    announce(&options, rehearsal);
+    sim_must_succeed(script_run_file(&options, outcome));
+    if (outcome->world != NULL) {
+        live_disconnect(live, outcome->world);
+    }
+    if (live_driver_error(live->driver) != NULL) {
+        end_with(outcome, SCRIPT_END_ERROR, live_driver_error(live->driver));
+    } else if (outcome->result != NULL) {
+        conclude(live, rehearsal, outcome);
+    }
+}
+
+/* A program that is only one release runs every scenario as that release. The caller frees the list and its first set. */
+static char **sets_with_release(const struct live_run *live, struct script_options *options)
+{
+    const uint32_t releases = live_driver_releases(live->driver);
+    char **sets = sim_calloc(options->set_count + 1, sizeof *sets);
+    if ((releases & 1U << RP_RELEASE_CURRENT) == 0) {
+        sets[0] =
+            sim_format("release=%s", rp_release_name((enum rp_release)__builtin_ctz(releases)));
+        for (size_t index = 0; index < options->set_count; index += 1) {
+            memcpy((void *)&sets[index + 1], (const void *)&options->sets[index], sizeof *sets);
+        }
+        options->sets = (const char *const *)sets;
+        options->set_count += 1;
+    }
+    return sets;
+}
+
+static void run_with_driver(struct live_run *live, struct script_outcome *outcome)
+{
+    struct script_options options = *live->options;
+    struct script_outcome rehearsal;
+    char **sets = sets_with_release(live, &options);
+    struct sim_builder error = {0};
+    if (!rehearse(live, options, &rehearsal)) {
+        *outcome = rehearsal;
+        rehearsal = (struct script_outcome){.world = NULL};
+    } else if ((live->folder = live_driver_create_folder(live->driver, &error)) != NULL) {
+        run_live(live, options, &rehearsal, outcome);
+    } else {
+        end_with(outcome, SCRIPT_END_BROKEN, error.bytes);
+    }
+    script_outcome_clear(&rehearsal);
+    sim_builder_clear(&error);
+    free(sets[0]);
+    free((void *)sets);
+}
+
+static void run_with_loop(const struct script_options *options, struct script_outcome *outcome_out)
+{
+    struct live_run live = {.options = options};
+    struct sim_builder error = {0};
+    *outcome_out = (struct script_outcome){.world = NULL};
+    const int status = uv_loop_init(&live.loop);
+    if (status != 0) {
+        end_with(outcome_out, SCRIPT_END_BROKEN, uv_strerror(status));
+        return;
+    }
+    live.driver = live_driver_load(options->driver, &live.loop, &error);
+    if (live.driver == NULL) {
+        end_with(outcome_out, SCRIPT_END_ERROR, error.bytes);
+    } else {
+        run_with_driver(&live, outcome_out);
+        live_driver_free(live.driver);
+    }
+    (void)uv_run(&live.loop, UV_RUN_DEFAULT); /* completes the closing of handles */
+    (void)uv_loop_close(&live.loop);
+    sim_builder_clear(&error);
+}
+
+int live_or_simulated_run(const struct script_options *options, struct script_outcome *outcome_out)
+{
+    if (options->driver == NULL) {
+        return script_run_file(options, outcome_out);
+    }
+    run_with_loop(options, outcome_out);
+    if (outcome_out->arguments == NULL) {
+        outcome_out->arguments = script_arguments(options);
+    }
+    return 0;
+}
