@@ -31,14 +31,16 @@ local function put_title_and_verdict(page, run, result)
   remarks.put_first(page, run.remarks)
   page:paragraph(verdict == "pass" and "answer warn" or "answer bad", result.reason)
   remarks.put_rest(page, run.remarks)
-  page:put('<p class="soft">seed %s &middot; fingerprint <code>%s</code></p>\n', run.seed,
-    result.fingerprint)
+  page:put('<p class="soft">seed %s &middot; %s <code>%s</code></p>\n', run.seed,
+    result.live.driver and "real processes, driver" or "fingerprint",
+    result.live.driver or result.fingerprint)
   page:paragraph("bad", result.error)
 end
 
 --- Adds the `replisim explain` command line that shows why a file was lost.
 local function put_explain_command(page, arguments)
   if not arguments or arguments.command ~= "run" then return end
+  if arguments.text:find(" --live ", 1, true) then return end
   local has_option = arguments.text:find(" --no-loss", 1, true)
   page:put("<pre>replisim explain %s%s</pre>\n", arguments.text, has_option and "" or " --no-loss")
 end
@@ -94,7 +96,8 @@ local function put_key_numbers(page, result)
   put_count_metric("nodes", result.nodes)
   put_count_metric("files", result.files)
   put("replicated", format.bytes(result.bytes_replicated))
-  put("virtual time", format.seconds(result.virtual_seconds))
+  put(result.live.driver and "scenario time" or "virtual time",
+    format.seconds(result.virtual_seconds))
   page:put("</dl>\n")
 end
 
@@ -103,7 +106,9 @@ local function no_violation_text(result)
   if result.lost.count > 0 then
     return "None. Files were lost, but a loss violates no property by itself."
   end
-  if #result.without > 0 then return "None among the properties that were checked." end
+  if #result.without + #result.not_judged > 0 then
+    return "None among the properties that were checked."
+  end
   return "None: every property held."
 end
 
@@ -152,6 +157,17 @@ local function put_counters(page, nodes)
   page:section(nodes, section)
 end
 
+local function put_comparison(page, rows)
+  if #rows == 0 then return end
+  page:put("<h2>Compared with the simulation</h2>\n")
+  page:section(rows, {
+    label = "Comparison with the simulation",
+    columns.name("what", "what"), columns.text("simulated", "simulated"),
+    columns.text("live", "live"),
+    columns.text("result", function(row) return row.agrees and "agrees" or "differs" end),
+  })
+end
+
 local function put_metrics(page, metrics)
   if #metrics == 0 then return end
   page:put("<h2>The scenario's own metrics</h2>\n")
@@ -185,6 +201,7 @@ function run_page.write(run, output)
   lag_sections.put_answer(page, result)
   put_key_numbers(page, result)
   put_violations(page, result)
+  put_comparison(page, result.live.compared)
   if warning then page:put("<section>%s</section>\n", warning) end
   lag_sections.put(page, run, result, output)
   page:put("<h2>Repeat this run</h2>\n<pre>%s</pre>\n", result["repeat"])

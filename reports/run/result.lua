@@ -71,7 +71,10 @@ function result.read(document, stages)
       down = NUMBER, max = NUMBER, max_at = OPTIONAL_NUMBER }),
     transfers = list(record { server = TEXT, puller = TEXT, files = NUMBER, bytes = NUMBER,
       wasted_bytes = NUMBER, refused = NUMBER, broken = NUMBER, retries = NUMBER }),
-    slow_copies = list(record(slow_copy)),
+    slow_copies = list(record(slow_copy)), not_judged = list(TEXT),
+    live = record { driver = OPTIONAL_TEXT,
+      compared = list(record { what = TEXT, simulated = TEXT, live = TEXT,
+        agrees = boolean(false) }) },
   })(document)
   -- Older results store the total number of copies as `count`. For newer results, compute it from the outcomes.
   local lag = read.lag_seconds

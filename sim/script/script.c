@@ -318,6 +318,7 @@ void script_outcome_clear(struct script_outcome *outcome)
     free(outcome->scenario);
     free(outcome->params_json);
     json_decref(outcome->arguments);
+    json_decref(outcome->logs);
     memset(outcome, 0, sizeof *outcome);
 }
 

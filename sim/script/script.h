@@ -63,6 +63,7 @@ struct script_outcome {
     char *params_json;           /* owned; one JSON object in key order, or NULL */
     struct json_t *arguments;    /* owned; the result of script_arguments */
     struct json_t *steps;        /* borrowed from `script`; an array of names, or NULL */
+    struct json_t *logs;         /* owned; the output of each real process by file name, or NULL */
     struct sim_expect expect;
     struct sim_result *result; /* borrowed from `world`; NULL unless is_run. Names, parameters,
                                   arguments, verdict and error are filled in */

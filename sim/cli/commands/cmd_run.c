@@ -211,6 +211,23 @@ static bool write_result_files(const struct atomic_folder *folder, const struct 
     return true;
 }
 
+static bool write_logs(const struct atomic_folder *folder, json_t *logs)
+{
+    const char *name = NULL;
+    json_t *text = NULL;
+    json_object_foreach(logs, name, text)
+    {
+        const size_t length = json_string_length(text);
+        FILE *file = fopen(cli_keep(sim_format("%s/%s", folder->temporary, name)), "w");
+        const bool is_written =
+            file != NULL && fwrite(json_string_value(text), 1, length, file) == length;
+        if (file == NULL || fclose(file) != 0 || !is_written) {
+            return cli_refuse("%s/%s: %s", folder->path, name, strerror(errno));
+        }
+    }
+    return true;
+}
+
 static bool write_folder(const struct run *run, bool *has_page_out)
 {
     struct atomic_folder folder;
@@ -218,7 +235,7 @@ static bool write_folder(const struct run *run, bool *has_page_out)
     if (!cli_folder_open(&folder, given.out)) {
         return false;
     }
-    if (!write_result_files(&folder, run)) {
+    if (!write_result_files(&folder, run) || !write_logs(&folder, run->outcome.logs)) {
         atomic_folder_drop(&folder);
         return false;
     }

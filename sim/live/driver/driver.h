@@ -33,6 +33,8 @@ const char *live_driver_files_folder(const struct live_driver *driver);
 /* Returns true if this path below that folder is a data file, and not a partial download or a note. */
 bool live_driver_is_data_file(struct live_driver *driver, const char *path);
 
+#define LIVE_LOG_NAME "output.log" /* the file in `scratch` that gets the output of a process */
+
 /* Starts the pod's process on the folder `volume`. Its output, clock and other private files go into `scratch`. The
  * process is then polled (sim_pod_reported) until it ends (sim_pod_exited). Returns NULL with the reason in `note_out`. */
 struct live_process *live_process_start(struct live_driver *driver, struct sim_pod *pod,

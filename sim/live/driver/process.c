@@ -384,7 +384,7 @@ static bool spawn_program(struct live_driver *driver, const char *scratch,
 {
     const char **arguments = borrow_strings(driver->lua, LOADED_INDEX + 2);
     const char **environment = borrow_strings(driver->lua, LOADED_INDEX + 3);
-    char *log_path = sim_format("%s/output.log", scratch);
+    char *log_path = sim_format("%s/" LIVE_LOG_NAME, scratch);
     const int log = open(log_path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     const struct process_spec spec = {
         .arguments = arguments, .environment = environment, .folder = scratch, .output = log};

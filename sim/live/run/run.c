@@ -7,6 +7,7 @@
 #define STALL_MAX_NS (250 * RP_NS_PER_MS)
 /* The final checks wait this much longer than twice the rehearsal's wait. It covers one periodic rescan. */
 #define REST_MARGIN_NS (90 * RP_NS_PER_S)
+#define LOG_BYTES_MAX  ((size_t)1 << 20)
 
 static void end_with(struct script_outcome *outcome, enum script_end end, const char *text)
 {
@@ -79,6 +80,39 @@ static void conclude(const struct live_run *live, const struct script_outcome *r
     }
 }
 
+/* Returns the end of a file, or NULL if it cannot be read. */
+static json_t *read_tail(const char *path)
+{
+    FILE *file = fopen(path, "rb");
+    if (file == NULL) {
+        return NULL;
+    }
+    char *bytes = sim_calloc(LOG_BYTES_MAX, 1);
+    (void)fseek(file, -(long)LOG_BYTES_MAX, SEEK_END); /* A shorter file is read from its start. */
+    json_t *text = json_stringn_nocheck(bytes, fread(bytes, 1, LOG_BYTES_MAX, file));
+    free(bytes);
+    (void)fclose(file);
+    return text;
+}
+
+static json_t *read_logs(const struct live_run *live, const struct sim_world *world)
+{
+    json_t *logs = json_object();
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        char *scratch = live_scratch_folder(live, world->pods[index]);
+        char *path = sim_format("%s/" LIVE_LOG_NAME, scratch);
+        char *name = sim_format("%s.log", world->pods[index]->label);
+        for (char *slash = name; (slash = strchr(slash, '/')) != NULL;) {
+            *slash = '_';
+        }
+        (void)json_object_set_new_nocheck(logs, name, read_tail(path));
+        free(scratch);
+        free(path);
+        free(name);
+    }
+    return logs;
+}
+
 static void run_live(struct live_run *live, struct script_options options,
                      const struct script_outcome *rehearsal, struct script_outcome *outcome)
 {
@@ -87,6 +121,7 @@ static void run_live(struct live_run *live, struct script_options options,
     sim_must_succeed(script_run_file(&options, outcome));
     if (outcome->world != NULL) {
         live_disconnect(live, outcome->world);
+        outcome->logs = read_logs(live, outcome->world);
     }
     if (live_driver_error(live->driver) != NULL) {
         end_with(outcome, SCRIPT_END_ERROR, live_driver_error(live->driver));
