@@ -7,7 +7,6 @@
 
 #include "protocol/raft/bridge.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/pod_memory.h"
 #include "sim/cluster/world_internal.h"

@@ -5,7 +5,6 @@
 
 #include <stdlib.h>
 
-#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 

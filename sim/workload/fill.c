@@ -8,7 +8,6 @@
 #include "protocol/node/node.h"
 #include "protocol/wire/auth.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 

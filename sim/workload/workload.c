@@ -7,7 +7,6 @@
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 #include "sim/base/arena.h"
-#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 

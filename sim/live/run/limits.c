@@ -1,5 +1,4 @@
 /* Decides which scenarios can run live. Whatever real processes cannot do faithfully is refused. */
-#include "sim/cluster/live_volume_port.h"
 #include "sim/live/run/run_internal.h"
 
 #define VOTER_MAX      5u /* A real node has no setting for this. */

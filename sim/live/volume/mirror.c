@@ -1,6 +1,7 @@
 /* Copies the changes of real folders to simulated disks, as changes made by the node. inotify reports them at once,
  * and a periodic scan finds what inotify has missed. */
 #include <dirent.h>
+#include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/inotify.h>
@@ -179,10 +180,14 @@ static void watch_folder(struct live_volume *volume, const char *prefix)
     struct live_volumes *volumes = volume->volumes;
     char *path = sim_format("%s/%s", volume->files, prefix);
     const int watch = inotify_add_watch(volumes->inotify_fd, path, WATCHED_EVENTS);
+    const bool is_gone = watch < 0 && (errno == ENOENT || errno == ENOTDIR);
     free(path);
-    if (watch < 0) {
+    if (watch < 0 && !is_gone) {
+        volumes->is_watch_missing = true;
         sim_world_warn(volumes->run->worlds[0], "A folder could not be watched with inotify, so "
-                                                "changes of files were noticed up to 1 s late.");
+                                                "changes of files were noticed up to 50 ms late.");
+    }
+    if (watch < 0) {
         return;
     }
     while (volumes->watches.count <= (size_t)watch) {
@@ -258,12 +263,17 @@ static void on_scan_timer(uv_timer_t *timer)
 
 /* ---- inotify --------------------------------------------------------------------------------- */
 
+static void scan_all(struct live_volumes *volumes)
+{
+    for (size_t index = 0; index < volumes->list.count; index += 1) {
+        live_mirror_scan(volumes->list.items[index]);
+    }
+}
+
 static void handle_event(struct live_volumes *volumes, const struct inotify_event *event)
 {
     if ((event->mask & IN_Q_OVERFLOW) != 0) {
-        for (size_t index = 0; index < volumes->list.count; index += 1) {
-            live_mirror_scan(volumes->list.items[index]);
-        }
+        scan_all(volumes);
     }
     if (event->len == 0 || (size_t)event->wd >= volumes->watches.count) {
         return;
@@ -294,6 +304,9 @@ void live_mirror_poll(struct live_volumes *volumes)
             handle_event(volumes, event);
             at += sizeof *event + event->len;
         }
+    }
+    if (volumes->is_watch_missing) {
+        scan_all(volumes);
     }
 }
 

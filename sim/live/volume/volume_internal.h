@@ -3,7 +3,6 @@
 #define REPLISIM_SIM_LIVE_VOLUME_VOLUME_INTERNAL_H
 
 #include "sim/base/arena.h"
-#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/world_state.h"
 #include "sim/live/volume/volume.h"
 
@@ -33,7 +32,8 @@ struct live_volumes {
     int folder_count; /* of volumes and snapshots; it numbers their folders */
     enum live_naming naming;
 
-    int inotify_fd; /* negative if inotify is unavailable */
+    int inotify_fd;        /* negative if inotify is unavailable */
+    bool is_watch_missing; /* inotify has refused a folder, so each poll scans all volumes */
     uv_poll_t inotify_poll;
     SIM_ARRAY(struct watched_folder) watches; /* by watch descriptor */
     uv_timer_t scan_timer;

@@ -6,7 +6,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/process/temporary.h"
-#include "sim/cluster/live_volume_port.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_state.h"
 #include "sim/live/volume/folder.h"
