@@ -160,12 +160,6 @@ bool live_check_rehearsal(const struct live_run *live, const struct script_outco
                            voter_max, VOTER_MAX);
         return false;
     }
-    for (size_t index = 0; index < live->options->set_count; index += 1) {
-        if (strncmp(live->options->sets[index], "fault_at=", strlen("fault_at=")) == 0) {
-            sim_builder_text(reason_out, "--set fault_at needs the events inside a node");
-            return false;
-        }
-    }
     return check_releases(live, rehearsal->result->releases, reason_out) &&
            check_sizes(rehearsal->world, reason_out);
 }
