@@ -60,6 +60,8 @@ struct sim_live_port {
     void (*end)(struct sim_pod *pod, bool is_host_lost);
     void (*clock_changed)(struct sim_pod *pod);
     void (*scrub)(struct sim_pod *pod);
+    /* Returns the address under which real processes reach the pod. */
+    const char *(*address)(const struct sim_pod *pod);
 
     const struct sim_live_volume_port *volumes;
 };

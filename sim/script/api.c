@@ -88,6 +88,9 @@ static void prepare_live_call(lua_State *lua, const struct script_call *call)
 {
     struct script *script = script_of(lua);
     script_check_live(lua, call->name, NULL);
+    if (script->world != NULL && sim_world_spec(script->world)->cluster.is_tls) {
+        script_check_live(lua, call->name, "tls");
+    }
     const struct sim_live_port *live = script->world == NULL ? NULL : sim_world_live(script->world);
     if (live != NULL && call->kind == SCRIPT_CALL_LOOK && !call->works_in_drills &&
         !script->is_condition && script->refreshed_ns != sim_world_true_now(script->world)) {

@@ -194,7 +194,7 @@ static struct proxy_bridge *bridge_new(struct proxy_process *process, int fd, rp
     bridge->conn = conn;
     bridge->fd = fd;
     rp_frame_reader_init(&bridge->guard.reader, sim_libc_alloc());
-    RP_ASSERT(uv_poll_init_socket(process->proxy->prepare.loop, &bridge->poll, fd) == 0);
+    RP_ASSERT(uv_poll_init_socket(process->proxy->loop, &bridge->poll, fd) == 0);
     bridge->poll.data = bridge;
     RP_LIST_ADD(process->bridges, bridge);
     return bridge;

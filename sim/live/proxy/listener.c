@@ -118,7 +118,7 @@ const char *live_proxy_translate(struct live_proxy *proxy, struct rp_view addres
                                         .real = real,
                                         .simulated = sim_copy_view(address)};
     proxy->listeners = listener;
-    RP_ASSERT(uv_poll_init_socket(proxy->prepare.loop, &listener->poll, fd) == 0);
+    RP_ASSERT(uv_poll_init_socket(proxy->loop, &listener->poll, fd) == 0);
     listener->poll.data = listener;
     return listener->real.text;
 }

@@ -94,19 +94,15 @@ static void update_listening(struct proxy_process *process)
     }
 }
 
-/* Runs before the loop waits, and so after every event that may have changed the network. */
-static void on_prepare(uv_prepare_t *prepare)
+void live_proxy_update(struct live_proxy *proxy)
 {
-    struct live_proxy *proxy = prepare->data;
     proxy->sources.count = 0;
     for (struct proxy_process *process = proxy->processes; process != NULL;
          process = process->next) {
         update_listening(process);
         *SIM_APPEND(proxy->sources) = process->pod->site;
     }
-    if (proxy->processes != NULL) {
-        proxy_listeners_update(proxy);
-    }
+    proxy_listeners_update(proxy);
 }
 
 static struct proxy_process *find_process(const struct live_proxy *proxy, const struct sim_pod *pod)
@@ -168,7 +164,7 @@ bool live_proxy_attach(struct live_proxy *proxy, struct sim_pod *pod,
         live_proxy_detach(proxy, pod, false);
         return false;
     }
-    on_prepare(&proxy->prepare);
+    live_proxy_update(proxy);
     return true;
 }
 
@@ -205,18 +201,11 @@ struct live_proxy *live_proxy_new(uv_loop_t *loop, struct sim_world *world)
     const uint8_t host[4] = {127, (uint8_t)(1 + random[0] % 254), random[1],
                              (uint8_t)(1 + random[2] % 254)};
     memcpy(&proxy->host, host, sizeof host);
+    proxy->loop = loop;
     proxy->world = world;
     proxy->next_port = PORT_FIRST;
     proxy->diag_fd = socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
-    (void)uv_prepare_init(loop, &proxy->prepare);
-    proxy->prepare.data = proxy;
-    (void)uv_prepare_start(&proxy->prepare, on_prepare);
     return proxy;
-}
-
-static void on_closed(uv_handle_t *prepare)
-{
-    free(prepare->data);
 }
 
 void live_proxy_free(struct live_proxy *proxy)
@@ -230,5 +219,5 @@ void live_proxy_free(struct live_proxy *proxy)
     proxy_listeners_free(proxy);
     (void)close(proxy->diag_fd);
     free(proxy->sources.items);
-    uv_close((uv_handle_t *)&proxy->prepare, on_closed);
+    free(proxy);
 }

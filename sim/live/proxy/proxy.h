@@ -27,6 +27,8 @@ struct live_proxy *live_proxy_new(uv_loop_t *loop, struct sim_world *world);
 /* Closes all sockets. The caller runs the loop afterwards, until they are closed. The world must still exist if a pod
  * is attached. */
 void live_proxy_free(struct live_proxy *proxy);
+/* Applies changes of the simulated network to the listeners. Call it before the loop sleeps. */
+void live_proxy_update(struct live_proxy *proxy);
 /* Returns why the run cannot continue faithfully, or NULL. */
 const char *live_proxy_error(const struct live_proxy *proxy);
 /* Returns the address under which processes reach a simulated address; it is valid as long as the proxy. An empty

@@ -33,7 +33,7 @@ struct proxy_process {
 };
 
 struct live_proxy {
-    uv_prepare_t prepare;
+    uv_loop_t *loop;
     struct sim_world *world;
     struct in_addr host;
     uint16_t next_port;

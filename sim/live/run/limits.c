@@ -17,6 +17,7 @@ static const char working_calls[] =
     "n:evict"
     " net:partition net:isolate net:heal net:link net:refuse net:blackhole net:firewall net:late"
     " net:segment net:stale_dns a:capture a:replay a:send a:tamper a:drop a:flood a:stop"
+    " n:hostile"
     " rng:int rng:chance rng:pick rng:shuffle rng:duration set:rollout set:patch set:undo"
     " set:scale set:wait set:pod set:pods set:status set:events m:cordon m:uncordon m:drain"
     " m:power_off m:disconnect m:recover m:destroy ";
@@ -88,6 +89,9 @@ const char *live_obstacle(void *context, const char *name, const char *key)
     struct live_run *live = context;
     if (key == NULL) {
         return call_obstacle(live, name);
+    }
+    if (strcmp(key, "tls") == 0 && is_listed(" a:send a:replay a:flood n:hostile ", name)) {
+        return "with cluster.tls, this call would need a certificate and plain messages";
     }
     for (size_t row = 0; row < sizeof refused_keys / sizeof refused_keys[0]; row += 1) {
         const char *table = refused_keys[row].table;

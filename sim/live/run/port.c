@@ -34,6 +34,7 @@ static rp_time_ns sleep_until(struct live_run *live, rp_time_ns due_ns)
     if (due_ns <= now_ns) {
         return due_ns;
     }
+    live_proxy_update(live->proxy);
     uv_update_time(&live->loop);
     const int timer_ms = uv_loop_alive(&live->loop) ? uv_backend_timeout(&live->loop) : -1;
     rp_time_ns sleep_ns = earlier(due_ns - now_ns, SLEEP_MAX_NS);
@@ -65,9 +66,12 @@ static void wait_for_event(struct sim_world *world, rp_time_ns until_ns)
     if (earlier(now_ns, due_ns) > sim_world_true_now(world)) {
         sim_event_queue_advance(world->queue, earlier(now_ns, due_ns));
     }
+    if (now_ns >= due_ns) { /* A run that is behind does not sleep. */
+        live_proxy_update(live->proxy);
+    }
     (void)uv_run(&live->loop, UV_RUN_NOWAIT);
     live->polled_ns = real_now(live);
-    if (live_driver_error(live->driver) != NULL) {
+    if (live_driver_error(live->driver) != NULL || live_proxy_error(live->proxy) != NULL) {
         sim_world_interrupt(world);
     }
     if (now_ns < due_ns) { /* The scenario's conditions are evaluated only after events. */
@@ -137,6 +141,11 @@ static void end_process(struct sim_pod *pod, bool is_host_lost)
     }
 }
 
+static const char *real_address(const struct sim_pod *pod)
+{
+    return live_proxy_translate(pod->world->run->live_run->proxy, sim_pod_address(pod));
+}
+
 static void set_clock(struct sim_pod *pod)
 {
     char note[160];
@@ -165,6 +174,7 @@ void live_connect(void *context, struct sim_world *world)
         .end = end_process,
         .clock_changed = set_clock,
         .scrub = scrub,
+        .address = real_address,
         .volumes = &live_volume_port,
     };
     struct live_run *live = context;

@@ -119,12 +119,17 @@ static void run_live(struct live_run *live, struct script_options options,
     options.live = &(struct script_live){live, live_obstacle, live_connect};
     announce(&options, rehearsal);
     sim_must_succeed(script_run_file(&options, outcome));
+    char proxy_error[160] = "";
     if (outcome->world != NULL) {
+        const char *error = live_proxy_error(live->proxy);
+        (void)snprintf(proxy_error, sizeof proxy_error, "%s", error == NULL ? "" : error);
         live_disconnect(live, outcome->world);
         outcome->logs = read_logs(live, outcome->world);
     }
     if (live_driver_error(live->driver) != NULL) {
         end_with(outcome, SCRIPT_END_ERROR, live_driver_error(live->driver));
+    } else if (proxy_error[0] != '\0') {
+        end_with(outcome, SCRIPT_END_ERROR, proxy_error);
     } else if (outcome->result != NULL) {
         conclude(live, rehearsal, outcome);
     }

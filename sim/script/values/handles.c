@@ -1,5 +1,6 @@
 #include "sim/script/values/handles.h"
 
+#include "sim/cluster/live_port.h"
 #include "sim/kubernetes/kubernetes.h"
 #include "sim/script/values/node_names.h"
 
@@ -116,6 +117,13 @@ void script_push_cluster(lua_State *lua, struct sim_world *world)
     lua_setiuservalue(lua, -2, 1);
 }
 
+/* Returns the address as it appears in messages. */
+static struct rp_view visible_address(lua_State *lua, const struct sim_pod *pod)
+{
+    const struct sim_live_port *live = sim_world_live(script_of(lua)->world);
+    return live == NULL ? sim_pod_address(pod) : rp_view_text(live->address(pod));
+}
+
 /* Pushes a field of a node. These fields change when the node restarts or is replaced. */
 static bool push_node_field(lua_State *lua, const struct sim_pod *pod, const char *key)
 {
@@ -125,13 +133,16 @@ static bool push_node_field(lua_State *lua, const struct sim_pod *pod, const cha
     } fields[] = {{"id", sim_pod_id},
                   {"goes_by", sim_pod_goes_by},
                   {"role", sim_pod_role},
-                  {"addr", sim_pod_address},
                   {"zone", sim_pod_zone}};
     for (size_t row = 0; row < sizeof fields / sizeof fields[0]; row += 1) {
         if (strcmp(key, fields[row].key) == 0) {
             script_push_view(lua, fields[row].get(pod));
             return true;
         }
+    }
+    if (strcmp(key, "addr") == 0) {
+        script_push_view(lua, visible_address(lua, pod));
+        return true;
     }
     lua_pushstring(lua, rp_release_name(sim_pod_release(pod)));
     return strcmp(key, "release") == 0;

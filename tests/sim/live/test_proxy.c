@@ -30,6 +30,7 @@ static void run_for(rp_time_ns duration_ns)
 {
     const rp_time_ns end_ns = sim_world_true_now(world) + duration_ns;
     for (;;) {
+        live_proxy_update(proxy);
         (void)uv_run(&loop, UV_RUN_NOWAIT);
         if (sim_event_queue_next_time(world->queue) > end_ns) {
             break;
