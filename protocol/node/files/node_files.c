@@ -48,6 +48,7 @@ static const struct {
 
     /* Keep the file if another one has taken the path of the abandoned compaction output. */
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_REGISTERED, NODE_FILE_NEVER},
+    {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_STORED, NODE_FILE_LATER}, /* that flush may still fail */
     {NODE_USE_REMOVE_OUTPUT, NODE_FILE_IS_FLUSHED, NODE_FILE_NEVER},
 
     /* Recovery waits until the manifest, flush notes and compaction completion files are read, since any of them may

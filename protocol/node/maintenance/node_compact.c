@@ -455,10 +455,13 @@ static void remove_output(struct node_compaction *compaction,
         }
         node->pull_again(node, entry); /* the output may have overwritten it */
     }
-    if (node_file_ask(node, NODE_USE_REMOVE_OUTPUT, action->path) != NODE_FILE_FREE) {
+    enum node_file_answer answer = node_file_ask(node, NODE_USE_REMOVE_OUTPUT, action->path);
+    if (answer == NODE_FILE_NEVER) {
         return;
     }
-    struct removal *removal = new_removal(compaction, action->path, rp_view_make(NULL, 0));
+    struct removal *removal = answer == NODE_FILE_FREE
+                                  ? new_removal(compaction, action->path, rp_view_make(NULL, 0))
+                                  : NULL;
     if (removal == NULL) {
         rp_compaction_output_stays(compaction->watcher, action->path);
         return;
