@@ -16,7 +16,7 @@ struct sim_world;
 struct rp_manifest;
 
 /* The kinds of request by a node whose effect other nodes can see. */
-enum sim_effect { SIM_EFFECT_PROPOSAL, SIM_EFFECT_MEMBERSHIP };
+enum sim_effect { SIM_EFFECT_PROPOSAL, SIM_EFFECT_MEMBERSHIP, SIM_EFFECT_LEAVE };
 
 /* The simulator's ground truth about a consensus message that the pod's Raft library received. */
 struct sim_check_consensus {

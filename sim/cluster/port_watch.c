@@ -154,6 +154,7 @@ static void transfer(void *state, struct rp_consensus_request *request, rp_time_
 static void leave(void *state, struct rp_consensus_request *request, rp_time_ns deadline_ns)
 {
     struct sim_port_watch *watch = state;
+    watch->check->effect(watch->pod, SIM_EFFECT_LEAVE);
     watch->consensus.leave(watch->consensus.state, request, deadline_ns);
 }
 

@@ -55,7 +55,7 @@ replisim_add_test(sim.everything SOURCES nemesis/test_everything.c search/shrink
     LABELS slow TIMEOUT 600)
 replisim_add_test(sim.net SOURCES net/test_net.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.novelty SOURCES result/test_novelty.c LINK replisim_sim LABELS unit)
-replisim_add_test(sim.property SOURCES check/test_property.c check/bad_catchup.c check/bad_config.c check/bad_connection.c check/bad_consensus.c check/bad_log.c check/bad_message.c check/bad_model.c check/bad_reconcile.c check/bad_rows.c check/bad_state.c check/bad_transfer.c check/bad_wire.c check/bad_work.c check/fake_cluster.c check/fake_story.c check/fake_truth.c LINK replisim_sim LABELS sim)
+replisim_add_test(sim.property SOURCES check/test_property.c check/bad_catchup.c check/bad_config.c check/bad_connection.c check/bad_consensus.c check/bad_log.c check/bad_message.c check/bad_model.c check/bad_precaution.c check/bad_reconcile.c check/bad_rows.c check/bad_state.c check/bad_transfer.c check/bad_wire.c check/bad_work.c check/fake_cluster.c check/fake_story.c check/fake_truth.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.property_quiet SOURCES check/test_property_quiet.c check/good_rows.c check/fake_cluster.c check/fake_story.c check/fake_truth.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.driver SOURCES live/test_driver.c LINK replisim_live LABELS sim)
 target_compile_definitions(test_sim_driver PRIVATE REPLISIM_PROGRAM="$<TARGET_FILE:replisim>")

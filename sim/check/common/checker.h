@@ -77,6 +77,10 @@
     X(REFUSAL, refusal)       /* reasons for refusing a flush */                                   \
     X(RESCAN, rescan)         /* when a node looks for missing files again */                      \
     X(HANDOVER, handover)     /* how long a stop waits beside healthy peers */                     \
+    X(BARRIER, barrier)       /* what a barrier covers, and what must wait for it */               \
+    X(FORWARDED, forwarded)   /* forwarded commands that arrive too late */                        \
+    X(LOST, lost)             /* when a node may give a file up */                                 \
+    X(NOTES, notes)           /* what a process records on its disk for the next one */            \
     X(ALONE, alone)           /* flushes on a writer without a leader */
 
 #define CHECKER_ENUM(row, file) CHECK_##row,
@@ -125,7 +129,7 @@ struct check_idle {
     X(consensus_shown, (pod, bytes_hash), CHECK_POD, uint64_t bytes_hash)
 
 /* All events that a checker can handle: CHECK_PORT_EVENTS, then those that sim/check/check.c derives from struct
- * sim_check_port, then two that check_store.c raises. */
+ * sim_check_port, then those that checkers raise. */
 #define CHECK_EVENTS(X)                                                                            \
     CHECK_PORT_EVENTS(X)                                                                           \
     X(process_begins, (pod), CHECK_POD)                                                            \
@@ -144,6 +148,8 @@ struct check_idle {
       struct rp_view bytes)                                                                        \
     X(idle, (pod, idle), CHECK_POD, struct check_idle *idle)                                       \
     X(finish, (pod), CHECK_POD) /* raised after all nodes were asked to stop */                    \
+    /* check_role.c raises this when a leader proposes a command that `sender` has forwarded. */   \
+    X(forward_proposed, (pod, sender), CHECK_POD, struct rp_view sender)                           \
     /* check_store.c raises these when a pulled file appears, and when its bytes are wrong. */     \
     X(pull_visible, (pod, path), CHECK_POD, struct rp_view path)                                   \
     X(forged, (pod, path), CHECK_POD, struct rp_view path)

@@ -12,12 +12,23 @@ struct flush {
     struct flush *next;      /* of the maker's overtaken ones */
     enum rp_release release; /* of the life that flushed it, and owes it */
     char sha256[RP_SHA256_HEX];
-    uint64_t former_lsn; /* of the last registration of these bytes before the flush, or 0 */
-    bool is_registered;  /* somebody has seen it */
-    bool is_left;        /* the registrar of the process that flushed it has finished with it */
-    bool is_destroyed;   /* the scenario has damaged, removed or overwritten its file */
-    bool is_waived;      /* its maker was killed, its file was taken away, or it came too late */
+    uint64_t former_lsn;   /* of the last registration of these bytes before the flush, or 0 */
+    int64_t stamp_unix_ns; /* of its file; 0 if there is none, or it is not judged */
+    uint64_t answer_count; /* proposals that a leader had accepted from its maker by then */
+    bool is_registered;    /* somebody has seen it */
+    bool is_left;          /* the registrar of the process that flushed it has finished with it */
+    bool is_destroyed;     /* the scenario has damaged, removed or overwritten its file */
+    bool is_waived;        /* its maker was killed, its file was taken away, or it came too late */
 };
+
+/* behaviour.md 2: a registration gets a new creation time only after this many accepted proposals had no effect. */
+#define UNSEEN_MAX 3u
+
+/* State for a process: the number of its proposals that a leader has accepted. */
+static uint64_t *answer_count_of(struct check_pod *pod)
+{
+    return pod->process_state[CHECK_FLUSH];
+}
 
 /* State for the cluster: the latest flush of each path. Of a pod: its flushes that another pod's flush of the same
  * path overtook. */
@@ -113,6 +124,32 @@ static void on_flush_queued(struct check_pod *pod, const struct rp_observation *
     memcpy(flush->sha256, seen->sha256.bytes, RP_SHA256_HEX);
     const struct sim_version *version = CHECK_VERSION(pod, seen->path, seen->sha256);
     flush->former_lsn = version != NULL ? version->lsn : 0;
+    bool is_judged = flush->release == RP_RELEASE_CURRENT && version != NULL &&
+                     version->repeat_count == 0 &&
+                     version->flushed_ns >= sim_pod_life_began(pod->pod);
+    flush->stamp_unix_ns =
+        is_judged ? sim_store_stat(sim_pod_store(pod->pod), seen->path).mtime_unix_ns : 0;
+    flush->answer_count = *answer_count_of(pod);
+}
+
+static void on_propose_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    *answer_count_of(pod) += seen->error == 0;
+}
+
+/* The manifest recognises a repeated registration by its creation time, which must therefore be the file's stamp. */
+static void check_creation_time(const struct flush *flush, const struct rp_observation *seen)
+{
+    struct check_pod *maker = flush->by;
+    if (flush->stamp_unix_ns != 0 && flush->stamp_unix_ns != seen->stamp_unix_ns &&
+        !flush->is_registered && !flush->is_waived && !flush->is_left && maker->process.is_open &&
+        *answer_count_of(maker) < flush->answer_count + UNSEEN_MAX &&
+        sim_world_origin(maker->checks->world, seen) == maker->pod) {
+        check_violate(maker, SIM_PROP_STAYS_DELETED, "registered/creation-time",
+                      "%.*s is registered with a new creation time, so a repetition would not be "
+                      "recognised",
+                      CHECK_TEXT(flush->path));
+    }
 }
 
 /* The maker may never get a callback for its version: a snapshot skips versions that were replaced. */
@@ -140,6 +177,7 @@ static void on_seen_registered(struct check_pod *pod, const struct rp_observatio
     if (flush == NULL || !is_registration_of(flush, seen)) {
         return;
     }
+    check_creation_time(flush, seen);
     if (flush->by != pod) {
         flush->is_registered = true;
         return;
@@ -234,8 +272,9 @@ bool check_flush_is_unheard_of(struct check_pod *pod, struct rp_view path)
 /* The version is nowhere else. Its registration would be refused as that of a file which somebody removed. */
 static void on_publish_begin(struct check_pod *pod, const struct rp_observation *seen)
 {
-    if (check_flush_is_unheard_of(pod, seen->path) &&
-        !is_version(own_flush(pod, seen->path), seen) && check_flush_is_here(pod, seen->path)) {
+    const struct flush *flush = own_flush(pod, seen->path);
+    if (flush != NULL && check_flush_is_unheard_of(pod, seen->path) && !is_version(flush, seen) &&
+        check_flush_is_here(pod, seen->path)) {
         check_violate(pod, SIM_PROP_REGISTERS_ALL, "overwritten",
                       "a pull replaces %.*s, which was flushed here and is not registered yet",
                       CHECK_TEXT(seen->path));
@@ -358,6 +397,8 @@ static void rest_all(struct sim_checks *checks, bool is_live)
 const struct checker checker_flush = {
     .cluster_bytes = sizeof(struct rp_table),
     .pod_bytes = sizeof(struct flush *),
+    .process_bytes = sizeof(uint64_t),
+    .on[RP_SEE_PROPOSE_END] = on_propose_end,
     .on[RP_SEE_FILE_REGISTERED] = on_seen_registered,
     .on[RP_SEE_FLUSH_QUEUED] = on_flush_queued,
     .on[RP_SEE_PUBLISH_BEGIN] = on_publish_begin,

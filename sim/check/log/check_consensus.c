@@ -123,8 +123,9 @@ struct departure {
 /* State for a process of a pod. Times are by check_clock; 0: none. */
 struct duties {
     rp_time_ns stop_deadline_ns;
-    bool has_store_failed; /* since its disk began to refuse all writes */
-    rp_time_ns overdue_ns; /* since then it has kept a duty that another node could take */
+    rp_time_ns leave_asked_ns; /* true time at which it asked for the permission to leave */
+    bool has_store_failed;     /* since its disk began to refuse all writes */
+    rp_time_ns overdue_ns;     /* since then it has kept a duty that another node could take */
     rp_time_ns judged_ns;
 };
 
@@ -212,8 +213,10 @@ static void life_ends(struct check_pod *pod, bool is_crash)
     struct sim_pod_log log;
     bool is_out_of_time =
         duties->stop_deadline_ns != 0 && sim_pod_clock_ns(pod->pod) >= duties->stop_deadline_ns;
+    bool has_log = sim_pod_log(pod->pod, &log);
+    *(uint64_t *)pod->state[CHECK_CONSENSUS] = has_log ? log.raft_id : 0;
     forget_departure(pod);
-    if (is_crash || is_out_of_time || !sim_pod_log(pod->pod, &log)) {
+    if (is_crash || is_out_of_time || !has_log) {
         return;
     }
     struct departure *departure =
@@ -285,6 +288,65 @@ static void rest_all(struct sim_checks *checks, bool is_live)
                        lost_count, node_count);
         check_violate_as(blamed->pod, blamed->release, SIM_PROP_KEEPS_MAJORITY, "stop/vote-needed",
                          detail);
+    }
+}
+
+static void on_effect(struct check_pod *pod, enum sim_effect effect)
+{
+    struct duties *duties = pod->process_state[CHECK_CONSENSUS];
+    if (effect == SIM_EFFECT_LEAVE) {
+        duties->leave_asked_ns = check_now(pod->checks);
+    }
+}
+
+/* Returns true if the voters that `judge` counts can do without the member. Those that have run since `since_ns` stay. */
+static bool can_spare(const struct check_pod *judge, uint64_t raft_id, rp_time_ns since_ns,
+                      bool has_third_node)
+{
+    struct voters voters;
+    size_t staying_count = 0;
+    voters.count = sim_pod_counted_voters(judge->pod, voters.ids, VOTERS_MAX) % VOTERS_MAX;
+    for (const struct check_pod *pod = judge->checks->pods; pod != NULL; pod = pod->next) {
+        struct sim_pod_log log;
+        uint64_t ended_id = *(const uint64_t *)pod->state[CHECK_CONSENSUS];
+        staying_count +=
+            (pod->ended_ns >= since_ns && ended_id != raft_id && has_vote(&voters, ended_id)) ||
+            (pod->process.is_open && sim_pod_log(pod->pod, &log) && log.raft_id != raft_id &&
+             has_vote(&voters, log.raft_id));
+    }
+    return !has_vote(&voters, raft_id) || 2 * staying_count > voters.count ||
+           (voters.count == 2 && !has_third_node);
+}
+
+/* behaviour.md 15.3: before its deadline a voter leaves only if the others keep a majority, even if it will return with its
+ * log. The leader goes by what it has heard within an election timeout, and may have been replaced since its answer. */
+static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
+{
+    (void)seen;
+    const struct duties *duties = pod->process_state[CHECK_CONSENSUS];
+    struct sim_pod_log log;
+    if (duties->leave_asked_ns == 0 || sim_pod_clock_ns(pod->pod) >= duties->stop_deadline_ns ||
+        !sim_pod_log(pod->pod, &log)) {
+        return;
+    }
+    size_t node_count = 0; /* counts the nodes that have joined and are not stopping */
+    for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
+        node_count += other->process.has_caught_up && other->process.has_barrier &&
+                      !other->process.is_stop_asked;
+    }
+    rp_time_ns timeout_ns = pod->config->raft_election_timeout_ns;
+    rp_time_ns since_ns =
+        duties->leave_asked_ns > timeout_ns ? duties->leave_asked_ns - timeout_ns : 0;
+    bool is_allowed = node_count == 0;
+    for (const struct check_pod *judge = pod->checks->pods; judge != NULL && !is_allowed;
+         judge = judge->next) {
+        is_allowed = (judge == pod || judge->process.was_leader) &&
+                     can_spare(judge, log.raft_id, since_ns, node_count > 1);
+    }
+    if (!is_allowed) {
+        check_violate(
+            pod, SIM_PROP_KEEPS_MAJORITY, "leave/vote-needed",
+            "the node leaves before its deadline, though the other voters are not a majority");
     }
 }
 
@@ -362,7 +424,10 @@ static void on_heartbeat(struct check_pod *pod, const struct rp_observation *see
 
 const struct checker checker_consensus = {
     .process_bytes = sizeof(struct duties),
+    .pod_bytes = sizeof(uint64_t), /* the raft id of the last process that has ended */
     .cluster_bytes = sizeof(struct tapped),
+    .effect = on_effect,
+    .on[RP_SEE_HANDOVER_END] = on_handover_end,
     .on[RP_SEE_HANDOVER_BEGIN] = on_handover_begin,
     .on[RP_SEE_STORE_FAILED] = on_store_failed,
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,

@@ -67,6 +67,7 @@ static void check_forwarded_command(struct check_pod *pod, struct rp_view sender
                                     const struct rp_command *command)
 {
     const struct rp_node_record *record = rp_manifest_node(check_manifest_of(pod), sender);
+    check_raise_forward_proposed(pod, sender);
     if (record != NULL && !role_may_change_manifest(record->role)) {
         check_violate(
             pod, SIM_PROP_ROLES_HOLD, "forwarded",

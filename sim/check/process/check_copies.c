@@ -363,17 +363,10 @@ static bool stopped_before_deadline(struct check_pod *pod)
                : stop->had_taker && sim_recover_has_taker(pod->checks->world, pod->pod);
 }
 
-static void process_ends(struct check_pod *pod, bool is_crash)
+static void check_files_left_behind(struct check_pod *pod)
 {
     struct rp_view names[PAGE_MAX];
     struct rp_view cursor = rp_view_make(NULL, 0);
-    if (pod->process.is_open) {
-        record_peer_process_end(pod);
-    }
-    if (is_crash || !pod->process.is_stopped ||
-        !(stopped_before_deadline(pod) || reached_deadline_needlessly(pod))) {
-        return;
-    }
     for (size_t count = PAGE_MAX; count == PAGE_MAX;) {
         count = sim_store_names(sim_pod_store(pod->pod), cursor, names, PAGE_MAX);
         for (size_t row = 0; row < count; row += 1) {
@@ -382,6 +375,29 @@ static void process_ends(struct check_pod *pod, bool is_crash)
                 return;
             }
         }
+    }
+}
+
+/* A node that asks to leave has ended the handover of its files. They must be safe by then, even if a peer happens to
+ * fetch them while the node waits for the permission. */
+static void on_effect(struct check_pod *pod, enum sim_effect effect)
+{
+    struct graceful_stop_state *stop = pod->process_state[CHECK_COPIES];
+    if (effect == SIM_EFFECT_LEAVE && sim_pod_clock_ns(pod->pod) < stop->deadline_ns &&
+        pod->config->is_replication_enabled) {
+        stop->has_given_time = sim_pod_clock_ns(pod->pod) >= stop->verified_ns;
+        check_files_left_behind(pod);
+    }
+}
+
+static void process_ends(struct check_pod *pod, bool is_crash)
+{
+    if (pod->process.is_open) {
+        record_peer_process_end(pod);
+    }
+    if (!is_crash && pod->process.is_stopped &&
+        (stopped_before_deadline(pod) || reached_deadline_needlessly(pod))) {
+        check_files_left_behind(pod);
     }
 }
 
@@ -551,6 +567,7 @@ const struct checker checker_copies = {
     .on[RP_SEE_HEARTBEAT] = on_heartbeat,
     .on[RP_SEE_SERVE_BYTES] = on_serve_bytes,
     .on[RP_SEE_HANDOVER_END] = on_handover_end,
+    .effect = on_effect,
     .process_begins = process_begins,
     .process_ends = process_ends,
     .disk_restored = on_disk_restored,

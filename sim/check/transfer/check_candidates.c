@@ -10,6 +10,14 @@
 /* State for one process. */
 struct candidates_state {
     bool is_short_of_space; /* the disk was full, or the node removed a file that others replace */
+    struct rp_table mismatches; /* by path -> struct mismatch */
+};
+
+/* The last peer that sent wrong bytes for a version which has not arrived yet. */
+struct mismatch {
+    struct rp_view path;
+    uint64_t lsn, sender;
+    rp_time_ns at_ns;
 };
 
 /* ---- Reasons to skip a peer ------------------------------------------------------------------- */
@@ -56,11 +64,30 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
     }
 }
 
+/* behaviour.md 7.4: a peer that keeps sending wrong bytes would end every attempt that begins with it. */
+static void check_first_dial(struct check_pod *pod, const struct check_pull *pull,
+                             const struct rp_observation *seen)
+{
+    const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
+    const struct mismatch *last = rp_table_get(&state->mismatches, seen->path);
+    if (last != NULL && last->lsn == pull->lsn && last->sender == rp_table_hash(seen->peer_id) &&
+        !sim_pod_lacked_memory_since(pod->pod, last->at_ns)) {
+        check_violate(
+            pod, SIM_PROP_ASKS_EVERY_PEER, "dial/mismatch-first",
+            "the download of %.*s asks %.*s first, which was the last to send wrong bytes",
+            CHECK_TEXT(seen->path), CHECK_TEXT(seen->peer_id));
+    }
+}
+
 static void on_dial(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL && may_have_lost_a_try(pod, pull)) {
         pull->may_skip_peers = true;
+    }
+    if (pull != NULL && pull->dial_count == 0 && pull->candidate_count > 1 &&
+        !pull->may_skip_peers) {
+        check_first_dial(pod, pull, seen);
     }
 }
 
@@ -78,6 +105,14 @@ static void on_fetch_end(struct check_pod *pod, const struct rp_observation *see
         pull->may_skip_peers |=
             traits->after_mismatch != RP_MISMATCH_DEMOTES_PEER || peer != pull->mismatch_sender;
         pull->mismatch_sender = peer;
+        struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
+        if (traits->after_mismatch == RP_MISMATCH_DEMOTES_PEER) {
+            struct mismatch *last =
+                check_record(&state->mismatches, &pod->memory.alloc, seen->path, sizeof *last);
+            last->lsn = pull->lsn;
+            last->sender = peer;
+            last->at_ns = check_now(pod->checks);
+        }
     } else if (seen->error == RP_ERR_TIMEOUT || seen->error == RP_ERR_CANCELLED ||
                (seen->value2 > 0 &&
                 rp_view_is(seen->code, rp_fetch_class_name(RP_FETCH_CLASS_BODY_STREAM)))) {
@@ -131,6 +166,10 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 {
     const struct check_pull *pull =
         seen->value == RP_PULL_FAILED ? check_pull_of(pod, seen->path) : NULL;
+    struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
+    if (seen->value != RP_PULL_FAILED && rp_table_count(&state->mismatches) != 0) {
+        check_forget(&state->mismatches, seen->path);
+    }
     if (!is_judged(pod, pull, seen->path)) {
         return;
     }

@@ -476,7 +476,7 @@ static void on_effect(struct check_pod *pod, enum sim_effect effect)
 {
     if (effect == SIM_EFFECT_PROPOSAL) {
         take_effect(pod, "effect/proposal", "a command is proposed", 3);
-    } else {
+    } else if (effect == SIM_EFFECT_MEMBERSHIP) {
         take_effect(pod, "effect/membership", "membership is asked to change", 4);
     }
 }
@@ -554,6 +554,13 @@ const struct check_frame *check_message_judged(struct check_pod *pod)
 {
     const struct call *call = call_of(pod);
     return call->is_open && call->is_frame && call->request_count == 1 ? &call->frame : NULL;
+}
+
+rp_time_ns check_message_opened_ns(struct check_pod *pod)
+{
+    const struct call *call = call_of(pod);
+    const struct conn *conn = call->is_open ? conn_find(pod, call->conn) : NULL;
+    return conn == NULL ? RP_TIME_NEVER : conn->opened_clock_ns;
 }
 
 static void on_peer(struct check_pod *pod, const struct rp_observation *seen)

@@ -11,6 +11,9 @@ void check_message_late_leave(struct check_pod *pod);
 void check_message_idle(struct check_pod *pod);
 /* Returns the frame of the request that the node has just validated, or NULL unless it arrived alone and whole. */
 const struct check_frame *check_message_judged(struct check_pod *pod);
+/* Returns the check_clock() time at which the connection was opened whose bytes the node is processing, or
+ * RP_TIME_NEVER. */
+rp_time_ns check_message_opened_ns(struct check_pod *pod);
 
 /* Counts of the node's open network connections, by kind. */
 struct check_census {

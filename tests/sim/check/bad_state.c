@@ -150,6 +150,7 @@ static void walk_without_end(struct sim_world *world)
 {
     story_become_ready(world, WRITER);
     story_become_ready(world, OTHER);
+    fake_see_value(world, READER, RP_SEE_BARRIER_END, 0, 0);
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 0, 0);
     fake_see_value(world, READER, RP_SEE_READY, 1, 0);
     world->pods[READER].node.inspection.is_ready = true;

@@ -58,6 +58,10 @@ extern const size_t bad_of_consensus_count;
 extern const struct bad_story bad_of_model[];
 extern const size_t bad_of_model_count;
 
+/* bad_precaution.c: barriers, notes and waits that are skipped. */
+extern const struct bad_story bad_of_precautions[];
+extern const size_t bad_of_precautions_count;
+
 /* bad_rows.c: what becomes of committed rows. */
 extern const struct bad_story bad_of_rows[];
 extern const size_t bad_of_rows_count;

@@ -160,6 +160,7 @@ static void fetch_still_open_at_rest(struct sim_world *world)
     story_pull(world, OTHER, file);
     story_become_ready(world, WRITER);
     story_become_ready(world, OTHER);
+    fake_see_value(world, READER, RP_SEE_BARRIER_END, 1, 0);
     story_first_attempt(world, READER, file);
     fake_see_peer(world, READER, RP_SEE_DIAL, file, "writer-1", 1);
     fake_pass(world, 61 * RP_NS_PER_S);

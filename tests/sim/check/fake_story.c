@@ -130,11 +130,26 @@ void story_pull(struct sim_world *world, int pod, const struct fake_file *file)
     story_finish_pull(world, pod, file, 1);
 }
 
+struct rp_view story_write_note(struct sim_world *world, const struct fake_file *file,
+                                char name_out[RP_FLUSH_NOTE_NAME_BYTES])
+{
+    struct rp_view name = rp_view_make(name_out, RP_FLUSH_NOTE_NAME_BYTES);
+    rp_flush_note_name(
+        &(struct rp_flush_note){.path = file->version.path, .sha256 = file->version.sha256},
+        name_out);
+    ck_assert_int_eq(sim_store_put(world->pods[WRITER].store, name, 1, 0, 0), 0);
+    return name;
+}
+
+/* The note is taken away again, so that the disk lists only files. */
 const struct fake_file *story_flush(struct sim_world *world, const char *path)
 {
+    char name[RP_FLUSH_NOTE_NAME_BYTES];
     const struct fake_file *file = fake_version(world, path);
+    struct rp_view note = story_write_note(world, file, name);
     fake_publish(world, WRITER, file);
     fake_see_file(world, WRITER, RP_SEE_PUBLISHED, file, 1, 0);
+    ck_assert_int_eq(sim_store_remove(world->pods[WRITER].store, note), 0);
     fake_see_file(world, WRITER, RP_SEE_FLUSH_QUEUED, file, 1, 0);
     return file;
 }

@@ -3,6 +3,7 @@
 #ifndef REPLISIM_TESTS_SIM_CHECK_FAKE_STORY_H
 #define REPLISIM_TESTS_SIM_CHECK_FAKE_STORY_H
 
+#include "protocol/registration/flush_note.h"
 #include "protocol/wire/message.h"
 #include "tests/sim/check/fake_cluster.h"
 
@@ -34,6 +35,9 @@ void story_fail_at_writer(struct sim_world *world, const struct fake_file *file,
                           enum rp_fetch_outcome outcome, uint32_t attempt_count);
 /* From announcement to outcome, at the first try. */
 void story_pull(struct sim_world *world, int pod, const struct fake_file *file);
+/* Puts the note of a flush on the writer's disk, and returns a view of `name_out`. */
+struct rp_view story_write_note(struct sim_world *world, const struct fake_file *file,
+                                char name_out[RP_FLUSH_NOTE_NAME_BYTES]);
 /* A file that the writer flushed and queued for registration. */
 const struct fake_file *story_flush(struct sim_world *world, const char *path);
 /* And that was registered. */

@@ -624,6 +624,7 @@ static const struct bad_story *bad_at(int row)
         {bad_of_config, bad_of_config_count},
         {bad_of_consensus, bad_of_consensus_count},
         {bad_of_reconcile, bad_of_reconcile_count},
+        {bad_of_precautions, bad_of_precautions_count},
         {bad_of_rows, bad_of_rows_count},
         {bad_of_messages, bad_of_messages_count},
         {bad_of_wire, bad_of_wire_count},

@@ -414,6 +414,7 @@ static void lost_in_a_crash_and_pulled_again(struct sim_world *world)
     ck_assert_int_eq(sim_store_remove(world->pods[READER].store, file->version.path), 0);
     fake_life_begins(world, READER);
     fake_apply(world, READER, 1, file);
+    fake_see_value(world, READER, RP_SEE_BARRIER_END, 1, 0);
     fake_see_value(world, READER, RP_SEE_WALK_BEGIN, 1, 1);
     fake_see_file(world, READER, RP_SEE_ANNOUNCED, file, RP_ANNOUNCE_DUPLICATE, RP_ANNOUNCE_WALK);
     fake_pass(world, RP_NS_PER_S);
@@ -759,7 +760,7 @@ static void ready_without_what_an_unlisted_twin_has(struct sim_world *world)
                                           .address = rp_view_text("elsewhere")};
     const struct fake_file *file = story_flushed(world, "db/cpu/a");
     world->pods[WRITER].has_twin = true;
-    fake_apply_node(world, READER, 2, &record);
+    fake_apply_node(world, READER, ++world->truth.last_index, &record);
     fake_see_file(world, READER, RP_SEE_GIVEN_UP, file, 0, 0);
     story_become_ready(world, READER);
 }
