@@ -42,6 +42,7 @@ static const struct {
     {"storage", " read write latency sync hash ", "it needs a simulated disk"},
     {"network", " redial ", "a real process decides when it dials"},
     {"cluster", " limits license ", "it is compiled into a real program"},
+    {"n:clock", " drift_ppm>5000 ", "libfaketime cannot make the timers of a process drift"},
     {"c:nodes", " votes ", "a driver does not report the voters"},
     {NULL, " force_new_cluster ", "the judge cannot follow a forced cluster from outside"},
     {"attacker", " consensus ",

@@ -220,6 +220,9 @@ static void read_drift(const struct script_value *value)
     if (!is_whole || drift_ppm < -100000 || drift_ppm > 100000) {
         luaL_error(value->lua, "n:clock: drift_ppm is a whole number, at most 100000");
     }
+    if (drift_ppm < -5000 || drift_ppm > 5000) { /* Less is lost in the jitter of real timers. */
+        script_check_live(value->lua, "n:clock", "drift_ppm>5000");
+    }
     *(int64_t *)value->target = drift_ppm;
 }
 
