@@ -53,6 +53,8 @@ struct sim_live_port {
     /* Brings the reports and the mirrors of all pods up to date before it returns. */
     void (*refresh)(struct sim_world *world);
 
+    /* Adapts a configuration that the pod has just been given. */
+    void (*configure)(struct sim_pod *pod);
     /* Starts the pod's process. Returns false with the reason in `note_out`. */
     bool (*start)(struct sim_pod *pod, char note_out[160]);
     void (*signal)(struct sim_pod *pod, enum sim_live_signal signal);

@@ -229,6 +229,9 @@ void sim_pod_set_config(struct sim_pod *pod, const struct rp_config *config)
     pod->world->check->config_changes(pod->checked);
     rp_config_clear(&pod->config);
     pod->config = copy;
+    if (pod->world->run->live != NULL) {
+        pod->world->run->live->configure(pod);
+    }
     sim_world_note_macs(pod->world, pod);
 }
 

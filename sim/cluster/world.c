@@ -264,6 +264,9 @@ static void fill_pod(struct sim_world *world, struct sim_pod *pod, const struct 
     pod->zone = sim_world_format(world, "%s", zone == NULL ? "" : zone);
     sim_must_succeed(
         rp_config_copy(config == NULL ? &world->spec.cluster.config : config, &pod->config));
+    if (world->run->live != NULL) {
+        world->run->live->configure(pod);
+    }
     sim_world_note_macs(world, pod);
     pod->site = sim_net_site(world->net, sim_pod_label(pod));
     pod->clock = sim_clock_new(&world->alloc, world->queue, sim_run_epoch_unix_ns(world->run));

@@ -132,8 +132,14 @@ static bool has_stayed_at_rest(struct sim_settling *settling)
         settling->unsettled_ns = sim_world_true_now(world);
         return false;
     }
-    return world->run->live == NULL ||
-           sim_world_true_now(world) >= settling->unsettled_ns + 4 * SIM_REPORT_INTERVAL_NS;
+    if (world->run->live == NULL) {
+        return true;
+    }
+    if (sim_world_true_now(world) < settling->unsettled_ns + 4 * SIM_REPORT_INTERVAL_NS) {
+        return false;
+    }
+    world->run->live->refresh(world); /* Idle processes are polled less often. */
+    return is_at_rest(world);
 }
 
 bool sim_settling_is_over(struct sim_settling *settling)

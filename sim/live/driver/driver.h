@@ -35,6 +35,10 @@ bool live_driver_is_data_file(struct live_driver *driver, const char *path);
 
 #define LIVE_LOG_NAME "output.log" /* the file in `scratch` that gets the output of a process */
 
+/* Appends the run's random suffix to the secrets of a pod's configuration, since other local users can reach its ports.
+ * Equal secrets stay equal, and blank ones stay blank. */
+void live_driver_protect_secrets(struct live_driver *driver, struct rp_config *config);
+
 /* Starts the pod's process on the folder `volume`. Its output, clock and other private files go into `scratch`. The
  * process is then polled (sim_pod_reported) until it ends (sim_pod_exited). Returns NULL with the reason in `note_out`. */
 struct live_process *live_process_start(struct live_driver *driver, struct sim_pod *pod,
@@ -43,8 +47,6 @@ struct live_process *live_process_start(struct live_driver *driver, struct sim_p
 pid_t live_process_id(const struct live_process *process);
 /* A pause has taken effect when this function returns. */
 void live_process_signal(struct live_process *process, enum sim_live_signal signal);
-/* Drift moves only the wall clock of a real process, so it must be too small to matter to timers. */
-#define LIVE_DRIFT_PPM_MAX 1000
 /* Gives the process the offset of the pod's wall clock. Returns false with the reason if that is not possible. */
 bool live_process_set_clock(struct live_process *process, char note_out[160]);
 /* Asks for a report and delivers it before returning. A process that does not answer in time keeps its last report. */

@@ -1,8 +1,10 @@
 /* Decides what a real process learns of its pod's configuration. */
 #include <openssl/pem.h>
+#include <openssl/rand.h>
 #include <openssl/x509v3.h>
 #include <stdlib.h>
 
+#include "protocol/base/digits.h"
 #include "protocol/config_file.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
@@ -40,6 +42,29 @@ static json_t *changed_keys(const struct rp_config *config)
         }
     }
     return keys;
+}
+
+static void protect_secret(struct live_driver *driver, struct rp_config *config, const char *key,
+                           const char *secret)
+{
+    char note[160];
+    if (secret[strspn(secret, " \t\r\n\v\f")] != '\0' &&
+        strstr(secret, driver->secret_suffix) == NULL) {
+        char *text = sim_format("%s%s", secret, driver->secret_suffix);
+        sim_must_succeed(rp_config_set_text(config, rp_view_text(key), rp_view_text(text), note));
+        free(text);
+    }
+}
+
+void live_driver_protect_secrets(struct live_driver *driver, struct rp_config *config)
+{
+    if (driver->secret_suffix[0] == '\0') {
+        uint8_t bytes[RP_SHA256_SIZE];
+        RP_ASSERT(RAND_bytes(bytes, sizeof bytes) == 1);
+        rp_hex_write(bytes, driver->secret_suffix);
+    }
+    protect_secret(driver, config, "shared_secret", config->shared_secret);
+    protect_secret(driver, config, "second_shared_secret", config->second_shared_secret);
 }
 
 /* All nodes share one self-signed certificate for the host of `address`. It is valid whatever their clocks say. */

@@ -17,6 +17,10 @@
 #define REPORT_TIMEOUT_NS  (10 * RP_NS_PER_S)
 #define REFRESH_TIMEOUT_NS (2 * RP_NS_PER_S)
 
+/* Once the whole cluster has been idle for QUIET_NS, a process is polled less often. */
+#define QUIET_NS         RP_NS_PER_S
+#define IDLE_INTERVAL_NS (4 * SIM_REPORT_INTERVAL_NS)
+
 /* The first result of a step in runtime.lua. */
 enum step_outcome { STEP_REQUEST = 1, STEP_RETURNED, STEP_FAILED, STEP_DRIVER_ERROR };
 
@@ -42,9 +46,10 @@ struct live_process {
     int state;             /* a Lua reference to the process's table in runtime.lua */
     uv_timer_t timer;
     uv_poll_t exit_watch;
-    int closing_count; /* the handles that live_process_free is still closing */
-    bool is_clock_checked;
+    int closing_count;    /* the handles that live_process_free is still closing */
+    bool is_terminated;   /* SIGTERM was sent */
     rp_time_ns paused_ns; /* when the pause began, by uv_hrtime; 0 if it is not paused */
+    rp_time_ns polled_ns; /* by uv_hrtime */
     int64_t clock_offset_ns;
     struct call *calls, *last_call;
     struct call *report_call; /* one of `calls`, or NULL */
@@ -239,19 +244,24 @@ static void deliver_report(struct live_process *process, struct call *call)
 {
     struct live_driver *driver = process->driver;
     char note[160];
+    const bool is_first = process->report_table == LUA_NOREF;
+    (void)lua_rawgeti(driver->lua, LUA_REGISTRYINDEX, process->report_table);
     (void)lua_rawgeti(driver->lua, LUA_REGISTRYINDEX, call->result);
-    read_report(process, driver->lua);
-    luaL_unref(driver->lua, LUA_REGISTRYINDEX, process->report_table);
-    process->report_table = luaL_ref(driver->lua, LUA_REGISTRYINDEX);
+    if (!lua_rawequal(driver->lua, -1, -2)) {
+        read_report(process, driver->lua);
+        luaL_unref(driver->lua, LUA_REGISTRYINDEX, process->report_table);
+        process->report_table = luaL_ref(driver->lua, LUA_REGISTRYINDEX);
+        driver->active_ns = uv_hrtime();
+    }
+    lua_settop(driver->lua, LOADED_INDEX);
     process->report.asked_ns = call->asked_ns;
     process->report.answered_ns = sim_world_true_now(process->pod->world);
     cancel_report(process);
     /* The check must wait for the first answer, since a wrapper may not have started the real program before. */
-    if (driver->faketime_library != NULL && !process->is_clock_checked &&
+    if (driver->faketime_library != NULL && is_first &&
         !faketime_is_effective(process->supervisor.program, note)) {
         driver_fail(driver, note);
     }
-    process->is_clock_checked = true;
     sim_pod_reported(process->pod, &process->report);
 }
 
@@ -288,6 +298,7 @@ void live_process_call(struct live_process *process, const char *function, json_
                        void *context)
 {
     struct call *call = begin_call(process, function, arguments, CALL_TIMEOUT_NS);
+    process->driver->active_ns = uv_hrtime();
     call->done = done;
     call->context = context;
     json_decref(arguments);
@@ -327,6 +338,16 @@ static struct call *find_stalled_call(const struct live_process *process)
     return NULL;
 }
 
+static bool is_report_due(const struct live_process *process)
+{
+    const rp_time_ns now_ns = uv_hrtime();
+    const bool is_idle = process->report.is_ready && !process->report.is_busy &&
+                         now_ns > process->driver->active_ns + QUIET_NS;
+    return process->report_call == NULL && can_answer(process) &&
+           (!is_idle ||
+            now_ns > process->polled_ns + IDLE_INTERVAL_NS - SIM_REPORT_INTERVAL_NS / 2);
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct live_process *process = timer->data;
@@ -334,7 +355,8 @@ static void on_timer(uv_timer_t *timer)
     if (!live_process_set_clock(process, note)) { /* A drifting clock changes all the time. */
         driver_fail(process->driver, note);
     }
-    if (process->report_call == NULL && can_answer(process)) {
+    if (is_report_due(process)) {
+        process->polled_ns = uv_hrtime();
         process->report_call = begin_call(process, "report", NULL, REPORT_TIMEOUT_NS);
     }
     for (struct call *call;
@@ -348,6 +370,7 @@ static void on_timer(uv_timer_t *timer)
 static void on_program_ended(uv_poll_t *watch, int error, int events)
 {
     struct live_process *process = watch->data;
+    struct sim_pod *pod = process->pod;
     char reason[320];
     (void)error;
     (void)events;
@@ -362,7 +385,13 @@ static void on_program_ended(uv_poll_t *watch, int error, int events)
         driver_fail(process->driver, lua_tostring(lua, -1));
     }
     lua_settop(lua, LOADED_INDEX);
-    sim_pod_exited(process->pod, code == 0 ? NULL : reason);
+    const bool is_our_signal = process->is_terminated && code == 128 + SIGTERM;
+    if (code > 128 && !is_our_signal && pod->world->check->crashed != NULL) {
+        pod->world->check->crashed(pod->checked, rp_view_text(reason));
+    }
+    /* SIGTERM may end a starting program before it has installed its handler, or done any work. */
+    const bool is_clean = code == 0 || (is_our_signal && process->report_table == LUA_NOREF);
+    sim_pod_exited(pod, is_clean ? NULL : reason);
 }
 
 /* Returns the strings of a Lua list as a NULL-terminated array, which the caller frees. */
@@ -407,7 +436,9 @@ static void watch_process(struct live_process *process)
     RP_ASSERT(
         uv_poll_init(process->driver->loop, &process->exit_watch, process->supervisor.socket) == 0);
     process->timer.data = process->exit_watch.data = process;
-    (void)uv_timer_start(&process->timer, on_timer, interval_ms, interval_ms);
+    /* The timers of all processes fire together, which saves wake-ups. */
+    (void)uv_timer_start(&process->timer, on_timer,
+                         interval_ms - uv_now(process->driver->loop) % interval_ms, interval_ms);
     (void)uv_poll_start(&process->exit_watch, UV_READABLE, on_program_ended);
 }
 
@@ -461,7 +492,9 @@ void live_process_signal(struct live_process *process, enum sim_live_signal sign
     if (process->supervisor.id == 0) {
         return;
     }
+    process->driver->active_ns = uv_hrtime();
     if (signal == SIM_LIVE_TERMINATE) {
+        process->is_terminated = true;
         (void)kill(program, SIGTERM);
     } else if (signal == SIM_LIVE_PAUSE && process->paused_ns == 0) {
         supervisor_pause(&process->supervisor);
@@ -524,6 +557,7 @@ void live_process_free(struct live_process *process)
     luaL_unref(process->driver->lua, LUA_REGISTRYINDEX, process->state);
     luaL_unref(process->driver->lua, LUA_REGISTRYINDEX, process->report_table);
     process->closing_count = 2;
+    process->driver->active_ns = uv_hrtime();
     uv_close((uv_handle_t *)&process->timer, on_handle_closed);
     uv_close((uv_handle_t *)&process->exit_watch, on_handle_closed);
     if (process->supervisor.id != 0) {

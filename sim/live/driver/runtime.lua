@@ -80,14 +80,23 @@ local function kind_of(value)
   return math.type(value) == "integer" and "integer" or type(value)
 end
 
---- Copies the fields that `kinds` lists, and checks their types. A kind that ends in "?" is optional.
+--- Tests a value against a kind such as "string", or "string?" if it is optional.
+local function is_of_kind(value, kind)
+  if value == nil then return kind:sub(-1) == "?" end
+  local actual = kind_of(value)
+  return actual == kind or actual .. "?" == kind
+end
+
+--- Copies the fields that `kinds` lists, and checks their types.
 local function copy_fields(name, source, kinds)
   expect(type(source) == "table", name, "has returned a %s where a table belongs", type(source))
   local copy = {}
   for key, kind in pairs(kinds) do
-    local value, wanted = source[key], kind:match("%a+")
-    local is_valid = kind_of(value) == wanted or value == nil and wanted ~= kind
-    expect(is_valid, name, "has returned %s for `%s`, expected %s", kind_of(value), key, wanted)
+    local value = source[key]
+    if not is_of_kind(value, kind) then
+      expect(false, name, "has returned %s for `%s`, expected %s", kind_of(value), key,
+        kind:match("%a+"))
+    end
     copy[key] = value
   end
   return copy
@@ -165,9 +174,8 @@ local function check_driver(loaded, release_bits)
   assert(type(loaded) == "table", "a driver must return a table")
   for key in pairs(loaded) do assert(FIELDS[key], ("unknown field `%s`"):format(key)) end
   for key, kind in pairs(FIELDS) do
-    local value, wanted = loaded[key], kind:match("%a+")
-    local is_valid = type(value) == wanted or value == nil and wanted ~= kind
-    assert(is_valid, ("the field `%s` must be a %s"):format(key, wanted))
+    local message = ("the field `%s` must be a %s"):format(key, kind:match("%a+"))
+    assert(is_of_kind(loaded[key], kind), message)
   end
   local is_below = loaded.files:find("^[%w_]") and not loaded.files:find("..", 1, true)
   assert(is_below, "`files` must be a folder below the volume")
@@ -329,7 +337,7 @@ local function last_output(process)
     if #secret >= SECRET_BYTES_MIN then line = line:gsub(secret:gsub("%p", "%%%0"), "SECRET") end
   end
   local is_decoded, record = pcall(native.json, line) -- structured logs have the text in one field
-  local text = is_decoded and type(record) == "table" and (record.message or record.msg)
+  local text = is_decoded and type(record) == "table" and (record.text or record.message)
   return ": " .. tostring(text or line):gsub("%c", " ")
 end
 
@@ -403,9 +411,15 @@ local function copy_counters(source, key)
   return copy
 end
 
+--- Returns a report in the shape that C reads. It is the previous table if nothing has changed.
 local function make_report(process)
   local node = process.node
   local answer = invoke("report", node)
+  if answer == "unchanged" and process.answer then
+    answer = process.answer
+    if process.report and answer.manifest_version then return process.report end
+  end
+  process.answer, process.report = answer, nil
   local report = copy_fields("report", answer, REPORT)
   for key in pairs(answer) do
     expect(REPORT[key] or key == "manifest_version", "report", "has an unknown field `%s`", key)
@@ -422,6 +436,7 @@ local function make_report(process)
     process.manifest_version = version
   end
   report.files, report.files_version = process.files, process.files_version
+  process.report = report
   return report
 end
 

@@ -181,8 +181,9 @@ static _Noreturn void supervise(struct process_spec spec)
 {
     int code = 0;
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
-    (void)signal(SIGPIPE, SIG_DFL);
-    (void)signal(SIGCHLD, SIG_DFL);
+    for (int number = 1; number < NSIG; number += 1) {
+        (void)signal(number, SIG_DFL); /* An inherited handler could swallow an early SIGTERM. */
+    }
     spec.input = PROCESS_DISCARD;
     spec.output = spec.errors = OUTPUT_FD;
     spec.dies_with_parent = spec.has_own_group = spec.prints_exec_error = true;

@@ -54,7 +54,9 @@ end
 local function report(node)
   local code, text = node:request("GET", "/status")
   if code ~= 200 then return nil, text end
+  if text == node.last_status then return "unchanged" end
   local answer = host.json(text)
+  node.last_status = text
   local status, stats, members = answer.catchup, answer.pulls, {}
   for _, peer in ipairs(answer.peers) do members[peer.node_id] = peer.state end
   for _, name in ipairs(CATCHUP_PREFIXED) do stats["catchup_" .. name] = status[name] end

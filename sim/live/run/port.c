@@ -100,6 +100,11 @@ char *live_scratch_folder(const struct live_run *live, const struct sim_pod *pod
     return sim_format("%s/node-%llu", live->folder, (unsigned long long)pod->number);
 }
 
+static void configure(struct sim_pod *pod)
+{
+    live_driver_protect_secrets(pod->world->run->live_run->driver, &pod->config);
+}
+
 static bool start_process(struct sim_pod *pod, char note_out[160])
 {
     struct live_run *live = pod->world->run->live_run;
@@ -169,6 +174,7 @@ void live_connect(void *context, struct sim_world *world)
     static const struct sim_live_port port = {
         .wait = wait_for_event,
         .refresh = refresh,
+        .configure = configure,
         .start = start_process,
         .signal = signal_process,
         .end = end_process,

@@ -28,7 +28,7 @@ static char note[160], addresses[3][32];
 
 static const struct sim_report *report;
 static unsigned report_count;
-static bool has_exited, is_answered;
+static bool has_exited, has_crashed, is_answered;
 static char exit_reason[320], answer[256];
 
 /* NOLINTBEGIN(bugprone-reserved-identifier) */
@@ -60,8 +60,17 @@ static void set(const char *key, const char *value)
                      0);
 }
 
+static void on_crash(struct check_pod *crashed, struct rp_view reason)
+{
+    (void)crashed;
+    (void)reason;
+    has_crashed = true;
+}
+
 static void setup(void)
 {
+    static const struct sim_check_port CHECK = {.crashed = on_crash};
+    world.check = &CHECK;
     scratch_make(&scratch);
     ck_assert_int_eq(chdir(scratch.folder), 0);
     ck_assert_int_eq(setenv("TMPDIR", scratch.folder, 1), 0);
@@ -281,6 +290,30 @@ TEST(an_exit_has_the_last_line_without_the_secret)
     start_shell("echo first; echo bad $ARC_CLUSTER_SHARED_SECRET >&2; exit 7");
     RUN_UNTIL(has_exited);
     ck_assert_str_eq(exit_reason, "exit code 7: bad SECRET");
+    ck_assert(!has_crashed);
+}
+
+TEST(only_a_foreign_signal_is_a_crash, .end = 2)
+{
+    start_shell(_i == 0 ? "kill -TERM $$" : "exec sleep 100");
+    if (_i == 1) {
+        live_process_signal(process, SIM_LIVE_TERMINATE);
+    }
+    RUN_UNTIL(has_exited);
+    ck_assert_str_eq(exit_reason, _i == 0 ? "exit code 143" : "none");
+    ck_assert(has_crashed == (_i == 0));
+}
+
+TEST(secrets_get_one_random_suffix)
+{
+    load("replisim");
+    set("second_shared_secret", " ");
+    live_driver_protect_secrets(driver, &pod.config);
+    ck_assert_uint_eq(strlen(pod.config.shared_secret), strlen(SECRET) + RP_SHA256_HEX);
+    ck_assert_str_eq(pod.config.second_shared_secret, " ");
+    set("second_shared_secret", SECRET);
+    live_driver_protect_secrets(driver, &pod.config);
+    ck_assert_str_eq(pod.config.second_shared_secret, pod.config.shared_secret);
 }
 
 TEST(files_and_addresses_of_a_scenario_do_not_reach_the_process)
