@@ -2,7 +2,6 @@
 #include "protocol/base/error.h"
 #include "sim/cli/commands/peer_common.h"
 #include "sim/cli/views/view.h"
-#include "sim/live/conform/listen.h"
 
 static struct {
     const char *junit;
@@ -115,12 +114,17 @@ static int run_server_checks(struct conformance_results *results)
     return error;
 }
 
+static int run_puller_checks(struct listener *listener, void *results)
+{
+    return conform_listen_run_items(listener, add_result, results);
+}
+
 static int run_conformance_suite(void)
 {
     struct conformance_results results = {.items = json_array()};
     int error = cli_peer.listen != NULL
-                    ? conform_listen_on_socket(&cli_peer.spec, &cli_peer.listen_options, add_result,
-                                               &results)
+                    ? conform_listen_on_socket(&cli_peer.spec, &cli_peer.listen_options,
+                                               run_puller_checks, &results)
                     : run_server_checks(&results);
     int code = error == 0 ? print_totals(&results) : cli_peer_exit_code(error);
     json_decref(results.items);

@@ -1,23 +1,36 @@
+#include <stdlib.h>
+
+#include "protocol/base/error.h"
 #include "protocol/manifest/command.h"
 #include "sim/live/conform/listen_internal.h"
 
 #define ANSWER_PATIENCE_NS (20 * RP_NS_PER_S)
 
-/* ---- A message and its answer -------------------------------------------------------------------- */
+/* ---- A request and its answer -------------------------------------------------------------------- */
 
-struct pending_request {
-    listen_answered *answered; /* NULL after the callback was called, or if no answer is awaited */
-    char nonce[RP_NONCE_HEX];  /* the request's nonce, which a signed answer repeats */
+struct request {
+    struct rp_message message;
+    struct sim_request_builder builder;
+    /* Interprets an authentic answer. Returns 0 or an error. */
+    int (*read_answer)(struct listener *listener, const struct rp_message *answer);
+    bool is_over;
+    int error;
 };
 
-static void invoke_answer_callback(struct listen_link *link, const struct rp_message *message)
+/* The state of a link is a pointer to the request that is waited for, or NULL. */
+static struct request *awaited_request(const struct listen_link *link)
 {
-    struct pending_request *ask = link->state;
-    listen_answered *answered = ask->answered;
-    ask->answered = NULL;
-    if (answered != NULL) {
-        answered(link->listener, message);
+    return link->state == NULL ? NULL : *(struct request **)link->state;
+}
+
+static void end_request(struct listen_link *link)
+{
+    struct request *request = awaited_request(link);
+    if (request != NULL) {
+        request->is_over = true;
+        link->listener->spec.stop(link->listener->spec.loop);
     }
+    listen_link_close(link);
 }
 
 static void on_connected(struct listen_link *link)
@@ -27,153 +40,186 @@ static void on_connected(struct listen_link *link)
 
 static void on_received(struct listen_link *link, struct rp_chunk chunk)
 {
-    struct conform_listener *listener = link->listener;
-    struct pending_request *ask = link->state;
-    struct rp_message message;
-    if (!listen_link_read_message(link, chunk, &message)) {
+    struct listener *listener = link->listener;
+    struct request *request = awaited_request(link);
+    struct rp_message answer;
+    if (!listen_link_read_message(link, chunk, &answer)) {
         return;
     }
-    bool is_right = rp_message_proof(&message) == NULL ||
-                    rp_auth_is_answer_right(listener->auth, rp_view_make(ask->nonce, RP_NONCE_HEX),
-                                            listen_unix_time_s(listener), &message);
-    invoke_answer_callback(link, is_right ? &message : NULL);
-    listen_link_close(link);
-}
-
-/* Handles a connection that the node closed, or a timeout. */
-static void on_closed_or_timed_out(struct listen_link *link)
-{
-    invoke_answer_callback(link, NULL);
-    listen_link_close(link);
-}
-
-static const struct listen_link_type ASK = {on_connected, on_received, on_closed_or_timed_out,
-                                            on_closed_or_timed_out, NULL};
-
-/* The authentication fields of a request. */
-struct request_signature {
-    char nonce[RP_NONCE_HEX], mac[RP_SHA256_HEX];
-    int64_t timestamp;
-};
-
-static void send_message(struct conform_listener *listener, const struct rp_message *message,
-                         const struct request_signature *proof, listen_answered *answered)
-{
-    struct pending_request *ask = sim_calloc(1, sizeof *ask);
-    ask->answered = answered;
-    memcpy(ask->nonce, proof->nonce, RP_NONCE_HEX);
-    struct listen_link *link = listen_link_dial(listener, &ASK, ask);
-    sim_must_succeed(rp_message_encode(listener->traits, message, &link->output));
-    listen_link_arm_timer(link, ANSWER_PATIENCE_NS);
-}
-
-/* ---- Signed messages ----------------------------------------------------------------------------- */
-
-/* Signs a request. The caller sets the request's kind and content in `tuple`, and this function adds the remaining
- * signed fields. On an error, ends the run and returns false. */
-static bool sign_request(struct conform_listener *listener, struct rp_auth_tuple tuple,
-                         struct request_signature *proof)
-{
-    tuple.nonce = conform_generate_nonce(&listener->spec.random, proof->nonce);
-    tuple.node_id = rp_view_text(CONFORM_NODE_ID);
-    tuple.cluster = listener->spec.cluster;
-    tuple.timestamp = proof->timestamp;
-    int error = rp_auth_sign(listener->auth, &tuple, proof->mac);
-    if (error != 0) {
-        listen_end_run(listener, error);
+    if (request != NULL &&
+        (rp_message_proof(&answer) == NULL ||
+         rp_auth_is_answer_right(listener->signer.auth,
+                                 rp_view_make(request->builder.texts.nonce, RP_NONCE_HEX),
+                                 listen_unix_time_s(listener), &answer))) {
+        request->error = request->read_answer(listener, &answer);
     }
-    return error == 0;
+    end_request(link);
 }
 
-void listen_send_join(struct conform_listener *listener, listen_answered *answered)
+/* Signs the request, and sends it. The listener does not announce second MACs (wire.md 8.7), so it needs none. */
+static struct listen_link *send_request(struct listener *listener, struct request *request)
 {
-    struct rp_message message = {.type = RP_MSG_JOIN_REQUEST};
-    struct rp_join_request *request = &message.as.join_request;
-    struct request_signature proof = {.timestamp = listen_unix_time_s(listener)};
-    request->node_id = request->node_name = rp_view_text(CONFORM_NODE_ID);
-    request->role = rp_view_text("compactor"); /* this role may register files */
-    request->cluster_name = listener->spec.cluster;
-    request->raft_addr = request->api_addr = request->coord_addr = listener->spec.own_address;
-    request->version = rp_view_text("replisim");
-    request->core_count = 1;
-    sign_request(listener, (struct rp_auth_tuple){RP_AUTH_JOIN, .message = &message}, &proof);
-    request->auth_nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
-    request->auth_timestamp = proof.timestamp;
-    request->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
-    send_message(listener, &message, &proof, answered);
+    static const struct listen_link_type ASK = {on_connected, on_received, end_request, end_request,
+                                                NULL};
+    request->builder =
+        (struct sim_request_builder){.choices = &listener->nonce_source,
+                                     .signer = &listener->signer,
+                                     .timestamp_unix_s = listen_unix_time_s(listener)};
+    sim_request_authenticate(&request->builder, SIM_FLAW_NO_SECOND_MAC, &request->message);
+    struct listen_link *link = listen_link_dial(listener, &ASK, NULL);
+    sim_must_succeed(rp_message_encode(listener->traits, &request->message, &link->output));
+    listen_arm(listener, &link->timer, ANSWER_PATIENCE_NS);
+    return link;
 }
 
-void listen_send_heartbeat(struct conform_listener *listener)
+/* Returns the result of `read_answer`, or RP_ERR_TIMEOUT if no authentic answer arrives. */
+static int send_and_wait(struct listener *listener, struct request *request)
 {
-    struct rp_message message = {.type = RP_MSG_HEARTBEAT};
-    struct rp_heartbeat *heartbeat = &message.as.heartbeat;
-    struct request_signature proof = {.timestamp = listen_unix_time_s(listener)};
+    const rp_time_ns began_ns = listen_now(listener);
+    struct request **state = sim_calloc(1, sizeof(struct request *));
+    *state = request;
+    request->error = RP_ERR_TIMEOUT;
+    listener->status.note[0] = '\0';
+    send_request(listener, request)->state = (void *)state;
+    while (!request->is_over) {
+        listener->spec.run(listener->spec.loop);
+    }
+    if (request->error != RP_ERR_TIMEOUT) {
+        listen_record_lag(listener, began_ns);
+    }
+    return request->error;
+}
+
+static int note_error(struct listener *listener, int error, struct rp_view text)
+{
+    conform_copy_printable(text, listener->status.note, sizeof listener->status.note);
+    return error;
+}
+
+/* ---- Membership ---------------------------------------------------------------------------------- */
+
+static int read_join_answer(struct listener *listener, const struct rp_message *answer)
+{
+    if (answer->type == RP_MSG_LEADER_INFO) {
+        struct rp_view leader = answer->as.leader_info.leader_coord_addr;
+        return note_error(listener, leader.length_bytes > 0 ? RP_ERR_NOT_LEADER : RP_ERR_NO_LEADER,
+                          leader);
+    }
+    if (answer->type != RP_MSG_JOIN_RESPONSE) {
+        return RP_ERR_TIMEOUT;
+    }
+    if (!answer->as.join_response.is_success) {
+        return note_error(listener, RP_ERR_AUTH, answer->as.join_response.error);
+    }
+    struct rp_view id = answer->as.join_response.leader_id;
+    listener->peer_id_bytes =
+        id.length_bytes < sizeof listener->peer_id ? id.length_bytes : sizeof listener->peer_id;
+    rp_view_copy(listener->peer_id, rp_view_make(id.bytes, listener->peer_id_bytes));
+    listener->heartbeat_ns = 0;
+    return 0;
+}
+
+int listen_join(struct listener *listener)
+{
+    struct request request = {.message.type = RP_MSG_JOIN_REQUEST, .read_answer = read_join_answer};
+    struct rp_join_request *join = &request.message.as.join_request;
+    join->node_id = join->node_name = rp_view_text(CONFORM_NODE_ID);
+    join->role = rp_view_text("compactor"); /* this role may register files */
+    join->cluster_name = listener->spec.node->cluster;
+    join->raft_addr = join->api_addr = join->coord_addr = listener->spec.own_address;
+    join->version = rp_view_text("replisim");
+    join->core_count = 1;
+    return send_and_wait(listener, &request);
+}
+
+void listen_send_heartbeat(struct listener *listener)
+{
+    struct request request = {.message.type = RP_MSG_HEARTBEAT};
+    struct rp_heartbeat *heartbeat = &request.message.as.heartbeat;
     heartbeat->node_id = rp_view_text(CONFORM_NODE_ID);
     heartbeat->state = rp_view_text("healthy");
-    heartbeat->timestamp.unix_s = proof.timestamp;
-    if (listener->traits->heartbeat_auth == RP_HEARTBEAT_SIGNED) {
-        sign_request(listener, (struct rp_auth_tuple){RP_AUTH_HEARTBEAT, .message = &message},
-                     &proof);
-        heartbeat->auth_nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
-        heartbeat->auth_timestamp = proof.timestamp;
-        heartbeat->auth_hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
-    }
-    send_message(listener, &message, &proof, NULL);
+    heartbeat->timestamp.unix_s = listen_unix_time_s(listener);
+    (void)send_request(listener, &request);
 }
 
 /* ---- Commands ------------------------------------------------------------------------------------ */
 
-static void send_forwarded_command(struct conform_listener *listener, struct rp_view command,
-                                   listen_answered *answered)
+static int read_command_answer(struct listener *listener, const struct rp_message *answer)
 {
-    struct rp_message message = {.type = RP_MSG_FORWARD_APPLY};
-    struct rp_forward_apply *request = &message.as.forward_apply;
-    struct request_signature proof = {.timestamp = listen_unix_time_s(listener)};
-    request->command_json = (struct rp_bytes){command, true};
-    request->node_id = rp_view_text(CONFORM_NODE_ID);
-    request->nonce = rp_view_make(proof.nonce, RP_NONCE_HEX);
-    request->timestamp = proof.timestamp;
-    request->hmac = rp_view_make(proof.mac, RP_SHA256_HEX);
-    if (sign_request(listener, (struct rp_auth_tuple){RP_AUTH_FORWARD, .command = command},
-                     &proof)) {
-        send_message(listener, &message, &proof, answered);
+    if (answer->type != RP_MSG_FORWARD_APPLY_ACK) {
+        return RP_ERR_TIMEOUT;
     }
+    return rp_view_is(answer->as.forward_apply_ack.status, "ok")
+               ? 0
+               : note_error(listener, RP_ERR_AUTH, answer->as.forward_apply_ack.error);
 }
 
-void listen_send_file_command(struct conform_listener *listener, bool is_deletion,
-                              listen_answered *answered)
+static int forward_command(struct listener *listener, struct rp_view command)
 {
-    struct rp_file_record files[CONFORM_LISTEN_MAX];
-    struct rp_batch_operation operations[CONFORM_LISTEN_MAX];
-    struct rp_wall_time now = {.unix_s = listen_unix_time_s(listener)};
-    struct rp_buffer command;
-    size_t count = 0;
-    for (size_t i = 0; i < conform_listen_item_count(); i++) {
-        const struct listen_probe *probe = &listener->probes[i];
-        if (!probe->is_offered || probe->is_judged != is_deletion) {
-            continue;
-        }
-        files[count] = (struct rp_file_record){
-            .path = rp_view_text(probe->path),
-            .sha256 = rp_view_make(probe->sha256, RP_SHA256_HEX),
-            .size_bytes = LISTEN_FILE_SIZE,
-            .database = rp_view_text("replisim_conform"),
-            .measurement = rp_view_text("puller"),
-            .partition_time = now,
-            .origin_node_id = rp_view_text(CONFORM_NODE_ID),
-            .tier = rp_view_text("hot"),
-            .created_at = now,
-        };
-        operations[count] =
-            is_deletion
-                ? (struct rp_batch_operation){.type = RP_CMD_DELETE_FILE,
-                                              .delete_path = files[count].path,
-                                              .delete_reason = rp_view_text("conform")}
-                : (struct rp_batch_operation){.type = RP_CMD_REGISTER_FILE, .file = &files[count]};
-        count += 1;
+    struct request request = {.message.type = RP_MSG_FORWARD_APPLY,
+                              .read_answer = read_command_answer};
+    struct rp_forward_apply *forward = &request.message.as.forward_apply;
+    forward->command_json = (struct rp_bytes){command, true};
+    forward->node_id = rp_view_text(CONFORM_NODE_ID);
+    return send_and_wait(listener, &request);
+}
+
+/* Returns the deletion of a withdrawn file, or the registration of an offered one. */
+static struct rp_batch_operation file_operation(const struct listen_probe *probe,
+                                                struct rp_arena *arena)
+{
+    if (probe->stage == LISTEN_WITHDRAWN) {
+        return (struct rp_batch_operation){.type = RP_CMD_DELETE_FILE,
+                                           .delete_path = rp_view_text(probe->path),
+                                           .delete_reason = rp_view_text("conform")};
     }
+    const struct rp_wall_time now = {.unix_s = listen_unix_time_s(probe->listener)};
+    struct rp_file_record *file = sim_must(rp_arena_allocate(arena, sizeof *file));
+    *file = (struct rp_file_record){
+        .path = rp_view_text(probe->path),
+        .sha256 = rp_view_make(probe->sha256, RP_SHA256_HEX),
+        .size_bytes = (int64_t)probe->test.size_bytes,
+        .database = rp_view_text("replisim_conform"),
+        .measurement = rp_view_text("puller"),
+        .partition_time = now,
+        .origin_node_id = rp_view_text(CONFORM_NODE_ID),
+        .tier = rp_view_text("hot"),
+        .created_at = now,
+    };
+    return (struct rp_batch_operation){.type = RP_CMD_REGISTER_FILE, .file = file};
+}
+
+/* Leaves `command` empty if there is nothing to commit. */
+static void encode_pending_operations(struct listener *listener, struct rp_buffer *command)
+{
+    SIM_ARRAY(struct rp_batch_operation) operations = {0};
+    rp_arena_reset(&listener->arena);
+    for (const struct listen_probe *probe = listener->probes; probe != NULL; probe = probe->next) {
+        if (probe->stage != LISTEN_REGISTERED) {
+            *SIM_APPEND(operations) = file_operation(probe, &listener->arena);
+        }
+    }
+    if (operations.count > 0) {
+        sim_must_succeed(rp_command_encode_batch(command, operations.items, operations.count));
+    }
+    free(operations.items);
+}
+
+int listen_commit(struct listener *listener)
+{
+    struct rp_buffer command;
     rp_buffer_init(&command, sim_libc_alloc(), RP_FRAME_LENGTH_MAX);
-    sim_must_succeed(rp_command_encode_batch(&command, operations, count));
-    send_forwarded_command(listener, rp_buffer_view(&command), answered);
+    encode_pending_operations(listener, &command);
+    int error = command.length_bytes == 0 ? 0 : forward_command(listener, rp_buffer_view(&command));
     rp_buffer_clear(&command);
+    for (struct listen_probe *probe = listener->probes, *next; probe != NULL; probe = next) {
+        next = probe->next;
+        if (probe->stage == LISTEN_WITHDRAWN && error == 0) {
+            listen_probe_free(probe);
+        } else if (probe->stage == LISTEN_OFFERED) {
+            probe->stage = LISTEN_REGISTERED; /* A command that failed may still take effect. */
+            listen_probe_await_node(probe);
+        }
+    }
+    return error;
 }

@@ -1,14 +1,14 @@
 #include <stdlib.h>
 
+#include "protocol/base/error.h"
 #include "protocol/base/list.h"
 #include "sim/live/conform/listen_internal.h"
 
 static void free_link(struct listen_link *link)
 {
-    struct conform_listener *listener = link->listener;
-    const struct rp_clock_port *clock = &listener->spec.clock;
-    clock->disarm(clock->state, &link->timer);
-    if (link->type->clear != NULL) {
+    struct listener *listener = link->listener;
+    listen_disarm(listener, &link->timer);
+    if (link->state != NULL && link->type->clear != NULL) {
         link->type->clear(link->state);
     }
     free(link->state);
@@ -38,8 +38,8 @@ static void on_timer(void *context)
     link->type->timed(link);
 }
 
-static struct listen_link *new_link(struct conform_listener *listener,
-                                    const struct listen_link_type *type, void *state)
+static struct listen_link *new_link(struct listener *listener, const struct listen_link_type *type,
+                                    void *state)
 {
     struct listen_link *link = sim_calloc(1, sizeof *link);
     link->listener = listener;
@@ -52,8 +52,8 @@ static struct listen_link *new_link(struct conform_listener *listener,
     return link;
 }
 
-struct listen_link *listen_link_dial(struct conform_listener *listener,
-                                     const struct listen_link_type *type, void *state)
+struct listen_link *listen_link_dial(struct listener *listener, const struct listen_link_type *type,
+                                     void *state)
 {
     const struct rp_net_port *net = &listener->spec.net;
     struct listen_link *link = new_link(listener, type, state);
@@ -69,21 +69,14 @@ void listen_link_send(struct listen_link *link, struct rp_view bytes)
     struct rp_block *block;
     RP_ASSERT(bytes.length_bytes > 0);
     sim_must_succeed(rp_block_copy(sim_libc_alloc(), bytes, &block));
-    /* Every message fits into the send buffer. */
     (void)net->send(net->state, link->conn, rp_chunk_of(block));
     rp_block_release(block);
-}
-
-void listen_link_arm_timer(struct listen_link *link, rp_time_ns span_ns)
-{
-    const struct rp_clock_port *clock = &link->listener->spec.clock;
-    clock->arm(clock->state, &link->timer, listen_now(link->listener) + span_ns);
 }
 
 bool listen_link_read_message(struct listen_link *link, struct rp_chunk chunk,
                               struct rp_message *message_out)
 {
-    struct conform_listener *listener = link->listener;
+    struct listener *listener = link->listener;
     struct rp_view input = rp_chunk_view(chunk);
     struct rp_frame frame;
     bool is_out_of_memory = false;
@@ -104,7 +97,7 @@ bool listen_link_read_message(struct listen_link *link, struct rp_chunk chunk,
 
 /* ---- Events of the port -------------------------------------------------------------------------- */
 
-static struct listen_link *find_link_by_connection(struct conform_listener *listener, rp_conn conn)
+static struct listen_link *find_link_by_connection(struct listener *listener, rp_conn conn)
 {
     struct listen_link *link = listener->links;
     while (link != NULL && link->conn != conn) {
@@ -115,10 +108,10 @@ static struct listen_link *find_link_by_connection(struct conform_listener *list
 
 static void on_accepted(void *context, rp_conn conn)
 {
-    struct conform_listener *listener = context;
+    struct listener *listener = context;
     struct listen_link *link = new_link(listener, &LISTEN_SERVER, NULL);
     link->conn = conn;
-    listen_link_arm_timer(link, RP_FIRST_FRAME_TIMEOUT_NS);
+    listen_arm(listener, &link->timer, RP_FIRST_FRAME_TIMEOUT_NS);
 }
 
 static void on_connected(void *context, rp_conn conn, int error)
@@ -128,6 +121,7 @@ static void on_connected(void *context, rp_conn conn, int error)
         return;
     }
     if (error != 0) {
+        link->listener->status.is_down |= error == RP_ERR_REFUSED;
         link->type->ended(link);
     } else {
         link->type->connected(link);
@@ -157,7 +151,7 @@ static void on_ended(void *context, rp_conn conn, int error)
     }
 }
 
-void listen_links_init(struct conform_listener *listener)
+void listen_links_init(struct listener *listener)
 {
     listener->events = (struct rp_net_events){listener,    on_accepted, on_connected,
                                               on_received, on_writable, on_ended};

@@ -1,165 +1,207 @@
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "protocol/base/list.h"
 #include "sim/live/conform/listen_internal.h"
 
-#define CHECK_PAUSE_NS (100 * RP_NS_PER_MS)
-#define DOUBT_NS       (2 * RP_NS_PER_S)
+/* The node may wait this long before it requests a missing file, or serves one that it has received. */
+#define PATIENCE_NS (15 * RP_NS_PER_S)
+/* A node that need not do anything more is still watched this long, in case it publishes wrong bytes. */
+#define WATCH_NS RP_NS_PER_S
 
-uint8_t listen_probe_file_byte_at(const struct listen_probe *probe, size_t at)
+#define FAULT_TEXTS(name, expected, observed) {expected, observed},
+static const char *const FAULTS[LISTEN_FAULT_COUNT][2] = {LISTEN_FAULT_TABLE(FAULT_TEXTS)};
+
+const char *listen_fault_expected(enum listen_fault fault)
 {
-    return (uint8_t)((at * 31 + probe->index) % 251);
+    return FAULTS[fault][0];
 }
 
-void listen_probe_arm_timeout(struct listen_probe *probe, rp_time_ns span_ns)
+const char *listen_fault_observed(enum listen_fault fault)
 {
-    const struct rp_clock_port *clock = &probe->listener->spec.clock;
-    if (!probe->is_judged) {
-        clock->arm(clock->state, &probe->timer, listen_now(probe->listener) + span_ns);
-    }
+    return FAULTS[fault][1];
+}
+
+/* ---- Known weaknesses ---------------------------------------------------------------------------- */
+
+bool listen_trusts_full_size_part_files(const struct rp_traits *traits)
+{
+    return traits->presence == RP_PRESENT_SAME_SIZE;
+}
+
+bool listen_keeps_part_file_on_mismatch(const struct rp_traits *traits)
+{
+    return traits->resume != RP_RESUME_NEVER &&
+           traits->mismatch_removes == RP_MISMATCH_REMOVES_FINAL;
+}
+
+static bool cannot_serve_empty_files(const struct rp_traits *traits)
+{
+    return traits->offset_rule == RP_OFFSET_BELOW_SIZE;
+}
+
+static bool is_excused(const struct listen_probe *probe, bool (*is_weak)(const struct rp_traits *))
+{
+    return probe->test.excuses_weaknesses && is_weak(probe->listener->traits);
 }
 
 /* ---- The verdict --------------------------------------------------------------------------------- */
 
-static void report_probe_verdict(struct listen_probe *probe)
+void listen_probe_fail(struct listen_probe *probe, enum listen_fault fault)
 {
-    struct conform_listener *listener = probe->listener;
-    const struct rp_clock_port *clock = &listener->spec.clock;
-    const struct conform_item *item = &probe->item->item;
-    bool is_known = conform_is_known_weakness(item, listener->traits) && probe->is_other;
-    clock->disarm(clock->state, &probe->timer);
-    if (probe->skipped != NULL) {
-        listen_record_verdict(listener, probe->index, CONFORM_SKIPPED, probe->skipped);
-    } else if (probe->fault == NULL) {
-        listen_record_verdict(listener, probe->index, CONFORM_HELD, "");
-    } else if (is_known) {
-        listen_record_verdict(listener, probe->index, CONFORM_WEAK, item->weakness);
+    struct listen_outcome *outcome = &probe->outcome;
+    if (!outcome->is_judged && (outcome->fault == LISTEN_NO_FAULT || fault == LISTEN_WRONG_BYTES)) {
+        outcome->fault = fault;
+    }
+}
+
+static void judge(struct listen_probe *probe, enum listen_fault fault)
+{
+    struct listener *listener = probe->listener;
+    listen_probe_fail(probe, fault);
+    probe->outcome.is_judged = true;
+    listen_disarm(listener, &probe->timer);
+    listener->spec.stop(listener->spec.loop);
+}
+
+/* Returns the fault of a node that lacks the file and does nothing more. */
+static enum listen_fault fault_of_inaction(const struct listen_probe *probe)
+{
+    if (probe->outcome.fault != LISTEN_NO_FAULT) {
+        return LISTEN_NO_FAULT; /* A second fault would not be reported. */
+    }
+    if (probe->may_have_file && probe->test.size_bytes == 0 &&
+        is_excused(probe, cannot_serve_empty_files)) {
+        return LISTEN_NO_FAULT;
+    }
+    if (probe->must_have_file) {
+        return LISTEN_NOT_SERVED;
+    }
+    if (probe->outcome.asked_count == 0) {
+        return LISTEN_NOT_ASKED;
+    }
+    const bool may_give_up = probe->outcome.asked_count >= LISTEN_ATTEMPT_COUNT ||
+                             (probe->staged_bytes_max == probe->test.size_bytes &&
+                              is_excused(probe, listen_trusts_full_size_part_files));
+    return may_give_up ? LISTEN_NO_FAULT : LISTEN_NOT_ASKED_AGAIN;
+}
+
+/* Repeats the verification at growing intervals, until the node has the file or its time is up. */
+static void judge_missing_file(struct listen_probe *probe, rp_time_ns checked_ns)
+{
+    const enum listen_fault fault = fault_of_inaction(probe);
+    const rp_time_ns active_ns = probe->outcome.active_ns;
+    const rp_time_ns idle_ns = listen_now(probe->listener) - active_ns;
+    if (checked_ns >= active_ns + (fault == LISTEN_NO_FAULT ? WATCH_NS : PATIENCE_NS)) {
+        judge(probe, fault);
     } else {
-        listen_record_verdict(listener, probe->index, CONFORM_FAILED, probe->fault);
+        listen_arm(probe->listener, &probe->timer, idle_ns < WATCH_NS ? idle_ns : WATCH_NS);
     }
 }
 
-void listen_probe_fail(struct listen_probe *probe, const char *fault, bool is_other)
+void listen_probe_on_verified(struct listen_probe *probe, const struct listen_fetch *fetch)
 {
-    if (probe->fault == NULL) {
-        probe->fault = fault;
-        probe->is_other = is_other;
-    }
-}
-
-/* ---- Does the node have the file? ---------------------------------------------------------------- */
-
-void listen_probe_on_file_verified(struct listen_probe *probe, enum rp_fetch_class class)
-{
-    probe->is_checking = false;
-    if (probe->is_judged) {
+    const struct rp_fetch_ack *ack = rp_fetch_client_ack(fetch->client);
+    if (probe->outcome.is_judged) {
         return;
     }
-    if (class == RP_FETCH_CLASS_OK) {
-        report_probe_verdict(probe);
-    } else if (class == RP_FETCH_CLASS_CHECKSUM || class == RP_FETCH_CLASS_SIZE_MISMATCH) {
-        probe->fault = "the node keeps wrong bytes, and serves them to others";
-        probe->is_other = false;
-        report_probe_verdict(probe);
-    } else if (!probe->is_answered && probe->fault == NULL) {
-        listen_probe_arm_timeout(probe, LISTEN_PATIENCE_NS); /* the node will ask again */
-    } else if (!probe->is_answered || listen_now(probe->listener) >= probe->until_ns) {
-        listen_probe_fail(probe, "the node does not serve the file, though it was answered rightly",
-                          false);
-        report_probe_verdict(probe);
+    if (fetch->class == RP_FETCH_CLASS_CHECKSUM || fetch->class == RP_FETCH_CLASS_SIZE_MISMATCH) {
+        judge(probe, LISTEN_WRONG_BYTES);
+    } else if (ack != NULL && ack->is_ok && !probe->may_have_file) {
+        judge(probe, LISTEN_ACCEPTED);
+    } else if (probe->outcome.open_count > 0) {
+        return; /* The end of the answer starts another verification. */
+    } else if (fetch->class == RP_FETCH_CLASS_OK) {
+        judge(probe, LISTEN_NO_FAULT);
     } else {
-        listen_probe_arm_timeout(probe,
-                                 CHECK_PAUSE_NS); /* the node may be about to publish the file */
+        judge_missing_file(probe, fetch->began_ns);
     }
 }
 
-/* ---- Requests and timeouts ----------------------------------------------------------------------- */
+/* ---- The node's fetches -------------------------------------------------------------------------- */
 
-/* Fires when the node has been idle for too long, or when it is time to check whether it has the file. */
+void listen_probe_await_node(struct listen_probe *probe)
+{
+    const rp_time_ns span_ns = probe->outcome.asked_count == 0 ? PATIENCE_NS
+                               : probe->may_have_file          ? 10 * RP_NS_PER_MS
+                                                               : 300 * RP_NS_PER_MS;
+    probe->outcome.active_ns = listen_now(probe->listener);
+    listen_arm(probe->listener, &probe->timer, span_ns);
+}
+
+const struct listen_answer *listen_probe_on_fetch(struct listen_probe *probe, int64_t byte_offset)
+{
+    static const struct listen_answer CORRECT;
+    const size_t index = probe->outcome.asked_count++;
+    if (probe->must_have_file) {
+        listen_probe_fail(probe, LISTEN_ASKED_AGAIN);
+    } else if (byte_offset < 0 || (uint64_t)byte_offset > probe->staged_bytes_max) {
+        listen_probe_fail(probe, LISTEN_OFFSET_BEYOND);
+    } else if (byte_offset > 0 && probe->must_restart &&
+               !is_excused(probe, listen_keeps_part_file_on_mismatch)) {
+        listen_probe_fail(probe, LISTEN_OFFSET_KEPT);
+    }
+    probe->must_restart = false;
+    probe->outcome.has_resumed |= index == 1 && byte_offset != 0;
+    probe->outcome.open_count += 1;
+    listen_disarm(probe->listener, &probe->timer);
+    return index < LISTEN_ATTEMPT_COUNT ? &probe->test.answers[index] : &CORRECT;
+}
+
+/* ---- Life cycle ---------------------------------------------------------------------------------- */
+
 static void on_timer(void *context)
 {
-    struct listen_probe *probe = context;
-    bool is_doubted = probe->is_doubted;
-    probe->is_doubted = false;
-    if (!probe->is_answered && !is_doubted) {
-        listen_probe_fail(probe,
-                          probe->asked_count == 0
-                              ? "the node did not ask for the file within 15 s"
-                              : "the node did not ask for the file again within 15 s",
-                          true);
-    }
-    if (!probe->is_checking) {
-        probe->is_checking = true;
-        listen_verify_node_has_file(probe);
-    }
+    listen_verify(context);
 }
 
-void listen_probe_init(struct conform_listener *listener, size_t index)
+struct listen_probe *listen_offer(struct listener *listener, const char *name,
+                                  const struct listen_case *test)
 {
-    struct listen_probe *probe = &listener->probes[index];
-    struct rp_sha256 *hash = NULL;
-    uint8_t bytes[LISTEN_FILE_SIZE];
+    RP_ASSERT(test->size_bytes <= LISTEN_BYTES_MAX);
+    const size_t number = ++listener->offered_count;
+    struct listen_probe *probe = sim_calloc(1, sizeof *probe);
+    uint8_t *bytes = NULL;
     *probe = (struct listen_probe){.listener = listener,
-                                   .index = index,
-                                   .item = listen_item_at(index),
-                                   .timer = {.fire = on_timer, .context = probe}};
-    (void)snprintf(probe->path, sizeof probe->path, "replisim_conform/puller/%s/%s.parquet",
-                   listener->run, probe->item->item.name);
-    for (size_t at = 0; at < sizeof bytes; at++) {
-        bytes[at] = listen_probe_file_byte_at(probe, at);
+                                   .test = *test,
+                                   .timer = {.fire = on_timer, .context = probe},
+                                   .clean_bytes_min = SIZE_MAX};
+    (void)snprintf(probe->path, sizeof probe->path, "replisim_conform/puller/%s/%zu-%s.parquet",
+                   listener->run, number, name);
+    sim_must_succeed(rp_block_new(sim_libc_alloc(), test->size_bytes, &probe->content, &bytes));
+    for (size_t at = 0; at < test->size_bytes; at++) {
+        bytes[at] = (uint8_t)((at * 31 + number) % 251);
     }
-    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &hash));
-    rp_sha256_update(hash, rp_view_make(bytes, sizeof bytes));
-    rp_sha256_hex(hash, probe->sha256);
-    rp_sha256_free(hash);
+    listen_sha256(rp_view_make(bytes, test->size_bytes), probe->sha256);
+    RP_LIST_ADD(listener->probes, probe);
+    return probe;
 }
 
-void listen_probe_mark_registered(struct listen_probe *probe)
+const struct listen_outcome *listen_outcome(const struct listen_probe *probe)
 {
-    probe->is_offered = true;
-    probe->began_ns = listen_now(probe->listener);
-    listen_probe_arm_timeout(probe, LISTEN_PATIENCE_NS);
+    return &probe->outcome;
 }
 
-/* For a check of resumed downloads, verifies the byte offset of the node's second fetch. */
-static void check_resume_offset(struct listen_probe *probe, int64_t byte_offset)
+void listen_withdraw(struct listen_probe *probe)
 {
-    if (byte_offset == 0) {
-        probe->skipped = "the node asks for the whole file again, as it may";
-    } else if (byte_offset < 0 || (uint64_t)byte_offset > probe->half_bytes) {
-        listen_probe_fail(probe, "the node asks for more than the rest of the file", false);
+    for (struct listen_link *link = probe->listener->links, *next; link != NULL; link = next) {
+        next = link->next;
+        if (link->probe == probe) {
+            listen_link_abort(link);
+        }
+    }
+    listen_disarm(probe->listener, &probe->timer);
+    if (probe->stage == LISTEN_OFFERED) {
+        listen_probe_free(probe);
+    } else {
+        probe->stage = LISTEN_WITHDRAWN;
     }
 }
 
-enum listen_answer listen_probe_choose_answer(struct listen_probe *probe, int64_t byte_offset)
+void listen_probe_free(struct listen_probe *probe)
 {
-    const enum listen_answer *answers = probe->item->answers;
-    size_t number = 0;
-    while (number < probe->asked_count && answers[number] != LISTEN_RIGHT) {
-        number += 1;
-    }
-    if (probe->is_answered) {
-        listen_probe_fail(probe, "the node asked again after a right answer", false);
-    }
-    if (probe->item->needs_resume && probe->asked_count == 1) {
-        check_resume_offset(probe, byte_offset);
-    } else if (byte_offset != 0 && number > 0 && answers[number - 1] == LISTEN_BAD_OFFSET) {
-        listen_probe_fail(probe, "the node asks for the refused offset again", true);
-    }
-    probe->asked_count += 1;
-    probe->is_doubted = false;
-    listen_probe_arm_timeout(probe, LISTEN_PATIENCE_NS);
-    return probe->skipped != NULL ? LISTEN_RIGHT : answers[number];
-}
-
-void listen_probe_on_valid_answer(struct listen_probe *probe)
-{
-    probe->is_answered = true;
-    probe->until_ns = listen_now(probe->listener) + LISTEN_PATIENCE_NS;
-    listen_probe_arm_timeout(probe, CHECK_PAUSE_NS);
-}
-
-void listen_probe_on_invalid_answer(struct listen_probe *probe)
-{
-    probe->is_doubted = true;
-    listen_probe_arm_timeout(probe, DOUBT_NS);
+    listen_disarm(probe->listener, &probe->timer);
+    RP_LIST_REMOVE(probe->listener->probes, probe);
+    rp_block_release(probe->content);
+    free(probe);
 }

@@ -46,17 +46,6 @@ void conform_session_free(struct conform_session *session)
     }
 }
 
-/* ---- Signing ----------------------------------------------------------------------------------- */
-
-struct rp_view conform_generate_nonce(const struct rp_random_port *random,
-                                      char nonce_out[RP_NONCE_HEX])
-{
-    uint8_t bytes[RP_NONCE_HEX / 2];
-    random->fill(random->state, RP_RANDOM_NONCE, bytes, sizeof bytes);
-    rp_hex_write(bytes, nonce_out);
-    return rp_view_make(nonce_out, RP_NONCE_HEX);
-}
-
 /* ---- Requests ---------------------------------------------------------------------------------- */
 
 static void encode_request_frame(struct conform_session *session, const struct rp_message *message)

@@ -86,8 +86,6 @@ void session_describe_answer(const struct conform_session *session,
 
 /* ---- Shared with the listener ------------------------------------------------------------------ */
 
-struct rp_view conform_generate_nonce(const struct rp_random_port *random,
-                                      char nonce_out[RP_NONCE_HEX]);
 /* Inserts text at an offset of a buffer that holds one frame, and corrects the frame's length. */
 void conform_frame_insert(struct rp_buffer *frame, size_t offset, const char *text);
 #define CONFORM_FIRST_MEMBER 6 /* the offset after a frame's length, type and opening brace */

@@ -11,8 +11,6 @@
 #include "protocol/wire/hasher.h"
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
-#include "sim/live/conform/listen.h"
-#include "sim/live/conform/sockets/peer.h"
 
 #define ADDRESS_BYTES   (REAL_HOST_BYTES + 16)
 #define VOTER_COUNT_MAX 64
@@ -39,11 +37,9 @@ struct listener_run {
     struct real_clock *clock;
     struct real_net *net;
     struct rp_hasher *hasher;
-    struct conform_listener *listener;
-    void (*on_result)(void *context, size_t index, const struct conform_result *result);
+    struct listener *listener; /* NULL before and after the test */
+    int (*test)(struct listener *listener, void *context);
     void *context;
-    bool is_interrupted, is_over;
-    int error;
 };
 
 /* ---- The majority --------------------------------------------------------------------------------- */
@@ -183,17 +179,14 @@ static void send_leave_notices(const struct listener_run *run)
 
 /* ---- Events --------------------------------------------------------------------------------------- */
 
-static void on_check_result(void *context, size_t index, const struct conform_result *result)
+static void run_events(void *loop)
 {
-    const struct listener_run *run = context;
-    run->on_result(run->context, index, result);
+    (void)uv_run(loop, UV_RUN_DEFAULT);
 }
 
-static void on_done(void *context, int error)
+static void stop_events(void *loop)
 {
-    struct listener_run *run = context;
-    run->error = error;
-    run->is_over = true;
+    uv_stop(loop);
 }
 
 /* Further signals are ignored: every step of the clean-up has a time limit. */
@@ -201,14 +194,13 @@ static void on_signal(uv_signal_t *handle, int number)
 {
     struct listener_run *run = handle->data;
     (void)number;
-    if (!run->is_interrupted && !run->is_over) {
-        run->is_interrupted = true;
+    if (run->listener != NULL && !listen_status(run->listener)->is_cancelled) {
         run->options->on_message("interrupted; leaving the cluster");
-        conform_listener_cancel(run->listener);
+        listen_cancel(run->listener);
     }
 }
 
-/* The only message that the network layer logs is the reason why it cannot listen. */
+/* The network layer logs why it cannot listen, or why a TLS handshake failed. */
 static void on_log(void *state, enum rp_log_level level, struct rp_view text)
 {
     const struct listener_run *run = state;
@@ -248,22 +240,24 @@ static void leave_cluster_and_close_signals(struct listener_run *run)
     }
 }
 
-static int run_listener_until_done(struct listener_run *run, const struct conform_listen_spec *spec)
+static int run_test(struct listener_run *run, const struct listen_spec *spec)
 {
-    run->listener = conform_listener_new(spec);
+    run->listener = listen_new(spec);
     install_signal_handlers(run);
-    real_net_set_event_handlers(run->net, conform_listener_net_events(run->listener));
-    conform_listener_start(run->listener);
-    while (!run->is_over) {
-        (void)uv_run(&run->loop, UV_RUN_ONCE);
-    }
-    int error = run->error;
+    real_net_set_event_handlers(run->net, listen_net_events(run->listener));
+    int error = run->test(run->listener, run->context);
     if (error == RP_ERR_NOT_LEADER) {
         run->options->on_message("--listen needs the node that leads the cluster: name %s instead",
-                                 conform_listener_leader_address(run->listener));
+                                 listen_status(run->listener)->note);
         error = RP_ERR_IO;
     }
-    conform_listener_free(run->listener);
+    if (listen_delete_files(run->listener) != 0) {
+        run->options->on_message("%s did not delete the test files. Its manifest may still list "
+                                 "files below replisim_conform/",
+                                 run->options->peer_name);
+    }
+    listen_free(run->listener);
+    run->listener = NULL;
     leave_cluster_and_close_signals(run);
     return error;
 }
@@ -271,19 +265,15 @@ static int run_listener_until_done(struct listener_run *run, const struct confor
 static int listen_and_check(struct listener_run *run, const struct conform_spec *spec)
 {
     const struct conform_listen_options *options = run->options;
-    struct conform_listen_spec listen_spec = {
+    struct listen_spec listen_spec = {
+        .node = spec,
+        .peer_address = rp_view_text(options->peer_address),
         .net = real_net_port(run->net),
         .clock = real_clock_port(run->clock),
-        .random = real_random_port(),
         .hash = rp_hasher_port(run->hasher),
-        .release = spec->release,
-        .secret = spec->secret,
-        .cluster = spec->cluster,
-        .peer_address = rp_view_text(options->peer_address),
-        .is_quick = spec->is_quick,
-        .context = run,
-        .judged = on_check_result,
-        .done = on_done,
+        .loop = &run->loop,
+        .run = run_events,
+        .stop = stop_events,
     };
     int error = listen_spec.net.listen(listen_spec.net.state);
     if (error == 0) {
@@ -296,7 +286,7 @@ static int listen_and_check(struct listener_run *run, const struct conform_spec 
         (void)snprintf(address, sizeof address, "%.*s:%u", (int)(strrchr(given, ':') - given),
                        given, real_net_listen_port(run->net));
         listen_spec.own_address = rp_view_text(address);
-        error = run_listener_until_done(run, &listen_spec);
+        error = run_test(run, &listen_spec);
     }
     return error;
 }
@@ -328,11 +318,9 @@ static int run_loop(struct listener_run *run, const struct conform_spec *spec)
 
 int conform_listen_on_socket(const struct conform_spec *spec,
                              const struct conform_listen_options *options,
-                             void (*on_result)(void *context, size_t index,
-                                               const struct conform_result *result),
-                             void *context)
+                             int (*test)(struct listener *listener, void *context), void *context)
 {
-    struct listener_run run = {.options = options, .on_result = on_result, .context = context};
+    struct listener_run run = {.options = options, .test = test, .context = context};
     int error = add_members(&run, spec, options);
     if (error == 0) {
         error = run_loop(&run, spec);

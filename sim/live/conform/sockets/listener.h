@@ -5,6 +5,7 @@
 #ifndef REPLISIM_SIM_LIVE_CONFORM_SOCKETS_LISTENER_H
 #define REPLISIM_SIM_LIVE_CONFORM_SOCKETS_LISTENER_H
 
+#include "sim/live/conform/listen.h"
 #include "sim/live/conform/sockets/peer.h"
 
 struct conform_listen_options {
@@ -18,12 +19,14 @@ struct conform_listen_options {
     bool (*on_message)(const char *format, ...) __attribute__((format(printf, 1, 2)));
 };
 
-/* Errors: RP_ERR_NOMEM; RP_ERR_IO (after printing an error: it cannot listen, must not join, or the node is not the
- * leader); RP_ERR_NO_LEADER; RP_ERR_CANCELLED (by a signal). The release must accept forwarded commands. */
+/* Listens, checks that a join is safe, and calls `test`, which joins. Then deletes the test files and leaves the
+ * cluster. A signal cancels the listener. The release must accept forwarded commands.
+ *
+ * Errors: those of `test`; RP_ERR_NOMEM; RP_ERR_IO (after printing an error: it cannot listen, must not join, or the
+ * node is not the leader). */
 RP_MUST_USE int conform_listen_on_socket(const struct conform_spec *spec,
                                          const struct conform_listen_options *options,
-                                         void (*on_result)(void *context, size_t index,
-                                                           const struct conform_result *result),
+                                         int (*test)(struct listener *listener, void *context),
                                          void *context);
 
 #endif
