@@ -10,6 +10,8 @@
 #include "protocol/base/panic.h"
 #include "protocol/uv/ports/log.h"
 
+#define HOST_RULES (X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT)
+
 struct real_tls_context {
     const struct rp_alloc *alloc;
     SSL_CTX *server, *client; /* owned */
@@ -168,6 +170,13 @@ void real_tls_check_cert_dates(const struct real_tls_files *files, const struct 
     warn_of_invalid_cert_dates("tls_ca_file", files->ca_file, log);
 }
 
+bool real_tls_context_is_for(const struct real_tls_context *context, const char *host)
+{
+    X509 *cert = SSL_CTX_get0_certificate(context->server);
+    return cert != NULL && (X509_check_ip_asc(cert, host, 0) == 1 ||
+                            X509_check_host(cert, host, 0, HOST_RULES, NULL) == 1);
+}
+
 void real_tls_context_free(struct real_tls_context *context)
 {
     if (context != NULL) {
@@ -192,8 +201,7 @@ static bool set_expected_peer_host(SSL *ssl, const char *host)
     memcpy(name, host, length);
     name[length] = 0;
     X509_VERIFY_PARAM *rules = SSL_get0_param(ssl);
-    X509_VERIFY_PARAM_set_hostflags(rules, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS |
-                                               X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
+    X509_VERIFY_PARAM_set_hostflags(rules, HOST_RULES);
     if (X509_VERIFY_PARAM_set1_ip_asc(rules, name) == 1) {
         return true;
     }

@@ -26,6 +26,8 @@ RP_MUST_USE int real_tls_context_reload(struct real_tls_context *context,
                                         const struct real_tls_files *files, char note_out[160]);
 /* Logs a warning for each certificate in the files that has expired or is not valid yet. */
 void real_tls_check_cert_dates(const struct real_tls_files *files, const struct rp_log_port *log);
+/* Returns true if the context has a certificate of its own, and that is for `host`. */
+bool real_tls_context_is_for(const struct real_tls_context *context, const char *host);
 void real_tls_context_free(struct real_tls_context *context); /* open connections stay valid */
 
 /* `host` is the dialled host, or NULL for an inbound connection. Errors: RP_ERR_NOMEM. */

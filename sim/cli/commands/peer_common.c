@@ -109,6 +109,13 @@ static bool resolve_permitted_address(const char *option, const char *address,
 
 /* ---- The first connections --------------------------------------------------------------------- */
 
+static const char *client_certificate_advice(void)
+{
+    return cli_peer.tls_files.cert_file == NULL
+               ? "if the node requires a client certificate, give --tls-cert and --tls-key"
+               : "the certificate of --tls-cert must be valid, and signed by the node's CA";
+}
+
 static void explain_tls_failure(void)
 {
     if (!conform_peer_speaks_tls(&cli_peer.peer)) {
@@ -117,24 +124,22 @@ static void explain_tls_failure(void)
                    cli_peer.address);
         return;
     }
-    /* A node refuses our certificate with an alert. In TLS 1.3 the alert arrives after the handshake. */
     const char *reason = cli_peer.peer.tls_failure;
-    const char *advice =
-        strstr(reason, "mismatch") != NULL
-            ? "use a host that the node's certificate lists as a subject alternative name"
-        : strstr(reason, "alert") == NULL
-            ? "the node's certificate must be valid, and signed by the CA of --tls-ca"
-        : cli_peer.tls_files.cert_file == NULL
-            ? "the node requires a client certificate: give --tls-cert and --tls-key"
-            : "the certificate of --tls-cert must be valid, and signed by the node's CA";
-    cli_refuse("%s: TLS failed (%s); %s", cli_peer.address, reason, advice);
+    cli_refuse("%s: TLS failed (%s); %s", cli_peer.address, reason,
+               strstr(reason, "mismatch") != NULL
+                   ? "use a host that the node's certificate lists as a subject alternative name"
+               : strstr(reason, "alert") != NULL
+                   ? client_certificate_advice()
+                   : "the node's certificate must be valid, and signed by the CA of --tls-ca");
 }
 
 static void explain_silence(void)
 {
-    if (cli_peer.peer.tls_failure[0] != '\0') {
-        explain_tls_failure();
-    } else if (cli_peer.peer.tls == NULL && conform_peer_speaks_tls(&cli_peer.peer)) {
+    if (cli_peer.peer.tls != NULL) {
+        /* In TLS 1.3 a server refuses a client after the client's handshake is complete, and its alert may be lost. */
+        cli_refuse("%s accepts TLS, but answers no request; %s", cli_peer.address,
+                   client_certificate_advice());
+    } else if (conform_peer_speaks_tls(&cli_peer.peer)) {
         cli_refuse("%s wants TLS: give --tls-ca, and --tls-cert and --tls-key if it requires a "
                    "client certificate",
                    cli_peer.address);
@@ -181,6 +186,12 @@ int cli_peer_open(void)
         (cli_peer.listen != NULL &&
          !resolve_permitted_address("--listen ", cli_peer.listen, &own)) ||
         !resolve_permitted_address("", cli_peer.address, &cli_peer.peer)) {
+        return CLI_EXIT_WRONG;
+    }
+    if (tls != NULL && cli_peer.listen != NULL && !real_tls_context_is_for(tls, own.host)) {
+        cli_refuse("--tls-cert %s is not valid for %s, where the node will dial --listen; it needs "
+                   "that subject alternative name",
+                   cli_peer.tls_files.cert_file, own.host);
         return CLI_EXIT_WRONG;
     }
     cli_peer.peer.tls = tls;
