@@ -2,9 +2,11 @@
 
 #include <inttypes.h>
 
+#include "protocol/base/error.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/views/view.h"
+#include "sim/live/fuzz/puller.h"
 #include "sim/live/fuzz/server.h"
 
 /* The version of the format of a finding's file. */
@@ -156,9 +158,21 @@ static int print_summary(const struct cli_fuzz_peer_options *options,
     return code;
 }
 
+static int fuzz_puller(struct live_fuzz_run *run)
+{
+    const int error = live_fuzz_puller(run, &cli_peer.spec, &cli_peer.listen_options);
+    if (run->error.length_bytes > 0) {
+        return error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
+    }
+    return error == 0 ? CLI_EXIT_PASS : cli_peer_exit_code(error);
+}
+
 /* Returns the exit code that the run would have without findings. */
 static int fuzz_tested_side(const struct cli_fuzz_peer_options *options, struct live_fuzz_run *run)
 {
+    if (cli_peer.listen != NULL) {
+        return fuzz_puller(run);
+    }
     int error = live_fuzz_server(&cli_peer.spec, options->unregistered, run);
     return error == 0 ? CLI_EXIT_PASS : error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
 }
