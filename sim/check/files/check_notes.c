@@ -42,9 +42,9 @@ static bool needs_flush_note(const struct check_pod *pod, const struct sim_versi
 static void check_flush_noted(struct check_pod *pod, const struct sim_version *version)
 {
     char bytes[RP_FLUSH_NOTE_NAME_BYTES];
-    struct rp_view name = rp_view_make(bytes, sizeof bytes);
     rp_flush_note_name(&(struct rp_flush_note){.path = version->path, .sha256 = version->sha256},
                        bytes);
+    struct rp_view name = rp_view_make(bytes, sizeof bytes);
     if (check_stored(pod, name) != NULL) {
         struct flush_note *note =
             check_record(pod->checks->state[CHECK_NOTES], pod->checks->alloc, name, sizeof *note);
