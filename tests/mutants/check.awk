@@ -64,6 +64,7 @@ is_code { next }
     by++
     delete promised[$4 " " id]
 }
+/^found by: fuzz (server|puller)( [a-z0-9.-]+)?$/ { by++ }
 /^found by: (conform|listen|scenario|sanitized|sweep) ./ {
     by++
     for (at = 4; at <= NF; at++) {

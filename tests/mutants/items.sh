@@ -1,5 +1,5 @@
-# Shared code of conform.sh and listen.sh, which source it with their arguments HONEST PLANTED [ITEM...]: the build that
-# checks, the build that runs the node, and the items that must fail.
+# Shared code of conform.sh, listen.sh and fuzz.sh, which source it with their arguments HONEST PLANTED [ITEM...]: the
+# build that checks, the build that runs the node, and the items that must fail.
 # shellcheck shell=sh disable=SC2034 # variables that go out
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

@@ -84,6 +84,16 @@ static json_t *command_line(const struct cli_fuzz_peer_options *options, const c
     return line;
 }
 
+/* Fails before a long run rather than after it. Returns false after printing an error. */
+static bool make_output_folder(const char *folder)
+{
+    struct sim_builder error = {0};
+    size_t existing_bytes = 0;
+    return cli_folder_check(folder != NULL ? folder : ".") &&
+           (folder == NULL || atomic_folder_make(folder, &existing_bytes, &error) ||
+            cli_refuse_with(&error));
+}
+
 static bool write_finding(const char *path, json_t *finding)
 {
     struct atomic_file output;
@@ -207,7 +217,7 @@ static int fuzz_and_report(const struct cli_fuzz_peer_options *options, const js
 int cli_fuzz_peer(const struct cli_fuzz_peer_options *options)
 {
     json_t *finding = options->replay != NULL ? read_finding(options->replay) : NULL;
-    if (options->replay != NULL && finding == NULL) {
+    if (options->replay != NULL ? finding == NULL : !make_output_folder(options->out)) {
         return CLI_EXIT_WRONG;
     }
     int code = cli_peer_open();

@@ -6,15 +6,14 @@
 #include "sim/base/json_value.h"
 #include "sim/live/fuzz/server_internal.h"
 
-#define FILE_BYTES_MAX (INT64_C(64) << 20)
 /* The fuzzer's nonces take at most this many places in the peer's memory, a tenth of the default (wire.md 8.5). */
 #define NONCE_BUDGET (RP_NONCE_COUNT_MAX / 10)
 
-#define PROMPT_NS        (500 * RP_NS_PER_MS)
-#define CONTROL_ATTEMPTS 6  /* a silent peer thus gets 30 s */
-#define RESTART_ATTEMPTS 30 /* a supervisor thus gets 3 s to restart the peer */
-#define ATTEMPT_PAUSE_NS (100 * RP_NS_PER_MS)
-#define REPEAT_COUNT     8
+#define CONTROL_ATTEMPTS  6  /* a silent peer thus gets 30 s */
+#define RESTART_ATTEMPTS  30 /* a supervisor thus gets 3 s to restart the peer */
+#define ATTEMPT_PAUSE_NS  (100 * RP_NS_PER_MS)
+#define CLOCK_INTERVAL_NS (60 * RP_NS_PER_S)
+#define REPEAT_COUNT      8
 /* A wrong answer that no repetition confirms is a finding when it has been seen this often. */
 #define SIGHTINGS_MAX     3
 #define REDUCTION_TIME_NS (20 * RP_NS_PER_S)
@@ -31,8 +30,9 @@ struct search {
     bool is_peer_lost;
     int error;
 
-    struct fuzz_outcome outcome; /* what is being confirmed and reduced */
-    bool is_outage;              /* `outcome` is that of the control */
+    struct fuzz_outcome outcome;         /* what is being confirmed and reduced */
+    bool is_outage;                      /* `outcome` is that of the control */
+    struct fuzz_outcome control_failure; /* an outage that has cut this work short */
     rp_time_ns reduce_until_ns;
 };
 
@@ -84,12 +84,25 @@ static struct fuzz_outcome try_control(struct search *search)
     for (int attempt = 1; attempt < CONTROL_ATTEMPTS && outcome.is_wrong &&
                           outcome.kind != LIVE_FUZZ_DIED && !search->run->is_interrupted();
          attempt++) {
-        const rp_time_ns waited_ns = outcome.wait_ns + ATTEMPT_PAUSE_NS;
-        search->port->pause(search->port->state, ATTEMPT_PAUSE_NS);
+        /* The first pauses are short, so that a quick restart does not hide a crash. */
+        const rp_time_ns pause_ns = (RP_NS_PER_MS / 2) << (2 * attempt);
+        const rp_time_ns waited_ns = outcome.wait_ns + pause_ns;
+        search->port->pause(search->port->state, pause_ns);
         outcome = try_steps(search, search->control);
         outcome.wait_ns += waited_ns;
     }
     return outcome;
+}
+
+/* Sends the control now and after a pause, since a crash may take a moment. */
+static struct fuzz_outcome try_control_twice(struct search *search)
+{
+    const struct fuzz_outcome control = try_control(search);
+    if (control.is_wrong) {
+        return control;
+    }
+    search->port->pause(search->port->state, ATTEMPT_PAUSE_NS);
+    return try_control(search);
 }
 
 static bool await_restart(struct search *search)
@@ -112,27 +125,29 @@ static bool await_restart(struct search *search)
  * exceeded a time limit of the peer. */
 static bool may_be_overload(const struct fuzz_outcome *outcome, const struct fuzz_outcome *control)
 {
-    return outcome->kind == LIVE_FUZZ_HANG ? control->wait_ns > PROMPT_NS
+    return outcome->kind == LIVE_FUZZ_HANG ? control->wait_ns > FUZZ_PROMPT_NS
                                            : outcome->wait_ns > SESSION_PATIENCE_NS;
 }
 
 /* Tries the steps and the control. Returns true, and updates `search->outcome`, if they go wrong in the same way. */
 static bool fails_again(struct search *search, const json_t *steps)
 {
-    if (search->is_peer_lost || search->run->is_interrupted()) {
+    if (search->is_peer_lost || search->control_failure.is_wrong || search->run->is_interrupted()) {
         return false;
     }
     const struct fuzz_outcome outcome = try_steps(search, steps);
-    if (search->is_outage) {
-        search->port->pause(search->port->state, ATTEMPT_PAUSE_NS); /* a crash takes a moment */
-    }
-    const struct fuzz_outcome control = try_control(search);
+    const struct fuzz_outcome control =
+        search->is_outage ? try_control_twice(search) : try_control(search);
     if (search->run->is_interrupted()) {
         return false; /* a signal cuts a wait short */
     }
-    if (control.is_wrong) {
+    if (control.is_wrong && search->is_outage) {
         (void)await_restart(search);
-        return search->is_outage && control.kind == search->outcome.kind;
+        return control.kind == search->outcome.kind;
+    }
+    if (control.is_wrong) {
+        search->control_failure = control;
+        return false;
     }
     const bool is_same = !search->is_outage && outcome.is_wrong &&
                          !may_be_overload(&outcome, &control) &&
@@ -214,6 +229,7 @@ static void investigate_outage(struct search *search, json_t *steps, struct fuzz
     json_array_extend(suspects, steps);
     search->outcome = control;
     search->is_outage = true;
+    search->control_failure.is_wrong = false;
     (void)snprintf(search->outcome.expected, FUZZ_PHRASE_BYTES,
                    "the peer still answers a valid fetch");
     if (control.kind == LIVE_FUZZ_HANG && control.wait_ns >= SESSION_PATIENCE_NS) {
@@ -222,15 +238,6 @@ static void investigate_outage(struct search *search, json_t *steps, struct fuzz
     report(search, suspects,
            search->run->replay != NULL || (await_restart(search) && fails_again(search, suspects)));
     json_decref(suspects);
-}
-
-static void check_health(struct search *search, json_t *steps)
-{
-    search->port->pause(search->port->state, ATTEMPT_PAUSE_NS);
-    const struct fuzz_outcome control = try_control(search);
-    if (control.is_wrong) {
-        investigate_outage(search, steps, control);
-    }
 }
 
 /* Silence must recur twice in a row. Any other outcome must recur once, since it may depend on how bytes are split. */
@@ -266,130 +273,17 @@ static void investigate(struct search *search, json_t *steps, struct fuzz_outcom
         return;
     }
     const bool is_certain = outcome.kind != LIVE_FUZZ_HANG && !may_be_overload(&outcome, &control);
+    (void)fuzz_peer_read_clock(&search->peer); /* it may have been set */
     const bool is_reproduced = confirm(search, steps);
     if (is_reproduced ||
         (is_certain && (outcome.kind == LIVE_FUZZ_BYTES || sightings + 1 == SIGHTINGS_MAX))) {
         report(search, steps, is_reproduced);
-    } else {
+    } else if (!search->control_failure.is_wrong) {
         search->run->unconfirmed_count += search->run->is_interrupted() ? 0 : 1;
         (void)count_sighting(search, is_certain ? 1 : 0);
     }
-    /* The peer was lost while the case was repeated. */
-    if (search->is_peer_lost) {
-        search->is_peer_lost = false;
-        check_health(search, steps);
-    }
-}
-
-/* ---- Getting to know the peer ------------------------------------------------------------------ */
-
-/* Learns the peer's node id and clock from a heartbeat. Its sender is not a member, so it changes nothing. */
-static void learn_identity(struct search *search)
-{
-    struct conform_session *session = search->peer.session;
-    const struct rp_heartbeat_ack *ack = &session->answer.as.heartbeat_ack;
-    const int64_t before_s = search->port->wall_unix_s(search->port->state);
-    session_build_heartbeat(session, 0, false);
-    session_send_and_read_answer(session);
-    const int64_t after_s = search->port->wall_unix_s(search->port->state);
-    if (session->heard != HEARD_MESSAGE || session->answer.type != RP_MSG_HEARTBEAT_ACK ||
-        ack->node_id.length_bytes == 0 || ack->node_id.length_bytes >= sizeof session->peer_id) {
-        stop_with_error(
-            search, RP_ERR_INVALID,
-            "the node does not answer a heartbeat with its id; run `replisim conform` first");
-        return;
-    }
-    rp_view_copy(session->peer_id, ack->node_id);
-    const int64_t peer_s = ack->timestamp.unix_s;
-    const int64_t offset_s = peer_s < before_s  ? peer_s - before_s
-                             : peer_s > after_s ? peer_s - after_s
-                                                : 0;
-    search->peer.clock_offset_s = llabs(offset_s) <= RP_MAC_TOLERANCE_S ? offset_s : 0;
-}
-
-static bool has_hash(struct rp_view bytes, const char *sha256)
-{
-    struct rp_sha256 *hash = NULL;
-    char hex[RP_SHA256_HEX];
-    sim_must_succeed(rp_sha256_new(sim_libc_alloc(), &hash));
-    rp_sha256_update(hash, bytes);
-    rp_sha256_hex(hash, hex);
-    rp_sha256_free(hash);
-    return memcmp(hex, sha256, RP_SHA256_HEX) == 0;
-}
-
-/* Reads the body of the file that the peer has just announced. Later bodies are compared with it. */
-static void learn_file(struct search *search, const struct rp_fetch_file_ack *ack)
-{
-    struct fuzz_peer *peer = &search->peer;
-    const struct conform_file *given = &peer->spec->file;
-    const size_t size_bytes = (size_t)ack->size_bytes;
-    if (ack->size_bytes > FILE_BYTES_MAX) {
-        stop_with_error(search, RP_ERR_INVALID, "--file: name a file of at most 64 MiB");
-        return;
-    }
-    /* The ack borrows from the buffer that receives the body. */
-    if (ack->sha256.length_bytes == RP_SHA256_HEX) {
-        rp_view_copy(peer->sha256, ack->sha256);
-    }
-    enum conform_received received = CONFORM_RECEIVED;
-    sim_builder_append(&peer->content, peer->session->rest);
-    while (ack->size_bytes > 0 && peer->content.length_bytes < size_bytes &&
-           received == CONFORM_RECEIVED) {
-        received =
-            session_receive(peer->session, now_ns(search) + CONTROL_ATTEMPTS * SESSION_PATIENCE_NS);
-        sim_builder_append(&peer->content, peer->session->rest);
-    }
-    const struct rp_view body = rp_view_make(peer->content.bytes, size_bytes);
-    if (peer->content.length_bytes < size_bytes || !has_hash(body, peer->sha256) ||
-        (given->sha256 != NULL && !has_hash(body, given->sha256)) ||
-        (given->size_bytes >= 0 && given->size_bytes != ack->size_bytes)) {
-        live_fuzz_add_finding(
-            search->run,
-            &(struct live_fuzz_finding){
-                LIVE_FUZZ_BYTES,
-                "a body with the size and hash that the ack, --size and --sha256 state",
-                "another body", search->control, true});
-        search->is_peer_lost = true;
-        return;
-    }
-    sim_builder_truncate(&peer->content, size_bytes);
-    peer->file = (struct rp_file_entry){.reference_count = 1,
-                                        .path = rp_view_text(given->path),
-                                        .sha256 = rp_view_make(peer->sha256, RP_SHA256_HEX),
-                                        .size_bytes = ack->size_bytes};
-}
-
-/* Makes sure that the peer accepts a valid fetch. Arc without a secret does not, and would accept any join. */
-static void send_first_fetch(struct search *search)
-{
-    struct conform_session *session = search->peer.session;
-    const struct rp_fetch_file_ack *ack = &session->answer.as.fetch_file_ack;
-    const char *path = search->peer.spec->file.path;
-    char answer[CONFORM_NOTE_BYTES];
-    session_build_fetch(session, (struct session_fetch_options){.path = path});
-    session_send_and_read_answer(session);
-    const bool is_ack =
-        session->heard == HEARD_MESSAGE && session->answer.type == RP_MSG_FETCH_FILE_ACK;
-    if (is_ack && path != NULL && rp_view_is(ack->status, "ok")) {
-        learn_file(search, ack);
-    } else if (!is_ack || path != NULL || !rp_view_is(session_refusal_code(ack), "manifest")) {
-        session_describe_answer(session, answer);
-        stop_with_error(search, RP_ERR_INVALID, "a valid fetch failed: ");
-        sim_builder_format(&search->run->error, "%s; run `replisim conform` first", answer);
-    }
-}
-
-/* behaviour.md 5.1: in some releases a fetch of a stored file ends a process that does not know a leader yet. */
-static void explain_known_crash(struct search *search)
-{
-    search->port->pause(search->port->state, ATTEMPT_PAUSE_NS);
-    if (search->peer.session->traits->serve_context != RP_SERVE_CONTEXT_FROM_START &&
-        search->peer.spec->file.path != NULL && !session_dial(search->peer.session)) {
-        sim_builder_truncate(&search->run->error, 0);
-        stop_with_error(search, RP_ERR_IO,
-                        "the node died of a known defect of its release: a fetch before it knows a "
-                        "leader. Restart it, and wait until it has joined its cluster");
+    if (search->control_failure.is_wrong) {
+        investigate_outage(search, steps, search->control_failure);
     }
 }
 
@@ -418,6 +312,9 @@ static void try_cases(struct search *search)
         json_t *steps = run->replay != NULL ? json_deep_copy(run->replay)
                                             : fuzz_generate(&search->peer, &choices);
         run->case_count++;
+        if (now_ns(search) - search->peer.clock_read_ns > CLOCK_INTERVAL_NS) {
+            (void)fuzz_peer_read_clock(&search->peer);
+        }
         const struct fuzz_outcome outcome = try_steps(search, steps);
         if (outcome.is_wrong) {
             investigate(search, steps, outcome);
@@ -427,7 +324,10 @@ static void try_cases(struct search *search)
     }
     /* The last case may have killed the peer. */
     if (!search->is_peer_lost && json_array_size(run->findings) == 0) {
-        check_health(search, NULL);
+        const struct fuzz_outcome control = try_control_twice(search);
+        if (control.is_wrong) {
+            investigate_outage(search, NULL, control);
+        }
     }
 }
 
@@ -440,17 +340,13 @@ int live_fuzz_server(const struct conform_spec *spec, const char *unregistered,
                  .unregistered = unregistered != NULL ? unregistered : SIM_NO_FILE},
         .port = spec->port,
         .run = run,
-        .control = json_pack("[s]", "request FetchFile"),
+        .control = json_pack("[s]", "fetch"),
         .previous = json_array(),
         .sightings = json_object(),
     };
-    learn_identity(&search);
-    if (search.error == 0) {
-        send_first_fetch(&search);
-    }
-    if (search.error != 0) {
-        explain_known_crash(&search);
-    } else if (run->replay != NULL) {
+    search.error = fuzz_peer_learn(&search.peer, search.control, run);
+    search.is_peer_lost = search.error != 0 || json_array_size(run->findings) > 0;
+    if (!search.is_peer_lost && run->replay != NULL) {
         check_steps_to_replay(&search);
     }
     if (spec->file.path == NULL) {

@@ -1,5 +1,6 @@
 /* Fuzzes the server side of a running node, as a client that knows the secret and is not a member.
  *
+  *     server_peer.c       learns the node's id, its clock and one of its files
  *     server_generate.c   draws a case: a list of steps
  *     server_steps.c      turns the steps into bytes, with new nonces, timestamps and MACs
  *     server_model.c      predicts the answers to these bytes with the code of our own node

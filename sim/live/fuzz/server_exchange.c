@@ -132,13 +132,15 @@ static bool check_fields(struct exchange *exchange, const struct fuzz_prediction
 static bool check_body(struct exchange *exchange, struct rp_view body, bool may_be_reset)
 {
     struct rp_view *received = &exchange->session->rest;
+    const rp_time_ns until_ns = now_ns(exchange) + FUZZ_BODY_PATIENCE_NS;
     while (body.length_bytes > 0) {
         const enum conform_received result =
             received->length_bytes > 0
                 ? CONFORM_RECEIVED
                 : session_receive(exchange->session, now_ns(exchange) + SESSION_PATIENCE_NS);
-        if (result == CONFORM_SILENT) {
-            return fail(exchange, LIVE_FUZZ_HANG, "that answer, and a body that stalls for 5 s");
+        if (result == CONFORM_SILENT || now_ns(exchange) > until_ns) {
+            return fail(exchange, LIVE_FUZZ_HANG,
+                        "that answer, and a body that stalls for 5 s or takes 60 s");
         }
         if (result == CONFORM_ENDED) {
             return may_be_reset ||

@@ -8,6 +8,56 @@
 /* A peer forgets a nonce when its timestamp is too old (wire.md 8.5). With this age that takes 30 s. */
 #define USUAL_AGE_S (RP_MAC_TOLERANCE_S - 30)
 
+/* The texts in these tables are parts of steps, in which %XX is a byte. */
+/* clang-format off */
+static const char *const PATH_PIECES[] = {"/", "//", "/./", "/../", "/x/../", "\\", "\\..\\", "..",
+    ".", "%00", "%0A", " ", ":", "*", "?", "~", "%252e%252e/", "%252f", "%C0%AF", "%FF", "%C3%A9",
+    "%F0%9F%98%80", "%E2%80%A8", "\"", "<", "%25n"};
+/* The files of `replisim node` lie in the folder `files`, next to `raft`. */
+static const char *const PATHS[] = {"$UNREGISTERED", "$UNREGISTERED", "../files/$FILE",
+    "../raft/metadata1", "x/../../files/$FILE", "..%5Cfiles%5C$FILE", "s3://$FILE", "$FILE/..",
+    "$FILE/x", "$FILE ", "/", "a..b/c"};
+static const int PATH_LENGTHS[] = {249, 250, 251, 255, 256, 1019, 1020, 1024, 4095, 4096, 4097,
+    70000};
+static const char *const PATH_FILLERS[] = {"a", "/abcdefg", "/..", "%C3%A9"};
+
+static const char *const SENDERS[] = {"$PEER", "$PEER", FUZZ_NODE_ID ":a", FUZZ_NODE_ID "%00a",
+    FUZZ_NODE_ID "%C3%A9%F0%9F%98%80", FUZZ_NODE_ID "\"\\%0A%09<", FUZZ_NODE_ID "%EF%BF%BD"};
+/* A request can only get older in transit. So -300 and 301 test the bounds of wire.md 8.2 exactly, and the other two
+ * bounds need a margin. */
+static const int64_t AGES[] = {0, 150, -150, 290, -300, 301, -310, 590, -590, 86400, -86400,
+    INT64_C(1) << 32, -(INT64_C(1) << 32), INT64_C(1) << 55, INT64_MAX};
+static const char *const SIGNINGS[] = {"with another secret", "with an empty secret",
+    "for another cluster", "for another node", "without the second MAC", "nothing", "phase3",
+    "arc"};
+static const char *const SIGNED_KEYS[] = {"hmac", "hmac", "bound_hmac", "bound_hmac", "nonce",
+    "node_id"};
+static const char *const TAMPERINGS[] = {"path $FILE", "path $UNREGISTERED", "path ../$FILE",
+    "byte_offset 0", "byte_offset 1", "timestamp 0", "node_id $PEER", "hmac ", "bound_hmac ",
+    "nonce "};
+
+static const char *const VALID_JSON[] = {"null", "null", "true", "false", "0", "-0", "1", "-1",
+    "1.0", "1e2", "0.5E-3", "1e999", "4294967296", "9223372036854775807", "9223372036854775808",
+    "-9223372036854775808", "-9223372036854775809", "18446744073709551616", "\"\"", "\"1\"",
+    "\"$FILE\"", "\"\\u0000\"", "\"\\ud83d\\ude00\"", "\"\\ud800\"", "\"\\udc00x\"",
+    "\"\\\"\\\\\\/\\b\\f\\n\\r\\t\"", "\"%FF%C0%80\"", "\"%7F%E2%82\"", "\"}]\\\\\"", "\"e30=\"",
+    "\"e30\"", "\"e3\\n0=\"", "\"-_8=\"", "\"2026-01-02T03:04:05.5+01:00\"",
+    "\"2026-02-30T00:00:00Z\""};
+static const char *const INVALID_JSON[] = {"", "01", "+1", "1.", ".5", "1e", "-", "0x10", "NaN",
+    "nul", "True", "'a'", "\"\\x\"", "\"\\u12\"", "\"%0A\"", "\"%00\"", "\"", "[1,]", "{\"a\"}",
+    "{\"a\":1,}", "{1:2}", "[}", "/**/1"};
+static const char *const JSON_TOKENS[] = {" ", "%09%0D%0A", "%0B", "%00", "%EF%BB%BF", ",", ":",
+    "\"", "\\", "{", "}", "[", "{}", "x", "0", "-", ""};
+static const int JSON_ENDS[] = {0, 1, -1, -2};
+
+static const int DEPTHS[] = {65, 1025, RP_JSON_DEPTH_MAX, RP_JSON_DEPTH_MAX + 1, 100000};
+static const int PADDED_LENGTHS[] = {4096, 16384, 65532, 65536, RP_FRAME_LENGTH_MAX,
+    RP_FRAME_LENGTH_MAX + 1};
+static const int64_t STATED_LENGTHS[] = {0, 1, 2, 3, RP_FRAME_LENGTH_MAX, RP_FRAME_LENGTH_MAX + 1,
+    INT32_MAX, INT64_C(1) << 31, UINT32_MAX - 3, UINT32_MAX};
+static const int LENGTH_ERRORS[] = {-5, -1, 1, 4, 1 << 16, 1 << 24};
+/* clang-format on */
+
 struct generator {
     const struct fuzz_peer *peer;
     struct sim_rng *choices;
@@ -63,19 +113,6 @@ static struct rp_view draw_key(struct generator *generator)
 /* Inserts a piece into the file's path. No piece makes the name of another file that the peer is likely to have. */
 static void write_edited_path(struct generator *generator)
 {
-    static const char *const PIECES[] = {"/",           "//",
-                                         "/./",         "/../",
-                                         "/x/../",      "\\",
-                                         "\\..\\",      "..",
-                                         ".",           "%00",
-                                         "%0A",         " ",
-                                         ":",           "*",
-                                         "?",           "~",
-                                         "%252e%252e/", "%252f",
-                                         "%C0%AF",      "%FF",
-                                         "%C3%A9",      "%F0%9F%98%80",
-                                         "%E2%80%A8",   "\"",
-                                         "<",           "%25n"};
     const struct rp_view path = generator->peer->file.path;
     size_t offset = (size_t)below(generator, path.length_bytes + 1);
     if (one_in(generator, 2)) {
@@ -84,32 +121,16 @@ static void write_edited_path(struct generator *generator)
         }
     }
     write_escaped(generator, rp_view_make(path.bytes, offset));
-    WRITE(generator, "%s", PICK(generator, PIECES));
+    WRITE(generator, "%s", PICK(generator, PATH_PIECES));
     write_escaped(generator, rp_view_make(path.bytes + offset, path.length_bytes - offset));
 }
 
 static void draw_path(struct generator *generator)
 {
-    /* The files of `replisim node` lie in the folder `files`, next to `raft`. */
-    static const char *const PATHS[] = {"$UNREGISTERED",
-                                        "$UNREGISTERED",
-                                        "../files/$FILE",
-                                        "../raft/metadata1",
-                                        "x/../../files/$FILE",
-                                        "..%5Cfiles%5C$FILE",
-                                        "s3://$FILE",
-                                        "$FILE/..",
-                                        "$FILE/x",
-                                        "$FILE ",
-                                        "/",
-                                        "a..b/c"};
-    static const int LENGTHS[] = {249,  250,  251,  255,  256,  1019,
-                                  1020, 1024, 4095, 4096, 4097, 70000};
-    static const char *const FILLERS[] = {"a", "/abcdefg", "/..", "%C3%A9"};
     const int choice = below(generator, 9);
     if (choice == 0) {
-        WRITE(generator, "lengthen path %d ", PICK(generator, LENGTHS));
-        STEP(generator, "%s", PICK(generator, FILLERS));
+        WRITE(generator, "lengthen path %d ", PICK(generator, PATH_LENGTHS));
+        STEP(generator, "%s", PICK(generator, PATH_FILLERS));
         return;
     }
     struct rp_buffer path;
@@ -145,13 +166,6 @@ static int64_t draw_offset(struct generator *generator)
 
 static void draw_fetch_fields(struct generator *generator)
 {
-    static const char *const SENDERS[] = {"$PEER",
-                                          "$PEER",
-                                          FUZZ_NODE_ID ":a",
-                                          FUZZ_NODE_ID "%00a",
-                                          FUZZ_NODE_ID "%C3%A9%F0%9F%98%80",
-                                          FUZZ_NODE_ID "\"\\%0A%09<",
-                                          FUZZ_NODE_ID "%EF%BF%BD"};
     if (one_in(generator, 3)) {
         draw_path(generator);
     }
@@ -163,52 +177,23 @@ static void draw_fetch_fields(struct generator *generator)
     }
 }
 
-/* Ages keep 10 s away from the bounds of wire.md 8.2, which covers the clock's resolution and the time in transit. */
 static void draw_age(struct generator *generator)
 {
-    static const int64_t AGES[] = {0,
-                                   150,
-                                   -150,
-                                   290,
-                                   -290,
-                                   310,
-                                   -310,
-                                   590,
-                                   -590,
-                                   86400,
-                                   -86400,
-                                   INT64_C(1) << 32,
-                                   -(INT64_C(1) << 32),
-                                   INT64_C(1) << 55,
-                                   INT64_MAX};
     STEP(generator, "age %" PRId64, one_in(generator, 10) ? PICK(generator, AGES) : USUAL_AGE_S);
 }
 
 static void draw_flawed_signature(struct generator *generator)
 {
-    static const char *const WAYS[] = {"with another secret",
-                                       "with an empty secret",
-                                       "for another cluster",
-                                       "for another node",
-                                       "without the second MAC",
-                                       "nothing",
-                                       "phase3",
-                                       "arc"};
-    STEP(generator, "sign %s", PICK(generator, WAYS));
+    STEP(generator, "sign %s", PICK(generator, SIGNINGS));
 }
 
 static void draw_tampering(struct generator *generator)
 {
-    static const char *const KEYS[] = {"hmac",       "hmac",  "bound_hmac",
-                                       "bound_hmac", "nonce", "node_id"};
-    static const char *const CHANGES[] = {
-        "path $FILE",  "path $UNREGISTERED", "path ../$FILE", "byte_offset 0", "byte_offset 1",
-        "timestamp 0", "node_id $PEER",      "hmac ",         "bound_hmac ",   "nonce "};
-    const char *key = PICK(generator, KEYS);
+    const char *key = PICK(generator, SIGNED_KEYS);
     switch (below(generator, 3)) {
     case 0: STEP(generator, "flip %s %d", key, below(generator, RP_SHA256_HEX)); break;
     case 1: STEP(generator, "resize %s %d 0", key, below(generator, RP_SHA256_HEX + 8)); break;
-    default: STEP(generator, "tamper %s", PICK(generator, CHANGES)); break;
+    default: STEP(generator, "tamper %s", PICK(generator, TAMPERINGS)); break;
     }
 }
 
@@ -216,48 +201,10 @@ static void draw_tampering(struct generator *generator)
 
 static void write_json_value(struct generator *generator, int depth)
 {
-    static const char *const VALID[] = {"null",
-                                        "null",
-                                        "true",
-                                        "false",
-                                        "0",
-                                        "-0",
-                                        "1",
-                                        "-1",
-                                        "1.0",
-                                        "1e2",
-                                        "0.5E-3",
-                                        "1e999",
-                                        "4294967296",
-                                        "9223372036854775807",
-                                        "9223372036854775808",
-                                        "-9223372036854775808",
-                                        "-9223372036854775809",
-                                        "18446744073709551616",
-                                        "\"\"",
-                                        "\"1\"",
-                                        "\"$FILE\"",
-                                        "\"\\u0000\"",
-                                        "\"\\ud83d\\ude00\"",
-                                        "\"\\ud800\"",
-                                        "\"\\udc00x\"",
-                                        "\"\\\"\\\\\\/\\b\\f\\n\\r\\t\"",
-                                        "\"%FF%C0%80\"",
-                                        "\"%7F%E2%82\"",
-                                        "\"}]\\\\\"",
-                                        "\"e30=\"",
-                                        "\"e30\"",
-                                        "\"e3\\n0=\"",
-                                        "\"-_8=\"",
-                                        "\"2026-01-02T03:04:05.5+01:00\"",
-                                        "\"2026-02-30T00:00:00Z\""};
-    static const char *const INVALID[] = {
-        "",    "01",   "+1",      "1.",         ".5",      "1e",        "-",       "0x10",
-        "NaN", "nul",  "True",    "'a'",        "\"\\x\"", "\"\\u12\"", "\"%0A\"", "\"%00\"",
-        "\"",  "[1,]", "{\"a\"}", "{\"a\":1,}", "{1:2}",   "[}",        "/**/1"};
     const int choice = below(generator, depth < 3 ? 12 : 9);
     if (choice < 9) {
-        WRITE(generator, "%s", choice == 0 ? PICK(generator, INVALID) : PICK(generator, VALID));
+        WRITE(generator, "%s",
+              choice == 0 ? PICK(generator, INVALID_JSON) : PICK(generator, VALID_JSON));
         return;
     }
     const bool is_object = choice == 9;
@@ -302,10 +249,6 @@ static void draw_added_member(struct generator *generator)
 
 static void draw_json_edit(struct generator *generator)
 {
-    static const char *const TOKENS[] = {" ",  "%09%0D%0A", "%0B", "%00", "%EF%BB%BF", ",",
-                                         ":",  "\"",        "\\",  "{",   "}",         "[",
-                                         "{}", "x",         "0",   "-",   ""};
-    static const int ENDS[] = {0, 1, -1, -2};
     const struct rp_view key = draw_key(generator);
     const int length = (int)key.length_bytes, choice = below(generator, 8);
     if (choice <= 2) {
@@ -321,12 +264,13 @@ static void draw_json_edit(struct generator *generator)
     } else if (choice == 5) {
         STEP(generator, "escape %.*s %d", length, key.bytes, below(generator, 16));
     } else {
-        const int position = one_in(generator, 3) ? PICK(generator, ENDS) : below(generator, 400);
+        const int position =
+            one_in(generator, 3) ? PICK(generator, JSON_ENDS) : below(generator, 400);
         WRITE(generator, "%s %d ", choice == 6 ? "insert" : "replace", position);
         if (one_in(generator, 4)) {
             STEP(generator, "%%%02X", (unsigned)below(generator, 256));
         } else {
-            STEP(generator, "%s", PICK(generator, TOKENS));
+            STEP(generator, "%s", PICK(generator, JSON_TOKENS));
         }
     }
 }
@@ -334,33 +278,19 @@ static void draw_json_edit(struct generator *generator)
 /* Large frames are rare, because each costs as much time as dozens of small ones. */
 static void draw_large_frame(struct generator *generator)
 {
-    static const int DEPTHS[] = {65, 1025, RP_JSON_DEPTH_MAX, RP_JSON_DEPTH_MAX + 1, 100000};
-    static const int LENGTHS[] = {
-        4096, 16384, 65532, 65536, RP_FRAME_LENGTH_MAX, RP_FRAME_LENGTH_MAX + 1};
     if (one_in(generator, 2)) {
         WRITE(generator, "nest %d ", PICK(generator, DEPTHS));
         STEP(generator, one_in(generator, 2) ? "arrays" : "objects");
     } else {
-        STEP(generator, "pad %d", PICK(generator, LENGTHS));
+        STEP(generator, "pad %d", PICK(generator, PADDED_LENGTHS));
     }
 }
 
 static void draw_frame_edit(struct generator *generator)
 {
-    static const int64_t LENGTHS[] = {0,
-                                      1,
-                                      2,
-                                      3,
-                                      RP_FRAME_LENGTH_MAX,
-                                      RP_FRAME_LENGTH_MAX + 1,
-                                      INT32_MAX,
-                                      INT64_C(1) << 31,
-                                      UINT32_MAX - 3,
-                                      UINT32_MAX};
-    static const int ERRORS[] = {-5, -1, 1, 4, 1 << 16, 1 << 24};
     switch (below(generator, 4)) {
-    case 0: STEP(generator, "length %" PRId64, PICK(generator, LENGTHS)); break;
-    case 1: STEP(generator, "misstate %d", PICK(generator, ERRORS)); break;
+    case 0: STEP(generator, "length %" PRId64, PICK(generator, STATED_LENGTHS)); break;
+    case 1: STEP(generator, "misstate %d", PICK(generator, LENGTH_ERRORS)); break;
     case 2: STEP(generator, "type %d", (int)sim_request_draw_type(generator->choices)); break;
     default: STEP(generator, "type %d", below(generator, 256)); break;
     }
@@ -371,10 +301,13 @@ static void draw_frame_edit(struct generator *generator)
 static void begin_request(struct generator *generator, enum rp_message_type type)
 {
     generator->type = type;
-    STEP(generator, "request %s", rp_message_type_name((uint8_t)type));
     if (type == RP_MSG_FETCH_FILE) {
+        STEP(generator, "fetch");
         draw_fetch_fields(generator);
-    } else if (type == RP_MSG_FORWARD_APPLY && one_in(generator, 2)) {
+    } else {
+        STEP(generator, "forge %s", rp_message_type_name((uint8_t)type));
+    }
+    if (type == RP_MSG_FORWARD_APPLY && one_in(generator, 2)) {
         STEP(generator, "set node_id $PEER"); /* then only the MAC is wrong */
     } else if (type == RP_MSG_JOIN_REQUEST && one_in(generator, 4)) {
         STEP(generator, "set cluster_name replisim-fuzz-other");

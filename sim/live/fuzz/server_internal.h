@@ -9,20 +9,31 @@
 #include "sim/live/conform/session.h"
 #include "sim/live/fuzz/server.h"
 
-#define FUZZ_NODE_ID     "replisim-fuzz"
-#define FRAME_HEAD_BYTES 5 /* length and type */
-#define ROWS(table)      (sizeof(table) / sizeof(table)[0])
+#define FUZZ_NODE_ID          "replisim-fuzz"
+#define FRAME_HEAD_BYTES      5                    /* length and type */
+#define FUZZ_PROMPT_NS        (500 * RP_NS_PER_MS) /* a later answer may indicate overload */
+#define FUZZ_BODY_PATIENCE_NS (60 * RP_NS_PER_S) /* the default of `replication_fetch_timeout_ms` */
+#define ROWS(table)           (sizeof(table) / sizeof(table)[0])
 
 /* The peer under test, and what is known of it. */
 struct fuzz_peer {
     const struct conform_spec *spec; /* borrowed */
     struct conform_session *session; /* owned; has the peer's node id and the signer */
-    int64_t clock_offset_s;          /* how far the peer's wall clock is ahead of ours */
+    struct rp_wall_time clock;       /* the peer's wall clock in its last heartbeat ack */
+    rp_time_ns clock_read_ns;        /* when that ack had arrived */
     const char *unregistered;        /* borrowed; a path that the peer must not serve */
     struct rp_file_entry file;       /* its path is empty if no file is known */
     char sha256[RP_SHA256_HEX];
     struct sim_builder content;
 };
+
+/* Completes `peer` with a heartbeat and a valid fetch. If that goes wrong, a finding with `steps` may be added.
+ * Errors: as live_fuzz_server. */
+RP_MUST_USE int fuzz_peer_learn(struct fuzz_peer *peer, json_t *steps, struct live_fuzz_run *run);
+/* Reads the peer's clock with a heartbeat, whose sender is not a member. Returns false if no prompt ack came. */
+bool fuzz_peer_read_clock(struct fuzz_peer *peer);
+/* Returns a time that the peer's wall clock has certainly reached. It is less than 2 s behind. */
+int64_t fuzz_peer_now_unix_s(const struct fuzz_peer *peer);
 
 /* ---- Cases ------------------------------------------------------------------------------------- */
 

@@ -113,23 +113,11 @@ static bool advance_to(struct case_builder *builder, enum phase phase)
 
 /* ---- Steps on fields --------------------------------------------------------------------------- */
 
-static bool step_request(struct case_builder *builder, struct arguments given)
+static void begin_request(struct case_builder *builder, enum rp_message_type type)
 {
     const struct fuzz_peer *peer = builder->peer;
-    struct rp_message probe = {.type = 0};
-    while (probe.type <= RP_MSG_FORWARD_APPLY &&
-           !rp_view_is(given.text, rp_message_type_name((uint8_t)probe.type))) {
-        probe.type++;
-    }
-    if (sim_proof_fields_of(&probe).nonce == NULL) {
-        return false;
-    }
-    builder->request = sim_request_harmless(probe.type, rp_view_text(FUZZ_NODE_ID),
-                                            peer->spec->cluster, builder->built->now_unix_s);
-    if (probe.type == RP_MSG_FETCH_FILE) {
-        builder->request.as.fetch_file.path =
-            peer->file.path.length_bytes > 0 ? peer->file.path : rp_view_text(SIM_NO_FILE);
-    }
+    builder->request = sim_request_harmless(type, rp_view_text(FUZZ_NODE_ID), peer->spec->cluster,
+                                            builder->built->now_unix_s);
     builder->phase = PHASE_FIELDS;
     builder->flaw = SIM_FLAW_NONE;
     builder->release = peer->spec->release;
@@ -137,8 +125,29 @@ static bool step_request(struct case_builder *builder, struct arguments given)
     builder->cluster = peer->spec->cluster;
     builder->builder.timestamp_unix_s = builder->built->now_unix_s;
     builder->previous_nonces = builder->nonces;
-    sim_rng_init(&builder->nonces, sim_rng_next(&peer->session->nonces), "nonce", given.text, 0);
-    return true;
+    sim_rng_init(&builder->nonces, sim_rng_next(&peer->session->nonces), "nonce", rp_view_text(""),
+                 0);
+}
+
+static bool step_fetch(struct case_builder *builder, struct arguments given)
+{
+    const struct rp_view path = builder->peer->file.path;
+    begin_request(builder, RP_MSG_FETCH_FILE);
+    builder->request.as.fetch_file.path = path.length_bytes > 0 ? path : rp_view_text(SIM_NO_FILE);
+    return given.text.length_bytes == 0;
+}
+
+static bool step_forge(struct case_builder *builder, struct arguments given)
+{
+    static const enum rp_message_type TYPES[] = {RP_MSG_JOIN_REQUEST, RP_MSG_HEARTBEAT,
+                                                 RP_MSG_LEAVE_NOTIFY, RP_MSG_FORWARD_APPLY};
+    for (size_t row = 0; row < ROWS(TYPES); row++) {
+        if (rp_view_is(given.text, rp_message_type_name((uint8_t)TYPES[row]))) {
+            begin_request(builder, TYPES[row]);
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Returns the field of the request, or NULL if it is of another kind. */
@@ -390,7 +399,8 @@ static const struct step_kind {
     bool has_key, has_number;
     bool (*apply)(struct case_builder *builder, struct arguments given);
 } STEP_KINDS[] = {
-    {"request", PHASE_SENT, false, false, step_request},
+    {"fetch", PHASE_SENT, false, false, step_fetch},
+    {"forge", PHASE_SENT, false, false, step_forge},
     {"set", PHASE_FIELDS, true, false, step_set},
     {"lengthen", PHASE_FIELDS, true, true, step_resize},
     {"age", PHASE_FIELDS, false, true, step_age},
@@ -488,10 +498,8 @@ static bool apply_step(struct case_builder *builder, const char *line)
 size_t fuzz_case_build(const struct fuzz_peer *peer, const json_t *steps,
                        struct fuzz_case *case_out)
 {
-    const struct conform_port *port = peer->spec->port;
     struct case_builder builder = {.peer = peer, .built = case_out, .phase = PHASE_SENT};
-    *case_out =
-        (struct fuzz_case){.now_unix_s = port->wall_unix_s(port->state) + peer->clock_offset_s};
+    *case_out = (struct fuzz_case){.now_unix_s = fuzz_peer_now_unix_s(peer)};
     (void)SIM_APPEND(case_out->connections);
     builder.builder.addressee = rp_view_text(peer->session->peer_id);
     sim_rng_init(&builder.nonces, sim_rng_next(&peer->session->nonces), "nonce", rp_view_text(""),

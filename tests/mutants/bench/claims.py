@@ -59,7 +59,7 @@ def judge(trial: Trial, library: Library, kinds: Sequence[str]) -> Iterator[tupl
             yield judge_only(trial, library, names[0])
         elif kind == "sweep":
             yield from (judge_sweep(trial, name, trial.scratch) for name in names)
-        elif kind in ("conform", "listen"):
+        elif kind in ("conform", "listen", "fuzz"):
             yield judge_real_node(trial, kind, names)
         else:
             yield from judge_scenarios(trial, "library" if kind == "scenario" else kind, names)

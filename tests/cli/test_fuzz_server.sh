@@ -1,0 +1,71 @@
+#!/bin/sh
+# Tests `replisim fuzz --peer` against the server side of real nodes.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+# shellcheck source=tests/cli/lib.sh
+. "$here/lib.sh"
+# shellcheck source=tests/uv/nodes.sh
+. "$here/../uv/nodes.sh"
+
+# shows PATTERN NAME
+shows()
+{
+    grep -Eq -- "$1" out.txt || fail "$2: no $1 in $(cat out.txt)"
+}
+
+# steps STEP,...: writes case.json.
+steps()
+{
+    echo "{\"replisim_fuzz\": 1, \"side\": \"server\", \"steps\": [$1]}" >case.json
+}
+
+# cluster_state: prints the node's log position, which every change of members or files advances.
+cluster_state()
+{
+    "$program" status --node "$control" --json | tr -d ' \n' | grep -o '"log":{[^}]*}'
+}
+
+seq 2000 >numbers.parquet
+for release in phase2 arc-26.09 current; do
+    start "$release" --role writer --release "$release"
+    until_true 20 grep -q '"text":"ready' "$release.log" || fail "$release is not ready"
+    give "$control" numbers.parquet
+    before=$(cluster_state)
+    run fuzz --peer "$peers" --release "$release" --file "$file" --cases 500
+    expect 0 '' "$release"
+    shows '^PASS  no finding in [0-9]{3,} requests' "$release"
+    [ "$(cluster_state)" = "$before" ] || fail "$release: the cluster has changed"
+done
+
+# The node is of `current`, so it differs from the model of another release. The last line replays the finding.
+run fuzz --peer "$peers" --release arc --file "$file" --cases 500
+expect 1 '' "another release"
+shows '^FAIL  1 finding' "another release"
+[ "$(grep -c '^    "' fuzz-server-1-*.json)" -le 4 ] || fail "not reduced: $(cat fuzz-server-1-*.json)"
+! grep -q "$ARC_CLUSTER_SHARED_SECRET" out.txt fuzz-server-1-*.json || fail "the secret is shown"
+# shellcheck disable=SC2046 # a list of words
+run $(sed -n '$s/^replay: replisim //p' out.txt)
+expect 1 '' "replay"
+run fuzz --peer "$peers" --file "$file" --replay fuzz-server-1-*.json --json
+expect 0 '' "replay with the right release"
+shows '"verdict": "pass"' "replay with the right release"
+
+steps '"fetch", "flip hmac 3", "set path x"'
+run fuzz --peer "$peers" --replay case.json
+expect 2 'step 3 is unknown, out of order' "a step out of order"
+steps '"fetch",'
+run fuzz --peer "$peers" --replay case.json
+expect 2 'case.json:1: ' "a broken file"
+run fuzz --peer "$peers" --out numbers.parquet
+expect 2 'numbers.parquet: exists' "a file in place of a folder"
+run fuzz frame --seed 2
+expect 2 '--seed needs --peer' "an option of --peer"
+run fuzz frame --peer "$peers"
+expect 2 'takes no target' "a target with --peer"
+
+# The node's copy is damaged, and it serves that.
+printf X | dd of="current/files/$file" bs=1 seek=100 conv=notrunc 2>/dev/null
+run fuzz --peer "$peers" --file "$file" --cases 1
+expect 1 '' "a damaged copy"
+shows 'bytes that it must not give' "a damaged copy"
+finish
