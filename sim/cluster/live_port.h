@@ -17,8 +17,6 @@ enum sim_live_signal { SIM_LIVE_TERMINATE, SIM_LIVE_PAUSE, SIM_LIVE_RESUME };
 
 /* Each copy of a file is read and hashed on the run's only thread, which also carries the network. */
 #define SIM_LIVE_FILE_BYTES_MAX (UINT64_C(32) << 20)
-/* The files of `cluster.files` are flushed one by one. */
-#define SIM_LIVE_INITIAL_FILE_MAX 2000u
 
 /* The real folders of the volumes, and the files that are given to the processes. sim/live/volume implements this part.
  * A folder belongs to a simulated disk, and moves with it between pods. */

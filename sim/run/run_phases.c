@@ -232,6 +232,24 @@ static bool has_failed_to_start(const struct sim_world *world)
     return index < world->pod_count;
 }
 
+static int fill_live(struct sim_run *run, char note_out[160])
+{
+    const rp_time_ns limit_ns = sim_run_now(run) + 2 * LIVE_SETUP_MAX_NS;
+    struct sim_fill *fill = NULL;
+    int error = sim_fill_begin(run->worlds[0], &fill, note_out);
+    while (error == 0 && !sim_fill_is_over(fill, true)) {
+        if (run->result.error != NULL || sim_run_now(run) > limit_ns) {
+            (void)snprintf(note_out, 160, "cluster.files: %.140s",
+                           run->result.error != NULL ? run->result.error
+                                                     : "not every node had them when set-up ended");
+            error = RP_ERR_TIMEOUT;
+        } else if (!sim_run_until(run, sim_run_now(run) + SIM_REPORT_INTERVAL_NS)) {
+            error = RP_ERR_CANCELLED;
+        }
+    }
+    return error;
+}
+
 /* Real processes get at least as much time as simulated ones, so that the leader has given out the same roles. */
 static int set_up_live(struct sim_run *run, char note_out[160])
 {
@@ -252,9 +270,9 @@ static int set_up_live(struct sim_run *run, char note_out[160])
             return RP_ERR_TIMEOUT;
         }
     }
-    run->zero_ns = sim_run_now(run) + sim_fill_length(&world->spec.cluster);
+    error = !is_up ? RP_ERR_CANCELLED : is_begun_with_files(world) ? fill_live(run, note_out) : 0;
+    run->zero_ns = sim_run_now(run);
     sim_trace_set_zero(run->trace, run->zero_ns);
-    error = !is_up ? RP_ERR_CANCELLED : is_begun_with_files(world) ? fill(run, note_out) : 0;
     return error == 0 && !sim_world_check_leader(world, note_out) ? RP_ERR_INVALID : error;
 }
 

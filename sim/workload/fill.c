@@ -246,22 +246,22 @@ static void on_live_files_flushed(void *context, int error, const struct sim_flu
 {
     struct sim_fill *fill = context;
     (void)error;
-    fill->registered_count = result->path_count;
+    fill->registered_count += result->path_count;
 }
 
-/* Real processes get the files by ordinary flushes, and replicate them. */
+/* Real processes get the files by ordinary flushes, and replicate them. Concurrent flushes share their syncs. */
 static int flush_live_files(struct sim_fill *fill, char note_out[160])
 {
-    const struct sim_flush_spec spec = {.file_count = fill->file_count,
-                                        .size_bytes = fill->world->spec.cluster.file_bytes,
-                                        .patience_ns = 60 * RP_NS_PER_S};
+    struct sim_flush_spec spec = {.size_bytes = fill->world->spec.cluster.file_bytes,
+                                  .patience_ns = 60 * RP_NS_PER_S};
     const struct sim_flush_wait wait = {on_live_files_flushed, fill};
-    if (fill->file_count > SIM_LIVE_INITIAL_FILE_MAX) {
-        (void)snprintf(note_out, 160, "cluster.files: a live run can begin with at most %u files",
-                       SIM_LIVE_INITIAL_FILE_MAX);
-        return RP_ERR_INVALID;
+    const uint64_t flush_count = spec.size_bytes.high <= SIM_BODY_PIECE_BYTES ? 8 : 1;
+    int error = 0;
+    for (uint64_t index = 0; index < flush_count && error == 0; index += 1) {
+        spec.file_count = (fill->file_count + index) / flush_count;
+        error = sim_workload_flush(fill->origin, &spec, &wait, note_out);
     }
-    return sim_workload_flush(fill->origin, &spec, &wait, note_out);
+    return error;
 }
 
 static bool has_live_files(const struct sim_pod *pod)

@@ -57,6 +57,7 @@ void live_process_free(struct live_process *process);
 
 /* The reason of a failed call begins with one of these, or the node has refused the request for another reason. */
 #define LIVE_RETRY_LATER "retry later"
+#define LIVE_NO_LEADER   "no leader"
 #define LIVE_NO_SPACE    "no space"
 #define LIVE_NOT_FOUND   "not found"
 #define LIVE_REPEATED    "repeated"

@@ -36,6 +36,7 @@ local function signed(node, method, target, file)
   local answer = host.json(text)
   if status == 200 then return answer end
   assert(not answer.error:find("not signed"), "the node does not accept the run's secret")
+  if answer.error:find("has no leader") then return nil, "no leader" end
   local has_clock_moved = answer.error:find("the clocks") ~= nil
   return nil, (FAILURES[has_clock_moved and 503 or status] or "refused") .. ": " .. answer.error
 end

@@ -2,8 +2,10 @@
  * effect, as it does in a simulation. */
 #include <stdlib.h>
 
+#include "sim/base/printable.h"
 #include "sim/live/volume/folder.h"
 #include "sim/live/volume/volume_internal.h"
+#include "sim/run/run.h"
 
 #define CHECK_INTERVAL_NS (10 * RP_NS_PER_MS)
 #define FILE_WAIT_NS      (30 * RP_NS_PER_S)
@@ -47,7 +49,7 @@ static int error_of(const char *reason)
     } ERRORS[] = {
         {LIVE_RETRY_LATER, RP_ERR_FULL},    {LIVE_NO_SPACE, RP_ERR_NO_SPACE},
         {LIVE_NOT_FOUND, RP_ERR_NOT_FOUND}, {LIVE_REPEATED, RP_ERR_OVERTAKEN},
-        {LIVE_NO_ANSWER, RP_ERR_STOPPED},
+        {LIVE_NO_ANSWER, RP_ERR_STOPPED},   {LIVE_NO_LEADER, RP_ERR_NO_LEADER},
     };
     for (size_t row = 0; row < sizeof ERRORS / sizeof ERRORS[0]; row += 1) {
         if (rp_view_starts_with(rp_view_text(reason), rp_view_text(ERRORS[row].prefix))) {
@@ -57,18 +59,32 @@ static int error_of(const char *reason)
     return RP_ERR_IO;
 }
 
+static void fail_run(const struct call *call, const char *reason)
+{
+    char *path = sim_printable_view(call->path);
+    char *text = sim_format("%s could not %s %.200s: %.300s", call->pod->label,
+                            call->request != NULL ? "flush" : "delete", path, reason);
+    sim_world_story_error(call->pod->world, text);
+    free(text);
+    free(path);
+}
+
 static void schedule(struct call *call, rp_time_ns delay_ns, sim_event_fn check)
 {
     (void)sim_world_after(call->pod->world, delay_ns, SIM_EVENT_WORKLOAD, check, call, 0);
 }
 
-/* `reason` is NULL after a success. */
+/* `reason` is NULL after a success. A scenario does not expect a refusal that has no simulated cause, and would go on
+ * to pass without its files. So such a refusal ends the run. */
 static void await_effect(struct call *call, const char *reason, rp_time_ns wait_ns,
                          sim_event_fn check)
 {
     if (reason != NULL) {
         sim_pod_mark(call->pod, "call-failed", rp_view_text(reason));
         call->error = error_of(reason);
+    }
+    if (call->error == RP_ERR_IO) {
+        fail_run(call, reason);
     }
     call->deadline_ns = sim_world_true_now(call->pod->world) + wait_ns;
     schedule(call, 0, check);
@@ -101,6 +117,7 @@ static void check_flush(void *context, uint64_t argument)
     struct call *call = context;
     struct sim_pod *pod = call->pod;
     struct rp_flush_request *request = call->request;
+    const bool is_running = pod->process != NULL && pod->life == call->life;
     (void)argument;
     live_mirror_poll(pod->world->run->live_volumes);
     const struct sim_version *version = call->error == 0 ? flushed_version(call) : NULL;
@@ -108,13 +125,16 @@ static void check_flush(void *context, uint64_t argument)
         request->path = version->path;
         rp_view_copy(request->sha256, version->sha256);
         sim_report_expect_registration(pod, version);
-    } else if (call->error == 0 && (pod->process == NULL || pod->life != call->life)) {
+    } else if (call->error == 0 && !is_running) {
         call->error = RP_ERR_STOPPED;
+    } else if (call->error == RP_ERR_STOPPED && is_running && pod->state == SIM_POD_UP) {
+        call->error = RP_ERR_FULL; /* The request has timed out, and is to be repeated. */
     } else if (call->error == 0 && sim_world_true_now(pod->world) < call->deadline_ns) {
         schedule(call, CHECK_INTERVAL_NS, check_flush);
         return;
     } else if (call->error == 0) {
         call->error = RP_ERR_IO;
+        fail_run(call, "the node accepted the data, but no new file appeared within 30 s");
     }
     const int error = call->error;
     sim_world_let_go(pod->world, call);

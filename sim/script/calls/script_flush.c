@@ -8,6 +8,7 @@
 
 #include "protocol/base/error.h"
 #include "protocol/node/node.h"
+#include "sim/cluster/report.h"
 #include "sim/script/calls/calls.h"
 #include "sim/workload/workload.h"
 
@@ -218,6 +219,14 @@ void script_check_writes(lua_State *lua, struct sim_pod *pod)
     }
 }
 
+/* A real process is taken to accept files for as long as it says that it is ready. */
+static bool is_delaying_stop(struct sim_pod *pod)
+{
+    const struct sim_report *report = sim_pod_report(pod);
+    return sim_pod_node(pod) != NULL ? rp_node_is_delaying_stop(sim_pod_node(pod))
+                                     : report != NULL && report->is_ready;
+}
+
 static int flush_on_self(lua_State *lua, int status, lua_KContext since)
 {
     struct sim_pod *pod = script_self(lua);
@@ -229,8 +238,7 @@ static int flush_on_self(lua_State *lua, int status, lua_KContext since)
     if (sim_pod_is_gone(pod)) {
         return luaL_error(lua, "n:flush: the node was replaced by a pod with another name");
     }
-    if (!sim_pod_is_up(pod) ||
-        (sim_pod_state(pod) == SIM_POD_STOPPING && !rp_node_is_delaying_stop(sim_pod_node(pod)))) {
+    if (!sim_pod_is_up(pod) || (sim_pod_state(pod) == SIM_POD_STOPPING && !is_delaying_stop(pod))) {
         return script_wait_for_process(lua, "the node is down", since, flush_on_self);
     }
     script_check_writes(lua, pod);

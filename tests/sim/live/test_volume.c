@@ -325,6 +325,27 @@ TEST(requested_deletion_is_no_loss_and_is_final)
     ck_assert_int_eq(removal_count, 1);
 }
 
+static void on_flush_failed(void *context, int error, const struct sim_flush_result *result)
+{
+    (void)result;
+    *(int *)context = error;
+}
+
+TEST(unexplained_refusal_of_a_flush_ends_the_run)
+{
+    int error = 0;
+    char note[160];
+    const struct sim_flush_spec spec = {1, {100, 100}, .path = rp_view_text(PATH)};
+    const struct sim_flush_wait wait = {on_flush_failed, &error};
+    ck_assert_int_eq(sim_workload_flush(writer, &spec, &wait, note), 0);
+    run_for(MS);
+    call.done(call.context, NULL, "refused: too long");
+    run_for(MS);
+    ck_assert_int_eq(error, RP_ERR_IO);
+    ck_assert_str_eq(world->run->result.error,
+                     "writer-1 could not flush " PATH ": refused: too long");
+}
+
 TEST(program_may_choose_names_and_contents)
 {
     const struct sim_version *version = NULL;
