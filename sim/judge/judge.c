@@ -12,9 +12,43 @@
 enum evidence { NOT_JUDGED, BY_STATE, BY_FRAMES };
 
 static const enum evidence EVIDENCE[SIM_PROPERTY_COUNT] = {
+    [SIM_PROP_INTACT_BYTES] = BY_STATE,
+    [SIM_PROP_ATOMIC_PUBLISH] = BY_STATE,
+    [SIM_PROP_PUBLISH_CURRENT] = BY_STATE,
+    [SIM_PROP_NO_RESURRECTION] = BY_STATE,
+    [SIM_PROP_NO_WRONG_DELETE] = BY_STATE,
+    [SIM_PROP_MANIFEST_AGREEMENT] = BY_STATE,
+    [SIM_PROP_MANIFEST_CLEAN] = BY_STATE,
+    [SIM_PROP_QUERY_COMPLETE] = BY_STATE,
+    [SIM_PROP_FAIL_CLOSED_START] = BY_STATE,
+    [SIM_PROP_CONVERGES] = BY_STATE,
+    [SIM_PROP_BECOMES_READY] = BY_STATE,
+    [SIM_PROP_STAYS_READY] = BY_STATE,
+    [SIM_PROP_REGISTERS_ALL] = BY_STATE,
+    [SIM_PROP_STOPS_IN_TIME] = BY_STATE,
+    [SIM_PROP_CONSENSUS_SAFE] = BY_STATE,
     [SIM_PROP_MEMORY_SAFE] = BY_STATE,
+    [SIM_PROP_LAST_COPY] = BY_STATE,
+    [SIM_PROP_NOTHING_FORGOTTEN] = BY_STATE,
+    [SIM_PROP_LISTS_MEMBERS] = BY_STATE,
+    [SIM_PROP_REFUSES_ALONE] = BY_STATE,
+    [SIM_PROP_KEEPS_MAJORITY] = BY_STATE,
+    [SIM_PROP_FAILS_OVER] = BY_STATE,
+    [SIM_PROP_STAYS_OFF] = BY_STATE,
+    [SIM_PROP_STAYS_DELETED] = BY_STATE,
     [SIM_PROP_LIVENESS] = BY_STATE,
     [SIM_PROP_SCENARIO_CHECK] = BY_STATE,
+    [SIM_PROP_SERVE_MANIFEST_ONLY] = BY_FRAMES,
+    [SIM_PROP_EXACT_STREAM] = BY_FRAMES,
+
+    [SIM_PROP_AUTH_BEFORE_EFFECT] = BY_FRAMES,
+    [SIM_PROP_MAC_BINDS_ALL] = BY_FRAMES,
+    [SIM_PROP_NO_REPLAY] = BY_FRAMES,
+    [SIM_PROP_FRESHNESS_WINDOW] = BY_FRAMES,
+    [SIM_PROP_UNIFORM_REFUSAL] = BY_FRAMES,
+    [SIM_PROP_ACK_CODE_FIXED] = BY_FRAMES,
+    [SIM_PROP_TRANSFER_BUDGET] = BY_FRAMES,
+    [SIM_PROP_STAYS_AVAILABLE] = BY_FRAMES,
 };
 
 bool sim_judge_judges(const struct sim_world_spec *spec, enum sim_property property)
@@ -174,6 +208,7 @@ static void life_begins(struct check_pod *handle)
     forget_process(pod);
     process->is_running = true;
     process->began_ns = judge_now(pod);
+    process->known_lsn = pod->judge->lsn_max;
     sim_must_succeed(rp_config_copy(sim_pod_config(pod->pod), &process->config));
     rp_table_init(&process->entries, &pod->memory.alloc);
     rp_table_init(&process->members, &pod->memory.alloc);
@@ -181,16 +216,14 @@ static void life_begins(struct check_pod *handle)
     sim_dense_put(&pod->judge->memory.alloc, &pod->judge->pod_by_site, sim_pod_site(pod->pod), pod);
 }
 
-static void stop_begins(struct check_pod *handle)
-{
-    struct judge_pod *pod = (struct judge_pod *)handle;
-    pod->process.stop_ns = judge_now(pod);
-}
-
 static void life_ends(struct check_pod *handle, bool is_crash)
 {
     struct judge_pod *pod = (struct judge_pod *)handle;
     decide_suspicions(pod, 0);
+    if (pod->process.stop_ns != 0) {
+        judge_stop_ends(pod, is_crash);
+    }
+    pod->judge->was_forced |= is_crash;
     pod->ended_ns = judge_now(pod);
     pod->killed_ns = is_crash ? pod->ended_ns : pod->killed_ns;
     forget_process(pod);
@@ -205,9 +238,48 @@ static void crashed(struct check_pod *handle, struct rp_view reason)
 static void reported(struct check_pod *handle, const struct sim_report *report)
 {
     struct judge_pod *pod = (struct judge_pod *)handle;
-    if (pod->process.is_running) {
-        decide_suspicions(pod, report->asked_ns);
+    if (!pod->process.is_running) {
+        return;
     }
+    const int64_t skew_s = sim_pod_wall_s(pod->pod) - (int64_t)(judge_now(pod) / RP_NS_PER_S);
+    pod->was_clock_set_back |= pod->skew_s != 0 && skew_s < pod->skew_s - 1;
+    pod->skew_s = skew_s;
+    pod->had_disk_fault |= !sim_store_is_healthy(sim_pod_store(pod->pod));
+    judge_manifest_reported(pod, report);
+    judge_node_reported(pod, report);
+    decide_suspicions(pod, report->asked_ns);
+}
+
+/* ---- Volumes ---------------------------------------------------------------------------------- */
+
+static void disk_moved(struct check_pod *handle, struct check_pod *successor)
+{
+    struct judge_pod *pod = (struct judge_pod *)handle, *heir = (struct judge_pod *)successor;
+    size_t cursor = 0;
+    for (const struct judge_copy *copy;
+         heir != NULL && (copy = rp_table_next(&pod->copies, &cursor)) != NULL;) {
+        *judge_copy_of(heir, copy->path) = (struct judge_copy){
+            copy->path, copy->written_ns, copy->release, .tampered_ns = copy->tampered_ns};
+    }
+    if (heir != NULL) {
+        heir->killed_ns = pod->killed_ns;
+    }
+    pod->has_lost_log = true;
+    rp_table_clear(&pod->copies); /* The records stay until the run ends. */
+}
+
+static void history_changed(struct check_pod *handle, const struct rp_manifest *manifest)
+{
+    struct judge *judge = ((struct judge_pod *)handle)->judge;
+    (void)manifest;
+    judge->was_rolled_back = true;
+    rp_table_clear(&judge->leaders);
+}
+
+static void disk_restored(struct check_pod *handle)
+{
+    disk_moved(handle, NULL);
+    history_changed(handle, NULL);
 }
 
 /* ---- The run ---------------------------------------------------------------------------------- */
@@ -221,6 +293,9 @@ static struct sim_checks *create(struct sim_world *world, const struct rp_alloc 
     rp_table_init(&judge->leaders, &judge->memory.alloc);
     rp_table_init(&judge->exchanges, &judge->memory.alloc);
     list_unjudged(judge);
+    judge->tap =
+        (struct sim_net_tap){judge, SIM_SITE_NONE, SIM_SITE_NONE, judge_passes, .is_passive = true};
+    sim_net_tap(sim_world_net(world), &judge->tap);
     return (struct sim_checks *)judge;
 }
 
@@ -228,6 +303,7 @@ static void destroy(struct sim_checks *checks)
 {
     struct judge *judge = (struct judge *)checks;
     const struct rp_alloc *alloc = judge->memory.below;
+    sim_net_untap(sim_world_net(judge->world), &judge->tap);
     for (struct judge_pod *pod = judge->pods; pod != NULL; pod = pod->next) {
         forget_process(pod);
     }
@@ -243,9 +319,9 @@ static void disable(struct sim_checks *checks, enum sim_property property)
 static void rest(struct sim_checks *checks, enum sim_rest_end end,
                  bool (*await_idle)(struct sim_pod *pod))
 {
-    (void)checks;
     (void)end;
     (void)await_idle;
+    judge_rest((struct judge *)checks);
 }
 
 bool sim_judge_is_satisfied(struct sim_checks *checks)
@@ -253,28 +329,14 @@ bool sim_judge_is_satisfied(struct sim_checks *checks)
     struct judge *judge = (struct judge *)checks;
     judge->is_dry_run = true;
     judge->has_finding = false;
-    rest(checks, SIM_REST_QUIET, NULL);
+    judge_rest(judge);
     judge->is_dry_run = false;
     return !judge->has_finding && judge->suspicions == NULL;
-}
-
-static bool is_damage_unnoticed(const struct check_pod *pod, struct rp_view path)
-{
-    (void)pod;
-    (void)path;
-    return false;
 }
 
 /* X(name, parameters...): the events that the judge ignores. Most of them occur only inside a simulated node. */
 #define POD struct check_pod *pod
 #define IGNORED_EVENTS(X)                                                                          \
-    X(visible, POD, struct rp_view path, struct rp_view sha256, const struct sim_content *content, \
-      bool is_by_node)                                                                             \
-    X(vanished, POD, struct rp_view path, const struct sim_content *content, bool is_by_node)      \
-    X(damaged, POD, struct rp_view path)                                                           \
-    X(disk_moved, POD, struct check_pod *successor)                                                \
-    X(disk_restored, POD)                                                                          \
-    X(history_changed, POD, const struct rp_manifest *manifest)                                    \
     X(end, struct sim_checks *checks)                                                              \
     X(memory, struct sim_checks *checks, uint64_t block_count)                                     \
     X(config_changes, POD)                                                                         \
@@ -319,12 +381,18 @@ const struct sim_check_port SIM_JUDGE_PORT = {
     .destroy = destroy,
     .disable = disable,
     .rest = rest,
-    .is_damage_unnoticed = is_damage_unnoticed,
+    .is_damage_unnoticed = judge_is_damage_unnoticed,
     .pod_added = pod_added,
     .life_begins = life_begins,
-    .stop_begins = stop_begins,
+    .stop_begins = judge_stop_begins,
     .life_ends = life_ends,
     .reported = reported,
     .crashed = crashed,
+    .visible = judge_visible,
+    .vanished = judge_vanished,
+    .damaged = judge_tampered,
+    .disk_moved = disk_moved,
+    .disk_restored = disk_restored,
+    .history_changed = history_changed,
     IGNORED_EVENTS(LIST_IGNORED) /* each with its comma */
 };

@@ -4,6 +4,7 @@
 
 #include "sim/base/hash_set.h"
 #include "sim/base/memory.h"
+#include "sim/cluster/check_port.h"
 #include "sim/cluster/report.h"
 #include "sim/cluster/truth.h"
 #include "sim/net/net.h"
@@ -23,12 +24,13 @@ struct judge_copy {
     rp_time_ns written_ns;   /* when the node last wrote the file; 0 if it never did */
     enum rp_release release; /* the release that wrote it */
     rp_time_ns tampered_ns;  /* when the scenario damaged, removed or put it since; otherwise 0 */
+    uint64_t tampered_life;  /* the process that ran then; 0 if none did */
 };
 
 /* The history of one path in the manifest that one process reports. */
 struct judge_entry {
     struct rp_view path;
-    uint64_t files_version; /* of the last report that listed the path */
+    uint64_t listing; /* the number of the last manifest that had the path */
     uint64_t lsn;
     const struct sim_version *version; /* as last listed; NULL if no flush made it */
     const struct sim_version *former;  /* the last version that was deleted or replaced, or NULL */
@@ -40,26 +42,28 @@ struct judge_entry {
 struct judge_process {
     bool is_running;
     rp_time_ns began_ns;
+    uint64_t known_lsn;      /* the judge's `lsn_max` at that time */
     struct rp_config config; /* owned; the configuration with which it started */
     struct rp_table entries; /* path -> struct judge_entry */
-    struct rp_table members; /* node id -> the state of cluster.c */
+    struct rp_table members; /* node id -> the state of nodes.c */
 
     /* These members describe the latest report. */
     rp_time_ns answered_ns; /* 0 before the first one */
     bool is_ready, is_leader, has_members;
     const struct sim_pod *primary;
-    uint64_t files_version, applied_index, led_term;
+    uint64_t files_version, applied_index, term;
+    uint64_t listing_count;   /* how many different manifests the process has reported */
     uint64_t digest;          /* of the manifest */
     rp_time_ns unchanged_ns;  /* since when manifest and applied index are the same */
     rp_time_ns leaderless_ns; /* since when it knows no leader; 0 if it knows one */
-    int64_t skew_s;
-    bool was_ready, was_clock_set_back;
+    bool was_ready, is_compared;
 
     rp_time_ns stop_ns;        /* when a graceful stop was requested, or 0 */
     rp_time_ns stop_frozen_ns; /* sim_pod_frozen_ns at that time */
+    rp_time_ns hindered_ns;    /* when the stop last had a reason to wait */
     bool had_taker;            /* a peer could have fetched its files at that time */
 
-    struct sim_hash_set received, accepted; /* requests, by kind, sender, nonce and timestamp */
+    struct sim_hash_set received, accepted; /* requests */
     struct rp_table refusals;               /* frame type -> the first refusal of a wrong MAC */
 };
 
@@ -72,7 +76,9 @@ struct judge_pod {
     struct rp_table copies; /* path -> struct judge_copy; moves with the volume */
     rp_time_ns killed_ns;   /* when a process on this volume was last killed, or 0 */
     rp_time_ns ended_ns;    /* when the last process ended, or 0 */
-    bool has_lost_log;      /* a volume of this pod was lost */
+    int64_t skew_s;         /* of its wall clock at the last report, plus a constant */
+    bool was_clock_set_back, had_disk_fault;
+    bool has_lost_log; /* a volume of this pod was lost or restored */
 };
 
 /* A finding that the delay of a report or of a disk's mirror could explain. */
@@ -101,9 +107,11 @@ struct judge {
     bool is_disabled[SIM_PROPERTY_COUNT];
     bool is_dry_run, has_finding; /* for sim_judge_is_satisfied */
 
-    bool was_forced;         /* a process was killed, or used up the time for its stop */
-    bool was_rolled_back;    /* a volume was restored, or the cluster was forced */
-    struct rp_table leaders; /* term -> the pod that led in it */
+    bool was_forced;            /* a process was killed, or used up the time for its stop */
+    bool was_rolled_back;       /* a volume was restored, or the cluster was forced */
+    bool has_accepted_attacker; /* a node has accepted a request that no pod sent */
+    uint64_t lsn_max;           /* the highest LSN that any report has shown */
+    struct rp_table leaders;    /* term -> the pod that led in it */
     struct sim_net_tap tap;
     struct rp_table exchanges; /* connection number -> the state of wire.c */
 };
@@ -134,5 +142,52 @@ void judge_violate_as(const struct judge_suspicion *finding);
 void judge_suspect(struct judge_pod *pod, struct rp_view path, struct judge_suspicion suspicion);
 /* Returns the record with this key, and creates it if necessary. The record's first member is a view of its key. */
 void *judge_record(struct rp_table *table, struct rp_view key, size_t size_bytes);
+
+/* ---- nodes.c ---- */
+
+/* Returns true if the process runs, is not stopping or paused, and can take part in the cluster. */
+bool judge_is_member(const struct judge_pod *pod);
+/* Returns true if `other` is another member, and the two accept each other's requests. */
+bool judge_are_peers(const struct judge_pod *pod, const struct judge_pod *other);
+/* Returns true if no fault or attacker is between the two. The link may be slow. */
+bool judge_is_link_sound(const struct judge_pod *pod, const struct judge_pod *other);
+/* Returns true if the process last reported the other pod as a member that is not leaving. */
+bool judge_lists_member(const struct judge_pod *pod, const struct judge_pod *other);
+void judge_node_reported(struct judge_pod *pod, const struct sim_report *report);
+void judge_stop_begins(struct check_pod *handle);
+void judge_stop_ends(struct judge_pod *pod, bool is_killed);
+void judge_rest(struct judge *judge);
+
+/* ---- manifests.c ---- */
+
+/* Returns true if the process last reported the path in this version. NULL stands for any version. */
+bool judge_lists(const struct judge_pod *pod, struct rp_view path,
+                 const struct sim_version *version);
+/* Returns true if the pod's manifest may have forgotten deletions (behaviour.md 1.7). */
+bool judge_may_have_forgotten(const struct judge_pod *pod);
+void judge_manifest_reported(struct judge_pod *pod, const struct sim_report *report);
+
+/* ---- files.c ---- */
+
+struct judge_copy *judge_copy_of(struct judge_pod *pod, struct rp_view path);
+/* Returns NULL if the disk has no file of that name, or one that no flush made. */
+const struct sim_version *judge_version_on_disk(const struct judge_pod *pod, struct rp_view path);
+/* Confirms a suspicion if the process has listed its version without a change. */
+bool judge_is_still_listed(const struct judge_suspicion *suspicion);
+void judge_files_at_ready(struct judge_pod *pod);
+void judge_files_after_stop(struct judge_pod *pod);
+void judge_files_at_rest(struct judge_pod *pod); /* requires that the cluster has a leader */
+/* These functions are members of the port. */
+void judge_visible(struct check_pod *handle, struct rp_view path, struct rp_view sha256,
+                   const struct sim_content *content, bool is_by_node);
+void judge_vanished(struct check_pod *handle, struct rp_view path,
+                    const struct sim_content *content, bool is_by_node);
+void judge_tampered(struct check_pod *handle, struct rp_view path);
+bool judge_is_damage_unnoticed(const struct check_pod *handle, struct rp_view path);
+
+/* ---- wire.c ---- */
+
+/* The callback of `judge->tap`. */
+void judge_passes(void *context, const struct sim_net_passage *passage, struct rp_chunk *chunk);
 
 #endif

@@ -31,6 +31,7 @@ replisim_add_test(sim.faults SOURCES cluster/test_faults.c LINK replisim_script 
 replisim_add_test(sim.fill SOURCES workload/test_fill.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.handover SOURCES consensus/test_handover.c LINK replisim_script LABELS sim TIMEOUT 120)
 replisim_add_test(sim.import SOURCES import/test_import.c LINK replisim_import PkgConfig::LUA LABELS unit)
+replisim_add_test(sim.judge SOURCES judge/test_judge.c LINK replisim_script LABELS sim)
 replisim_add_test(sim.judgement SOURCES result/test_judgement.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.lag SOURCES lag/test_lag.c LINK replisim_sim LABELS unit)
 replisim_add_test(sim.large SOURCES cluster/test_large.c LINK replisim_script LABELS sim TIMEOUT 120)
