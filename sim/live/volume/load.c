@@ -18,8 +18,9 @@ struct call {
     struct rp_view path; /* owned by the run */
     int error;
     rp_time_ns deadline_ns; /* for the effect, once the process has answered */
-    /* A flush has these two. */
+    /* A flush has these three. */
     struct rp_flush_request *request;
+    bool is_replacement;  /* of an existing file, and not by a signed request of the scenario */
     size_t version_count; /* before the call */
     /* A deletion has these three. */
     uint64_t lsn;
@@ -85,6 +86,8 @@ static void await_effect(struct call *call, const char *reason, rp_time_ns wait_
     }
     if (call->error == RP_ERR_IO) {
         fail_run(call, reason);
+    } else if (call->error == RP_ERR_NO_LEADER && call->is_replacement) {
+        fail_run(call, "a real node needs a leader to replace a file");
     }
     call->deadline_ns = sim_world_true_now(call->pod->world) + wait_ns;
     schedule(call, 0, check);
@@ -167,12 +170,33 @@ static json_t *flush_arguments(const struct sim_pod *pod, const struct rp_flush_
     return arguments;
 }
 
+/* A simulated node replaces a file by itself, but a real one does so at a client's request. */
+static void check_replacement(struct call *call)
+{
+    struct sim_world *world = call->pod->world;
+    const struct sim_truth_file *file = sim_truth_file(world->truth, call->path);
+    const bool is_registered = file != NULL && file->is_registered;
+    call->is_replacement =
+        call->request->request_id == 0 &&
+        (is_registered || sim_store_content(call->pod->store, call->path) != NULL);
+    if (call->is_replacement) {
+        sim_world_warn(
+            world, "A file was replaced at a client's request, which differs from the simulation: "
+                   "the node asks the leader first, and overrides concurrent changes.");
+    }
+    if (call->request->is_update && world->run->live_volumes->naming == LIVE_NAMING_BY_PROGRAM) {
+        fail_run(call, "n:rewrite needs a program that stores files under the given names");
+    } else if (call->request->is_update &&
+               !(is_registered && sim_truth_holds(world->truth, call->pod, file))) {
+        fail_run(call, "in a live run, n:rewrite needs the current version on the node's disk");
+    }
+}
+
 /* The version is recorded first, since the file can appear on the disk before the process answers. */
 void live_load_flush(struct sim_pod *pod, struct rp_flush_request *request, sim_body_key key)
 {
     struct sim_world *world = pod->world;
     struct call *call = call_new(pod, request->path);
-    RP_ASSERT(!request->is_update);
     call->request = request;
     call->version_count = sim_truth_version_count(world->truth);
     if (!live_folder_is_confined(request->path)) {
@@ -180,13 +204,16 @@ void live_load_flush(struct sim_pod *pod, struct rp_flush_request *request, sim_
         schedule(call, 0, check_flush);
         return;
     }
+    check_replacement(call);
     if (world->run->live_volumes->naming != LIVE_NAMING_BY_PROGRAM) {
         sim_body_sha256(world->bodies, key, request->size_bytes, request->sha256);
         const struct sim_flushed flushed = {.path = call->path,
                                             .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
                                             .key = key,
                                             .length_bytes = request->size_bytes,
-                                            .pod = pod};
+                                            .pod = pod,
+                                            .sources = &call->path,
+                                            .source_count = request->is_update ? 1 : 0};
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
     }
     live_process_call(pod->process, "flush", flush_arguments(pod, request, key), on_flush_answered,

@@ -107,6 +107,20 @@ static bool is_in_truth(struct sim_pod *pod, struct rp_view path)
     return file != NULL && file->is_registered;
 }
 
+/* A live run knows the size of a registered file, but not its database and measurement. */
+static const struct rp_file_entry *make_live_entry(struct sim_pod *pod, struct rp_view path,
+                                                   struct rp_file_entry *entry_out)
+{
+    if (!is_in_truth(pod, path)) {
+        return NULL;
+    }
+    const struct sim_truth_file *file = sim_truth_file(sim_world_truth(sim_pod_world(pod)), path);
+    *entry_out = (struct rp_file_entry){.size_bytes = file->size_bytes,
+                                        .database = rp_view_text("db"),
+                                        .measurement = rp_view_text("cpu")};
+    return entry_out;
+}
+
 static const struct script_option rewrite_options[] = {
     {"bytes", SCRIPT_FILE_SIZE, .to = SCRIPT_MEMBER(struct sim_flush_spec, size_bytes)},
     {0},
@@ -122,10 +136,12 @@ static int rewrite(lua_State *lua, int status, lua_KContext since)
     if (sim_pod_is_gone(pod)) {
         return luaL_error(lua, "n:rewrite: the node was replaced by a pod with another name");
     }
-    if (!sim_pod_is_up(pod) || sim_pod_node(pod) == NULL) {
+    if (!sim_pod_is_up(pod)) {
         return script_wait_for_process(lua, "the node is down", since, rewrite);
     }
-    const struct rp_file_entry *entry = find_entry(pod, path);
+    struct rp_file_entry live_entry;
+    const struct rp_file_entry *entry =
+        sim_pod_node(pod) != NULL ? find_entry(pod, path) : make_live_entry(pod, path, &live_entry);
     if (entry == NULL &&
         (is_in_truth(pod, path) || script_awaits_registration(sim_pod_world(pod), path, &since))) {
         return script_sleep(lua, SCRIPT_REGISTERED_POLL_NS, since, rewrite);

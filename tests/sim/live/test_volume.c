@@ -120,13 +120,13 @@ static void setup(void)
     spec.is_judged_from_outside = true;
     world = sim_world_new(&spec);
     sim_world_spec_clear(&spec);
-    world->run->live = &port;
     checks = *world->check;
     checks.visible = on_visible;
     checks.vanished = on_vanished;
     checks.reported = NULL;
     world->check = &checks;
     ck_assert_int_eq(sim_world_make_nodes(world, note), 0);
+    world->run->live = &port;
     folder = sim_format("%s/replisim-test-XXXXXX", process_temporary_root());
     ck_assert(process_temporary_folder(folder) && uv_loop_init(&loop) == 0);
     volumes = world->run->live_volumes = live_volumes_new(&loop, world, NULL, folder);
@@ -331,19 +331,30 @@ static void on_flush_failed(void *context, int error, const struct sim_flush_res
     *(int *)context = error;
 }
 
-TEST(unexplained_refusal_of_a_flush_ends_the_run)
+static const struct {
+    bool is_replacement;
+    const char *reason, *error;
+} refusals[] = {
+    {false, "refused: too long", "writer-1 could not flush " PATH ": refused: too long"},
+    {true, "no leader",
+     "writer-1 could not flush " PATH ": a real node needs a leader to replace a file"},
+};
+
+TEST(refusal_without_a_simulated_cause_ends_the_run, .end = ROWS(refusals))
 {
     int error = 0;
     char note[160];
     const struct sim_flush_spec spec = {1, {100, 100}, .path = rp_view_text(PATH)};
     const struct sim_flush_wait wait = {on_flush_failed, &error};
+    if (refusals[_i].is_replacement) {
+        (void)commit();
+    }
     ck_assert_int_eq(sim_workload_flush(writer, &spec, &wait, note), 0);
     run_for(MS);
-    call.done(call.context, NULL, "refused: too long");
+    call.done(call.context, NULL, refusals[_i].reason);
     run_for(MS);
-    ck_assert_int_eq(error, RP_ERR_IO);
-    ck_assert_str_eq(world->run->result.error,
-                     "writer-1 could not flush " PATH ": refused: too long");
+    ck_assert_int_ne(error, 0);
+    ck_assert_str_eq(world->run->result.error, refusals[_i].error);
 }
 
 TEST(program_may_choose_names_and_contents)
