@@ -313,6 +313,8 @@ bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to);
 void net_port_init(struct sim_endpoint *endpoint);
 void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,
                   struct rp_chunk *chunk);
+/* Discards the pieces that still wait for their turn on a shared line. */
+void net_drop_queued(struct net_stream *stream);
 void net_send_end(struct net_conn *conn, unsigned index);
 void net_conn_free(struct net_conn *conn);
 void net_side_schedule(struct net_conn *conn, unsigned index);

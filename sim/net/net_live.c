@@ -64,6 +64,9 @@ void sim_endpoint_reset(void *endpoint, rp_conn handle)
 {
     const struct net_handle found = find_open(endpoint, handle);
     struct net_stream *stream = &found.conn->sides[found.side].out;
-    stream->ends_with_reset = !stream->is_ended;
+    if (!stream->is_ended) {
+        stream->ends_with_reset = true;
+        net_drop_queued(stream);
+    }
     net_side_end(found.conn, found.side, false);
 }

@@ -25,7 +25,7 @@ bool sim_endpoint_is_consensus(const struct sim_endpoint *endpoint, rp_conn hand
 bool sim_endpoint_finish_dial(struct sim_endpoint *endpoint, rp_conn handle);
 /* Ends the outgoing stream. Bytes can still be received. */
 void sim_endpoint_shutdown(struct sim_endpoint *endpoint, rp_conn handle);
-/* Closes the connection with a reset that follows the bytes already sent, and that a partition delays like them. This
+/* Closes the connection with a reset that follows the bytes on the wire, and that a partition delays like them. This
  * function can replace `abort` in the endpoint's port. */
 void sim_endpoint_reset(void *endpoint, rp_conn handle);
 

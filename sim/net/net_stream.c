@@ -548,6 +548,15 @@ static void forget_unsent(struct net_conn *conn, unsigned index)
     stream->stalled_ns = 0;
 }
 
+void net_drop_queued(struct net_stream *stream)
+{
+    while (stream->piece_count > 1 &&
+           net_piece_at(stream, stream->piece_count - 2)->transit != NULL) {
+        piece_clear(net_piece_at(stream, stream->piece_count - 1));
+        stream->piece_count -= 1;
+    }
+}
+
 void net_host_gone(struct sim_net *net, const struct net_host *host)
 {
     for (struct net_conn *conn = net->first; conn != NULL; conn = conn->next) {

@@ -9,7 +9,6 @@
 #include "protocol/base/list.h"
 #include "sim/live/proxy/proxy_internal.h"
 
-#define READ_BYTES 65536
 /* A dial that takes this long has had to repeat its SYN. */
 #define SYN_TIMEOUT_NS RP_NS_PER_S
 
@@ -27,7 +26,8 @@ struct proxy_bridge {
 
     struct rp_chunk outbound; /* owned; read from the socket and not yet taken by the network */
     bool is_outbound_ended;
-    bool is_reset; /* the socket accepts no more bytes, but may still hold some to read */
+    bool has_hung_up; /* the process has ended its stream, which may not have been read yet */
+    bool is_reset;    /* the socket accepts no more bytes, but may still hold some to read */
 
     struct proxy_guard guard;
     struct sim_builder inbound; /* received from the network and not yet written to the socket */
@@ -83,9 +83,9 @@ static bool send_outbound(struct proxy_bridge *bridge)
 /* Returns false if the process has reset the connection. */
 static bool read_socket(struct proxy_bridge *bridge)
 {
-    uint8_t bytes[READ_BYTES];
+    uint8_t *bytes = bridge->process->proxy->piece;
     while (!bridge->is_outbound_ended && send_outbound(bridge)) {
-        const ssize_t count = recv(bridge->fd, bytes, sizeof bytes, 0);
+        const ssize_t count = recv(bridge->fd, bytes, SIM_NET_PIECE_BYTES, 0);
         if (count < 0) {
             return errno == EAGAIN;
         }
@@ -103,7 +103,9 @@ static bool read_socket(struct proxy_bridge *bridge)
             sim_endpoint_shutdown(bridge->process->endpoint, bridge->conn);
         }
     }
-    return !(bridge->is_outbound_ended && bridge->is_reset);
+    int error = 0; /* A reset overtakes the bytes that the network has no room for. */
+    (void)getsockopt(bridge->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+    return error == 0 && !bridge->is_reset;
 }
 
 static void write_socket(struct proxy_bridge *bridge)
@@ -144,7 +146,7 @@ static void pump(struct proxy_bridge *bridge)
         release(bridge, false);
     } else {
         const bool wants_bytes = !bridge->is_outbound_ended && bridge->outbound.block == NULL;
-        watch(bridge, (wants_bytes ? UV_READABLE : 0) |
+        watch(bridge, (wants_bytes ? UV_READABLE : 0) | (bridge->has_hung_up ? 0 : UV_DISCONNECT) |
                           (bridge->inbound.length_bytes > 0 ? UV_WRITABLE : 0));
     }
 }
@@ -162,7 +164,7 @@ static bool is_dial_abandoned(const struct proxy_bridge *bridge)
 static void on_socket_ready(uv_poll_t *poll, int status, int events)
 {
     struct proxy_bridge *bridge = poll->data;
-    (void)events;
+    bridge->has_hung_up = bridge->has_hung_up || (events & UV_DISCONNECT) != 0;
     if (status != 0) {
         bridge->watched = 0; /* libuv has stopped the handle. */
     }
@@ -288,11 +290,13 @@ void proxy_bridges_end(struct proxy_process *process, bool is_host_lost)
 {
     while (process->bridges != NULL) {
         struct proxy_bridge *bridge = process->bridges;
-        if (!is_host_lost &&
-            (!bridge->is_dialing || (!is_dial_abandoned(bridge) &&
-                                     sim_endpoint_finish_dial(process->endpoint, bridge->conn)))) {
-            (void)read_socket(bridge);
+        if (!is_host_lost && bridge->is_dialing && !is_dial_abandoned(bridge)) {
+            bridge->is_dialing = !sim_endpoint_finish_dial(process->endpoint, bridge->conn);
         }
-        release(bridge, true);
+        if (!is_host_lost && !bridge->is_dialing && !read_socket(bridge)) {
+            reset(bridge);
+        } else {
+            release(bridge, true);
+        }
     }
 }

@@ -175,20 +175,24 @@ void live_proxy_set_process(struct live_proxy *proxy, struct sim_pod *pod, pid_t
     attached->root = attached->dialer = process;
 }
 
-void live_proxy_detach(struct live_proxy *proxy, struct sim_pod *pod, bool is_host_lost)
+static void end_process(struct proxy_process *process, bool is_host_lost)
 {
-    struct proxy_process *process = find_process(proxy, pod);
-    if (process == NULL) {
-        return;
-    }
     if (!is_host_lost) {
-        proxy_listeners_accept(proxy); /* A leave notice may be waiting. */
+        proxy_listeners_accept(process->proxy); /* A leave notice may be waiting. */
     }
     proxy_bridges_end(process, is_host_lost);
     sim_net_detach(process->endpoint, is_host_lost ? SIM_NET_HOST_LOST : SIM_NET_PROCESS_ENDED);
-    RP_LIST_REMOVE(proxy->processes, process);
+    RP_LIST_REMOVE(process->proxy->processes, process);
     sim_builder_clear(&process->seeds);
     free(process);
+}
+
+void live_proxy_detach(struct live_proxy *proxy, struct sim_pod *pod, bool is_host_lost)
+{
+    struct proxy_process *process = find_process(proxy, pod);
+    if (process != NULL) {
+        end_process(process, is_host_lost);
+    }
 }
 
 /* ---- The proxy --------------------------------------------------------------------------------- */
@@ -213,8 +217,9 @@ void live_proxy_free(struct live_proxy *proxy)
     if (proxy == NULL) {
         return;
     }
-    while (proxy->processes != NULL) {
-        live_proxy_detach(proxy, proxy->processes->pod, true);
+    for (struct proxy_process *process = proxy->processes, *next; process != NULL; process = next) {
+        next = process->next;
+        end_process(process, true);
     }
     proxy_listeners_free(proxy);
     (void)close(proxy->diag_fd);

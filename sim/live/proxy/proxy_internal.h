@@ -42,6 +42,7 @@ struct live_proxy {
     struct proxy_listener *listeners; /* owned */
     SIM_ARRAY(sim_site) sources;      /* the sites of `processes` */
     char error[160];
+    uint8_t piece[SIM_NET_PIECE_BYTES]; /* the buffer for reads */
 };
 
 /* ---- proxy.c */

@@ -10,7 +10,9 @@
 #include "protocol/base/panic.h"
 #include "protocol/limits.h"
 #include "protocol/wire/message.h"
+#include "protocol/wire/probe.h"
 #include "sim/base/alloc.h"
+#include "sim/cluster/live_port.h"
 #include "sim/script/attacker/script_attacker.h"
 #include "sim/script/attacker/script_message.h"
 #include "sim/script/attacker/script_raft.h"
@@ -169,6 +171,29 @@ static void set_frame(struct passing_frame *frame, struct rp_view bytes)
     frame->passing.type = bytes.length_bytes == 0 ? 0 : bytes.bytes[PREFIX_BYTES];
 }
 
+/* Real nodes probe a peer before they join it, and simulated ones do not. Attackers ignore probes and their answers,
+ * so that a scenario captures and drops the same joins in both kinds of run. */
+static bool is_probe(const struct script_attacker *attacker, struct rp_view frame)
+{
+    const uint8_t type = frame.bytes[PREFIX_BYTES];
+    if (sim_world_live(attacker->script->world) == NULL ||
+        (type != RP_MSG_JOIN_REQUEST && type != RP_MSG_JOIN_RESPONSE)) {
+        return false;
+    }
+    const struct rp_view payload =
+        rp_view_make(frame.bytes + HEADER_BYTES, frame.length_bytes - HEADER_BYTES);
+    struct rp_arena arena;
+    struct rp_message message;
+    rp_arena_init(&arena, sim_libc_alloc());
+    const bool is_found =
+        rp_message_decode(rp_release_traits(RP_RELEASE_CURRENT), type, payload, &arena, &message) ==
+            0 &&
+        (type == RP_MSG_JOIN_REQUEST ? rp_probe_is_request(&message.as.join_request)
+                                     : rp_view_is(message.as.join_response.error, RP_PROBE_MARKER));
+    rp_arena_clear(&arena);
+    return is_found;
+}
+
 /* The frame is whole. The first rule that acts decides what the next ones see. */
 static void pass_frame(struct passing *passing, struct rp_view bytes, bool is_out)
 {
@@ -183,8 +208,11 @@ static void pass_frame(struct passing *passing, struct rp_view bytes, bool is_ou
                     .push_changed = push_changed},
     };
     set_frame(&frame, bytes);
-    script_give_captures(&frame.passing);
-    const struct script_rule *rule = attacker->rules;
+    const bool is_seen = !is_probe(attacker, bytes);
+    if (is_seen) {
+        script_give_captures(&frame.passing);
+    }
+    const struct script_rule *rule = is_seen ? attacker->rules : NULL;
     for (; rule != NULL && !is_out && frame.bytes.length_bytes > 0; rule = rule->next) {
         if (!script_story_is_dropped(attacker->script) && script_rule_acts(rule, &frame.passing)) {
             set_frame(&frame, script_view(lua, -1)); /* kept by the stack */

@@ -392,3 +392,24 @@ TEST(hostile_server_withholds_its_answer_and_its_close)
     run_for(100 * MS);
     ck_assert_int_eq(recv(fd, request, sizeof request, 0), 0);
 }
+
+/* ---- Slow links -------------------------------------------------------------------------------- */
+
+/* The link would need seconds for what the sender has buffered. In the second round the sender is held up. */
+TEST(reset_discards_what_waits_for_a_slow_link, .end = 2)
+{
+    static uint8_t bytes[1 << 20];
+    const struct sim_link_faults slow = {.bandwidth_bytes_per_s = 10000};
+    sim_net_set_link(world->net, client->site, server->site, &slow);
+    int fd = dial_and_send(addresses.advertised_peer, rp_view_text(""));
+    for (int round = 0; round < 3; round += 1) {
+        (void)send(fd, bytes, _i == 0 ? 20000 : sizeof bytes, 0);
+        run_for(100 * MS);
+    }
+    int accepted = accept(listener, NULL, NULL);
+    const struct linger at_once = {.l_onoff = 1};
+    ck_assert_int_eq(setsockopt(fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once), 0);
+    (void)close(fd);
+    run_for(RP_NS_PER_S);
+    ck_assert(is_ready(accepted, POLLERR, 0));
+}
