@@ -219,13 +219,18 @@ static const char *authorization_error(struct control_conn *conn, const struct r
     if (error != 0) {
         return "not signed with the secret of this cluster";
     }
+    if (is_read_only(head)) {
+        return NULL; /* A replay changes nothing, and frequent polls must not fill the nonce cache. */
+    }
     /* A retry may reuse its nonce with a new timestamp. The manifest lets only one of those requests take effect. */
     char time[24];
     (void)snprintf(time, sizeof time, "%lld", (long long)order->time_unix_s);
-    return rp_nonce_cache_track(control->nonces, RP_AUTH_FORWARD, rp_view_text(time), order->nonce,
-                                order->time_unix_s, clock->now_ns(clock->state),
-                                now_unix_s) == RP_NONCE_FRESH
-               ? NULL
+    const enum rp_nonce_verdict verdict =
+        rp_nonce_cache_track(control->nonces, RP_AUTH_FORWARD, rp_view_text(time), order->nonce,
+                             order->time_unix_s, clock->now_ns(clock->state), now_unix_s);
+    return verdict == RP_NONCE_FRESH ? NULL
+           : verdict == RP_NONCE_STALE
+               ? "this node's clock was set back, so it cannot rule out that this is a replay"
                : "this request was sent before";
 }
 

@@ -11,7 +11,7 @@
 #include "protocol/raft/generation.h"
 #include "protocol/uv/control/http.h"
 
-#define PAGE_FILE_COUNT 500u
+#define PAGE_BYTES (UINT32_C(2) << 20)
 
 /* A writer keeps its first error, so that a long text needs only one check. */
 struct text_writer {
@@ -324,29 +324,36 @@ int real_status_write(const struct real_status_source *subject, struct rp_buffer
     return writer.error;
 }
 
+static void write_entry(struct text_writer *writer, const char *before,
+                        const struct rp_file_entry *entry)
+{
+    write_string(writer, before, entry->path);
+    write_string(writer, ",\"sha256\":", entry->sha256);
+    write_string(writer, ",\"origin_node_id\":", entry->origin_node_id);
+    print(writer, ",\"size_bytes\":%" PRId64 ",\"lsn\":%" PRIu64 "}", entry->size_bytes,
+          entry->lsn);
+}
+
 int real_manifest_write(const struct rp_manifest *manifest, struct rp_view after_path,
                         struct rp_buffer *out)
 {
     struct text_writer writer = {out, 0};
-    const struct rp_file_entry *entries[PAGE_FILE_COUNT];
-    const size_t count = rp_manifest_page(manifest, after_path, entries, PAGE_FILE_COUNT);
-    print(&writer, "{\"index\":%" PRIu64, rp_manifest_applied_index(manifest));
-    if (count == PAGE_FILE_COUNT) {
-        print(&writer, ",\"next\":\"/manifest?after=");
-        writer.error = writer.error != 0 ? writer.error
-                                         : real_http_percent_encode(entries[count - 1]->path, out);
-        print(&writer, "\"");
+    const struct rp_file_entry *entry = NULL;
+    const char *before = "{\"path\":";
+    print(&writer, "{\"index\":%" PRIu64 ",\"files\":[", rp_manifest_applied_index(manifest));
+    while (writer.error == 0 && out->length_bytes < PAGE_BYTES &&
+           rp_manifest_page(manifest, after_path, &entry, 1) == 1) {
+        write_entry(&writer, before, entry);
+        before = ",{\"path\":";
+        after_path = entry->path;
+        rp_file_entry_release(entry); /* the manifest still holds it */
     }
-    print(&writer, ",\"files\":[");
-    for (size_t index = 0; index < count; index += 1) {
-        const struct rp_file_entry *entry = entries[index];
-        write_string(&writer, index == 0 ? "{\"path\":" : ",{\"path\":", entry->path);
-        write_string(&writer, ",\"sha256\":", entry->sha256);
-        write_string(&writer, ",\"origin_node_id\":", entry->origin_node_id);
-        print(&writer, ",\"size_bytes\":%" PRId64 ",\"lsn\":%" PRIu64 "}", entry->size_bytes,
-              entry->lsn);
-        rp_file_entry_release(entry);
+    if (writer.error == 0 && out->length_bytes >= PAGE_BYTES) {
+        print(&writer, "],\"next\":\"/manifest?after=");
+        writer.error = writer.error != 0 ? writer.error : real_http_percent_encode(after_path, out);
+        print(&writer, "\"}\n");
+    } else {
+        print(&writer, "]}\n");
     }
-    print(&writer, "]}\n");
     return writer.error;
 }

@@ -6,6 +6,7 @@ replisim_add_test(uv.golden SOURCES test_golden.c golden_fetch.c golden_node.c .
     ../../lib/vectors.c LINK replisim_uv replisim_sim LABELS unit)
 replisim_add_test(uv.http SOURCES test_http.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.lag SOURCES test_lag.c LINK replisim_uv LABELS unit)
+replisim_add_test(uv.manifest_pages SOURCES test_manifest_pages.c ../../lib/manifest_bench.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.log SOURCES test_log.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.net SOURCES test_net.c LINK replisim_uv LABELS unit)
 replisim_add_test(uv.random SOURCES test_random.c LINK replisim_uv LABELS unit)

@@ -347,14 +347,14 @@ static const char *send_bodyless_request(const char *method, const char *target,
     return send_http_request(head, 0);
 }
 
-TEST(the_manifest_needs_a_fresh_signature)
+TEST(the_manifest_needs_a_signature)
 {
     const char *const page = "/manifest?after=db/a%20b";
     ck_assert_ptr_nonnull(strstr(send_http_request("GET /manifest HTTP/1.1\r\n\r\n", 0), "403 "));
     ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", page, "wrong", NONCE), "403 "));
     ck_assert_ptr_nonnull(
         strstr(send_bodyless_request("GET", page, "secret", NONCE), "\r\n\r\nfiles after db/a b"));
-    ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", page, "secret", NONCE), "403 "));
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", page, "secret", NONCE), "200 "));
     ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", "/manifest?after=%z", "secret",
                                                        "1123456789abcdef0123456789abcdef"),
                                  "400 "));
@@ -366,6 +366,7 @@ TEST(a_scrub_needs_a_signature)
     ck_assert_ptr_nonnull(strstr(send_bodyless_request("GET", "/scrub", "secret", NONCE), "404 "));
     ck_assert_uint_eq(scrub_count, 0);
     ck_assert_ptr_nonnull(strstr(send_bodyless_request("POST", "/scrub", "secret", NONCE), "200 "));
+    ck_assert_ptr_nonnull(strstr(send_bodyless_request("POST", "/scrub", "secret", NONCE), "403 "));
     ck_assert_uint_eq(scrub_count, 1);
 }
 
