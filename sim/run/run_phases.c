@@ -271,6 +271,11 @@ static int set_up_live(struct sim_run *run, char note_out[160])
         }
     }
     error = !is_up ? RP_ERR_CANCELLED : is_begun_with_files(world) ? fill_live(run, note_out) : 0;
+    /* As in a simulation, time 0 is a whole second of the wall clock, since signatures count whole seconds. */
+    const rp_time_ns wall_ns = (rp_time_ns)run->live_epoch_unix_ns + sim_run_now(run);
+    if (error == 0 && !sim_run_until(run, sim_run_now(run) + RP_NS_PER_S - wall_ns % RP_NS_PER_S)) {
+        error = RP_ERR_CANCELLED;
+    }
     run->zero_ns = sim_run_now(run);
     sim_trace_set_zero(run->trace, run->zero_ns);
     return error == 0 && !sim_world_check_leader(world, note_out) ? RP_ERR_INVALID : error;
