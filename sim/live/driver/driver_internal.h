@@ -21,6 +21,7 @@ struct live_driver {
     char *faketime_library;     /* owned; NULL unless clocks are enabled */
     uint32_t forced_generation; /* the highest so far */
     bool has_certificate;
+    size_t process_count;
     char secret_suffix[RP_SHA256_HEX + 1];
     rp_time_ns active_ns; /* when any process was last called, signalled or changed, by uv_hrtime */
 };

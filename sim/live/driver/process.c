@@ -21,6 +21,9 @@
 #define QUIET_NS         RP_NS_PER_S
 #define IDLE_INTERVAL_NS (4 * SIM_REPORT_INTERVAL_NS)
 
+/* Large manifests take long to read. Polls are spaced so that all processes' together take 1/4 of the CPU time. */
+#define POLL_COST_FACTOR 4
+
 /* The first result of a step in runtime.lua. */
 enum step_outcome { STEP_REQUEST = 1, STEP_RETURNED, STEP_FAILED, STEP_DRIVER_ERROR };
 
@@ -46,10 +49,11 @@ struct live_process {
     int state;             /* a Lua reference to the process's table in runtime.lua */
     uv_timer_t timer;
     uv_poll_t exit_watch;
-    int closing_count;    /* the handles that live_process_free is still closing */
-    bool is_terminated;   /* SIGTERM was sent */
-    rp_time_ns paused_ns; /* when the pause began, by uv_hrtime; 0 if it is not paused */
-    rp_time_ns polled_ns; /* by uv_hrtime */
+    int closing_count;       /* the handles that live_process_free is still closing */
+    bool is_terminated;      /* SIGTERM was sent */
+    rp_time_ns paused_ns;    /* when the pause began, by uv_hrtime; 0 if it is not paused */
+    rp_time_ns polled_ns;    /* by uv_hrtime */
+    rp_time_ns poll_cost_ns; /* the CPU time that Lua has spent on the latest poll */
     int64_t clock_offset_ns;
     struct call *calls, *last_call;
     struct call *report_call; /* one of `calls`, or NULL */
@@ -160,6 +164,13 @@ static void read_report(struct live_process *process, lua_State *lua)
 
 static void on_exchange_done(void *context);
 
+static rp_time_ns cpu_time_ns(void)
+{
+    struct timespec time = {0};
+    (void)clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time);
+    return (rp_time_ns)time.tv_sec * RP_NS_PER_S + (rp_time_ns)time.tv_nsec;
+}
+
 /* Runs the function until it needs a response or is over. It gets the result of its exchange, if it has one. */
 static void resume_call(struct call *call)
 {
@@ -172,7 +183,11 @@ static void resume_call(struct call *call)
                     exchange != NULL ? exchange->response.length_bytes : 0);
     http_free(call->exchange);
     call->exchange = NULL;
+    const rp_time_ns began_ns = cpu_time_ns();
     lua_call(lua, 2, 2);
+    if (call == call->process->report_call) {
+        call->process->poll_cost_ns += cpu_time_ns() - began_ns;
+    }
     const enum step_outcome outcome = (enum step_outcome)lua_tointeger(lua, -2);
     if (outcome == STEP_REQUEST) {
         const struct rp_view request = rp_view_make(lua_tostring(lua, -1), lua_rawlen(lua, -1));
@@ -315,6 +330,7 @@ void live_process_refresh(struct live_process *process)
         return;
     }
     cancel_report(process);
+    process->poll_cost_ns = 0;
     struct call *call = begin_call(process, "report", NULL, REFRESH_TIMEOUT_NS);
     process->report_call = call;
     while (call->exchange != NULL) {
@@ -343,9 +359,11 @@ static bool is_report_due(const struct live_process *process)
     const rp_time_ns now_ns = uv_hrtime();
     const bool is_idle = process->report.is_ready && !process->report.is_busy &&
                          now_ns > process->driver->active_ns + QUIET_NS;
+    const rp_time_ns pause_ns =
+        is_idle ? IDLE_INTERVAL_NS - SIM_REPORT_INTERVAL_NS / 2
+                : process->poll_cost_ns * POLL_COST_FACTOR * process->driver->process_count;
     return process->report_call == NULL && can_answer(process) &&
-           (!is_idle ||
-            now_ns > process->polled_ns + IDLE_INTERVAL_NS - SIM_REPORT_INTERVAL_NS / 2);
+           now_ns > process->polled_ns + pause_ns;
 }
 
 static void on_timer(uv_timer_t *timer)
@@ -357,6 +375,7 @@ static void on_timer(uv_timer_t *timer)
     }
     if (is_report_due(process)) {
         process->polled_ns = uv_hrtime();
+        process->poll_cost_ns = 0;
         process->report_call = begin_call(process, "report", NULL, REPORT_TIMEOUT_NS);
     }
     for (struct call *call;
@@ -475,6 +494,7 @@ struct live_process *live_process_start(struct live_driver *driver, struct sim_p
                                          .state = luaL_ref(lua, LUA_REGISTRYINDEX),
                                          .clock_offset_ns = sim_clock_off(pod->clock),
                                          .report_table = LUA_NOREF};
+        driver->process_count += 1;
         watch_process(process);
     }
     lua_settop(lua, LOADED_INDEX);
@@ -557,6 +577,7 @@ void live_process_free(struct live_process *process)
     luaL_unref(process->driver->lua, LUA_REGISTRYINDEX, process->state);
     luaL_unref(process->driver->lua, LUA_REGISTRYINDEX, process->report_table);
     process->closing_count = 2;
+    process->driver->process_count -= 1;
     process->driver->active_ns = uv_hrtime();
     uv_close((uv_handle_t *)&process->timer, on_handle_closed);
     uv_close((uv_handle_t *)&process->exit_watch, on_handle_closed);

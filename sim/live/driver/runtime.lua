@@ -8,10 +8,11 @@ local runtime = {}
 
 local REQUEST, RETURNED, FAILED, DRIVER_ERROR = 1, 2, 3, 4 -- enum step_outcome in process.c
 local INSTRUCTIONS_MAX = 200000000
+local FAILED_REPORTS_MAX = 600 -- at least 30 s
 local SECRET_BYTES_MIN = 16 -- a shorter one may occur in any text
 local INHERITED = { "PATH", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LLVM_PROFILE_FILE" }
 
-local driver, chunk_name, file_name
+local driver, chunk_name, file_name, has_reported
 
 -- ---- Errors ----------------------------------------------------------------------------------------
 
@@ -309,7 +310,7 @@ end
 function runtime.start(node, volume, scratch, faketime, offset_ns)
   local process = {
     node = node, log_file = scratch .. "/output.log", clock_file = faketime and scratch .. "/clock",
-    files_version = 0,
+    files_version = 0, failure_count = 0,
   }
   local log <close> = io.open(process.log_file, "rb")
   process.log_start = log and log:seek("end") or 0 -- earlier processes share the file
@@ -381,9 +382,14 @@ local function update_manifest(process)
   local is_valid = type(entries) == "table" and (#entries > 0 or next(entries) == nil)
   expect(is_valid and kind_of(applied_index or 0) == "integer", "manifest",
     "must return a list, and optionally an integer")
-  local files = {}
-  for index, entry in ipairs(entries) do files[index] = copy_fields("manifest", entry, ENTRY) end
-  table.sort(files, function(left, right) return left.path < right.path end)
+  local files, is_sorted = {}, true
+  for index, entry in ipairs(entries) do
+    files[index] = copy_fields("manifest", entry, ENTRY)
+    is_sorted = is_sorted and (index == 1 or files[index - 1].path < entry.path)
+  end
+  if not is_sorted then
+    table.sort(files, function(left, right) return left.path < right.path end)
+  end
   if not is_same_list(process.files, files) then
     process.files, process.files_version = files, process.files_version + 1
   end
@@ -440,14 +446,33 @@ local function make_report(process)
   return report
 end
 
+--- Turns reports that keep failing into an error, since the run would otherwise judge an outdated state. A process that
+--- does not answer at all may hang, which is not the driver's fault if it has ever worked.
+local function watch_failures(process, outcome, value)
+  if outcome == RETURNED then
+    process.failure_count, has_reported = 0, true
+  elseif outcome == FAILED and not (has_reported and value:find("^no answer")) then
+    process.failure_count = process.failure_count + 1
+    if process.failure_count >= FAILED_REPORTS_MAX then
+      local line = debug.getinfo(driver.report, "S").linedefined
+      return DRIVER_ERROR, ("%s:%d: %d reports of %s in a row have failed: %s")
+        :format(file_name, line, FAILED_REPORTS_MAX, process.node.id, value)
+    end
+  end
+  return outcome, value
+end
+
 --- Prepares a call of the driver's function `name`, and returns its stepper.
 ---@param process table
 ---@param name string
 ---@param file table|false
 ---@return fun(reason: string?, response: string): integer, any
 function runtime.call(process, name, file)
+  if name == "report" then
+    local step = stepper(function() return make_report(process) end)
+    return function(...) return watch_failures(process, step(...)) end
+  end
   return stepper(function()
-    if name == "report" then return make_report(process) end
     assert(driver[name], ("the driver has no function `%s`"):format(name))
     local path = file and file.path
     local result = invoke(name, process.node, file)

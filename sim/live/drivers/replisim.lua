@@ -10,7 +10,10 @@ local CATCHUP_PREFIXED = {
 
 --- Returns the Authorization header of protocol/uv/control/control_auth.h.
 local function sign(node, method, target, body, request_id)
-  local time, nonce = node:time(), host.nonce()
+  -- After its clock was set back, a node refuses the times whose nonces it has forgotten.
+  local now, nonce = node:time(), host.nonce()
+  node.latest_time = math.max(now, node.latest_time or now)
+  local time = math.max(now, math.min(node.latest_time - 299, now + 300))
   if request_id then -- a retry keeps its nonce, and needs a later time
     time = math.max(time, (node.signed_at[request_id] or time - 1) + 1)
     node.signed_at[request_id] = time
@@ -79,7 +82,7 @@ local function manifest(node)
   while target do
     local page, reason = signed(node, "GET", target)
     if not page then return nil, reason end
-    if page.index ~= (index or page.index) then return manifest(node) end
+    if index and page.index ~= index then return nil, "the manifest has changed between pages" end
     table.move(page.files, 1, #page.files, #files + 1, files)
     target, index = page.next, page.index
   end

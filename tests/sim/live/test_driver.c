@@ -265,6 +265,19 @@ TEST(a_wrong_driver_gets_one_error, .end = ROWS(WRONG))
     ck_assert_uint_eq(report_count, 0);
 }
 
+TEST(reports_that_keep_failing_are_an_error)
+{
+    load_changed("d.start = function() return { 'sleep', '100' } end");
+    start();
+    for (int count = 0; count < 600; count += 1) {
+        ck_assert_pstr_eq(live_driver_error(driver), NULL);
+        live_process_refresh(process);
+    }
+    ck_assert_pstr_eq(
+        live_driver_error(driver),
+        "d.lua:2: 600 reports of writer-1 in a row have failed: no answer: connection refused");
+}
+
 TEST(a_missing_driver_is_named)
 {
     load("absent");
@@ -466,9 +479,17 @@ TEST(the_wall_clock_follows_the_pod)
     start_node();
     const int64_t started_s = json_integer_value(json_object_get(report->status, "started_at"));
     ck_assert_int_gt(started_s, time(NULL) + 3500);
+
+    /* The first jump makes the node forget a nonce, and the second leads to a time before that nonce's. */
+    static const int64_t JUMPS_S[] = {0, 400, -500};
+    for (int index = 0; index < ROWS(JUMPS_S); index += 1) {
+        sim_clock_jump(pod.clock, JUMPS_S[index] * (int64_t)RP_NS_PER_S);
+        ck_assert(live_process_set_clock(process, note));
+        ck_assert_str_eq(call("flush", FILE_A, 0), FILE_A);
+    }
     sim_clock_jump(pod.clock, -7200 * (int64_t)RP_NS_PER_S);
     ck_assert(live_process_set_clock(process, note));
-    ck_assert_str_eq(call("flush", FILE_A, 0), FILE_A);
+    ASSERT_CONTAINS(call("scrub", "", 0), "clock was set back");
 
     char shared_memory[64];
     (void)snprintf(shared_memory, sizeof shared_memory, "/dev/shm/faketime_shm_%d",
