@@ -1,5 +1,6 @@
 /* Checks the notes that a process of `current` keeps on its disk for the next one (behaviour.md 2, 7.3, 12.2). A note must
  * exist for as long as a crash would make it necessary, whether or not one follows, and must not stay afterwards. */
+#include "protocol/base/error.h"
 #include "protocol/maintenance/completion.h"
 #include "protocol/registration/flush_note.h"
 #include "protocol/replication/progress.h"
@@ -39,12 +40,17 @@ static bool needs_flush_note(const struct check_pod *pod, const struct sim_versi
             (!pod->process.has_barrier && check_has_catchup(pod) && !pod->process.is_stopping));
 }
 
+static struct rp_view name_note(struct rp_view path, struct rp_view sha256,
+                                char bytes[RP_FLUSH_NOTE_NAME_BYTES])
+{
+    rp_flush_note_name(&(struct rp_flush_note){.path = path, .sha256 = sha256}, bytes);
+    return rp_view_make(bytes, RP_FLUSH_NOTE_NAME_BYTES);
+}
+
 static void check_flush_noted(struct check_pod *pod, const struct sim_version *version)
 {
     char bytes[RP_FLUSH_NOTE_NAME_BYTES];
-    rp_flush_note_name(&(struct rp_flush_note){.path = version->path, .sha256 = version->sha256},
-                       bytes);
-    struct rp_view name = rp_view_make(bytes, sizeof bytes);
+    struct rp_view name = name_note(version->path, version->sha256, bytes);
     if (check_stored(pod, name) != NULL) {
         struct flush_note *note =
             check_record(pod->checks->state[CHECK_NOTES], pod->checks->alloc, name, sizeof *note);
@@ -68,6 +74,15 @@ static void on_published(struct check_pod *pod, const struct rp_observation *see
         ((struct last_merge *)pod->process_state[CHECK_NOTES])->output = version;
     } else {
         check_flush_noted(pod, version);
+    }
+}
+
+/* A version that the node gives up loses its note, even if recovery then finds it as a new file. */
+static void on_register_done(struct check_pod *pod, const struct rp_observation *seen)
+{
+    char bytes[RP_FLUSH_NOTE_NAME_BYTES];
+    if (seen->error == RP_ERR_FORGOTTEN) {
+        check_forget(pod->checks->state[CHECK_NOTES], name_note(seen->path, seen->sha256, bytes));
     }
 }
 
@@ -120,6 +135,7 @@ const struct checker checker_notes = {
     .cluster_bytes = sizeof(struct rp_table),
     .process_bytes = sizeof(struct last_merge),
     .on[RP_SEE_PUBLISHED] = on_published,
+    .on[RP_SEE_REGISTER_DONE] = on_register_done,
     .removed = on_removed,
     .idle = on_idle,
 };
