@@ -1,7 +1,6 @@
 -- A StatefulSet of three nodes is updated: each node, the last one first, is stopped gracefully, restarted on its disk,
 -- and must be ready before the next one's turn. Meanwhile the writer gets ten files a second, at random intervals so
--- that they do not fall into step with the heartbeats. tests/uv/real_and_simulated.sh runs the same scenario with real
--- processes, and compares the lag.
+-- that they do not fall into step with the heartbeats.
 return {
   name = "stateful-set",
   about = "Three nodes are restarted in turn, as a StatefulSet updates them, while files come at a steady rate: every "

@@ -688,13 +688,20 @@ static void on_grace_over(void *context, uint64_t argument)
  * scenario stands for an operator who fits `shutdown_timeout` to each stop, unless the key is set. */
 static void begin_stop(struct sim_pod *pod)
 {
+    rp_time_ns grace_ns = pod->grace_ns;
+    rp_time_ns limit_ns = grace_ns - (grace_ns / 2 < REST_MAX_NS ? grace_ns / 2 : REST_MAX_NS);
+    const bool is_fitted = pod->keeper == NULL && !pod->has_shutdown_timeout;
     if (pod->process != NULL) {
+        if (is_fitted && limit_ns != RP_SHUTDOWN_TIMEOUT_NS && grace_ns > 0) {
+            sim_world_warn(
+                pod->world,
+                "A real node does not know the grace period of a stop, and hands its files over "
+                "for as long as shutdown_timeout says. Set that key to fit `grace`.");
+        }
         pod->world->run->live->signal(pod, SIM_LIVE_TERMINATE);
         return;
     }
-    rp_time_ns grace_ns = pod->grace_ns;
-    rp_time_ns limit_ns = grace_ns - (grace_ns / 2 < REST_MAX_NS ? grace_ns / 2 : REST_MAX_NS);
-    if (pod->keeper == NULL && !pod->has_shutdown_timeout) {
+    if (is_fitted) {
         rp_node_limit_handover(pod->node, limit_ns);
     }
     rp_ignore(rp_node_stop(pod->node, on_node_stopped, pod));

@@ -16,7 +16,9 @@ set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explai
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.node cli.node_drill
     cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable cli.stuck cli.traces
     PROPERTIES LABELS heavy)
-set_tests_properties(cli.bundled PROPERTIES LABELS heavy)
+set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
+# This test waits for two minutes, so it starts first.
+set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
 set_tests_properties(cli.check_readme PROPERTIES LABELS long)
 set_tests_properties(cli.check_samples cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
