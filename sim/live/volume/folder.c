@@ -43,7 +43,8 @@ bool live_folder_is_confined(struct rp_view path)
 /* Opens the folder that contains `*path`, and advances `*path` to its last component. */
 static int open_parent(const char *root, const char **path, bool is_creating)
 {
-    int parent = live_folder_is_confined(rp_view_text(*path)) ? open(root, FOLDER_FLAGS) : -1;
+    const bool is_confined = live_folder_is_confined(rp_view_make(*path, strlen(*path)));
+    int parent = is_confined ? open(root, FOLDER_FLAGS) : -1;
     for (const char *slash; parent >= 0 && (slash = strchr(*path, '/')) != NULL;) {
         char *name = sim_copy_view(rp_view_make(*path, (size_t)(slash - *path)));
         if (is_creating) {
