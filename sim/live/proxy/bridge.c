@@ -273,10 +273,10 @@ struct rp_net_events proxy_bridge_events(struct proxy_process *process)
                                   on_received, on_writable, on_ended};
 }
 
-void proxy_bridge_dial(struct proxy_process *process, int fd, const char *address)
+void proxy_bridge_dial(struct proxy_process *process, int fd, struct rp_view address)
 {
     rp_conn conn;
-    if (process->port->dial(process->port->state, rp_view_text(address), &conn) != 0) {
+    if (process->port->dial(process->port->state, address, &conn) != 0) {
         proxy_reset_socket(fd);
         return;
     }

@@ -15,7 +15,7 @@ struct proxy_listener {
     int plug_fd; /* a connection that fills the accept queue of a silent listener, or -1 */
     enum sim_net_inbound mode;
     struct proxy_address real;
-    char *simulated; /* owned */
+    struct sim_builder simulated; /* may contain any bytes */
 };
 
 static void accept_waiting(struct proxy_listener *listener)
@@ -32,7 +32,7 @@ static void accept_waiting(struct proxy_listener *listener)
         if (dialer == NULL) {
             proxy_reset_socket(fd); /* It could otherwise cross a partition. */
         } else {
-            proxy_bridge_dial(dialer, fd, listener->simulated);
+            proxy_bridge_dial(dialer, fd, sim_builder_view(&listener->simulated));
         }
     }
 }
@@ -86,7 +86,7 @@ void proxy_listeners_update(struct live_proxy *proxy)
          listener = listener->next) {
         enum sim_net_inbound mode =
             sim_net_predict_dial(sim_world_net(proxy->world), proxy->sources.items,
-                                 proxy->sources.count, rp_view_text(listener->simulated));
+                                 proxy->sources.count, sim_builder_view(&listener->simulated));
         if (mode != listener->mode) {
             set_mode(listener, mode);
         }
@@ -100,7 +100,8 @@ const char *live_proxy_translate(struct live_proxy *proxy, struct rp_view addres
     }
     struct proxy_listener *listener = proxy->listeners;
     for (; listener != NULL; listener = listener->next) {
-        if (rp_view_is(address, listener->simulated) || rp_view_is(address, listener->real.text)) {
+        if (rp_view_equal(address, sim_builder_view(&listener->simulated)) ||
+            rp_view_is(address, listener->real.text)) {
             return listener->real.text;
         }
     }
@@ -115,8 +116,8 @@ const char *live_proxy_translate(struct live_proxy *proxy, struct rp_view addres
                                         .fd = fd,
                                         .plug_fd = -1,
                                         .mode = SIM_NET_REFUSES,
-                                        .real = real,
-                                        .simulated = sim_copy_view(address)};
+                                        .real = real};
+    sim_builder_append(&listener->simulated, address);
     proxy->listeners = listener;
     RP_ASSERT(uv_poll_init_socket(proxy->loop, &listener->poll, fd) == 0);
     listener->poll.data = listener;
@@ -128,7 +129,7 @@ static void on_closed(uv_handle_t *poll)
     struct proxy_listener *listener = poll->data;
     unplug(listener);
     (void)close(listener->fd);
-    free(listener->simulated);
+    sim_builder_clear(&listener->simulated);
     free(listener);
 }
 

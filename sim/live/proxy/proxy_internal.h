@@ -65,7 +65,7 @@ void proxy_listeners_free(struct live_proxy *proxy);
 /* ---- bridge.c */
 struct rp_net_events proxy_bridge_events(struct proxy_process *process);
 /* Takes a socket that the process has connected to the listener of this simulated address. */
-void proxy_bridge_dial(struct proxy_process *process, int fd, const char *address);
+void proxy_bridge_dial(struct proxy_process *process, int fd, struct rp_view address);
 /* Closes the sockets of a process that has ended. Unless its host is lost, its last bytes are sent first. */
 void proxy_bridges_end(struct proxy_process *process, bool is_host_lost);
 

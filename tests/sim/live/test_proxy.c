@@ -343,6 +343,13 @@ TEST(forged_address_is_replaced_by_a_listener)
     ck_assert_ptr_null(live_proxy_error(proxy));
 }
 
+TEST(forged_address_with_a_nul_does_not_shadow_the_true_one)
+{
+    const char *own = addresses.advertised_peer;
+    ck_assert_str_ne(live_proxy_translate(proxy, rp_view_make(own, strlen(own) + 1)), own);
+    ck_assert_str_eq(live_proxy_translate(proxy, rp_view_text(own)), own);
+}
+
 /* In the first round the address is the proxy's own. */
 TEST(split_message_with_a_forged_address_is_never_completed, .end = 2)
 {
