@@ -14,6 +14,8 @@
 #define PORT_END   32768
 /* Small buffers let the back-pressure of a slow link reach the sender. */
 #define SOCKET_BUFFER_BYTES (128 * 1024)
+/* Linux sizes the send buffer of a process by the segment size. With that of loopback it would hold megabytes. */
+#define SEGMENT_BYTES 1460
 
 void proxy_fail(struct live_proxy *proxy, const char *action, const char *reason)
 {
@@ -43,6 +45,7 @@ int proxy_open_socket(struct live_proxy *proxy)
         return -1;
     }
     set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+    set_option(fd, IPPROTO_TCP, TCP_MAXSEG, SEGMENT_BYTES);
     set_option(fd, SOL_SOCKET, SO_RCVBUF, SOCKET_BUFFER_BYTES);
     set_option(fd, SOL_SOCKET, SO_SNDBUF, SOCKET_BUFFER_BYTES);
     return fd;
