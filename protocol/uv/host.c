@@ -540,6 +540,9 @@ static void dispatch_observation(void *context, const struct rp_observation *see
     if (host->spec->around.see != NULL) {
         host->spec->around.see(host->spec->around.context, seen);
     }
+    if (seen->kind == RP_SEE_CRASHED) {
+        abort(); /* The modelled release panics here. */
+    }
 }
 
 static int wrap_ports_with_hooks(struct host *host)
