@@ -110,3 +110,7 @@ set_property(TEST sim.nemesis sim.sandbox sim.sweep_db sim.world APPEND PROPERTY
 add_test(NAME sim.prefix_states COMMAND test_sim_prefix states)
 set_tests_properties(sim.prefix_states PROPERTIES LABELS slow TIMEOUT 300)
 set_tests_properties(sim.catalog sim.chosen sim.clusters sim.faults sim.shown PROPERTIES LABELS slow)
+# The judge finds a deletion that real nodes of phase2 only log.
+add_test(NAME sim.judge_live COMMAND replisim run ${CMAKE_SOURCE_DIR}/scenarios/reference/deletes_only_logged.lua
+    --set release=phase2 --live replisim)
+set_tests_properties(sim.judge_live PROPERTIES LABELS long TIMEOUT 600 PASS_REGULAR_EXPRESSION "violated no-resurrection")

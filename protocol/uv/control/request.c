@@ -56,7 +56,11 @@ static void propose_deletion(struct real_request *request)
     };
     struct rp_buffer command;
     rp_buffer_init(&command, request->ports->alloc, RP_FRAME_LENGTH_MAX);
-    int error = rp_command_encode_batch(&command, &deletion, 1);
+    /* Only a batch carries a request id, and the first releases know no batches. */
+    int error =
+        request->file.request_id == 0 && request->has_found_file
+            ? rp_command_encode_delete(&command, deletion.delete_path, deletion.delete_reason)
+            : rp_command_encode_batch(&command, &deletion, 1);
     if (error == 0) {
         rp_node_propose(request->node, &request->proposal, rp_buffer_view(&command));
     } else {
