@@ -117,8 +117,11 @@ local function json(text)
 end
 host.json = json
 
+local HEX = {}
+for byte = 0, 255 do HEX[string.char(byte)] = ("%02x"):format(byte) end
+
 local function hex(bytes)
-  return ("%02x"):rep(#bytes):format(bytes:byte(1, -1))
+  return (bytes:gsub(".", HEX))
 end
 host.hex = hex
 

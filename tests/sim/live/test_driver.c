@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
 #include "sim/base/memory.h"
@@ -278,6 +279,12 @@ TEST(reports_that_keep_failing_are_an_error)
         "d.lua:2: 600 reports of writer-1 in a row have failed: no answer: connection refused");
 }
 
+TEST(hex_takes_more_bytes_than_fit_on_the_lua_stack)
+{
+    load_changed("assert(host.hex(('\\0\\255'):rep(600000)) == ('00ff'):rep(600000))");
+    ck_assert_msg(driver != NULL, "%s", error.bytes);
+}
+
 TEST(a_missing_driver_is_named)
 {
     load("absent");
@@ -466,6 +473,50 @@ TEST(a_forced_start_gets_the_next_generation)
         RUN_UNTIL(has_exited);
         ck_assert_str_eq(exit_reason, generation == 2 ? "exit code 2" : "exit code 3");
     }
+}
+
+/* ---- The driver for Arc ------------------------------------------------------------------------ */
+
+static const struct {
+    const char *program, *licence, *interval, *error;
+} ARC_REFUSALS[] = {
+    {"", "key", "5", "arc.lua: set ARC_BINARY"},
+    {"true", "", "5", "arc.lua: clustering needs a licence"},
+    {"true", "key", "1500ms", "arc.lua: health_check_interval must be a whole number"},
+};
+
+static void start_arc(const char *program, const char *licence)
+{
+    ck_assert_int_eq(setenv("ARC_BINARY", program, 1), 0);
+    ck_assert_int_eq(setenv("ARC_LICENSE_KEY", licence, 1), 0);
+    ck_assert_int_eq(unsetenv("ARC_LICENSE_FILE_PATH"), 0);
+    load("arc");
+    start();
+}
+
+TEST(arc_is_not_started_with_wrong_settings, .end = ROWS(ARC_REFUSALS))
+{
+    set("health_check_interval", ARC_REFUSALS[_i].interval);
+    start_arc(ARC_REFUSALS[_i].program, ARC_REFUSALS[_i].licence);
+    ck_assert_ptr_null(process);
+    ASSERT_CONTAINS(live_driver_error(driver), ARC_REFUSALS[_i].error);
+}
+
+/* A script that records its variables stands in for Arc. */
+TEST(arc_listens_on_loopback_without_telemetry)
+{
+    FILE *file = fopen("arc", "w");
+    ck_assert_ptr_nonnull(file);
+    (void)fputs("#!/bin/sh\nenv | grep ARC >../new && mv ../new ../variables\n", file);
+    ck_assert(fclose(file) == 0 && chmod("arc", 0700) == 0);
+    start_arc("../arc", "key");
+    const char *variables = await_file("variables");
+    ASSERT_CONTAINS(variables, "ARC_TELEMETRY_ENABLED=false\n");
+    ASSERT_CONTAINS(variables, "ARC_LICENSE_KEY=key\n");
+    ASSERT_CONTAINS(variables, "ARC_SERVER_HOST=127.");
+    ASSERT_CONTAINS(variables, "ARC_SERVER_PORT=29102\n");
+    ASSERT_CONTAINS(variables, "ARC_CLUSTER_COORDINATOR_ADDR=127.");
+    ASSERT_CONTAINS(variables, "ARC_CLUSTER_RAFT_BIND_ADDR=127.");
 }
 
 /* ---- Clocks ------------------------------------------------------------------------------------ */
