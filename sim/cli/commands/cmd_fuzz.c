@@ -209,7 +209,9 @@ const struct cli_command cli_fuzz_command = {
         "to fuzz-TARGET-... in the current folder.\n\n"
         "With --peer it tests a running node of any implementation (docs/fuzzing.md). It reports\n"
         "a node that dies, hangs, gives bytes that it must not give, or answers differently from\n"
-        "the model of --release. A finding is reduced to a small file for --replay.\n\n"
+        "the model of --release. A finding is reduced to a small file for --replay.\n"
+        "With --listen it tests how the node fetches. It then joins the cluster and registers\n"
+        "files, as `replisim conform --listen` does.\n\n"
         "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file PATH\n",
     .options = option_rows,
     .epilogue =

@@ -45,7 +45,7 @@ function fuzz.summary(out, report)
   out.line("  cases     %d in %s with seed %s, %.0f requests a second", report.cases,
     format.seconds(report.seconds), report.seed, report.requests / math.max(report.seconds, 0.001))
   if report.unconfirmed > 0 then
-    out.line("  note      %s went wrong once and passed when repeated, as on an overloaded host.",
+    out.line("  note      %s went wrong but could not be confirmed, as on an overloaded host.",
       terminal.count(report.unconfirmed, "case"))
   end
   for _, note in ipairs(report.notes) do out.line("  note      %s", note) end

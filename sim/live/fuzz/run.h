@@ -29,7 +29,7 @@ struct live_fuzz_run {
     /* The run sets these members. */
     rp_time_ns began_ns, elapsed_ns;
     uint64_t case_count, request_count;
-    uint64_t unconfirmed_count; /* cases that went wrong once, and passed when they were repeated */
+    uint64_t unconfirmed_count; /* cases that went wrong, but could not be confirmed */
     json_t *findings, *notes;   /* owned arrays */
     struct sim_builder error;   /* why the run failed */
 };

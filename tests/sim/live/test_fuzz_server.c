@@ -14,17 +14,17 @@
 /* A peer without files. It misbehaves when it receives the path "a/trigger". */
 static const struct behaviour {
     const char *name;
-    bool ignores_trigger; /* it never answers the trigger */
-    int wrong_count;      /* it closes on this many triggers */
     rp_time_ns freeze_ns; /* after the first trigger it answers nothing for this long */
     rp_time_ns delay_ns;  /* after the first trigger each answer takes this long */
     rp_time_ns down_ns;   /* after each trigger it refuses connections for this long */
-    int dial_error;       /* the errno of a refused connection, if not ECONNREFUSED */
     const char *code;     /* after the first trigger it refuses all fetches with this code */
+    int wrong_count;      /* it closes on this many triggers */
+    int dial_error;       /* the errno of a refused connection, if not ECONNREFUSED */
+    bool ignores_trigger; /* it never answers the trigger */
 
-    const char *kind; /* the expected finding, or NULL */
-    bool is_reproduced;
+    bool is_reproduced; /* this member and those below are the expected result */
     int error, unconfirmed_count;
+    const char *kind; /* NULL for no finding */
 } BEHAVIOURS[] = {
     {.name = "correct"},
     {"one request hangs", .ignores_trigger = true, .kind = "hang", .is_reproduced = true},
