@@ -24,9 +24,9 @@ static const char *const PATH_FILLERS[] = {"a", "/abcdefg", "/..", "%C3%A9"};
 static const char *const SENDERS[] = {"$PEER", "$PEER", FUZZ_NODE_ID ":a", FUZZ_NODE_ID "%00a",
     FUZZ_NODE_ID "%C3%A9%F0%9F%98%80", FUZZ_NODE_ID "\"\\%0A%09<", FUZZ_NODE_ID "%EF%BF%BD"};
 /* A request can only get older in transit. So -300 and 301 test the bounds of wire.md 8.2 exactly, and the other two
- * bounds need a margin. */
+ * bounds need a margin. No age may grow to 2^63, which older releases take for fresh. */
 static const int64_t AGES[] = {0, 150, -150, 290, -300, 301, -310, 590, -590, 86400, -86400,
-    INT64_C(1) << 32, -(INT64_C(1) << 32), INT64_C(1) << 55, INT64_MAX};
+    INT64_C(1) << 32, -(INT64_C(1) << 32), INT64_C(1) << 55, INT64_C(1) << 62};
 static const char *const SIGNINGS[] = {"with another secret", "with an empty secret",
     "for another cluster", "for another node", "without the second MAC", "nothing", "phase3",
     "arc"};
