@@ -35,6 +35,7 @@ for release in phase2 arc-26.09 current; do
     expect 0 '' "$release"
     shows '^PASS  no finding in [0-9]{3,} requests' "$release"
     [ "$(cluster_state)" = "$before" ] || fail "$release: the cluster has changed"
+    [ "$release" != phase2 ] || old_peers=$peers old_file=$file
 done
 
 # The node is of `current`, so it differs from the model of another release. The last line replays the finding.
@@ -63,9 +64,9 @@ expect 2 '--seed needs --peer' "an option of --peer"
 run fuzz frame --peer "$peers"
 expect 2 'takes no target' "a target with --peer"
 
-# The node's copy is damaged, and it serves that.
-printf X | dd of="current/files/$file" bs=1 seek=100 conv=notrunc 2>/dev/null
-run fuzz --peer "$peers" --file "$file" --cases 1
+# A node of `phase2` does not notice that its copy is damaged, and serves it.
+printf X | dd of="phase2/files/$old_file" bs=1 seek=100 conv=notrunc 2>/dev/null
+run fuzz --peer "$old_peers" --release phase2 --file "$old_file" --cases 1
 expect 1 '' "a damaged copy"
 shows 'bytes that it must not give' "a damaged copy"
 finish
