@@ -235,9 +235,11 @@ static void release_call(struct call *call)
     }
 }
 
-static void complete_call(struct call *call, json_t *result, const char *error)
+static void complete_call(struct live_process *process, struct call *call, json_t *result,
+                          const char *error)
 {
-    RP_QUEUE_REMOVE(call->process->calls, call->process->last_call, call);
+    RP_QUEUE_REMOVE(process->calls, process->last_call, call);
+    RP_ASSERT(process->calls != call);
     if (call->done != NULL) {
         call->done(call->context, result, error);
     }
@@ -251,7 +253,7 @@ static void cancel_report(struct live_process *process)
     struct call *call = process->report_call;
     if (call != NULL) {
         release_call(call);
-        complete_call(call, NULL, NULL);
+        complete_call(process, call, NULL, NULL);
     }
 }
 
@@ -294,7 +296,7 @@ static void finish_call(struct call *call)
         result = sim_lua_to_json(lua);
     }
     release_call(call);
-    complete_call(call, result, call->error);
+    complete_call(call->process, call, result, call->error);
 }
 
 static void on_exchange_done(void *context)
@@ -344,6 +346,7 @@ void live_process_refresh(struct live_process *process)
 static struct call *find_stalled_call(const struct live_process *process)
 {
     for (struct call *call = process->calls; call != NULL; call = call->next) {
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): complete_call unlinks a call before it frees it. */
         if (call->exchange != NULL && process->paused_ns == 0 && uv_hrtime() > call->deadline_ns) {
             call->exchange->error = "timed out";
         }
@@ -555,7 +558,7 @@ static void on_handle_closed(uv_handle_t *handle)
         return;
     }
     while (process->calls != NULL) {
-        complete_call(process->calls, NULL, LIVE_NO_ANSWER ": the process has ended");
+        complete_call(process, process->calls, NULL, LIVE_NO_ANSWER ": the process has ended");
     }
     json_decref(process->report.status);
     json_decref(process->report.stats);
