@@ -23,7 +23,7 @@ return {
     c:check(cap ~= nil, "no join passed")
     if not cap then return end
     local address = reader.addr
-    local other = address:gsub("^%d+", "99")
+    local other = address:gsub("^%d%d", "99") -- The length of the frame must not change.
     a:send(writer, (cap.bytes:gsub(address:gsub("%p", "%%%0"), other)))
     c:flush{ files = 2 }
     c:sleep("1m")
