@@ -13,8 +13,9 @@ set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explai
     cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.kubernetes_page cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
-set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.node cli.node_drill
-    cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable cli.stuck cli.traces
+set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
+    cli.node cli.node_drill cli.node_force cli.node_operations cli.node_stale cli.node_trace cli.node_unwritable
+    cli.stuck cli.traces
     PROPERTIES LABELS heavy)
 set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.

@@ -52,7 +52,7 @@ sub pull {
 sub register {
     my ($command) = @_;
     1 while $command =~ s/"payload":"([^"]*)"/decode_base64 $1/e;
-    while ($command =~ /"path":"([^"]*)".*?"sha256":"([^"]*)"/g) {
+    while ($command =~ /"path":"([^"]*)","sha256":"([^"]*)"/g) {
         open my $hash, '>', name_of($1) . '.sha256' or die;
         print $hash $2;
         close $hash;

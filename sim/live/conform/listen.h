@@ -22,7 +22,8 @@
 /* ---- Cases --------------------------------------------------------------------------------------- */
 
 #define LISTEN_ATTEMPT_COUNT 3 /* behaviour.md 7.1: a node may give up after this many answers */
-#define LISTEN_BYTES_MAX     (2 * RP_FRAME_LENGTH_MAX) /* limits each size, and exceeds any answer's */
+#define LISTEN_BYTES_MAX                                                                           \
+    (INT64_C(2) * RP_FRAME_LENGTH_MAX) /* limits each size, and exceeds any answer's */
 
 /* The members of a correct ack, apart from its status. */
 #define LISTEN_ACK_FIELDS "\"size_bytes\":$size,\"sha256\":\"$sha256\",\"byte_offset\":$offset"

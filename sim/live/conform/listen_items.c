@@ -53,7 +53,7 @@ static bool lacks_body_timeout(const struct rp_traits *traits)
 /* ---- The catalogue ------------------------------------------------------------------------------- */
 
 #define ALL  LISTEN_BYTES_MAX
-#define HALF .omitted_bytes = FILE_BYTES / 2
+#define HALF .omitted_bytes = (FILE_BYTES / 2)
 /* The ack has no body, so that it alone must make the node disconnect. */
 #define ACK_ONLY .omitted_bytes = ALL, .ending = LISTEN_STALL
 #define TRICKLE  .piece_count = ALL, .piece_bytes = 1, .pause_ms = 500

@@ -1,5 +1,8 @@
 #include "sim/live/fuzz/puller.h"
 
+#include <inttypes.h>
+#include <stdlib.h>
+
 #include "protocol/base/error.h"
 #include "protocol/base/panic.h"
 #include "sim/live/fuzz/puller_case.h"
@@ -9,6 +12,8 @@
 #define HISTORY_COUNT     64  /* cases that are suspected when the node stops fetching */
 #define LAST_COUNT        8   /* cases that are suspected when it dies */
 #define STRIKE_COUNT      4   /* control files that fail before the node counts as hanging */
+#define TRY_COUNT         12  /* control files that fail before the run is inconclusive */
+#define HANG_NS           (60 * RP_NS_PER_S)
 #define POLL_NS           (20 * RP_NS_PER_MS)
 #define BACKLOG_NS        (3 * RP_NS_PER_S) /* no case begins while another has waited this long */
 #define PROMPT_NS         (2 * RP_NS_PER_S) /* a longer delay means that the host is overloaded */
@@ -29,11 +34,12 @@ struct fuzzer {
     struct listen_status *status;
     struct slot slots[SLOT_COUNT];
     uint64_t begun_counts[2]; /* of fast and of slow cases */
+    uint64_t judged_count;    /* cases of the search that were not abandoned */
     json_t *history;          /* the latest cases that the node has fetched, newest first */
     int fault;                /* the fault that trials try to reproduce, or LISTEN_NO_FAULT */
     unsigned reported_faults; /* a bit for each */
     int health;               /* why the node cannot be tested further, or LISTEN_NO_FAULT */
-    bool has_doubt;           /* a suspicion has remained inconclusive */
+    bool has_doubt;           /* a suspicion has remained inconclusive, or no case has passed */
 };
 
 /* ---- Cases ------------------------------------------------------------------------------------- */
@@ -120,7 +126,8 @@ static int try_control(struct fuzzer *fuzzer)
 static int await_health(struct fuzzer *fuzzer)
 {
     const rp_time_ns began_ns = listen_now(fuzzer->listener);
-    for (size_t strike_count = 0, try_count = 0; try_count < (size_t)3 * STRIKE_COUNT;
+    size_t strike_count = 0;
+    for (size_t try_count = 0; try_count < TRY_COUNT && !fuzzer->status->is_cancelled;
          try_count++) {
         fuzzer->status->lag_ns = 0;
         const int result = try_control(fuzzer);
@@ -128,14 +135,12 @@ static int await_health(struct fuzzer *fuzzer)
             return result;
         }
         const bool is_due =
-            result != UNRESPONSIVE || listen_now(fuzzer->listener) >= began_ns + 60 * RP_NS_PER_S;
+            result != UNRESPONSIVE || listen_now(fuzzer->listener) >= began_ns + HANG_NS;
         if (result != INCONCLUSIVE && fuzzer->status->lag_ns < PROMPT_NS &&
             ++strike_count >= STRIKE_COUNT && is_due) {
             return result;
         }
-        if (!listen_wait(fuzzer->listener, result >= UNRESPONSIVE ? 7 * RP_NS_PER_S : 0)) {
-            break;
-        }
+        (void)wait_for(fuzzer, result >= UNRESPONSIVE ? HANG_NS / (TRY_COUNT - 2) : 0);
     }
     return INCONCLUSIVE;
 }
@@ -164,7 +169,6 @@ static int try_once(struct fuzzer *fuzzer, const json_t *steps)
     begin_case(fuzzer, &slot, json_deep_copy(steps));
     const struct listen_outcome *outcome = listen_outcome(slot.probe);
     bool is_prompt = true;
-    fuzzer->status->lag_ns = 0;
     for (bool is_last = false; !is_last;) {
         const rp_time_ns began_ns = listen_now(fuzzer->listener);
         is_last = outcome->is_judged;
@@ -307,6 +311,7 @@ static void collect_cases(struct fuzzer *fuzzer)
         struct slot ended = *slot;
         const bool is_suspect = fault != LISTEN_NO_FAULT && !is_reported(fuzzer, (int)fault);
         fuzzer->run->case_count += slot == fuzzer->slots;
+        fuzzer->judged_count += 1;
         slot->steps = NULL;
         if (is_suspect) {
             abandon_cases(fuzzer);
@@ -358,12 +363,21 @@ static void search(struct fuzzer *fuzzer)
             continue;
         }
         abandon_cases(fuzzer);
-        if (fuzzer->status->is_down) {
+        const int health = await_health(fuzzer);
+        if (health == DIED) {
             investigate(fuzzer, DIED, LAST_COUNT);
+        } else {
+            fuzzer->health = health;
         }
-        (void)is_healthy(fuzzer);
     }
     abandon_cases(fuzzer);
+    if (fuzzer->judged_count < fuzzer->run->case_count && fuzzer->reported_faults == 0) {
+        char *note = sim_format("%" PRIu64 " of the cases were abandoned before their verdict.",
+                                fuzzer->run->case_count - fuzzer->judged_count);
+        live_fuzz_add_note(fuzzer->run, note);
+        free(note);
+    }
+    fuzzer->has_doubt |= fuzzer->judged_count <= fuzzer->run->unconfirmed_count;
 }
 
 static void replay(struct fuzzer *fuzzer)
@@ -408,17 +422,20 @@ static int set_up(struct fuzzer *fuzzer)
     return fuzzer->run->error.length_bytes > 0 ? RP_ERR_INVALID : 0;
 }
 
-/* Reports a node that no longer works. No single case is known to be the cause. */
+/* Reports a node that no longer works. Unless it mishandles the control file itself, the latest cases are suspected. */
 static int conclude(struct fuzzer *fuzzer)
 {
-    if (fuzzer->reported_faults == 0) {
-        (void)is_healthy(fuzzer);
+    if (fuzzer->reported_faults == 0 || fuzzer->status->is_down) {
+        (void)is_healthy(fuzzer); /* A node that restarts can still delete the files. */
     }
     const int health = fuzzer->health;
     if (health != LISTEN_NO_FAULT && health != INCONCLUSIVE && !is_reported(fuzzer, health)) {
-        json_t *steps = latest_steps(fuzzer, health == DIED ? LAST_COUNT : HISTORY_COUNT);
+        const size_t count = health == DIED                ? LAST_COUNT
+                             : health >= LISTEN_NOT_SERVED ? HISTORY_COUNT
+                                                           : 0;
+        json_t *steps = latest_steps(fuzzer, count);
         json_array_append_new(steps, json_string(CONTROL_STEP));
-        report(fuzzer, health, steps, false);
+        report(fuzzer, health, steps, count == 0);
         json_decref(steps);
     }
     if (fuzzer->status->is_cancelled) {
@@ -429,8 +446,7 @@ static int conclude(struct fuzzer *fuzzer)
                            fuzzer->status->note);
     } else if (health == INCONCLUSIVE || (fuzzer->has_doubt && fuzzer->reported_faults == 0)) {
         sim_builder_text(&fuzzer->run->error,
-                         "a suspected fault could be neither confirmed nor ruled out, as on an "
-                         "overloaded host");
+                         "the node could not be judged; the host may be overloaded");
     }
     return fuzzer->run->error.length_bytes > 0 ? RP_ERR_TIMEOUT : 0;
 }

@@ -7,7 +7,7 @@
 #include "sim/engine/rng.h"
 
 #define COUNT(array) (sizeof(array) / sizeof(array)[0])
-#define ALL          ((int64_t)LISTEN_BYTES_MAX)
+#define ALL          LISTEN_BYTES_MAX
 
 static const char *const ENDINGS[] = {[LISTEN_CLOSE] = "close",
                                       [LISTEN_RESET] = "reset",
