@@ -19,6 +19,7 @@ server)
     echo 'not registered' >node/files/stray/file
     run fuzz --peer "$peers" --release "$release" --file "$file" --unregistered stray/file
     ;;
+puller) run fuzz --peer "$peers" --release "$release" --listen 127.0.0.1:0 ;;
 *) fail "no side $side" ;;
 esac
 cat out.txt
