@@ -4,6 +4,7 @@
  * keeps-majority: graceful stops do not cost the majority. fails-over: a node that cannot write gives up its duties. */
 #include <stdio.h>
 
+#include "protocol/limits.h"
 #include "sim/base/hash_set.h"
 #include "sim/check/log/log.h"
 #include "sim/cluster/recover.h"
@@ -329,9 +330,12 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
         !sim_pod_log(pod->pod, &log)) {
         return;
     }
-    size_t node_count = 0; /* counts the nodes that have joined and are not stopping */
+    /* Counts the nodes that stay. One that has just restarted may still be taken for stopping. */
+    size_t node_count = 0;
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
-        node_count += other->process.has_caught_up && other->process.has_barrier &&
+        bool is_settled =
+            other->ended_ns == 0 || other->ended_ns + RP_STOP_TOTAL_NS < duties->leave_asked_ns;
+        node_count += is_settled && other->process.has_caught_up && other->process.has_barrier &&
                       !other->process.is_stop_asked;
     }
     rp_time_ns timeout_ns = pod->config->raft_election_timeout_ns;
