@@ -29,6 +29,7 @@ function driver.start(node)
   if not (key or file) then
     return nil, "clustering needs a licence: set ARC_LICENSE_KEY or ARC_LICENSE_FILE_PATH"
   end
+  if node.config.raft_trailing_logs then return nil, "Arc has no key raft_trailing_logs" end
   for name, value in pairs(node.config) do -- Arc would read a duration with a unit as 0.
     if value:match("^%d+ns$") then return nil, name .. " must be a whole number for Arc" end
   end

@@ -478,11 +478,12 @@ TEST(a_forced_start_gets_the_next_generation)
 /* ---- The driver for Arc ------------------------------------------------------------------------ */
 
 static const struct {
-    const char *program, *licence, *interval, *error;
+    const char *program, *licence, *key, *value, *error;
 } ARC_REFUSALS[] = {
-    {"", "key", "5", "arc.lua: set ARC_BINARY"},
-    {"true", "", "5", "arc.lua: clustering needs a licence"},
-    {"true", "key", "1500ms", "arc.lua: health_check_interval must be a whole number"},
+    {"", "key", "role", "writer", "arc.lua: set ARC_BINARY"},
+    {"true", "", "role", "writer", "arc.lua: clustering needs a licence"},
+    {"true", "key", "health_check_interval", "1500ms", "arc.lua: health_check_interval must be a"},
+    {"true", "key", "raft_trailing_logs", "10", "arc.lua: Arc has no key raft_trailing_logs"},
 };
 
 static void start_arc(const char *program, const char *licence)
@@ -496,7 +497,7 @@ static void start_arc(const char *program, const char *licence)
 
 TEST(arc_is_not_started_with_wrong_settings, .end = ROWS(ARC_REFUSALS))
 {
-    set("health_check_interval", ARC_REFUSALS[_i].interval);
+    set(ARC_REFUSALS[_i].key, ARC_REFUSALS[_i].value);
     start_arc(ARC_REFUSALS[_i].program, ARC_REFUSALS[_i].licence);
     ck_assert_ptr_null(process);
     ASSERT_CONTAINS(live_driver_error(driver), ARC_REFUSALS[_i].error);
