@@ -12,8 +12,8 @@
 
 /* ---- Time ---------------------------------------------------------------------------------------- */
 
-/* A run that is behind the real clock still handles its sockets this often. */
-#define POLL_INTERVAL_NS RP_NS_PER_MS
+/* Overdue events come before sockets, whose input would add to the backlog. Sockets wait for this long at most. */
+#define POLL_INTERVAL_NS (100 * RP_NS_PER_MS)
 /* An idle run wakes this often, so that it notices an interrupt and measures stalls. */
 #define SLEEP_MAX_NS (50 * RP_NS_PER_MS)
 
