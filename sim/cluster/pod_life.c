@@ -477,6 +477,12 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
         sim_store_killed(pod->store, is_host);
         pod->harm = SIM_LOSS_NONE;
     }
+    if (pod->misfit_ns != 0 && sim_world_true_now(world) > pod->misfit_ns &&
+        pod->life_release == RP_RELEASE_CURRENT) {
+        world->run->live_obstacle =
+            "a stop depends on its `grace`, which a real node does not know; set shutdown_timeout";
+    }
+    pod->misfit_ns = 0;
     pod->was_stopped = !is_kill;
     sim_clock_detach(pod->clock);
     if (pod->keeper == NULL) {
@@ -691,13 +697,11 @@ static void begin_stop(struct sim_pod *pod)
     rp_time_ns grace_ns = pod->grace_ns;
     rp_time_ns limit_ns = grace_ns - (grace_ns / 2 < REST_MAX_NS ? grace_ns / 2 : REST_MAX_NS);
     const bool is_fitted = pod->keeper == NULL && !pod->has_shutdown_timeout;
+    if (is_fitted && limit_ns != RP_SHUTDOWN_TIMEOUT_NS && pod->misfit_ns == 0) {
+        pod->misfit_ns = sim_world_true_now(pod->world) +
+                         (limit_ns < RP_SHUTDOWN_TIMEOUT_NS ? limit_ns : RP_SHUTDOWN_TIMEOUT_NS);
+    }
     if (pod->process != NULL) {
-        if (is_fitted && limit_ns != RP_SHUTDOWN_TIMEOUT_NS && grace_ns > 0) {
-            sim_world_warn(
-                pod->world,
-                "A real node does not know the grace period of a stop, and hands its files over "
-                "for as long as shutdown_timeout says. Set that key to fit `grace`.");
-        }
         pod->world->run->live->signal(pod, SIM_LIVE_TERMINATE);
         return;
     }

@@ -132,6 +132,8 @@ struct sim_pod {
     sim_event life_event;
     sim_event grace_event, boot_event, thaw_event, chosen_event, crash_event;
     rp_time_ns grace_ns; /* the grace period of the current stop */
+    /* When this stop begins to differ from one with the default shutdown_timeout; 0 if it does not. */
+    rp_time_ns misfit_ns;
     struct sim_rng random[RP_RANDOM_PURPOSE_COUNT];
     struct sim_rng handshake_random;
     struct sim_raft_connection connections[SIM_RAFT_CONNECTION_MAX];
@@ -244,6 +246,7 @@ struct sim_run {
     int64_t live_epoch_unix_ns; /* the real wall clock when a live run was created */
     rp_time_ns live_rest_ns;    /* how long a live run waits for the cluster to become idle */
     rp_time_ns longest_rest_ns; /* the longest time that the cluster needed to become idle */
+    const char *live_obstacle; /* what this run has relied on that a real node cannot do, or NULL */
     const struct sim_pod *last_leader; /* when the scenario ended; NULL if no node led */
     enum sim_closing closing;
     rp_time_ns restart_began_ns; /* start of the final rolling restart; 0 before it */

@@ -21,6 +21,9 @@
 #define QUIET_NS         RP_NS_PER_S
 #define IDLE_INTERVAL_NS (4 * SIM_REPORT_INTERVAL_NS)
 
+#define START_MAX_NS                                                                               \
+    (2 * RP_NS_PER_S) /* the longest delay of SIGTERM for a process that is starting */
+
 /* Large manifests take long to read. Polls are spaced so that all processes' together take 1/4 of the CPU time. */
 #define POLL_COST_FACTOR 4
 
@@ -49,7 +52,9 @@ struct live_process {
     int state;             /* a Lua reference to the process's table in runtime.lua */
     uv_timer_t timer;
     uv_poll_t exit_watch;
-    int closing_count;       /* the handles that live_process_free is still closing */
+    int closing_count; /* the handles that live_process_free is still closing */
+    bool is_stop_wanted;
+    rp_time_ns started_ns;   /* by uv_hrtime */
     bool is_terminated;      /* SIGTERM was sent */
     rp_time_ns paused_ns;    /* when the pause began, by uv_hrtime; 0 if it is not paused */
     rp_time_ns polled_ns;    /* by uv_hrtime */
@@ -369,6 +374,18 @@ static bool is_report_due(const struct live_process *process)
            now_ns > process->polled_ns + pause_ns;
 }
 
+/* A program that has just been executed has no signal handler yet, so SIGTERM waits for its first answer. */
+static void terminate_if_started(struct live_process *process)
+{
+    const bool has_started =
+        process->report_table != LUA_NOREF || uv_hrtime() > process->started_ns + START_MAX_NS;
+    if (process->is_stop_wanted && has_started && !process->is_terminated &&
+        process->supervisor.id != 0) {
+        process->is_terminated = true;
+        (void)kill(process->supervisor.program, SIGTERM);
+    }
+}
+
 static void on_timer(uv_timer_t *timer)
 {
     struct live_process *process = timer->data;
@@ -376,6 +393,7 @@ static void on_timer(uv_timer_t *timer)
     if (!live_process_set_clock(process, note)) { /* A drifting clock changes all the time. */
         driver_fail(process->driver, note);
     }
+    terminate_if_started(process);
     if (is_report_due(process)) {
         process->polled_ns = uv_hrtime();
         process->poll_cost_ns = 0;
@@ -459,6 +477,7 @@ static void watch_process(struct live_process *process)
         uv_poll_init(process->driver->loop, &process->exit_watch, process->supervisor.socket) == 0);
     process->timer.data = process->exit_watch.data = process;
     /* The timers of all processes fire together, which saves wake-ups. */
+    process->started_ns = uv_hrtime();
     (void)uv_timer_start(&process->timer, on_timer,
                          interval_ms - uv_now(process->driver->loop) % interval_ms, interval_ms);
     (void)uv_poll_start(&process->exit_watch, UV_READABLE, on_program_ended);
@@ -517,8 +536,8 @@ void live_process_signal(struct live_process *process, enum sim_live_signal sign
     }
     process->driver->active_ns = uv_hrtime();
     if (signal == SIM_LIVE_TERMINATE) {
-        process->is_terminated = true;
-        (void)kill(program, SIGTERM);
+        process->is_stop_wanted = true;
+        terminate_if_started(process);
     } else if (signal == SIM_LIVE_PAUSE && process->paused_ns == 0) {
         supervisor_pause(&process->supervisor);
         process->paused_ns = uv_hrtime();

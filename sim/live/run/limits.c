@@ -13,7 +13,7 @@ static const char working_calls[] =
     " c:manifest c:rotate c:flush c:delete c:attacker c:machine c:statefulset c:deployment"
     " c:controller n:up n:stop n:kill n:start n:restart n:pause n:replace n:clock n:ready n:has"
     " n:sha256 n:holds_all n:files n:stats n:status n:members n:corrupt n:remove n:put n:scrub"
-    " n:flush n:rewrite n:hostile n:query n:snapshot_volume n:restore_volume n:pod n:delete_pod "
+    " n:flush n:hostile n:query n:snapshot_volume n:restore_volume n:pod n:delete_pod "
     "n:evict"
     " net:partition net:isolate net:heal net:link net:refuse net:blackhole net:firewall net:late"
     " net:segment net:stale_dns a:capture a:replay a:send a:tamper a:drop a:flood a:stop"
@@ -29,7 +29,7 @@ static const struct {
     {" c:wait_event c:fault_at c:protocol_events c:events n:stop_at n:kill_at ",
      "the events inside a real process cannot be seen"},
     {" c:compact c:reconcile c:snapshot c:truncate_log c:transfer_leader c:force_election"
-     " n:propose ",
+     " n:propose n:rewrite ",
      "a driver cannot ask a node for this"},
     {" c:cluster ", "a live run has one cluster"},
     {" c:nemesis ", "its faults need a simulated node; draw faults with c.rng instead"},
@@ -155,6 +155,10 @@ bool live_check_rehearsal(const struct live_run *live, const struct script_outco
                           struct sim_builder *reason_out)
 {
     const struct sim_cluster_spec *cluster = &rehearsal->world->spec.cluster;
+    if (rehearsal->world->run->live_obstacle != NULL) {
+        sim_builder_text(reason_out, rehearsal->world->run->live_obstacle);
+        return false;
+    }
     if (cluster->consensus != SIM_CONSENSUS_RAFT) {
         sim_builder_text(reason_out, "cluster.consensus is \"ideal\"");
         return false;

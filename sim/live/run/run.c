@@ -67,6 +67,12 @@ static void conclude(const struct live_run *live, const struct script_outcome *r
     result->live = json_pack("{so so so*}", "driver", sim_json_text(live->options->driver),
                              "stall_s", sim_json_real(stall_s), "compared",
                              is_compared ? live_compare(rehearsal, outcome) : NULL);
+    if (outcome->world->run->live_obstacle != NULL) {
+        char *text =
+            sim_format("The simulation may differ: %s.", outcome->world->run->live_obstacle);
+        sim_warnings_add(&result->warnings, text, false);
+        free(text);
+    }
     if (result->verdict == SIM_VERDICT_FAIL && live->stall_ns > STALL_MAX_NS) {
         char text[256];
         (void)snprintf(

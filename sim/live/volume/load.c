@@ -184,12 +184,6 @@ static void check_replacement(struct call *call)
             world, "A file was replaced at a client's request, which differs from the simulation: "
                    "the node asks the leader first, and overrides concurrent changes.");
     }
-    if (call->request->is_update && world->run->live_volumes->naming == LIVE_NAMING_BY_PROGRAM) {
-        fail_run(call, "n:rewrite needs a program that stores files under the given names");
-    } else if (call->request->is_update &&
-               !(is_registered && sim_truth_holds(world->truth, call->pod, file))) {
-        fail_run(call, "in a live run, n:rewrite needs the current version on the node's disk");
-    }
 }
 
 /* The version is recorded first, since the file can appear on the disk before the process answers. */
@@ -211,9 +205,7 @@ void live_load_flush(struct sim_pod *pod, struct rp_flush_request *request, sim_
                                             .sha256 = rp_view_make(request->sha256, RP_SHA256_HEX),
                                             .key = key,
                                             .length_bytes = request->size_bytes,
-                                            .pod = pod,
-                                            .sources = &call->path,
-                                            .source_count = request->is_update ? 1 : 0};
+                                            .pod = pod};
         RP_ASSERT(sim_truth_flushed(world->truth, &flushed) == 0);
     }
     live_process_call(pod->process, "flush", flush_arguments(pod, request, key), on_flush_answered,

@@ -7,6 +7,8 @@
 #include "protocol/wire/frame.h"
 #include "protocol/wire/message.h"
 #include "sim/attack/flood.h"
+#include "sim/cluster/live_port.h"
+#include "sim/cluster/truth.h"
 #include "sim/script/attacker/script_message.h"
 #include "sim/script/attacker/script_raft.h"
 #include "sim/script/calls/calls.h"
@@ -264,10 +266,25 @@ static void push_signed(lua_State *lua, struct sim_attacker *attacker, struct si
     script_push_encoded(lua, &message, "a:send");
 }
 
+/* A live run sees only that a file has left the manifest, and counts it as lost unless its deletion was requested. The
+ * command is on top of the stack. */
+static void expect_deletion(lua_State *lua, struct sim_pod *author)
+{
+    struct sim_world *world = sim_pod_world(author);
+    const int command = lua_gettop(lua);
+    if (sim_world_live(world) != NULL && script_get(lua, command, "type") &&
+        lua_isstring(lua, -1) && strcmp(lua_tostring(lua, -1), "DeleteFile") == 0 &&
+        script_get(lua, command, "path") && lua_isstring(lua, -1)) {
+        sim_truth_expect_deletion(sim_world_truth(world), script_view(lua, -1));
+    }
+    lua_settop(lua, command);
+}
+
 /* `command` of the table, as n:propose takes it, becomes its `command_json`. */
 static void encode_command(lua_State *lua, struct sim_pod *author, int fields)
 {
     if (script_get(lua, fields, "command")) {
+        expect_deletion(lua, author);
         script_push_command(lua, author, lua_gettop(lua), "a:send: command");
         lua_setfield(lua, fields, "command_json");
         lua_pushnil(lua);
