@@ -1,5 +1,4 @@
-#include "sim/cluster/pod_coarse.h"
-
+/* Decides whether a pod may move files in coarse pieces (sim/engine/coarse.h), and joins the route of a copy. */
 #include "sim/cluster/world_internal.h"
 
 /* A time-out loses the coarse piece that is under way, so a piece lasts only this fraction of the shortest time-out. */

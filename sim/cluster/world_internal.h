@@ -80,6 +80,7 @@ void sim_pod_new_folder(struct sim_pod *pod);
 void sim_pod_new_volume(struct sim_pod *pod);
 /* Call this after anything that may change the state or the readiness of the process. */
 void sim_pod_note_state(struct sim_pod *pod);
+void sim_pod_notify_keeper(const struct sim_pod *pod);
 void sim_pod_keep_counters(struct sim_pod *pod);
 void sim_pod_thaw(struct sim_pod *pod);
 void sim_pod_clear(struct sim_pod *pod); /* frees all that the world does not hold */

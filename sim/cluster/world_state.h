@@ -344,6 +344,14 @@ RP_MUST_USE int sim_world_new_pod(struct sim_world *world, const struct sim_add_
 void sim_world_sum_up_cut_offs(struct sim_world *world);
 void sim_pod_heal(struct sim_pod *pod); /* ends all faults of this pod */
 
+/* ---- Coarse pieces (pod_coarse.c) ------------------------------------------------------------- */
+
+/* Implements `complete_route` of struct sim_disks_spec. The owner is a pod. */
+bool sim_pod_complete_route(void *owner, rp_conn destination, struct sim_coarse *piece);
+/* Supplies the pod with the next piece of a file that it flushes or merges. Returns false if that fails. */
+bool sim_pod_read_source(struct sim_pod *pod, sim_body_key key, uint64_t size_bytes,
+                         uint64_t offset_bytes, size_t asked_bytes, struct rp_chunk *chunk_out);
+
 /* ---- For supervisors -------------------------------------------------------------------------- */
 
 /* Sets the pod's supervisor. NULL removes it. */

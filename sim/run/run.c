@@ -5,7 +5,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/check/check.h"
-#include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 #include "sim/engine/heap.h"
 #include "sim/judge/judge.h"

@@ -5,7 +5,6 @@
 
 #include "protocol/base/list.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 #include "sim/workload/workload.h"
 

@@ -7,7 +7,6 @@
 #include "protocol/wire/json.h"
 #include "protocol/wire/path.h"
 #include "sim/base/arena.h"
-#include "sim/cluster/pod_coarse.h"
 #include "sim/cluster/world_state.h"
 
 /* One sim_flush a call of `flush`: it makes the bodies one after another, hands each to the node's
