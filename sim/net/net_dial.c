@@ -87,7 +87,6 @@ static void syn_due(void *context, uint64_t argument)
         dial_outcome(conn, RP_ERR_REFUSED, net_now(net) + net_latency(net, conn->links[1]));
         return;
     }
-    conn->is_consensus = is_consensus_address(address);
     conn_accept(conn, host->endpoint);
 }
 
@@ -130,6 +129,7 @@ int net_dial(void *state, struct rp_view address, rp_conn *conn_out)
     conn->serial = net->serial_next;
     conn->is_dialing = true;
     conn->dialed_ns = net_now(net);
+    conn->is_consensus = is_consensus_address(address);
     conn->sites[0] = endpoint->site;
     conn->sites[1] = SIM_SITE_NONE;
     conn->address_bytes = address.length_bytes;

@@ -152,12 +152,14 @@ static void pump(struct proxy_bridge *bridge)
 }
 
 /* The process believes that it is connected while the simulated dial is under way. If it gives up a dial that has
- * found no answer, it would never have sent its bytes, so they must not arrive later. */
+ * found no answer, it would never have sent its bytes, so they must not arrive later. An earlier close may
+ * follow a complete notice, but consensus keeps its connections open. */
 static bool is_dial_abandoned(const struct proxy_bridge *bridge)
 {
+    const struct proxy_process *process = bridge->process;
     struct pollfd socket = {bridge->fd, POLLRDHUP, 0};
-    return sim_world_true_now(bridge->process->proxy->world) - bridge->dialed_ns >=
-               SYN_TIMEOUT_NS &&
+    return (sim_world_true_now(process->proxy->world) - bridge->dialed_ns >= SYN_TIMEOUT_NS ||
+            sim_endpoint_is_consensus(process->endpoint, bridge->conn)) &&
            poll(&socket, 1, 0) == 1;
 }
 

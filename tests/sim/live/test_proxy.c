@@ -289,6 +289,22 @@ TEST(partition_stalls_a_request_until_it_heals, .end = 2)
     ck_assert_uint_eq(receive_request().length_bytes, _i == 1 ? 0 : 4);
 }
 
+/* Arc gives up a handshake after 400 ms. A burst of such connections would block the consensus port of its peer. */
+TEST(consensus_dial_that_is_given_up_early_never_arrives, .end = 2)
+{
+    listener = listen_on(addresses.raft);
+    partition(client, server);
+    int fd = dial_and_send(addresses.advertised_raft, rp_view_text("ping"));
+    run_for(400 * MS);
+    if (_i == 1) {
+        (void)close(fd);
+    }
+    run_for(100 * MS);
+    sim_net_heal(world->net);
+    run_for(5 * RP_NS_PER_S);
+    ck_assert_int_eq(is_ready(listener, POLLIN, 0), _i == 0);
+}
+
 /* The third pod is a child process, whose own child dials. Only the client is cut off. */
 TEST(connection_of_a_descendant_belongs_to_its_pod)
 {
