@@ -39,6 +39,13 @@ def judge_real_node(trial: Trial, kind: str, items: tuple[str, ...]) -> tuple[bo
     return ended.code == 0, " ".join([kind, *items]) + ("" if ended.code == 0 else f"\n{ended.out}{ended.err}")
 
 
+def judge_live(trial: Trial, name: str) -> tuple[bool, str]:
+    """Checks that a scenario fails with real processes. An inconclusive run does not count."""
+    ended = call([trial.builds.plain.make(), "run", ROOT / "scenarios" / f"{name}.lua", "--live", "replisim", "--quiet"],
+                 ROOT, {"TMPDIR": str(trial.scratch)})
+    return ended.code == 1, f"{name}, live: " + (ended.out.splitlines() or [f"exit code {ended.code}"])[0]
+
+
 def judge_only(trial: Trial, library: Library, wanted: str) -> tuple[bool, str]:
     """Checks that the first round of scenarios and random faults violates this property and no other."""
     count = 0
@@ -59,6 +66,8 @@ def judge(trial: Trial, library: Library, kinds: Sequence[str]) -> Iterator[tupl
             yield judge_only(trial, library, names[0])
         elif kind == "sweep":
             yield from (judge_sweep(trial, name, trial.scratch) for name in names)
+        elif kind == "live":
+            yield from (judge_live(trial, name) for name in names)
         elif kind in ("conform", "listen", "fuzz"):
             yield judge_real_node(trial, kind, names)
         else:

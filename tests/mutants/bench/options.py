@@ -31,7 +31,7 @@ instead:
   --list         lists the patches
   --named[=KIND] runs only what each patch names under "found by", all of which must notice it;
                  without IDs all patches. KIND: scenario, sanitized, sweep, conform, listen, fuzz;
-                 or only, which takes half a minute for each patch and runs only when it is asked for
+                 or only and live, which take a minute for each patch and run only when asked for
   --build        prints the path of a program with the defect, to run by hand
   --sanitize     with --build: a program with sanitizers
   --canary       tries one defect that is known to be found within a minute, chosen by the hash
