@@ -188,7 +188,7 @@ function lag_sections.put(page, run, result, output)
   put_faults(page, run.faults)
   put_lag_stages_section(page, run, output)
   put_lag_distribution(page, run, result, output)
-  put_slow_copies(page, result.slow_copies, run.stages)
+  put_slow_copies(page, result.slow_copies, result.live.driver and {} or run.stages)
   put_missing_copies(page, run)
   put_transfers(page, result.transfers)
 end

@@ -65,10 +65,10 @@ is_code { next }
     delete promised[$4 " " id]
 }
 /^found by: fuzz (server|puller)( [a-z0-9.-]+)?$/ { by++ }
-/^found by: (conform|listen|scenario|sanitized|sweep) ./ {
+/^found by: (conform|listen|scenario|sanitized|sweep|live) ./ {
     by++
     for (at = 4; at <= NF; at++) {
-        item = ($3 == "sanitized" || $3 == "sweep" ? "scenario" : $3) " " $at
+        item = ($3 ~ /^(sanitized|sweep|live)$/ ? "scenario" : $3) " " $at
         if (!(item in needed)) { print patch ": there is no " item }
         named[item] = 1
     }

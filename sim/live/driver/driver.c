@@ -152,7 +152,7 @@ struct live_driver *live_driver_load(const char *name, uv_loop_t *loop,
                                      struct sim_builder *error_out)
 {
     struct live_driver *driver = sim_calloc(1, sizeof *driver);
-    *driver = (struct live_driver){.loop = loop, .lua = open_runtime(), .forced_generation = 1};
+    *driver = (struct live_driver){.loop = loop, .lua = open_runtime()};
     if (!run_driver_file(driver, name, error_out)) {
         live_driver_free(driver);
         return NULL;

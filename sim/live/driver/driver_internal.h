@@ -18,8 +18,7 @@ struct live_driver {
     uint32_t releases;
     const char *files_folder; /* borrowed from the Lua state */
     struct folder_guard folder;
-    char *faketime_library;     /* owned; NULL unless clocks are enabled */
-    uint32_t forced_generation; /* the highest so far */
+    char *faketime_library; /* owned; NULL unless clocks are enabled */
     bool has_certificate;
     size_t process_count;
     char secret_suffix[RP_SHA256_HEX + 1];

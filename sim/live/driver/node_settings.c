@@ -8,7 +8,6 @@
 #include "protocol/config_file.h"
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
-#include "sim/cluster/history.h"
 #include "sim/cluster/world_state.h"
 #include "sim/live/driver/driver_internal.h"
 
@@ -124,19 +123,6 @@ static json_t *tls_files(struct live_driver *driver, const char *address)
     return files;
 }
 
-/* The simulator finds the next generation in the consensus logs, which it cannot read here. */
-static json_t *take_forced_generation(struct live_driver *driver, struct sim_pod *pod)
-{
-    const uint32_t generation = pod->forced_generation == SIM_GENERATION_NEXT
-                                    ? driver->forced_generation + 1
-                                    : pod->forced_generation;
-    pod->forced_generation = 0;
-    if (generation > driver->forced_generation) {
-        driver->forced_generation = generation;
-    }
-    return generation == 0 ? NULL : json_integer(generation);
-}
-
 json_t *driver_describe_node(struct live_driver *driver, struct sim_pod *pod,
                              const struct live_addresses *addresses, char note_out[160])
 {
@@ -159,7 +145,6 @@ json_t *driver_describe_node(struct live_driver *driver, struct sim_pod *pod,
         {"advertised_raft", string(addresses->advertised_raft)},
         {"seeds", string(addresses->seeds)},
         {"bootstrap", json_boolean(config->is_raft_bootstrap)},
-        {"forced_generation", take_forced_generation(driver, pod)},
         {"secret", string(config->shared_secret)},
         {"second_secret", string(config->second_shared_secret)},
         {"tls", tls},

@@ -458,7 +458,7 @@ local function watch_failures(process, outcome, value)
     process.failure_count = process.failure_count + 1
     if process.failure_count >= FAILED_REPORTS_MAX then
       local line = debug.getinfo(driver.report, "S").linedefined
-      return DRIVER_ERROR, ("%s:%d: %d reports of %s in a row have failed: %s")
+      return DRIVER_ERROR, ("%s:%d: report or manifest has failed %d times in a row for %s: %s")
         :format(file_name, line, FAILED_REPORTS_MAX, process.node.id, value)
     end
   end

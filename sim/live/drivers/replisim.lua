@@ -8,7 +8,7 @@ local CATCHUP_PREFIXED = {
   "started_at", "completed_at", "entries_walked", "enqueued", "skipped_local",
 }
 
---- Returns the Authorization header of protocol/uv/control/control_auth.h.
+--- Returns the Authorization header (docs/node.md, "Signing a request").
 local function sign(node, method, target, body, request_id)
   -- After its clock was set back, a node refuses the times whose nonces it has forgotten.
   local now, nonce = node:time(), host.nonce()
@@ -47,9 +47,6 @@ end
 local function start(node)
   local program = host.getenv("REPLISIM_NODE") or host.program
   local command = { program, "node", "--release", node.release }
-  if node.forced_generation then
-    table.move({ "--force-new-cluster", "--generation", node.forced_generation }, 1, 3, 5, command)
-  end
   node.signed_at = {}
   node.environment.ARC_CLUSTER_CONTROL_ADDR = node.control
   return command, node.environment

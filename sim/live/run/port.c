@@ -34,7 +34,6 @@ static rp_time_ns sleep_until(struct live_run *live, rp_time_ns due_ns)
     if (due_ns <= now_ns) {
         return due_ns;
     }
-    live_proxy_update(live->proxy);
     uv_update_time(&live->loop);
     const int timer_ms = uv_loop_alive(&live->loop) ? uv_backend_timeout(&live->loop) : -1;
     rp_time_ns sleep_ns = earlier(due_ns - now_ns, SLEEP_MAX_NS);
@@ -54,6 +53,11 @@ static void wake_conditions(void *context, uint64_t argument)
 static void wait_for_event(struct sim_world *world, rp_time_ns until_ns)
 {
     struct live_run *live = world->run->live_run;
+    const rp_time_ns began_ns = real_now(live);
+    if (began_ns < earlier(until_ns, sim_event_queue_next_time(world->queue)) ||
+        began_ns >= live->polled_ns + POLL_INTERVAL_NS) {
+        live_proxy_update(live->proxy); /* This may add events. */
+    }
     const rp_time_ns due_ns = earlier(until_ns, sim_event_queue_next_time(world->queue));
     const rp_time_ns expected_ns = sleep_until(live, due_ns) + live->blocked_ns;
     const rp_time_ns now_ns = real_now(live);
@@ -65,9 +69,6 @@ static void wait_for_event(struct sim_world *world, rp_time_ns until_ns)
     }
     if (earlier(now_ns, due_ns) > sim_world_true_now(world)) {
         sim_event_queue_advance(world->queue, earlier(now_ns, due_ns));
-    }
-    if (now_ns >= due_ns) { /* A run that is behind does not sleep. */
-        live_proxy_update(live->proxy);
     }
     (void)uv_run(&live->loop, UV_RUN_NOWAIT);
     live->polled_ns = real_now(live);

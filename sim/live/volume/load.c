@@ -100,8 +100,11 @@ static const struct sim_version *flushed_version(const struct call *call)
 {
     const struct sim_world *world = call->pod->world;
     if (world->run->live_volumes->naming == LIVE_NAMING_BY_SCENARIO) {
-        return sim_truth_version(world->truth, call->path,
-                                 rp_view_make(call->request->sha256, RP_SHA256_HEX));
+        const struct sim_version *given = sim_truth_version(
+            world->truth, call->path, rp_view_make(call->request->sha256, RP_SHA256_HEX));
+        const bool has_appeared = sim_store_content(call->pod->store, call->path) != NULL ||
+                                  (given != NULL && given->was_registered);
+        return has_appeared ? given : NULL;
     }
     const struct sim_version *found = NULL, *version;
     for (size_t cursor = call->version_count;

@@ -8,7 +8,6 @@
 
 #include "sim/base/memory.h"
 #include "sim/base/process/spawn.h"
-#include "sim/cluster/history.h"
 #include "sim/cluster/report.h"
 #include "sim/cluster/world_state.h"
 #include "tests/lib/scratch.h"
@@ -274,9 +273,9 @@ TEST(reports_that_keep_failing_are_an_error)
         ck_assert_pstr_eq(live_driver_error(driver), NULL);
         live_process_refresh(process);
     }
-    ck_assert_pstr_eq(
-        live_driver_error(driver),
-        "d.lua:2: 600 reports of writer-1 in a row have failed: no answer: connection refused");
+    ck_assert_pstr_eq(live_driver_error(driver),
+                      "d.lua:2: report or manifest has failed 600 times in a row for writer-1: no "
+                      "answer: connection refused");
 }
 
 TEST(hex_takes_more_bytes_than_fit_on_the_lua_stack)
@@ -461,18 +460,6 @@ TEST(a_paused_process_is_not_asked_and_its_calls_wait)
     process = NULL;
     RUN_UNTIL(is_answered);
     ASSERT_CONTAINS(answer, LIVE_NO_ANSWER);
-}
-
-TEST(a_forced_start_gets_the_next_generation)
-{
-    load_changed("d.start = function(n) return { 'sh', '-c', 'exit ' .. n.forced_generation } end");
-    for (int generation = 2; generation <= 3; generation += 1) {
-        pod.forced_generation = SIM_GENERATION_NEXT;
-        has_exited = false;
-        start();
-        RUN_UNTIL(has_exited);
-        ck_assert_str_eq(exit_reason, generation == 2 ? "exit code 2" : "exit code 3");
-    }
 }
 
 /* ---- The driver for Arc ------------------------------------------------------------------------ */

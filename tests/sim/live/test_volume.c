@@ -357,6 +357,21 @@ TEST(refusal_without_a_simulated_cause_ends_the_run, .end = ROWS(refusals))
     ck_assert_str_eq(world->run->result.error, refusals[_i].error);
 }
 
+/* The driver confirms a flush, but nothing is stored. The run must not pass with a file that is merely lost. */
+TEST(confirmed_flush_without_a_file_ends_the_run)
+{
+    int error = 0;
+    char note[160];
+    const struct sim_flush_spec spec = {1, {100, 100}, .path = rp_view_text(PATH)};
+    const struct sim_flush_wait wait = {on_flush_failed, &error};
+    ck_assert_int_eq(sim_workload_flush(writer, &spec, &wait, note), 0);
+    run_for(MS);
+    answer(json_string(PATH));
+    run_for(31000 * MS);
+    ck_assert_int_ne(error, 0);
+    ck_assert_ptr_nonnull(strstr(world->run->result.error, "no new file appeared"));
+}
+
 TEST(program_may_choose_names_and_contents)
 {
     const struct sim_version *version = NULL;
