@@ -74,6 +74,8 @@ const struct sim_live_volume_port *sim_pod_live_volumes(const struct sim_pod *po
  * `net` until the process ends. */
 const struct rp_net_port *sim_pod_connect_live(struct sim_pod *pod, const struct rp_net_port *net,
                                                struct rp_net_events *events);
+/* Records that the run has relied on something that a live run cannot do. `reason` must be a constant. */
+void sim_world_needs_simulation(struct sim_world *world, const char *reason);
 /* Reports that the pod's real process has ended by itself. `error` is NULL after exit code 0. */
 void sim_pod_exited(struct sim_pod *pod, const char *error);
 

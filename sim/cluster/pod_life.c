@@ -479,8 +479,9 @@ static void end_life(struct sim_pod *pod, bool is_kill, bool is_host)
     }
     if (pod->misfit_ns != 0 && sim_world_true_now(world) > pod->misfit_ns &&
         pod->life_release == RP_RELEASE_CURRENT) {
-        world->run->live_obstacle =
-            "a stop depends on its `grace`, which a real node does not know; set shutdown_timeout";
+        sim_world_needs_simulation(
+            world,
+            "a stop depends on its `grace`, which a real node does not know; set shutdown_timeout");
     }
     pod->misfit_ns = 0;
     pod->was_stopped = !is_kill;

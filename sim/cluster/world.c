@@ -183,6 +183,11 @@ const struct sim_live_port *sim_world_live(const struct sim_world *world)
     return world->run->live;
 }
 
+void sim_world_needs_simulation(struct sim_world *world, const char *reason)
+{
+    world->run->live_obstacle = reason;
+}
+
 struct sim_pod *sim_world_leader(struct sim_world *world)
 {
     struct sim_pod *leader = NULL;

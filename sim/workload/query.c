@@ -49,8 +49,9 @@ static void look_at_manifest(struct query *query)
         if (!is_read(query, file)) {
             query->answer.missing_count += 1;
             if (query->pod->is_damaged_unseen && query->pod->life_release == RP_RELEASE_CURRENT) {
-                query->pod->world->run->live_obstacle =
-                    "n:query meets a damaged file, and cannot report that to a real node";
+                sim_world_needs_simulation(
+                    query->pod->world,
+                    "n:query meets a damaged file, and cannot report that to a real node");
             }
             if (query->pod->node != NULL) {
                 rp_node_missed(query->pod->node, file->path, file->sha256);

@@ -5,6 +5,7 @@
 #include "protocol/node/node.h"
 #include "protocol/raft/generation.h"
 #include "sim/cluster/history.h"
+#include "sim/cluster/live_port.h"
 #include "sim/cluster/report.h"
 #include "sim/script/calls/calls.h"
 #include "sim/script/scheduler/script_memo.h"
@@ -338,6 +339,18 @@ static bool is_own_note(struct rp_view name)
            memchr(name.bytes, '/', name.length_bytes) == NULL;
 }
 
+static void note_partial_file(struct sim_pod *pod, struct rp_view name)
+{
+    static const char ending[] = ".part";
+    const size_t length = sizeof ending - 1;
+    if (name.length_bytes >= length &&
+        memcmp(name.bytes + name.length_bytes - length, ending, length) == 0) {
+        sim_world_needs_simulation(
+            sim_pod_world(pod),
+            "n:files lists a partial download, and a live run sees only data files");
+    }
+}
+
 static int node_files(lua_State *lua)
 {
     struct sim_pod *pod = script_self_node(lua);
@@ -348,6 +361,7 @@ static int node_files(lua_State *lua)
         size_t got = sim_pod_files(pod, cursor, paths, 256);
         for (size_t index = 0; index < got; index += 1) {
             if (!is_own_note(paths[index])) {
+                note_partial_file(pod, paths[index]);
                 script_push_view(lua, paths[index]);
                 lua_rawseti(lua, -2, ++count);
             }
