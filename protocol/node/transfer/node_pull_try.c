@@ -341,7 +341,8 @@ static bool may_fetch(const struct node_worker *worker)
     if (rp_readiness_is_room_reserved(worker->node->readiness, worker->entry->path)) {
         return false;
     }
-    return !worker->check.stat.is_present ||
+    /* A failed check does not show that the name is free. */
+    return (!worker->check.stat.is_present && !worker->check.has_failed) ||
            node_file_ask(worker->node, NODE_USE_FETCH, worker->entry->path) == NODE_FILE_FREE;
 }
 
