@@ -150,8 +150,7 @@ static bool take_sample(const char *const *fields, struct report_run *run)
                    (fields[3][0] == '\0' || report_csv_number(fields[3], &sample->lag_s));
     for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT && is_good && sample->lag_s >= 0; stage++) {
         const char *field = fields[LAG_STAGES + stage];
-        is_good =
-            field == NULL || field[0] == '\0' || report_csv_number(field, &sample->stages_s[stage]);
+        is_good = field == NULL || report_csv_number(field, &sample->stages_s[stage]);
     }
     const char *end = fields[LAG_END];
     bool is_owed = end == NULL || sample->lag_s >= 0 || strcmp(end, "missing") == 0;

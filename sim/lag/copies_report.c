@@ -43,9 +43,9 @@ static void write_copy_csv_row(const struct sim_lag_copies *copies,
     }
     fprintf(file, ",%.9f,%s,%s", lag_scenario_time_s(copies, ended->from_ns),
             sim_lag_kind_keys[ended->kind], sim_lag_end_keys[ended->end]);
-    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT && !copies->omits_stages; stage += 1) {
         fputc(',', file);
-        if (has_arrived && !copies->omits_stages) {
+        if (has_arrived) {
             fprintf(file, "%.9f", lag_seconds(ended->stages_ns[stage]));
         }
     }
@@ -76,7 +76,7 @@ int sim_lag_write_csv(const struct sim_lag_copies *copies, FILE *file)
     }
     qsort((void *)sorted, count, sizeof(struct lag_ended_copy *), compare_ended_copies);
     fputs("node,path,committed_s,lag_s,from_s,kind,end", file);
-    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT; stage += 1) {
+    for (size_t stage = 0; stage < SIM_LAG_STAGE_COUNT && !copies->omits_stages; stage += 1) {
         fprintf(file, ",%s", sim_lag_stages[stage].key);
     }
     (void)fputc('\n', file);

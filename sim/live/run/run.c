@@ -6,8 +6,8 @@
 
 /* A pause of 0.5 s causes an election, and processes suffer longer pauses than the run's mostly idle loop. */
 #define STALL_MAX_NS (250 * RP_NS_PER_MS)
-/* The final checks wait as long as the rehearsal's did, and for the latest rescan that can be due. If the rehearsal never
- * became idle, the live run is not expected to, and waits for less. */
+/* The final checks wait as long as the rehearsal's did, and for the latest rescan that can be due. If the rehearsal has
+ * violations and never became idle, the live run is not expected to, and waits for less. */
 #define REST_MARGIN_NS (RP_RESCAN_MAX_NS + 30 * RP_NS_PER_S)
 #define RESTLESS_NS    (90 * RP_NS_PER_S)
 #define LOG_BYTES_MAX  ((size_t)1 << 20)
@@ -48,7 +48,9 @@ static bool rehearse(struct live_run *live, struct script_options options,
     }
     sim_builder_clear(&reason);
     const rp_time_ns rehearsed_ns = rehearsal->world->run->longest_rest_ns;
-    live->rest_ns = rehearsed_ns == 0 ? RESTLESS_NS : rehearsed_ns + REST_MARGIN_NS;
+    live->rest_ns = rehearsed_ns == 0 && rehearsal->result->violation_count > 0
+                        ? RESTLESS_NS
+                        : rehearsed_ns + REST_MARGIN_NS;
     return rehearsal->end != SCRIPT_END_ERROR;
 }
 
