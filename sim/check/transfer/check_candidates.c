@@ -10,6 +10,7 @@
 /* State for one process. */
 struct candidates_state {
     bool is_short_of_space; /* the disk was full, or the node removed a file that others replace */
+    rp_time_ns io_error_ns; /* when the disk last reported an I/O error */
     struct rp_table mismatches; /* by path -> struct mismatch */
 };
 
@@ -33,7 +34,8 @@ static bool has_flushed(const struct check_pod *pod, struct rp_view path)
 
 /* Returns true if the node may be unable to store the file now. It reserves space for another file (behaviour.md 12.1),
  * its copy may be newer than the version in its manifest (1.9, 7.3), or Arc cannot append to its part file (7.6). */
-static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path)
+static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path,
+                              bool has_check_failed)
 {
     const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
     if (state->is_short_of_space && !pod->process.is_ready) {
@@ -43,9 +45,10 @@ static bool is_fetch_deferred(const struct check_pod *pod, struct rp_view path)
         sim_store_faults(sim_pod_store(pod->pod)).has_no_append) {
         return true;
     }
-    bool has_copy = check_stored(pod, path) != NULL || check_store_is_exempt(pod, path);
+    bool may_have_copy =
+        has_check_failed || check_stored(pod, path) != NULL || check_store_is_exempt(pod, path);
     bool is_manifest_current = pod->process.has_barrier || pod->process.has_caught_up;
-    return has_copy && (!is_manifest_current || has_flushed(pod, path));
+    return may_have_copy && (!is_manifest_current || has_flushed(pod, path));
 }
 
 /* The fetch timeout also runs while the node opens its staging file, so a try can end before its dial. */
@@ -59,8 +62,11 @@ static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
+        /* An attempt begins at the moment when the check of the local file ends. */
+        const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
+        bool has_check_failed = state->io_error_ns == check_now(pod->checks);
         pull->may_skip_peers = seen->value >= pod->config->replication_retry_max_attempts &&
-                               is_fetch_deferred(pod, seen->path);
+                               is_fetch_deferred(pod, seen->path, has_check_failed);
     }
 }
 
@@ -124,6 +130,9 @@ static void on_store_failed(struct check_pod *pod, const struct rp_observation *
 {
     struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
     state->is_short_of_space |= seen->error == RP_ERR_NO_SPACE;
+    if (seen->error == RP_ERR_IO) {
+        state->io_error_ns = check_now(pod->checks);
+    }
 }
 
 static void on_removed(struct check_pod *pod, const struct rp_observation *seen)
@@ -159,7 +168,7 @@ static bool is_judged(struct check_pod *pod, const struct check_pull *pull, stru
            pull->peer_changes == pod->process.peer_change_count &&
            sim_store_held_up_until(sim_pod_store(pod->pod)) < pull->began_ns &&
            !sim_pod_lacked_memory_since(pod->pod, pull->began_ns) &&
-           !may_have_lost_a_try(pod, pull) && !is_fetch_deferred(pod, path);
+           !may_have_lost_a_try(pod, pull) && !is_fetch_deferred(pod, path, false);
 }
 
 static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen)
