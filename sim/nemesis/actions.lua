@@ -24,6 +24,7 @@ local function action(name, about, traits, run)
 end
 
 local PATIENCE_S = 20 -- how long an operator waits for a node before the next step
+local KILLS_MAX = 50 -- how often an operator takes a node down again before giving up its volume
 local GENERATION_INDEXES = 100000000000 -- the log indexes of each generation (behaviour.md 15.5)
 local NODES_MAX = 2 -- how many nodes each action may add to the cluster
 local MESSAGE_TYPES = { "FetchFile", "FetchFile", "FetchFileAck", "ForwardApply", "ForwardApply",
@@ -92,6 +93,7 @@ end
 --- An operator who has waited in vain gives the node an empty volume.
 local function supervise_start(self, node, may_run, has_caught_up)
   local deadline_s, has_started = self.c:now() + 3 * PATIENCE_S + self.native.heal_max_s, false
+  local kill_count = 0 -- The start itself may make `may_run` false, as with a twin's address.
   while self:exists(node) and not (has_started and has_caught_up()) do
     local is_late = self.c:now() >= deadline_s
     if may_run() then
@@ -99,8 +101,11 @@ local function supervise_start(self, node, may_run, has_caught_up)
       if is_late then return end
       has_started = true
     else
-      if node:up() then node:kill{ host = false } end
-      if is_late then return node:replace(EMPTY_VOLUME) end
+      if node:up() then
+        node:kill{ host = false }
+        kill_count = kill_count + 1
+      end
+      if is_late or kill_count >= KILLS_MAX then return node:replace(EMPTY_VOLUME) end
       has_started = false
     end
     self.c:sleep("20ms")
