@@ -142,7 +142,7 @@ static void run_live(struct live_run *live, struct script_options options,
         end_with(outcome, SCRIPT_END_ERROR, live_driver_error(live->driver));
     } else if (proxy_error[0] != '\0') {
         end_with(outcome, SCRIPT_END_ERROR, proxy_error);
-    } else if (outcome->result != NULL) {
+    } else if (outcome->world != NULL && outcome->result != NULL) {
         conclude(live, rehearsal, outcome);
     }
 }

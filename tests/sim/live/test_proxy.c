@@ -155,6 +155,10 @@ static void teardown(void)
     live_proxy_free(proxy);
     (void)uv_run(&loop, UV_RUN_DEFAULT);
     ck_assert_int_eq(uv_loop_close(&loop), 0);
+    /* These pods never booted, so the end of a process does not free what attaching them made. */
+    for (size_t index = 0; index < world->pod_count; index += 1) {
+        fault_hostile_free(world->pods[index]->hostile);
+    }
     sim_world_free(world);
 }
 
