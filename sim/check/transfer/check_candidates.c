@@ -58,15 +58,22 @@ static bool may_have_lost_a_try(const struct check_pod *pod, const struct check_
            pod->config->replication_fetch_timeout_ns / 2;
 }
 
+/* A check that fails reports the file as absent at the moment of the error. */
+static void on_absent(struct check_pod *pod, const struct rp_observation *seen)
+{
+    const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
+    struct check_pull *pull = check_pull_of(pod, seen->path);
+    if (pull != NULL) {
+        pull->has_check_failed = state->io_error_ns == check_now(pod->checks);
+    }
+}
+
 static void on_attempt(struct check_pod *pod, const struct rp_observation *seen)
 {
     struct check_pull *pull = check_pull_of(pod, seen->path);
     if (pull != NULL) {
-        /* An attempt begins at the moment when the check of the local file ends. */
-        const struct candidates_state *state = pod->process_state[CHECK_CANDIDATES];
-        bool has_check_failed = state->io_error_ns == check_now(pod->checks);
         pull->may_skip_peers = seen->value >= pod->config->replication_retry_max_attempts &&
-                               is_fetch_deferred(pod, seen->path, has_check_failed);
+                               is_fetch_deferred(pod, seen->path, pull->has_check_failed);
     }
 }
 
@@ -199,6 +206,7 @@ static void on_pull_end(struct check_pod *pod, const struct rp_observation *seen
 
 const struct checker checker_candidates = {
     .process_bytes = sizeof(struct candidates_state),
+    .on[RP_SEE_ABSENT] = on_absent,
     .on[RP_SEE_ATTEMPT_BEGIN] = on_attempt,
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_FETCH_END] = on_fetch_end,
