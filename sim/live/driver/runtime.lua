@@ -57,6 +57,7 @@ local function stepper(body)
 end
 
 --- Runs a function that cannot wait. Returns its result, or nil and an error.
+---@param body function
 ---@return any, string?
 local function run_at_once(body)
   local outcome, value = stepper(body)()
