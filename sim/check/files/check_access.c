@@ -21,6 +21,9 @@ struct access {
     size_t changers[CHANGER_COUNT]; /* their places in struct sim_reach */
 };
 
+/* State for a process: how it learned of a path. */
+enum { MARK_REQUESTED = 1, MARK_MERGE_OUTPUT = 2 };
+
 static bool ends_in(struct rp_view path, const char *ending)
 {
     struct rp_view tail = rp_view_text(ending);
@@ -55,7 +58,8 @@ static bool is_known(struct check_pod *pod, struct rp_view path)
     const struct sim_truth *truth = CHECK_TRUTH(pod);
     const struct access *access = pod->state[CHECK_ACCESS];
     return access->has_compacted || sim_truth_file(truth, path) != NULL || is_note(path) ||
-           check_entry(pod, path) != NULL || check_reconcile_is_running(pod);
+           check_entry(pod, path) != NULL || check_reconcile_is_running(pod) ||
+           check_marks_get(pod, pod->process_state[CHECK_ACCESS], path) == MARK_MERGE_OUTPUT;
 }
 
 /* Returns true for database/measurement/year/month/day/hour/name.parquet. */
@@ -177,7 +181,15 @@ static void check_distinct(struct check_pod *pod, struct rp_view path)
 
 static void on_request_received(struct check_pod *pod, struct rp_view path)
 {
-    check_marks_set(pod, pod->process_state[CHECK_ACCESS], path, 1);
+    if (check_marks_get(pod, pod->process_state[CHECK_ACCESS], path) == 0) {
+        check_marks_set(pod, pod->process_state[CHECK_ACCESS], path, MARK_REQUESTED);
+    }
+}
+
+/* After all volumes were restored, the truth lacks an output that the replayed log announces and withdraws. */
+static void on_file_waits(struct check_pod *pod, const struct rp_observation *seen)
+{
+    check_marks_set(pod, pod->process_state[CHECK_ACCESS], seen->path, MARK_MERGE_OUTPUT);
 }
 
 static void on_called(struct check_pod *pod, enum sim_store_call call, struct rp_view path)
@@ -292,11 +304,12 @@ static void life_begins(struct check_pod *pod)
 
 const struct checker checker_access = {
     .pod_bytes = sizeof(struct access),
-    .process_bytes = sizeof(struct check_marks), /* the paths of signed requests */
+    .process_bytes = sizeof(struct check_marks), /* the paths of requests and merge outputs */
     .request_received = on_request_received,
     .on[RP_SEE_DIAL] = on_dial,
     .on[RP_SEE_COMPACTION] = on_compaction,
     .process_begins = life_begins,
     .called = on_called,
     .staged = on_staged,
+    .on[RP_SEE_FILE_WAITS] = on_file_waits,
 };
