@@ -123,12 +123,14 @@ static bool is_from_memory(const struct check_pod *pod, const struct rp_observat
            check_traits(pod)->presence == RP_PRESENT_VERIFIED;
 }
 
-/* A failed call also gives the verdict "absent". A slow disk does not: a check that times out has no verdict. */
+/* A failed call also gives the verdict "absent", as does a read that a kill ends. A slow disk does not: a check that times
+ * out has no verdict. */
 static bool may_have_failed(const struct check_pod *pod, const struct rp_observation *seen)
 {
     const struct fault_disk_spec faults = sim_store_faults(sim_pod_store(pod->pod));
+    bool is_read_in_part = seen->value2 != 0 && seen->value2 < (uint64_t)seen->size_bytes;
     return seen->kind == RP_SEE_ABSENT && seen->value == 0 &&
-           (faults.stat_error != 0 || faults.read_error != 0);
+           (is_read_in_part || faults.stat_error != 0 || faults.read_error != 0);
 }
 
 /* Returns true if the node only compared sizes and has a damaged copy of another version, which it cannot tell that way. */
