@@ -319,6 +319,11 @@ static bool can_spare(const struct check_pod *judge, uint64_t raft_id, rp_time_n
            (voters.count == 2 && !has_third_node);
 }
 
+static bool has_same_id(const struct check_pod *pod, const struct check_pod *other)
+{
+    return rp_view_equal(sim_pod_goes_by(pod->pod), sim_pod_goes_by(other->pod));
+}
+
 /* behaviour.md 15.3: before its deadline a voter leaves only if the others keep a majority, even if it will return with its
  * log. The leader goes by what it has heard within an election timeout, and may have been replaced since its answer. */
 static void on_handover_end(struct check_pod *pod, const struct rp_observation *seen)
@@ -332,11 +337,18 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     }
     /* Counts the nodes that stay. One that has just restarted may still be taken for stopping. */
     size_t node_count = 0;
+    const struct check_pod *second = NULL;
+    bool has_third_node = false; /* twins have one row of the node table, so they count once */
     for (const struct check_pod *other = pod->checks->pods; other != NULL; other = other->next) {
         bool is_settled =
             other->ended_ns == 0 || other->ended_ns + RP_STOP_TOTAL_NS < duties->leave_asked_ns;
-        node_count += is_settled && other->process.has_caught_up && other->process.has_barrier &&
-                      !other->process.is_stop_asked;
+        bool stays = is_settled && other->process.has_caught_up && other->process.has_barrier &&
+                     !other->process.is_stop_asked;
+        node_count += stays;
+        if (stays && !has_same_id(other, pod)) {
+            has_third_node |= second != NULL && !has_same_id(other, second);
+            second = other;
+        }
     }
     rp_time_ns timeout_ns = pod->config->raft_election_timeout_ns;
     rp_time_ns since_ns =
@@ -345,7 +357,7 @@ static void on_handover_end(struct check_pod *pod, const struct rp_observation *
     for (const struct check_pod *judge = pod->checks->pods; judge != NULL && !is_allowed;
          judge = judge->next) {
         is_allowed = (judge == pod || judge->process.was_leader) &&
-                     can_spare(judge, log.raft_id, since_ns, node_count > 1);
+                     can_spare(judge, log.raft_id, since_ns, has_third_node);
     }
     if (!is_allowed) {
         check_violate(
