@@ -88,7 +88,7 @@ enum listen_fault { LISTEN_FAULT_TABLE(LISTEN_FAULT_ENUM) LISTEN_FAULT_COUNT };
 const char *listen_fault_expected(enum listen_fault fault);
 const char *listen_fault_observed(enum listen_fault fault);
 
-/* What has become of a case so far. */
+/* The progress of a case. */
 struct listen_outcome {
     bool is_judged;          /* the outcome is final */
     enum listen_fault fault; /* the first one, but LISTEN_WRONG_BYTES overrides any other */

@@ -30,7 +30,7 @@ static void accept_waiting(struct proxy_listener *listener)
         }
         struct proxy_process *dialer = proxy_find_dialer(listener->proxy, fd);
         if (dialer == NULL) {
-            proxy_reset_socket(fd); /* It could otherwise cross a partition. */
+            proxy_reset_socket(fd); /* The dial might cross a partition. */
         } else {
             proxy_bridge_dial(dialer, fd, sim_builder_view(&listener->simulated));
         }

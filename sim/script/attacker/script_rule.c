@@ -278,7 +278,7 @@ static int add_rule(lua_State *lua)
     rule->is_drop = options.variant == DROP;
     rule->chance = SIM_CHANCE_ALWAYS;
     script_read_table(&options);
-    if (rule->has_match && !rule->selector.has_type) { /* It would judge consensus messages too. */
+    if (rule->has_match && !rule->selector.has_type) { /* The rule would match consensus too. */
         script_check_live(lua, "attacker", "consensus");
     }
     lua_pushvalue(lua, 3);
