@@ -237,7 +237,7 @@ function wording.details(check, finding)
     { "fix", { fix.text and fix.text .. " " .. fix.evidence } },
     { "no fix", { no_fix.text } },
     { "defect", { no_fix.defect
-      and ("In %s, %s (docs/reference.md)."):format(releases_of(check, finding), no_fix.defect) } },
+      and ("In %s, %s."):format(releases_of(check, finding), no_fix.defect) } },
     { "advice", { advice.text } },
     { "apply", fix.apply or { advice.command }, is_command = true },
     { "caution", { fix.caution } },

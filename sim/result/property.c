@@ -61,7 +61,7 @@ static const struct sim_sweep_property SWEEP[] = {
      "compared with the minimum of each row."},
     {"checkers-bite", "every check is needed: without it a defect would go unnoticed",
      "Checked with planted defects: each check finds one at least that no other one finds, "
-     "or docs/defects.md says why it is kept."},
+     "or tests/mutants/properties.txt says why it is kept."},
     {"quiet-without-mutants", "no check fails where nothing is wrong",
      "Checked over a sweep without planted defects: all that it finds is a known exception of an "
      "older release."},

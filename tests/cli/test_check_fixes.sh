@@ -102,10 +102,11 @@ expect 1 '' "a rare symptom"
 [ "$(json rare/check.json '[("fix" in each, "luck" in each["no_fix"]["text"]) for each in report["findings"]]')" = \
     "[(False, True)]" ] || fail "a rare symptom gets a fix: $(cat out.txt)"
 
-# Each defect that a finding can name is a row of docs/reference.md.
-sed -n '/^local DEFECTS/,/^}/s/.*"\([^"]*\)" },$/| \1/p' "$sources/sim/search/preflight/search.lua" >defects.txt
+# Each defect that a finding can name has a scenario that fails with Arc's latest release.
+sed -n 's/^ *"\(reference-[a-z-]*\)" },$/\1/p' "$sources/sim/search/preflight/search.lua" >defects.txt
 [ -s defects.txt ] || fail "search.lua lists no defects"
-while read -r defect; do
-    grep -qF "$defect" "$sources/docs/reference.md" || fail "docs/reference.md lacks $defect"
+while read -r name; do
+    grep -rlF "name = \"$name\"" "$sources/scenarios/reference" | xargs grep -qF '["arc-26.09"] =' ||
+        fail "no scenario $name shows a defect of arc-26.09"
 done <defects.txt
 finish

@@ -51,10 +51,6 @@ run list properties --markdown
 expect 0 '' 'list properties --markdown'
 sed -n '/^| property | what holds |/,/^$/p' "$sources/docs/invariants.md" | sed '/^$/d' >table.txt
 cmp -s out.txt table.txt || fail "docs/invariants.md is not current: $(diff table.txt out.txt)"
-# Every defect of the reference is told of, and none that is gone; docs.scenarios compares the index.
-(cd "$sources/scenarios" && find reference -name '[a-z]*.lua' | LC_ALL=C sort) >there.txt
-grep -o '`reference/[a-z0-9_]*\.lua`' "$sources/docs/reference.md" | tr -d '`' | LC_ALL=C sort -u >told.txt
-cmp -s there.txt told.txt || fail "docs/reference.md: $(diff there.txt told.txt)"
 "$program" --manual >page.1
 cmp -s page.1 "$sources/docs/replisim.1" ||
     fail "docs/replisim.1 is out of date: replisim --manual >docs/replisim.1: $(diff page.1 "$sources/docs/replisim.1")"

@@ -2,7 +2,8 @@
  * release and consensus. Whatever a scenario does, its run passes, fails or ends with an error that
  * names the file; it never breaks the program, hangs or leaks, and it is the same when run again.
  *
- * The calls, their options and the types of both come from the rows that declare them (sim/script/api.h). */
+ * The calls, their options and the types of both come from the rows that declare them (sim/script/api.h).
+ * FUZZ_API_SHOW=1 prints each scenario. */
 #include <stdio.h>
 
 #include "protocol/wire/message_table.h"

@@ -19,12 +19,11 @@ FILENAME == "docs/invariants.md" {
     if (/^\| `[a-z-]+` \|/) { properties[unquoted($2)] = 1 }
     next
 }
-FILENAME == "docs/defects.md" {
-    if (/^\| `/) { explained[unquoted($2)] = 1 }
-    if (/^\| `[a-z-]+` \| `[a-z0-9-]+` \|/) { promised[unquoted($2) " " unquoted($4)] = 1 }
+FILENAME ~ /properties.txt$/ {
+    if (!/^#/ && NF > 1) { explained[$1] = 1 }
     next
 }
-FILENAME == "docs/testing.md" { manual[$0] = 1; next }
+FILENAME == "docs/measurements.md" { manual = manual " " $0; next }
 FILENAME ~ /^sim\/live\/conform/ {
     if (match($0, /[{]"[a-z-]+", "[0-9]/)) {
         needed[(FILENAME ~ /listen/ ? "listen " : "conform ") substr($0, RSTART + 2, RLENGTH - 7)] = 1
@@ -41,8 +40,8 @@ FILENAME ~ /^scenarios/ {
 FILENAME ~ /score.tsv$/ {
     if (FNR > 1 && $2 != "-") {
         scored[$1] = $2
-        planted[$2]++
-        ends[$2, $3]++
+        planted++
+        found += ($3 != "unit" && $3 != "survived")
     }
     next
 }
@@ -62,7 +61,7 @@ is_code { next }
 /^found by: / { told++ }
 /^found by: only [a-z-]+$/ {
     by++
-    delete promised[$4 " " id]
+    found_alone[$4] = 1
 }
 /^found by: fuzz (server|puller)( [a-z0-9.-]+)?$/ { by++ }
 /^found by: (conform|listen|scenario|sanitized|sweep|live) ./ {
@@ -81,13 +80,13 @@ END {
     }
     for (id in scored) { print "score.tsv has a row for " id ", which is no patch" }
     for (name in properties) {
-        if (!(name in explained)) { print "docs/defects.md has no row for the property " name }
+        if (!(name in explained || name in found_alone)) {
+            print "no patch is found by only " name ": plant one, or give a reason in tests/mutants/properties.txt"
+        }
     }
-    for (pair in promised) { print "docs/defects.md pairs " pair ", and the patch does not say \"found by: only\"" }
-    for (level in planted) {
-        found = planted[level] - ends[level, "unit"] - ends[level, "survived"]
-        line = sprintf("| %d | %d | %d (%d %%) | %d | %d |", level, planted[level], found, 100 * found / planted[level],
-            ends[level, "unit"], ends[level, "survived"])
-        if (!(line in manual)) { print "docs/testing.md lacks this row of the score: " line }
+    for (name in explained) {
+        if (!(name in properties) || name in found_alone) { print "tests/mutants/properties.txt need not list " name }
     }
+    score = sprintf("find %d of %d scored defects", found, planted)
+    if (!index(manual, score)) { print "docs/measurements.md lacks the score: " score }
 }

@@ -10,6 +10,7 @@ patch=tests/mutants/a-b.patch
 catalogue=sim/live/conform/catalogue.c
 puller=sim/live/conform/listen_items.c
 score=tests/mutants/score.tsv
+reasons=tests/mutants/properties.txt
 
 # expect TEXT FILE CHANGE: applies the sed script CHANGE, and expects the check to print TEXT, or to pass if TEXT is "".
 expect()
@@ -18,8 +19,8 @@ expect()
     echo '{{"replay", "8.5",' >"$scratch/$catalogue"
     echo '{.item = {"fetch", "5.4",' >"$scratch/$puller"
     echo "| \`no-replay\` | once | all |" >"$scratch/docs/invariants.md"
-    echo "| \`no-replay\` | \`a-b\` | |" >"$scratch/docs/defects.md"
-    echo '| 2 | 1 | 1 (100 %) | 0 | 0 |' >"$scratch/docs/testing.md"
+    echo '# No reasons.' >"$scratch/$reasons"
+    echo 'Simulations find 1 of 1 scored defects.' >"$scratch/docs/measurements.md"
     printf 'defect\tdifficulty\tstage\na-b\t2\tlibrary\n' >"$scratch/$score"
     echo 'return {}' >"$scratch/scenarios/fetch/plain.lua"
     echo 'return { breaks = { arc = "no-replay" } }' >"$scratch/scenarios/fetch/older.lua"
@@ -49,6 +50,8 @@ expect "$patch: there is no scenario fetch/gone" $patch 's,fetch/plain,& fetch/g
 expect 'no patch is found by scenario fetch/older' scenarios/fetch/older.lua 's/^/-- /'
 expect "$patch: score.tsv has another difficulty" $patch 's/difficulty: 2/difficulty: 3/'
 expect 'score.tsv has a row for a-c' $score '2p;2s/a-b/a-c/'
-expect 'docs/testing.md lacks this row of the score: | 2 | 1 | 0 (0 %) | 0 | 1 |' $score s/library/survived/
-expect 'docs/defects.md has no row for the property converges' docs/invariants.md 'p;s/no-replay/converges/'
-expect 'docs/defects.md pairs no-replay a-b' $patch '/by: only/d'
+expect 'docs/measurements.md lacks the score: find 0 of 1 scored defects' $score s/library/survived/
+expect 'no patch is found by only converges' docs/invariants.md 'p;s/no-replay/converges/'
+expect 'no patch is found by only no-replay' $patch '/by: only/d'
+expect "$reasons need not list no-replay" $reasons 's/.*/no-replay It is needed./'
+expect "$reasons need not list gone" $reasons 's/.*/gone It is needed./'

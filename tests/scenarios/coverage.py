@@ -2,6 +2,9 @@
 """Runs a scenario with seeds 1, 2, 3, ... and prints which lines of protocol/ outside uv/ were not executed.
 
 It builds the preset `coverage`, which needs gcc and gcov. The verdicts of the runs do not affect the exit code.
+
+everything.lua is expected to miss code that only real nodes or Arc's releases run, input that only a fuzzer supplies,
+guards against wrong calls, behaviour that the simulated ports never show, very large sizes, and rare coincidences.
 """
 import argparse
 import json

@@ -36,7 +36,7 @@ local search = {}
 
 ---@class preflight.NoFix
 ---@field text string says what was tried, and whether the limit on work ended the search
----@field defect? string the release's defect, in the words of docs/reference.md
+---@field defect? string the release's defect, and a scenario that shows it
 ---@field is_cut_short boolean
 ---@field is_rare? boolean no change was tried, because too few seeds show the symptom
 
@@ -68,18 +68,23 @@ local LEFT_MAX = 1 / 3 -- the share of its failures that a partial fix may leave
 local BATCH, PAIRS_MAX = 4, 10
 local OTHER_SEEDS = 2 -- the fewest seeds that confirm a fix for another operation or symptom
 
--- Each row is a kind of symptom, a violated property, and the defect of Arc in docs/reference.md that explains both.
+-- Each row is a kind of symptom, a violated property, Arc's defect that explains both, and a scenario that shows it.
 local DEFECTS = {
-  { "lost", "last-copy", "a stop does not wait until another node has the last files" },
+  { "lost", "last-copy", "a stopping node does not wait until another node has its last files",
+    "reference-last-copy-leaves" },
   { "unregistered", "nothing-forgotten",
-    "files that a killed process left whole on its disk are never registered" },
-  { "unregistered", "registers-all",
-    "a registration is proposed once; failures are counted and forgotten" },
+    "complete files that a killed process left on its disk are never registered",
+    "reference-killed-before-it-registered" },
+  { "unregistered", "registers-all", "a registration that fails is not retried",
+    "reference-registered-once" },
   { "doubled", "rows-stay",
-    "queries read all that lies in the folder, so a merged file and its sources count twice" },
+    "queries read every file in the folder, so a merged file and its sources count twice",
+    "reference-merge-beside-its-sources" },
   { "lost stuck no_leader", "consensus-safe",
-    "a node on an empty volume votes, and can elect a leader that lacks committed files" },
-  { "stuck no_leader", "keeps-majority", "a leader that stops gracefully keeps its vote for ever" },
+    "a node on an empty volume votes, and can elect a leader that lacks committed files",
+    "reference-empty-volume-votes" },
+  { "stuck no_leader", "keeps-majority", "a leader that stops gracefully keeps its vote forever",
+    "reference-stopped-leader-keeps-its-vote" },
 }
 
 local function filter(list, is_wanted)
@@ -378,7 +383,7 @@ local function defect_of(state, symptom)
   for _, row in ipairs((context.target or context.model).is_arc and DEFECTS or {}) do
     if row[1]:find(kind, 1, true)
       and patch.find(state.outcomes[symptom.operation].violations, "property", row[2]) then
-      return row[3]
+      return ("%s (see the scenario %s)"):format(row[3], row[4])
     end
   end
   return nil

@@ -1,4 +1,13 @@
-"""Checks the claims under "found by" in the header of a patch."""
+"""Checks the claims under "found by" in the header of a patch.
+
+scenario NAME...               each fails with seeds 1 and 2
+sanitized NAME...              the same, under the sanitizers
+sweep NAME...                  each fails with some seed within 60 s of CPU time
+conform|listen ITEM...         exactly these items of `replisim conform`, or of `conform --listen`, fail
+fuzz server|puller [RELEASE]   `replisim fuzz --peer` has a finding within a minute
+live NAME...                   each fails with real processes and seed 1; for defects in protocol/uv/
+only PROPERTY                  the first round of the search violates this property and no other
+"""
 from pathlib import Path
 from typing import Iterator, Sequence
 

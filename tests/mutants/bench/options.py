@@ -41,7 +41,7 @@ instead:
 exit codes: 0 each defect was found; 1 one was not; 2 the command or a patch is wrong;
 130 interrupted
 
-docs/defects.md tells the order of the runs, and how a patch is written.
+docs/testing.md describes the header of a patch.
 """
 
 
