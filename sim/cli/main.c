@@ -64,7 +64,7 @@ int main(int argc, char **argv)
     } else if (strcmp(argv[1], "--complete") == 0) {
         cli_complete(argc - 2, argv + 2);
     } else if (strcmp(argv[1], "--manual") == 0) {
-        cli_print_manual();
+        cli_print_manual(argc > 2 && strcmp(argv[2], "--markdown") == 0);
     } else {
         return unknown_command(argv[1]);
     }

@@ -17,7 +17,7 @@ offers()
     grep -q "^$2	" out.txt || grep -qx -- "$2" out.txt || fail "no $2 behind$line: $(head -n 5 out.txt)"
 }
 run --complete ""
-for command in $("$program" --help | sed -n '/^commands:/,/^$/s/^  \([-a-z0-9]*\) .*/\1/p'); do
+for command in $("$program" --help | sed -n 's/^  \([a-z][-a-z0-9]*\)   *[a-z].*/\1/p'); do
     offers "" -- "$command"
     "$program" --complete "$command" - >options.txt
     # Each command accepts every option in its help text.
@@ -47,6 +47,8 @@ replisim run clock/set_back.lua --config replication_pull_w|replication_pull_wor
 replisim describe query-comp|query-complete
 replisim describe clock-jump-b|clock-jump-back-replay
 replisim list prop|properties
+replisim list scenarios kuber|kubernetes
+replisim ne|new
 replisim fuzz fetch_c|fetch_client
 replisim node --role rea|reader
 replisim node --faults clock/jump_b|clock/jump_back_replay.lua

@@ -37,7 +37,7 @@ WORDS
 
 # What gates of a report are named after.
 run report --help
-sed -n 's/^WHAT is \(.*\);$/\1/p' out.txt | sed 's/ or /, /' | tr -d ' ' | tr , '\n' >names.txt
+tr '\n' ' ' <out.txt | sed -n 's/.* WHAT is \(lag[^;]*\);.*/\1/p' | sed 's/ or /, /' | tr -d ' ' | tr , '\n' | grep . >names.txt
 [ "$(wc -l <names.txt)" -ge 9 ] || fail "report --help names no figures: $(cat out.txt)"
 while read -r name; do
     run describe "$name"

@@ -14,6 +14,10 @@ check_scenarios()
     grep -qF " $3/rotation/pod_rotation.lua" out.txt || fail "$1: lists $(head -n 1 out.txt)"
     run describe pod-rotation
     expect 0 '' "$1: describe"
+    mkdir "new of $1"
+    run new "new of $1/mine"
+    expect 0 '' "$1: new"
+    grep -qF "\"${3%/scenarios}/types\"" "new of $1/.luarc.json" || fail "$1: new: $(cat "new of $1/.luarc.json")"
     run describe grace
     expect 0 '' "$1: describe a word of the manual"
 }

@@ -54,5 +54,7 @@ cmp -s out.txt table.txt || fail "docs/invariants.md is not current: $(diff tabl
 "$program" --manual >page.1
 cmp -s page.1 "$sources/docs/replisim.1" ||
     fail "docs/replisim.1 is out of date: replisim --manual >docs/replisim.1: $(diff page.1 "$sources/docs/replisim.1")"
+"$program" --manual --markdown | cmp -s - "$sources/docs/commands.md" ||
+    fail "docs/commands.md is out of date: replisim --manual --markdown >docs/commands.md"
 
 finish

@@ -13,7 +13,7 @@ if ! cmp -s page.md "$sources/docs/scenarios.md"; then
 fi
 count=$(find "$sources/scenarios" -name '*.lua' ! -name '_*' | wc -l)
 [ "$(grep -c '^| `[a-z0-9_/]*\.lua` |' page.md)" -eq "$count" ] || fail "not a row for each of $count scenarios"
-grep -q ": $count scenarios, " page.md || fail "the page does not count $count scenarios"
+grep -q "lists $count scenarios in " page.md || fail "the page does not count $count scenarios"
 
 # A sentence: it begins large or with a name in backticks, ends with a stop, and is no mere title.
 awk -F' [|] ' '/^[|] `/ && ($3 !~ /^[A-Z`].*[.]$/ || length($3) < 60) { print $1 ": " $3 }' page.md >poor.txt
@@ -31,7 +31,7 @@ expect 0 '' "a page of a folder"
 grep -qF '| `one.lua` | `one` | A \| bar, and a line. | `converges` in phase2, arc; `liveness` in phase3 |' out.txt ||
     fail "the row of one.lua: $(cat out.txt)"
 grep -qF '## deep/er: 1' out.txt || fail "the theme of two.lua: $(cat out.txt)"
-grep -qF '2 scenarios, 2 themes' out.txt || fail "the counts: $(cat out.txt)"
+grep -qF '2 scenarios in 2 folders' out.txt || fail "the counts: $(cat out.txt)"
 ! grep -q helper out.txt || fail "a helper is listed: $(cat out.txt)"
 run list scenarios mine --markdown
 expect 0 '' "the option behind the folder"

@@ -305,7 +305,7 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_describe_command = {
     .name = "describe",
-    .summary = "explains one of them: replisim describe converges",
+    .summary = "explains a property, fault, configuration key, release, call or scenario",
     .usage = "NAME\n"
              "converges FILE.lua [--set KEY=VALUE]...",
     .prose =

@@ -112,7 +112,6 @@ const struct cli_command cli_explain_command = {
         "3 the program itself failed; 130 interrupted\n\n"
         "example:\n"
         "  replisim explain scenarios/nemesis/storm.lua --seed 7 --set release=arc --out cause\n",
-    .help_column = 22,
     .take_word = cli_small_take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

@@ -1,5 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "protocol/base/nearest.h"
 #include "protocol/config.h"
@@ -18,6 +20,9 @@ static bool is_markdown, is_lua;
 
 static json_t *scenario_json(const char *path, const struct script_about *about)
 {
+    if (about == NULL) {
+        return json_pack("{so}", "path", json_string_nocheck(path));
+    }
     json_t *breaks = json_array();
     for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
         if (about->breaks.has[release]) {
@@ -31,53 +36,75 @@ static json_t *scenario_json(const char *path, const struct script_about *about)
                      "breaks", breaks);
 }
 
-/* Prints a scenario, or appends it to `rows` unless that is NULL. Returns false after printing an error. */
-static bool list_scenario(const char *path, json_t *rows)
+/* Appends the scenarios of a path to `rows`. Returns false after printing an error. A file that cannot be read gets a
+ * row that has only its path, and does not keep the others from being listed. */
+static bool read_scenarios(const char *path, json_t *rows)
 {
-    struct script_about about;
-    const bool is_read = script_read_about(path, &about) == 0;
-    if (!is_read) {
-        cli_error("%s", about.error);
-    }
-    if (rows != NULL) {
-        json_array_append_new(rows, is_read ? scenario_json(path, &about)
-                                            : json_pack("{so}", "path", json_string_nocheck(path)));
-    } else if (is_read) {
-        cli_line(stdout, "%-24s %s", about.name == NULL ? "(no name)" : about.name, path);
-        if (about.about != NULL) {
-            cli_line(stdout, "%-24s %s", "", about.about);
-        }
-    }
-    script_about_clear(&about);
-    return is_read;
-}
-
-/* A scenario that cannot be read does not keep the others from being listed. */
-static int list_scenarios(void)
-{
-    /* The topic comes first. */
-    const size_t path_count = arguments.count > 0 ? arguments.count - 1 : 0;
     struct search_scenarios scenarios = {0};
-    if (is_markdown && path_count > 1) { /* The names on the page are relative to one folder. */
-        return cli_error("replisim list scenarios --markdown: takes one folder, not several");
-    }
-    const char *root = path_count == 0 ? cli_find_folder("scenarios")
-                       : is_markdown   ? cli_scenarios_locate(arguments.items[1])
-                                       : arguments.items[1];
-    bool is_found = cli_scenarios_find(&scenarios, root), are_read = true;
-    for (size_t index = 2; index <= path_count && is_found; index++) {
-        is_found = cli_scenarios_find(&scenarios, arguments.items[index]);
-    }
-    json_t *rows = is_markdown && is_found ? json_array() : NULL;
+    const bool is_found = cli_scenarios_find(&scenarios, path);
+    bool are_read = is_found;
     for (size_t index = 0; index < scenarios.count && is_found; index++) {
-        are_read = list_scenario(scenarios.paths[index], rows) && are_read;
-    }
-    if (rows != NULL) {
-        cli_view(stdout, "scenarios.page",
-                 json_pack("{so so}", "root", json_string_nocheck(root), "scenarios", rows));
+        struct script_about about;
+        const bool is_read = script_read_about(scenarios.paths[index], &about) == 0;
+        if (!is_read) {
+            cli_error("%s", about.error);
+            are_read = false;
+        }
+        json_array_append_new(rows, scenario_json(scenarios.paths[index], is_read ? &about : NULL));
+        script_about_clear(&about);
     }
     search_scenarios_clear(&scenarios);
-    return is_found && are_read ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
+    return are_read;
+}
+
+static bool is_bundled(const char *folder)
+{
+    struct stat given, bundled;
+    return stat(folder, &given) == 0 && stat(cli_data_path("scenarios"), &bundled) == 0 &&
+           given.st_dev == bundled.st_dev && given.st_ino == bundled.st_ino;
+}
+
+/* Prints the scenarios of a path, a folder name or a scenario name. Any other argument is a word to search for. */
+static bool list_scenarios_of(const char *argument, const char *view)
+{
+    const char *located = cli_scenarios_locate(argument);
+    const bool is_word = !is_markdown && argument[0] != '\0' && search_is_missing(located) &&
+                         strchr(argument, '/') == NULL && !search_has_ending(argument, ".lua");
+    const bool is_terminal = isatty(STDOUT_FILENO);
+    /* In a CI log, cli_scenarios_find must get the argument, to print that it uses a bundled folder. */
+    const char *root = is_word                      ? cli_find_folder("scenarios")
+                       : is_markdown || is_terminal ? located
+                                                    : argument;
+    json_t *rows = json_array();
+    bool are_read = read_scenarios(root, rows);
+    if (is_word && !is_bundled(root)) {
+        are_read = read_scenarios(cli_data_path("scenarios"), rows) && are_read;
+    }
+    const bool has_rows = json_array_size(rows) > 0;
+    json_t *listing = json_pack("{so so so? sb sb}", "root", json_string_nocheck(root), "scenarios",
+                                rows, "word", json_string_nocheck(is_word ? argument : NULL),
+                                "is_bundled", is_bundled(root), "is_terminal", is_terminal);
+    const bool is_printed = has_rows && cli_view(stdout, view, json_incref(listing));
+    json_decref(listing);
+    return (is_printed || !is_word || cli_scenario_check(argument)) && are_read;
+}
+
+static int list_scenarios(void)
+{
+    const char *view = is_markdown ? "scenarios.page" : "scenarios.list";
+    if (is_markdown &&
+        arguments.count > 2) { /* The names on the page are relative to one folder. */
+        return cli_error("replisim list scenarios --markdown: takes one folder, not several");
+    }
+    /* The first argument is the topic. */
+    bool is_listed =
+        arguments.count > 1 ||
+        list_scenarios_of(cli_find_folder("scenarios"),
+                          !is_markdown && isatty(STDOUT_FILENO) ? "scenarios.folders" : view);
+    for (size_t index = 1; index < arguments.count; index++) {
+        is_listed = list_scenarios_of(arguments.items[index], view) && is_listed;
+    }
+    return is_listed ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
 static int list_terms(enum cli_topic topic, const char *remark)
@@ -218,11 +245,17 @@ static int list_command(void)
                        : list_everything();
 }
 
+static void complete_folders(void)
+{
+    (void)list_scenarios_of(cli_find_folder("scenarios"), "scenarios.candidates");
+    cli_complete_files();
+}
+
 static const struct cli_option option_rows[] = {
     CLI_HEADING("topics:"),
-    {"scenarios", .help =
-                      "scenario files, ready to be run: those of PATH (files, or folders that are\n"
-                      "searched for *.lua), else those that come with the program"},
+    {"scenarios", .help = "the scenarios in ./scenarios, or else the bundled ones. A terminal "
+                          "shows their folders with counts; a pipe gets every scenario. FOLDER "
+                          "lists one folder, and WORD searches names, files and descriptions"},
     {"faults", .help = "what a scenario can break, and `c:nemesis` breaks at random"},
     {"properties", .help = "the rules that every run checks"},
     {"config", .help = "configuration keys of a node, with their defaults"},
@@ -244,7 +277,7 @@ const struct cli_command cli_list_command = {
     .name = "list",
     .summary = "lists scenarios, faults, properties, configuration keys, releases, codes",
     .usage = "[TOPIC]\n"
-             "scenarios [PATH...] [--markdown]\n"
+             "scenarios [FOLDER|FILE.lua|WORD...] [--markdown]\n"
              "calls [--markdown|--lua]",
     .prose = "Lists what there is, with one line for each item; "
              "`replisim describe NAME` explains one of them.\n",
@@ -252,9 +285,9 @@ const struct cli_command cli_list_command = {
     .epilogue = "exit codes: 0 listed; 2 the command or a scenario file is wrong\n\n"
                 "examples:\n"
                 "  replisim list properties\n"
-                "  replisim list scenarios scenarios/clock\n",
-    .help_column = 15,
+                "  replisim list scenarios rotation\n"
+                "  replisim list scenarios snapshot\n",
     .words = &arguments,
-    .complete = cli_complete_files,
+    .complete = complete_folders,
     .run = list_command,
 };

@@ -9,15 +9,29 @@ extern const struct cli_command cli_run_command, cli_sweep_command, cli_report_c
     cli_explain_command, cli_shrink_command, cli_import_k8s_command, cli_list_command,
     cli_describe_command, cli_matrix_command, cli_diff_command, cli_merge_command, cli_fuzz_command,
     cli_node_command, cli_flush_command, cli_delete_command, cli_status_command,
-    cli_conform_command, cli_calibrate_command, cli_check_command;
+    cli_conform_command, cli_calibrate_command, cli_check_command, cli_new_command;
 
 const struct cli_command *const cli_commands[] = {
-    &cli_check_command,    &cli_run_command,     &cli_sweep_command,      &cli_report_command,
-    &cli_explain_command,  &cli_shrink_command,  &cli_import_k8s_command, &cli_list_command,
-    &cli_describe_command, &cli_matrix_command,  &cli_diff_command,       &cli_merge_command,
-    &cli_fuzz_command,     &cli_node_command,    &cli_flush_command,      &cli_delete_command,
-    &cli_status_command,   &cli_conform_command, &cli_calibrate_command,  NULL,
+    &cli_check_command,    &cli_import_k8s_command, &cli_list_command,
+    &cli_describe_command, &cli_new_command,        &cli_run_command,
+    &cli_sweep_command,    &cli_merge_command,      &cli_matrix_command,
+    &cli_explain_command,  &cli_shrink_command,     &cli_diff_command,
+    &cli_report_command,   &cli_calibrate_command,  &cli_fuzz_command,
+    &cli_conform_command,  &cli_node_command,       &cli_status_command,
+    &cli_flush_command,    &cli_delete_command,     NULL,
 };
+
+/* Returns the heading of the group that starts with this command in `cli_commands`, or NULL. */
+static const char *group_heading(const struct cli_command *command)
+{
+    return command == &cli_check_command     ? "Check a Kubernetes deployment"
+           : command == &cli_list_command    ? "Find, write and run scenarios"
+           : command == &cli_explain_command ? "Investigate a failure"
+           : command == &cli_report_command  ? "Measure replication lag"
+           : command == &cli_fuzz_command    ? "Test an implementation of the protocol"
+           : command == &cli_node_command    ? "Run real nodes"
+                                             : NULL;
+}
 
 const struct cli_command *cli_command_find(const char *name)
 {
@@ -37,9 +51,9 @@ static json_t *command_json(const struct cli_command *command)
                                               "value_name", row->value_name, "alias", row->alias,
                                               "help", row->help, "prose", row->prose));
     }
-    return json_pack("{ss ss ss ss so ss si}", "name", command->name, "summary", command->summary,
+    return json_pack("{ss ss ss ss so ss ss?}", "name", command->name, "summary", command->summary,
                      "usage", command->usage, "prose", command->prose, "options", rows, "epilogue",
-                     command->epilogue, "help_column", command->help_column);
+                     command->epilogue, "group", group_heading(command));
 }
 
 static json_t *program_json(void)
@@ -61,7 +75,7 @@ void cli_print_help(const struct cli_command *command)
     cli_view(stdout, "help.command", command_json(command));
 }
 
-void cli_print_manual(void)
+void cli_print_manual(bool is_markdown)
 {
-    cli_view(stdout, "help.manual", program_json());
+    cli_view(stdout, is_markdown ? "help.markdown" : "help.manual", program_json());
 }

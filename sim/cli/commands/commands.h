@@ -14,8 +14,8 @@ int cli_run_for_staleness(int argc, char **argv);
 
 void cli_print_overview(FILE *file);
 void cli_print_help(const struct cli_command *command);
-/* Prints docs/replisim.1. */
-void cli_print_manual(void);
+/* Prints docs/replisim.1, or docs/commands.md. */
+void cli_print_manual(bool is_markdown);
 
 /* Prints the shell completion candidates for a partial command line (complete.c). */
 void cli_complete(int word_count, char **words);

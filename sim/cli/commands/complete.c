@@ -10,11 +10,14 @@
 #include "sim/cli/commands/describe.h"
 #include "sim/script/script.h"
 
-/* Prints a candidate with the first line of its description, which may be NULL. */
+/* Prints a candidate with the first clause of its description, which may be NULL. */
 static void print_candidate(const char *word, const char *about)
 {
     about = about == NULL ? "" : about;
-    printf("%s\t%.*s\n", word, (int)strcspn(about, "\n"), about);
+    size_t length = strcspn(about, ";\n");
+    const char *stop = strstr(about, ". ");
+    length = stop != NULL && stop < about + length ? (size_t)(stop - about) : length;
+    printf("%s\t%.*s\n", word, (int)length, about);
 }
 
 /* ---- Names that the program knows -------------------------------------------------------------------------- */

@@ -26,10 +26,9 @@ struct cli_option {
     const char *name;       /* "--out" */
     const char *value_name; /* "DIR"; NULL if the option takes no value */
     const char *alias;      /* "-o"; help lists it after the name */
-    /* The option's help text, in lines of at most 77 columns. A leading line break puts it below the option's name.
-     * An option without help shares the help of the next option. */
+    /* Help wraps this text, and completion shows its first clause. An option without help shares the next one's. */
     const char *help;
-    const char *prose; /* A row with prose is not an option: help prints the text unchanged. */
+    const char *prose; /* A row with prose is not an option: help prints the text in its place. */
 
     /* These variables receive the option unconverted. They may be combined with one of the variables below. */
     bool *flag;
@@ -61,6 +60,7 @@ struct cli_option {
         .prose = "\n" text "\n"                                                                    \
     }
 
+/* sim/cli/views/help.lua describes the markup of the texts. */
 struct cli_command {
     const char *name;
     const char *summary; /* one line that starts with a verb */
@@ -68,7 +68,6 @@ struct cli_command {
     const char *prose;   /* printed above the options */
     const struct cli_option *options;
     const char *epilogue; /* exit codes and examples */
-    int help_column;      /* where the help of options starts; zero means 23 */
 
     /* Positional arguments go to `words` or to `take_word`. With neither, they are an error. */
     struct cli_words *words;

@@ -1,7 +1,32 @@
--- `replisim list scenarios --markdown`: the index of a folder of scenarios, such as docs/scenarios.md.
+-- `replisim list scenarios`: folders with counts, a list of scenarios, or an index such as docs/scenarios.md.
 local terminal = require "sim.cli.views.terminal"
-local group, map = terminal.group, terminal.map
+local count, group, map = terminal.count, terminal.group, terminal.map
 local scenarios = {}
+
+---@class cli.Listing
+---@field root string the folder or file that is listed
+---@field scenarios table[] sorted by path; a file that could not be read has only a path
+---@field word? string the word to search for
+---@field is_bundled boolean the root is the folder of the bundled scenarios
+---@field is_terminal boolean
+
+local BUNDLED_FOLDERS = {
+  catchup = "a new or restarted node fetches the files that it is missing",
+  clock = "clock skew, drift and jumps",
+  compaction = "merging files while they are replicated",
+  consensus = "elections, snapshots and membership of the Raft cluster",
+  fetch = "file transfers: retries, resuming and choice of peers",
+  incidents = "known failure patterns of replicated systems",
+  kubernetes = "StatefulSets, Deployments, probes, drains and scaling",
+  mixed = "clusters of several releases, upgrades and downgrades",
+  nemesis = "random faults, for sweeps over many seeds",
+  ports = "cases that depend on real disks, sockets and clocks",
+  reference = "the known defects of Arc's releases",
+  rotation = "replacing pods and volumes",
+  security = "hostile peers, replayed messages, secrets and TLS",
+  steps = "small scenarios for sweep --each-step",
+  storage = "full, slow and corrupt disks, and crash recovery",
+}
 
 --- Returns the path relative to the listed folder `root`. A file given directly on the command line keeps its parent
 --- folder, by which the index groups scenarios.
@@ -9,6 +34,67 @@ local function relative_path(path, root)
   local folder = root:match("^(.-)/*$") .. "/"
   if path:sub(1, #folder) == folder then return path:match("^/*(.*)", #folder) end
   return path:match("[^/]*/[^/]*$") or path
+end
+
+--- Returns the scenarios grouped by folder. Each gets its `relative` path and its `folder`.
+local function by_folder(listing)
+  return group(listing.scenarios, function(scenario)
+    scenario.relative = relative_path(scenario.path, listing.root)
+    scenario.folder = scenario.relative:match("(.+)/") or "."
+    return scenario.folder
+  end)
+end
+
+---@param out terminal.Output
+---@param listing cli.Listing
+function scenarios.folders(out, listing)
+  out.line("%s in %s:", count(#listing.scenarios, "scenario"), listing.root)
+  for _, folder in ipairs(by_folder(listing)) do
+    local name = folder[1].folder
+    local about = listing.is_bundled and BUNDLED_FOLDERS[name]
+    out.line("  %-12s %3d%s", name, #folder, about and "  " .. about or "")
+  end
+  out.raw("\nList a folder with `replisim list scenarios %s`, or search with "
+    .. "`replisim list scenarios WORD`.", listing.is_bundled and "FOLDER" or "scenarios/FOLDER")
+  if not listing.is_bundled then out.raw("The search includes the bundled scenarios.") end
+end
+
+--- Prints the folders as candidates for shell completion.
+---@param out terminal.Output
+---@param listing cli.Listing
+function scenarios.candidates(out, listing)
+  for _, folder in ipairs(by_folder(listing)) do
+    out.raw("%s\t%s", terminal.escape(folder[1].folder), count(#folder, "scenario"))
+  end
+end
+
+--- Returns whether the name, the file name or the description contains the word, in any case.
+local function mentions(scenario, word)
+  local texts = { scenario.name or "", scenario.path:match("[^/]*$"), scenario.about or "" }
+  return table.concat(texts, "\n"):lower():find(word:lower(), 1, true)
+end
+
+--- Prints nothing if no scenario matches.
+---@param out terminal.Output
+---@param listing cli.Listing
+function scenarios.list(out, listing)
+  local matches = map(listing.scenarios, function(scenario)
+    return scenario.breaks and (not listing.word or mentions(scenario, listing.word)) and scenario
+  end)
+  for _, scenario in ipairs(matches) do
+    local name, about = scenario.name or "(no name)", scenario.about
+    if listing.is_terminal then
+      out.raw("%s  %s", out.paint("bold", terminal.escape(name)),
+        out.paint("dim", terminal.escape(scenario.path)))
+      if about then out.raw("%s", terminal.wrap("", terminal.escape(about), 4)) end
+    else
+      out.line("%-24s %s", name, scenario.path)
+      if about then out.line("%-24s %s", "", about) end
+    end
+  end
+  if listing.is_terminal and #matches > 0 then
+    out.raw("\n%s. Run one with `replisim run NAME`.", count(#matches, "scenario"))
+  end
 end
 
 --- Formats the properties that a scenario violates, by release: "`no-replay` in phase3, arc; `converges` in phase2".
@@ -19,30 +105,23 @@ local function breaks_cell(breaks)
   end), "; ")
 end
 
---- Prints one table for each folder. A file that could not be read has only a path.
+--- Prints one table for each folder.
 ---@param out terminal.Output
----@param page { root: string, scenarios: table[] } the scenarios are sorted by path
-function scenarios.page(out, page)
-  local themes = {}
-  for _, scenario in ipairs(page.scenarios) do
-    scenario.path = relative_path(scenario.path, page.root)
-    local name = scenario.path:match("(.+)/") or "."
-    if #themes == 0 or themes[#themes].name ~= name then themes[#themes + 1] = { name = name } end
-    table.insert(themes[#themes], scenario)
-  end
-  out.raw("# Scenarios\n\n`replisim run FILE.lua` runs one, and `replisim describe FILE.lua` shows "
-    .. "its parameters, which `--set KEY=VALUE`\nchanges. *Breaks* names the older releases that "
-    .. "fail there (`--set release=arc`), and the property that they\nviolate; "
-    .. "`replisim matrix FILE.lua` checks this.\n")
-  out.raw("This page is made by `replisim list scenarios --markdown %s`: %d scenarios, %d themes.",
-    page.root, #page.scenarios, #themes)
-  for _, theme in ipairs(themes) do
-    out.raw("\n## %s: %d\n", theme.name, #theme)
-    out.raw("| file | name | what it shows, and why it matters | breaks |")
-    out.raw("| --- | --- | --- | --- |")
-    for _, scenario in ipairs(theme) do
+---@param listing cli.Listing
+function scenarios.page(out, listing)
+  local folders = by_folder(listing)
+  out.raw("<!-- Generated by replisim list scenarios --markdown %s. Do not edit. -->", listing.root)
+  out.raw("# Scenarios\n\nThis page lists %s in %s. `replisim run NAME` runs one, and "
+    .. "`replisim describe NAME`\nshows its parameters, which `--set KEY=VALUE` changes. The last "
+    .. "column names the property that an Arc\nrelease violates in the scenario "
+    .. "(`--set release=arc`); `replisim matrix NAME` verifies this.",
+    count(#listing.scenarios, "scenario"), count(#folders, "folder"))
+  for _, folder in ipairs(folders) do
+    out.raw("\n## %s: %d\n", folder[1].folder, #folder)
+    out.raw("| file | name | what it shows | violated by Arc |\n| --- | --- | --- | --- |")
+    for _, scenario in ipairs(folder) do
       if scenario.breaks then
-        out.raw("| `%s` | `%s` | %s | %s |", scenario.path, scenario.name or "",
+        out.raw("| `%s` | `%s` | %s | %s |", scenario.relative, scenario.name or "",
           (scenario.about or ""):gsub("|", "\\|"):gsub("[\r\n]", " "), breaks_cell(scenario.breaks))
       end
     end

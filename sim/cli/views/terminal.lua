@@ -42,6 +42,25 @@ function terminal.count(number, singular, plural)
   return number .. " " .. (number == 1 and singular or plural or singular .. "s")
 end
 
+--- Returns `label` followed by the words of `text`, in lines of at most 100 columns that start at `column`.
+---@param label string it gets a line of its own if it reaches the column
+---@param text string
+---@param column integer
+---@return string
+function terminal.wrap(label, text, column)
+  local lines, words, width = {}, {}, column
+  for word in text:gmatch("[^ \n]+") do
+    if #words > 0 and width + #word > 100 then
+      lines[#lines + 1], words, width = table.concat(words, " "), {}, column
+    end
+    words[#words + 1], width = word, width + #word + 1
+  end
+  lines[#lines + 1] = table.concat(words, " ")
+  local indent = "\n" .. (" "):rep(column)
+  local gap = label ~= "" and #label >= column and indent or (" "):rep(column - #label)
+  return label .. gap .. table.concat(lines, indent)
+end
+
 --- Returns the results of `convert` that are not nil or false.
 ---@param list any[]
 ---@param convert fun(item: any, index: integer): any
