@@ -3,7 +3,11 @@
 #include "protocol/wire/probe.h"
 
 /* Answers join requests. A leader records the joining node and admits it to consensus; other nodes name the leader
- * (wire.md 5.1, behaviour.md 15.1). */
+ * (wire.md 5.1, behaviour.md 15.1). The record comes first, so that consensus has no member that the manifest lacks.
+ *
+ * A process whose name was taken while it was unreachable is admitted under its alias (behaviour.md 16). A leader that
+ * is asked by a process with its own name takes its alias first, and keeps leading. Nodes remember one earlier holder of
+ * a name, until they restart from a snapshot. A process that they have forgotten counts as the later one. */
 
 struct node_join {
     struct rp_node *node;

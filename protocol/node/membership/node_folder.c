@@ -4,7 +4,15 @@
 #include "protocol/node/membership/node_membership_internal.h"
 
 /* Checks that a data folder belongs to this cluster and to one running node (behaviour.md 17). A join carries the
- * folder's claim, and the answer a signed verdict. protocol/membership/folder_check.h keeps the state. */
+ * folder's claim, and the answer a signed verdict. protocol/membership/folder_check.h keeps the state.
+ *
+ * Two folders are of different clusters if their cluster ids conflict, or if they share neither the id nor a member. The
+ * verdict is `foreign` if the peer has a leader and a second member has reached it, or if its cluster was formed later and
+ * the node's log names no other member. Otherwise it is `unrelated`. A node ignores `foreign` if it leads, or if its own
+ * cluster has reached it since the start.
+ *
+ * A node at a new address sends no consensus message while it is on hold, because peers ignore a process once a later one
+ * with its raft id has spoken. */
 
 /* A data folder is refused only after this many election timeouts, in which its own cluster would make contact. */
 #define VERDICT_PATIENCE_COUNT 3u
