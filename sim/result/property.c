@@ -4,10 +4,12 @@
 
 static const struct {
     const char *name;
+    enum sim_rank rank;
     const char *about;
     const char *exceptions[RP_RELEASE_COUNT];
 } texts[SIM_PROPERTY_COUNT] = {
-#define SIM_PROPERTY_TEXT(id, name, about, exceptions) [id] = {name, about, {exceptions}},
+#define SIM_PROPERTY_TEXT(id, name, rank, about, exceptions)                                       \
+    [id] = {name, rank, about, {exceptions}},
     SIM_PROPERTY_TABLE(SIM_PROPERTY_TEXT)
 #undef SIM_PROPERTY_TEXT
 };
@@ -22,6 +24,20 @@ const char *sim_property_about(enum sim_property property)
 {
     RP_ASSERT((unsigned)property < SIM_PROPERTY_COUNT);
     return texts[property].about;
+}
+
+enum sim_rank sim_property_rank(enum sim_property property)
+{
+    RP_ASSERT((unsigned)property < SIM_PROPERTY_COUNT);
+    return texts[property].rank;
+}
+
+const char *sim_rank_name(enum sim_rank rank)
+{
+    static const char *const NAMES[SIM_RANK_COUNT] = {"data lost", "wrong results", "unavailable",
+                                                      "security", "protocol hygiene"};
+    RP_ASSERT((unsigned)rank < SIM_RANK_COUNT);
+    return NAMES[rank];
 }
 
 const char *sim_property_exception(enum rp_release release, enum sim_property property)
