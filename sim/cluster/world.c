@@ -7,6 +7,7 @@
 #include "sim/base/memory.h"
 #include "sim/cluster/recover.h"
 #include "sim/cluster/history.h"
+#include "sim/cluster/service.h"
 #include "sim/cluster/volume_snapshot.h"
 #include "sim/cluster/world_internal.h"
 
@@ -471,6 +472,7 @@ struct violation_words {
     enum rp_release release;
     bool is_of_closing;
     const struct sim_unmet *unmet; /* or NULL */
+    const char *pod_name;          /* or NULL */
 };
 
 /* Two waits in vain are judged each by what they name (sim/result/expect.c). */
@@ -509,11 +511,13 @@ static void add_violation(struct sim_world *world, const struct violation_words 
         .property = sim_copy_text(words->property),
         .time_ns = sim_world_now(world),
         .node = sim_copy_view(words->node_id),
+        .pod = words->pod_name != NULL ? sim_copy_text(words->pod_name) : NULL,
         .place = sim_copy_text(words->place),
         .detail = sim_copy_text(words->detail),
         .has_release = words->has_release,
         .release = words->release,
         .is_of_closing = words->is_of_closing,
+        .is_in_final_checks = world->run->phase >= SIM_PHASE_CLOSING,
     };
     if (words->unmet != NULL) {
         memcpy(violation->unmet, words->unmet, SIM_UNMET_COUNT * sizeof *words->unmet);
@@ -547,6 +551,7 @@ void sim_world_violate_as(struct sim_world *world, const char *property, struct 
     } else { /* of that cluster as a whole */
         words.node_id = rp_view_text(sim_world_is_first(world) ? "" : world->spec.cluster.name);
     }
+    words.pod_name = sim_service_pod_name(pod);
     words.has_release = pod != NULL;
     words.is_of_closing = pod != NULL && world->run->restart_began_ns != 0 &&
                           pod->life_began_ns >= world->run->restart_began_ns;

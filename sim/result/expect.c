@@ -151,6 +151,7 @@ static void add_judgement(struct sim_result *result, const char *place, const ch
         .place = sim_copy_text(place),
         .detail = sim_copy_text(detail),
         .time_ns = time_s > 0 ? (uint64_t)(time_s * 1e9 + 0.5) : 0,
+        .is_in_final_checks = time_s > result->virtual_seconds,
     };
 }
 
@@ -210,6 +211,21 @@ const char *sim_limit_at(const char *place)
 {
     bool is_limit = strncmp(place, LIMIT_PLACE, sizeof LIMIT_PLACE - 1) == 0;
     return is_limit ? place + sizeof LIMIT_PLACE - 1 : NULL;
+}
+
+enum sim_rank sim_violation_rank(const char *property, const char *place)
+{
+    const char *measure = sim_limit_at(place) != NULL ? sim_limit_at(place) : "";
+    if (sim_is_loss(place) || strcmp(measure, "avoidable_loss") == 0 ||
+        strcmp(measure, "unregistered") == 0) {
+        return SIM_RANK_DATA_LOST;
+    }
+    if (strcmp(measure, "no_reader") == 0 || strcmp(measure, "no_leader") == 0) {
+        return SIM_RANK_UNAVAILABLE;
+    }
+    enum sim_property known;
+    return sim_property_parse(rp_view_text(property), &known) ? sim_property_rank(known)
+                                                              : SIM_RANK_HYGIENE;
 }
 
 void sim_expect_limit(struct sim_expect *expect, const struct sim_limit *limit)

@@ -11,6 +11,7 @@
 #include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
+#include "sim/result/expect.h"
 #include "sim/result/reason.h"
 
 struct sim_violation *sim_result_add_violation(struct sim_result *result)
@@ -66,11 +67,14 @@ static json_t *make_violations(const struct sim_result *result)
     json_t *list = json_array();
     for (size_t i = 0; i < result->violation_count; i++) {
         const struct sim_violation *violation = &result->violations[i];
+        const enum sim_rank rank = sim_violation_rank(violation->property, violation->place);
         json_t *row = json_pack(
-            "{so so so so so sb}", "property", sim_json_text(violation->property), "time_s",
-            sim_json_real((double)violation->time_ns / 1e9), "node", sim_json_text(violation->node),
-            "place", sim_json_text(violation->place), "detail", sim_json_text(violation->detail),
-            "tolerated", (int)violation->is_tolerated);
+            "{so so so so so sb ss sb so}", "property", sim_json_text(violation->property),
+            "time_s", sim_json_real((double)violation->time_ns / 1e9), "node",
+            sim_json_text(violation->node), "place", sim_json_text(violation->place), "detail",
+            sim_json_text(violation->detail), "tolerated", (int)violation->is_tolerated, "rank",
+            sim_rank_name(rank), "final_checks", (int)violation->is_in_final_checks, "pod",
+            sim_json_text(violation->pod));
         json_array_append_new(list, row);
     }
     return list;

@@ -32,11 +32,13 @@ struct sim_violation {
     char *property;
     uint64_t time_ns; /* virtual, since time 0 */
     char *node;
+    char *pod;   /* the Kubernetes pod of `node` at that time, or NULL */
     char *place; /* checker, role and protocol state; no ids, times or seeds */
     char *detail;
     bool has_release;
     enum rp_release release; /* as which the node lived then; mixed clusters change it */
     bool is_of_closing;      /* by a life that the closing's own restart began */
+    bool is_in_final_checks; /* It occurred after the scenario's `run` function had returned. */
     struct sim_unmet unmet[SIM_UNMET_COUNT]; /* of `liveness`; else zero */
     bool is_tolerated; /* an accepted exception of the violating node's release */
     bool is_awaited;   /* the scenario expects it: `expect.violates` */

@@ -86,6 +86,7 @@ static void clear_result(struct sim_result *result)
     for (size_t row = 0; row < result->violation_count; row += 1) {
         free(result->violations[row].property);
         free(result->violations[row].node);
+        free(result->violations[row].pod);
         free(result->violations[row].place);
         free(result->violations[row].detail);
     }
