@@ -309,6 +309,8 @@ enum sim_net_inbound net_host_inbound(const struct sim_net *net, const struct ne
 void net_side_open(struct sim_endpoint *endpoint, struct net_conn *conn, unsigned index);
 /* Returns the connection and side that the handle names. The connection is NULL if the handle is stale. */
 struct net_handle net_handle_find(const struct sim_endpoint *endpoint, rp_conn handle);
+/* Returns false if the host of that side is lost, and no other host answers at its address. */
+bool net_is_answering(struct net_conn *conn, unsigned index);
 bool net_tap_matches(const struct sim_net_tap *tap, sim_site from, sim_site to);
 void net_port_init(struct sim_endpoint *endpoint);
 void net_run_taps(const struct sim_net *net, const struct sim_net_passage *passage,

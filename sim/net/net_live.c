@@ -46,6 +46,16 @@ bool sim_endpoint_is_consensus(const struct sim_endpoint *endpoint, rp_conn hand
     return find_open(endpoint, handle).conn->is_consensus;
 }
 
+bool sim_endpoint_is_unanswered(const struct sim_endpoint *endpoint, rp_conn handle)
+{
+    const struct net_handle found = find_open(endpoint, handle);
+    struct net_conn *conn = found.conn;
+    return !conn->is_dialing && conn->links[0] != NULL &&
+           (net_would_cut(conn->net, conn->links[0]) || net_would_cut(conn->net, conn->links[1]) ||
+            (conn->forgotten_ns != 0 && !conn->is_rejected) ||
+            !net_is_answering(conn, 1u - found.side));
+}
+
 bool sim_endpoint_finish_dial(struct sim_endpoint *endpoint, rp_conn handle)
 {
     struct net_conn *conn = find_open(endpoint, handle).conn;

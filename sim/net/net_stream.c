@@ -328,7 +328,7 @@ static uint64_t draw(void *state)
     return sim_rng_next(state);
 }
 
-static bool is_answering(struct net_conn *conn, unsigned index)
+bool net_is_answering(struct net_conn *conn, unsigned index)
 {
     const struct net_host *host = index == 1 ? net_dialed_host(conn) : NULL;
     return !conn->sides[index].is_silent || (host != NULL && host->is_present);
@@ -346,7 +346,7 @@ static rp_time_ns arrival(struct net_stream *stream, const struct net_link *link
 /* Bytes find nobody at the other side. */
 static void refuse_bytes(struct net_conn *conn, unsigned sender, rp_time_ns arrive_ns)
 {
-    if (is_answering(conn, 1 - sender)) {
+    if (net_is_answering(conn, 1 - sender)) {
         send_reset(conn, sender, arrive_ns + net_latency(conn->net, conn->links[1 - sender]));
     }
 }

@@ -2,11 +2,11 @@
  * chunk in each direction, so a slow link or receiver holds up the sender. */
 #define _GNU_SOURCE /* POLLRDHUP */
 
+#include <linux/filter.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "protocol/base/list.h"
 #include "sim/live/proxy/proxy_internal.h"
 
 /* A dial that takes this long has had to repeat its SYN. */
@@ -14,13 +14,13 @@
 
 struct proxy_bridge {
     uv_poll_t poll;
-    struct proxy_bridge *previous, *next;
     struct proxy_process *process;
     const struct rp_net_port *port;
     rp_conn conn;
     int fd;
     int watched; /* the events that `poll` waits for */
     bool is_dialing;
+    bool is_muted;   /* the socket drops all packets */
     bool is_hostile; /* n:hostile may change the answer on this connection */
     rp_time_ns dialed_ns;
 
@@ -35,6 +35,11 @@ struct proxy_bridge {
     bool is_inbound_ended;
 };
 
+static struct rp_view key_of(const rp_conn *conn)
+{
+    return rp_view_make(conn, sizeof *conn);
+}
+
 static void on_closed(uv_handle_t *poll)
 {
     struct proxy_bridge *bridge = poll->data;
@@ -47,7 +52,7 @@ static void on_closed(uv_handle_t *poll)
 /* Closes the socket. The caller closes the simulated connection. */
 static void release(struct proxy_bridge *bridge, bool is_reset)
 {
-    RP_LIST_REMOVE(bridge->process->bridges, bridge);
+    (void)rp_table_remove(&bridge->process->bridges, key_of(&bridge->conn));
     uv_close((uv_handle_t *)&bridge->poll, on_closed);
     if (is_reset) {
         proxy_reset_socket(bridge->fd);
@@ -183,11 +188,7 @@ static void on_socket_ready(uv_poll_t *poll, int status, int events)
 
 static struct proxy_bridge *find(const struct proxy_process *process, rp_conn conn)
 {
-    struct proxy_bridge *bridge = process->bridges;
-    while (bridge->conn != conn) {
-        bridge = bridge->next;
-    }
-    return bridge;
+    return rp_table_get(&process->bridges, key_of(&conn));
 }
 
 static struct proxy_bridge *bridge_new(struct proxy_process *process, int fd, rp_conn conn)
@@ -200,7 +201,7 @@ static struct proxy_bridge *bridge_new(struct proxy_process *process, int fd, rp
     rp_frame_reader_init(&bridge->guard.reader, sim_libc_alloc());
     RP_ASSERT(uv_poll_init_socket(process->proxy->loop, &bridge->poll, fd) == 0);
     bridge->poll.data = bridge;
-    RP_LIST_ADD(process->bridges, bridge);
+    sim_must_succeed(rp_table_put(&process->bridges, key_of(&bridge->conn), bridge, NULL));
     return bridge;
 }
 
@@ -288,10 +289,28 @@ void proxy_bridge_dial(struct proxy_process *process, int fd, struct rp_view add
     watch(bridge, UV_DISCONNECT);
 }
 
+/* Without the filter, the kernel would acknowledge the process's bytes and keep-alive probes across a cut link. */
+void proxy_bridges_update(struct proxy_process *process)
+{
+    const struct sock_fprog drop_all = {1, &(struct sock_filter)BPF_STMT(BPF_RET | BPF_K, 0)};
+    size_t cursor = 0;
+    for (struct proxy_bridge *bridge;
+         (bridge = rp_table_next(&process->bridges, &cursor)) != NULL;) {
+        if (bridge->is_muted != sim_endpoint_is_unanswered(process->endpoint, bridge->conn)) {
+            bridge->is_muted = !bridge->is_muted;
+            const int option = bridge->is_muted ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
+            if (setsockopt(bridge->fd, SOL_SOCKET, option, &drop_all, sizeof drop_all) != 0) {
+                proxy_fail(process->proxy, "filter a socket", strerror(errno));
+            }
+        }
+    }
+}
+
 void proxy_bridges_end(struct proxy_process *process, bool is_host_lost)
 {
-    while (process->bridges != NULL) {
-        struct proxy_bridge *bridge = process->bridges;
+    size_t cursor = 0;
+    for (struct proxy_bridge *bridge;
+         (bridge = rp_table_next(&process->bridges, &cursor)) != NULL;) {
         if (!is_host_lost && bridge->is_dialing && !is_dial_abandoned(bridge)) {
             bridge->is_dialing = !sim_endpoint_finish_dial(process->endpoint, bridge->conn);
         }

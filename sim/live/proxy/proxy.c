@@ -103,6 +103,7 @@ void live_proxy_update(struct live_proxy *proxy)
     for (struct proxy_process *process = proxy->processes; process != NULL;
          process = process->next) {
         update_listening(process);
+        proxy_bridges_update(process);
         *SIM_APPEND(proxy->sources) = process->pod->site;
     }
     proxy_listeners_update(proxy);
@@ -155,6 +156,7 @@ bool live_proxy_attach(struct live_proxy *proxy, struct sim_pod *pod,
     }
     struct proxy_process *process = sim_calloc(1, sizeof *process);
     *process = (struct proxy_process){.proxy = proxy, .pod = pod, .endpoint = endpoint};
+    rp_table_init(&process->bridges, sim_libc_alloc());
     RP_LIST_ADD(proxy->processes, process);
     struct rp_net_events events = proxy_bridge_events(process);
     struct rp_net_port port = *sim_endpoint_port(endpoint);
@@ -186,6 +188,7 @@ static void end_process(struct proxy_process *process, bool is_host_lost)
     proxy_bridges_end(process, is_host_lost);
     sim_net_detach(process->endpoint, is_host_lost ? SIM_NET_HOST_LOST : SIM_NET_PROCESS_ENDED);
     RP_LIST_REMOVE(process->proxy->processes, process);
+    rp_table_clear(&process->bridges);
     sim_builder_clear(&process->seeds);
     free(process);
 }

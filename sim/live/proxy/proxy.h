@@ -4,7 +4,19 @@
  *   process --TCP--> listener --> bridge ==sim/net==> bridge --TCP--> process
  *
  * Each simulated address has a listener, and processes are told only the listeners' addresses. All addresses of a run
- * have the same host, a random one in 127.0.0.0/8. docs/live.md lists the limits. */
+ * have the same host, a random one in 127.0.0.0/8. The dialer is identified by the owner of its socket, or by the node id
+ * in its request if the socket is already closed. A connection of an unknown dialer is reset.
+ *
+ * Not modelled:
+ * - A dial that fails for only some nodes. It connects, and then stalls or is reset.
+ * - The size of a process's socket buffers, so a sender notices a slow link late. When it ends, at most 512 KiB per
+ *   connection are still delivered.
+ * - Packets. `loss`, `reset` and `corrupt` apply to each read of the proxy.
+ * - Idle connections that keep-alive probes hold open in a firewall: probes end at the proxy.
+ * - Single consensus messages. They are an opaque stream, on which `duplicate` and `reorder` have no effect, and of which
+ *   `a:drop` without a type discards pieces.
+ * - The probe that `replisim node` sends before its join, which attackers do not see.
+ * - A forged address in a forwarded command or in a split message, which ends the run with an error (guard.c). */
 #ifndef REPLISIM_SIM_LIVE_PROXY_PROXY_H
 #define REPLISIM_SIM_LIVE_PROXY_PROXY_H
 

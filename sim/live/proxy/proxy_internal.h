@@ -2,6 +2,7 @@
 #ifndef REPLISIM_SIM_LIVE_PROXY_PROXY_INTERNAL_H
 #define REPLISIM_SIM_LIVE_PROXY_PROXY_INTERNAL_H
 
+#include "protocol/base/table.h"
 #include "protocol/wire/frame.h"
 #include "sim/base/builder.h"
 #include "sim/base/memory.h"
@@ -29,7 +30,7 @@ struct proxy_process {
     struct proxy_address addresses[PROXY_CHANNEL_COUNT]; /* where the process listens */
     bool is_listening[PROXY_CONTROL];
     struct sim_builder seeds;
-    struct proxy_bridge *bridges; /* owned */
+    struct rp_table bridges; /* from rp_conn to an owned struct proxy_bridge */
 };
 
 struct live_proxy {
@@ -66,6 +67,8 @@ void proxy_listeners_free(struct live_proxy *proxy);
 struct rp_net_events proxy_bridge_events(struct proxy_process *process);
 /* Takes a socket that the process has connected to the listener of this simulated address. */
 void proxy_bridge_dial(struct proxy_process *process, int fd, struct rp_view address);
+/* Makes the sockets of a process drop all packets while their simulated connections do. */
+void proxy_bridges_update(struct proxy_process *process);
 /* Closes the sockets of a process that has ended. Unless its host is lost, its last bytes are sent first. */
 void proxy_bridges_end(struct proxy_process *process, bool is_host_lost);
 

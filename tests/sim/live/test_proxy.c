@@ -1,6 +1,7 @@
 /* The test process plays both pods: it owns the client's connections, and listens on the server's addresses. */
 #include <poll.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -291,6 +292,28 @@ TEST(partition_stalls_a_request_until_it_heals, .end = 2)
     sim_net_heal(world->net);
     run_for(5 * RP_NS_PER_S);
     ck_assert_uint_eq(receive_request().length_bytes, _i == 1 ? 0 : 4);
+}
+
+/* A process that watches its acknowledgements can tell a cut link from a slow peer. */
+TEST(bytes_are_not_acknowledged_across_a_partition)
+{
+    int fd = dial_and_send(addresses.advertised_peer, rp_view_text("ping")), unacknowledged = 0;
+    run_for(100 * MS);
+    int accepted = accept(listener, NULL, NULL);
+    partition(client, server);
+    run_for(MS);
+    ck_assert_int_eq(send(fd, "again", 5, 0), 5);
+    (void)poll(NULL, 0, 100); /* longer than a delayed acknowledgement */
+    ck_assert_int_eq(ioctl(fd, TIOCOUTQ, &unacknowledged), 0);
+    ck_assert_int_ge(unacknowledged, 5);
+
+    char bytes[16];
+    sim_net_heal(world->net);
+    while (recv(accepted, bytes, sizeof bytes, MSG_DONTWAIT | MSG_PEEK) < 9) {
+        (void)poll(NULL, 0, 10); /* The kernel retransmits in real time. */
+        run_for(10 * MS);
+    }
+    ck_assert_mem_eq(bytes, "pingagain", 9);
 }
 
 /* Arc gives up a handshake after 400 ms. A burst of such connections would block the consensus port of its peer. */
