@@ -1,4 +1,5 @@
 /* Compares a live run with the simulation of the same scenario and seed: `--compare`. */
+#include <inttypes.h>
 #include <math.h>
 #include <stdlib.h>
 
@@ -6,8 +7,9 @@
 #include "sim/live/run/run_internal.h"
 
 /* Timeouts of elections and retries are random, so two lags agree unless one exceeds FACTOR times the other plus MARGIN. */
-#define LAG_FACTOR   2.0
-#define LAG_MARGIN_S 5.0
+#define LAG_FACTOR     2.0
+#define LAG_MARGIN_S   5.0
+#define LAG_SEED_COUNT 8
 
 /* Takes the two texts. */
 static void add_row(json_t *rows, const char *what, char *simulated, char *live, bool agrees)
@@ -67,12 +69,48 @@ static char *describe_lag(double lag_s)
                           : sim_format("%.3f s", lag_s);
 }
 
-static void add_lag(json_t *rows, const char *what, double simulated_s, double live_s)
+static bool is_near(double left_s, double right_s)
 {
-    const bool agrees = isnan(simulated_s) == isnan(live_s) &&
-                        !(simulated_s > LAG_FACTOR * live_s + LAG_MARGIN_S) &&
-                        !(live_s > LAG_FACTOR * simulated_s + LAG_MARGIN_S);
-    add_row(rows, what, describe_lag(simulated_s), describe_lag(live_s), agrees);
+    return isnan(left_s) == isnan(right_s) && !(left_s > LAG_FACTOR * right_s + LAG_MARGIN_S) &&
+           !(right_s > LAG_FACTOR * left_s + LAG_MARGIN_S);
+}
+
+static bool do_lags_agree(const struct sim_result *left, const struct sim_result *right)
+{
+    return is_near(left->lag.all.p50_s, right->lag.all.p50_s) &&
+           is_near(left->lag.all.max_s, right->lag.all.max_s);
+}
+
+/* `other_seed` is 0 for the live run's own seed. */
+static void add_lag(json_t *rows, const char *what, double simulated_s, double live_s,
+                    uint64_t other_seed)
+{
+    char *lag = describe_lag(simulated_s);
+    add_row(rows, what,
+            sim_format(other_seed == 0 ? "%s" : "%s (seed %" PRIu64 ")", lag, other_seed),
+            describe_lag(live_s), is_near(simulated_s, live_s));
+    free(lag);
+}
+
+/* A live run does not draw the random numbers of its seed in the simulation's order, so a retry may cost a minute in only
+ * one of them. Its lag differs only if none of the next seeds comes near it either. */
+static void add_lags(json_t *rows, struct script_options options, const struct sim_result *left,
+                     const struct sim_result *right)
+{
+    struct script_outcome other = {.world = NULL};
+    uint64_t other_seed = 0;
+    for (int count = 1; count < LAG_SEED_COUNT && !do_lags_agree(left, right); count += 1) {
+        script_outcome_clear(&other);
+        options.seed += 1;
+        sim_must_succeed(script_run_file(&options, &other));
+        if (other.end == SCRIPT_END_PASS || other.end == SCRIPT_END_FAIL) {
+            other_seed = do_lags_agree(other.result, right) ? options.seed : 0;
+            left = other_seed != 0 ? other.result : left;
+        }
+    }
+    add_lag(rows, "lag.p50", left->lag.all.p50_s, right->lag.all.p50_s, other_seed);
+    add_lag(rows, "lag.max", left->lag.all.max_s, right->lag.all.max_s, other_seed);
+    script_outcome_clear(&other);
 }
 
 static void add_violation(struct sim_result *result, const json_t *row)
@@ -89,7 +127,8 @@ static void add_violation(struct sim_result *result, const json_t *row)
     result->verdict = SIM_VERDICT_FAIL;
 }
 
-json_t *live_compare(const struct script_outcome *simulated, struct script_outcome *live)
+json_t *live_compare(const struct script_options *options, const struct script_outcome *simulated,
+                     struct script_outcome *live)
 {
     const struct sim_result *left = simulated->result, *right = live->result;
     const struct sim_pod *left_leader = simulated->world->run->last_leader;
@@ -103,8 +142,7 @@ json_t *live_compare(const struct script_outcome *simulated, struct script_outco
             (left->lost_count == 0) == (right->lost_count == 0));
     add_row(rows, "leader", describe_leader(left_leader), describe_leader(right_leader),
             (left_leader == NULL) == (right_leader == NULL));
-    add_lag(rows, "lag.p50", left->lag.all.p50_s, right->lag.all.p50_s);
-    add_lag(rows, "lag.max", left->lag.all.max_s, right->lag.all.max_s);
+    add_lags(rows, *options, left, right);
     for (size_t index = 0; index < json_array_size(rows); index += 1) {
         if (json_is_false(json_object_get(json_array_get(rows, index), "agrees"))) {
             add_violation(live->result, json_array_get(rows, index));

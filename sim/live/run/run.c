@@ -29,9 +29,10 @@ static bool rehearse(struct live_run *live, struct script_options options,
                      struct script_outcome *rehearsal)
 {
     struct sim_builder reason = {0};
-    options.live = &(struct script_live){live, live_obstacle, NULL};
     options.log = NULL;
     options.world_begins = options.world_ends = NULL;
+    live->simulated = options;
+    options.live = &(struct script_live){live, live_obstacle, NULL};
     sim_must_succeed(script_run_file(&options, rehearsal));
     if (rehearsal->end != SCRIPT_END_PASS && rehearsal->end != SCRIPT_END_FAIL) {
         return false;
@@ -70,9 +71,10 @@ static void conclude(const struct live_run *live, const struct script_outcome *r
     struct sim_result *result = outcome->result;
     const double stall_s = (double)live->stall_ns / 1e9;
     const bool is_compared = live->options->is_compared && result->verdict != SIM_VERDICT_ERROR;
-    result->live = json_pack("{so so so*}", "driver", sim_json_text(live->options->driver),
-                             "stall_s", sim_json_real(stall_s), "compared",
-                             is_compared ? live_compare(rehearsal, outcome) : NULL);
+    result->live =
+        json_pack("{so so so*}", "driver", sim_json_text(live->options->driver), "stall_s",
+                  sim_json_real(stall_s), "compared",
+                  is_compared ? live_compare(&live->simulated, rehearsal, outcome) : NULL);
     if (outcome->world->run->live_obstacle != NULL) {
         char *text =
             sim_format("The simulation may differ: %s.", outcome->world->run->live_obstacle);

@@ -9,6 +9,7 @@
 
 struct live_run {
     const struct script_options *options; /* borrowed */
+    struct script_options simulated;      /* the options of the rehearsal */
     uv_loop_t loop;
     struct live_driver *driver;
     struct live_proxy *proxy;
@@ -38,7 +39,9 @@ const char *live_obstacle(void *context, const char *name, const char *key);
 bool live_check_rehearsal(const struct live_run *live, const struct script_outcome *rehearsal,
                           struct sim_builder *reason_out);
 
-/* compare.c: Returns the member `compared` of result.json. Each difference becomes a violation of the live run. */
-json_t *live_compare(const struct script_outcome *simulated, struct script_outcome *live);
+/* compare.c: Returns the member `compared` of result.json. Each difference becomes a violation of the live run.
+ * `options` are those of the simulation. */
+json_t *live_compare(const struct script_options *options, const struct script_outcome *simulated,
+                     struct script_outcome *live);
 
 #endif
