@@ -265,12 +265,13 @@ static bool finds_process(struct sim_flush *flush)
            (flush->pod->life == flush->life || flush->spec.patience_ns > 0);
 }
 
-/* Returns an empty hash if the disk has no intact version. */
-static struct rp_view shown_sha256(const struct sim_pod *pod, struct rp_view path)
+/* Returns the version that the flush replaces, or NULL if the disk has no intact one. */
+static const struct sim_version *replaced_version(const struct sim_flush *flush)
 {
-    const struct sim_version *version =
-        sim_truth_shown(pod->world->truth, path, sim_store_content(pod->store, path));
-    return version == NULL ? rp_view_make(NULL, 0) : version->sha256;
+    const struct rp_view path = flush->spec.path;
+    return path.length_bytes == 0 ? NULL
+                                  : sim_truth_shown(flush->world->truth, path,
+                                                    sim_store_content(flush->pod->store, path));
 }
 
 /* Truth hears of the version when its hash is known, which is within the node's call and before the
@@ -288,8 +289,13 @@ static void submit_file(struct sim_flush *flush)
     request->partition_time.unix_s =
         sim_clock_wall(pod->clock) / (int64_t)RP_NS_PER_S / 3600 * 3600;
     request->is_update = flush->spec.is_update;
+    const struct sim_version *replaced = replaced_version(flush);
     request->read_sha256 =
-        flush->spec.is_update ? shown_sha256(pod, request->path) : rp_view_make(NULL, 0);
+        flush->spec.is_update && replaced != NULL ? replaced->sha256 : rp_view_make(NULL, 0);
+    if (replaced != NULL && !replaced->was_registered && request->request_id == 0) {
+        sim_world_needs_simulation(world, "it replaces a file before that is registered, and a "
+                                          "real node makes its client wait instead");
+    }
     request->read = read_body;
     flush->is_busy = flush->is_asking = true;
     flush->is_refused = false;

@@ -32,6 +32,7 @@ refused 'it may fill a volume' 'storage = { capacity = "40MiB" },' 'c:flush{ byt
 refused 'c:fault_at: cannot be used' '' 'c:flush{} c:settle()' --set fault_at=crash:reader-1:download-verified:1:1s
 refused 'a stop depends on its .grace.' '' 'c.net:isolate("writer-1") c:flush{} c:node("writer-1"):stop{ grace = "2m" }'
 refused 'n:query meets a damaged file' '' 'local path = c:flush{}[1] c:settle() n:remove(path) n:query{}'
+refused 'it replaces a file before that is registered' '' 'c.net:isolate("writer-1") local path = c:flush{}[1] c:flush{ path = path }'
 run run "$sources/scenarios/reference/stop_leaves_part.lua" --set release=arc --live replisim
 expect 2 'n:files lists a partial download' "a partial download"
 refused 'cannot be combined with --live' '' '' --check-determinism
