@@ -32,6 +32,7 @@ await_line()
 
 scenario stalled 'print("begun") c:sleep(3) c:check(false, "planted")'
 scenario killed 'c:node("reader-1"):pause("1m") print("begun") c:sleep("1m")'
+scenario broken 'if not c:flush{}[1]:find("/2026/04/11/") then error("only live") end'
 # The hour in a file's path comes from the wall clock, which shows April 2026 only in a simulation.
 scenario differs 'c:check(c:flush{}[1]:find("/2026/04/11/"), "another date") c:settle()'
 
@@ -41,6 +42,8 @@ stalled=$!
 killed=$!
 "$program" run differs.lua --live replisim --compare --out differs >differs.txt 2>&1 &
 differs=$!
+"$program" run broken.lua --live replisim --out broken >broken.txt 2>&1 &
+broken=$!
 
 await_line stalled.txt begun
 kill -STOP "$stalled"
@@ -64,6 +67,10 @@ has differs/result.json '"what":"lost","simulated":"0","live":"0","agrees":true'
 has differs/index.html 'Compared with the simulation'
 has differs/writer-1.log 'ready'
 ! grep -q 'replisim explain' differs.txt || fail "explain cannot repeat a live run"
+
+! wait "$broken" || fail "a run with an error passes"
+has broken/result.json '"verdict":"error"'
+has broken/writer-1.log 'ready'
 
 [ -z "$(ls tmp)" ] || fail "files outlive their runs: $(ls tmp)"
 left=$(find /proc/[0-9]*/cwd -maxdepth 0 -lname "$scratch/tmp/*" 2>/dev/null) || true

@@ -338,8 +338,9 @@ static int leave_interrupted(const struct run *run, struct atomic_file *trace)
 static int write_and_print(const struct run *run, struct atomic_file *trace, int code)
 {
     bool is_written = true, has_page = false;
-    /* A script that is wrong leaves nothing behind that could be taken for a result. */
-    if (run->outcome.is_run && run->outcome.end != SCRIPT_END_ERROR) {
+    /* A wrong scenario leaves nothing that could be taken for a result, but the logs of real processes explain errors. */
+    const bool has_logs = run->outcome.logs != NULL && run->outcome.result != NULL;
+    if (run->outcome.is_run && (run->outcome.end != SCRIPT_END_ERROR || has_logs)) {
         is_written = write_trace(run, trace);
         is_written = (given.out == NULL || write_folder(run, &has_page)) && is_written;
     }
