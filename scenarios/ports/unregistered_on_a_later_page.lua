@@ -1,0 +1,17 @@
+-- A killed writer has left a file that it never registered. The next process finds the file by listing the disk, and
+-- has to read more than one page of 1,000 names for that.
+return {
+  name = "ports-unregistered-on-a-later-page",
+  about = "A file that a killed writer left unregistered is found behind more than a page of other files.",
+  cluster = { writers = 1, readers = 1, files = { count = 1050, bytes = 100 } },
+  closing = "short",
+
+  run = function(c)
+    local writer, entries = c:node("writer-1"), c:manifest()
+    local path = entries[#entries].path:gsub("[^/]*$", "zzz.parquet", 1)
+    writer:kill()
+    writer:put(path, 100)
+    writer:start()
+    c:wait(function() return #c:manifest() > #entries end, "30s", "the file is registered")
+  end,
+}
