@@ -1,5 +1,8 @@
 /* What a node says about itself when it is asked from outside. In a live run a driver asks the process. In a simulated
- * run with the outside judge, the node's state is read at the same intervals. */
+ * run with the outside judge, the node's state is read at the same intervals.
+ *
+ * The ground truth follows from the reports. A file is committed as soon as any node lists it. If it leaves the manifest
+ * without c:delete, it is lost with the cause `undone`, once a leader has lacked it after leading for 3 s. */
 #ifndef REPLISIM_SIM_CLUSTER_REPORT_H
 #define REPLISIM_SIM_CLUSTER_REPORT_H
 

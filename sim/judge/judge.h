@@ -6,7 +6,8 @@
  * arrive late, so a finding that a delay could explain counts only if a later report confirms it.
  *
  * Not judged: the Raft log and its messages, a node's queues and memory, and any state that lasts for less than a
- * poll. */
+ * poll. Damage by the scenario counts only after the node's next start. MACs are computed for `current` and `arc`, and
+ * for the fetches and commands of `arc-26.09`. */
 #ifndef REPLISIM_SIM_JUDGE_JUDGE_H
 #define REPLISIM_SIM_JUDGE_JUDGE_H
 

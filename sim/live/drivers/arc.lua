@@ -1,4 +1,4 @@
--- The driver for Arc's server program (docs/live.md, "Against Arc"). ARC_BINARY names the program. Clustering needs an
+-- The driver for Arc's server (docs/live.md, "Run against Arc"). ARC_BINARY names the program. Clustering needs an
 -- enterprise licence, given as ARC_LICENSE_KEY or ARC_LICENSE_FILE_PATH; Arc verifies a key with its maker's server.
 local host = ...
 

@@ -1,5 +1,8 @@
 /* Keeps the volumes of a live run as real folders, mirrors them in the pods' simulated disks, and gives files to the
- * processes. */
+ * processes. A mirror follows inotify and a scan every second, hashes each file that changes, and never follows a link.
+ *
+ * Not seen: partial downloads, whether a file was synced, and a file that is incomplete for less than a millisecond. A
+ * removal is recorded at the node's next report. */
 #ifndef REPLISIM_SIM_LIVE_VOLUME_VOLUME_H
 #define REPLISIM_SIM_LIVE_VOLUME_VOLUME_H
 
