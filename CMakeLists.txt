@@ -103,3 +103,5 @@ if(REPLISIM_TESTS OR REPLISIM_FUZZ OR REPLISIM_FUZZ_REPLAY)
 endif()
 
 install(DIRECTORY scenarios docs/types DESTINATION ${REPLISIM_DATA})
+# `replisim check --example` prints this file.
+install(FILES tests/data/check/arc-reader-empty-dir.yaml DESTINATION ${REPLISIM_DATA}/tests/data/check)

@@ -109,6 +109,7 @@ refused '--to-release needs' arc.yaml --to-release 26.09.4
 refused '--seeds 0: expected' arc.yaml --seeds 0
 refused '--seeds 1..5000: expected' arc.yaml --seeds 1..5000
 refused '--data is given twice' arc.yaml --data 1GiB --data 2GiB
+refused '--example only prints' arc.yaml --example
 refused 'either --json or --markdown' arc.yaml --json --markdown
 refused '--at-most nothing=1s' arc.yaml --at-most nothing=1s
 refused 'lag.p99' arc.yaml --at-most lag.p99=1s

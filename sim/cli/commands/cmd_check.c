@@ -20,6 +20,7 @@
 #define SEED_COUNT_MAX     1000
 #define SEED_MAX           UINT32_MAX /* leaves room for the fresh seeds that test a fix */
 #define TIMEOUT_DEFAULT_S  600
+#define EXAMPLE_PATH       "tests/data/check/arc-reader-empty-dir.yaml"
 #define JSON_FLAGS         (JSON_INDENT(2) | JSON_REAL_PRECISION(15))
 
 static struct {
@@ -31,7 +32,7 @@ static struct {
     uint64_t first_seed, last_seed;
     uint32_t jobs;
     double timeout_s;
-    bool is_json, is_markdown, is_verbose, has_no_fixes;
+    bool is_json, is_markdown, is_verbose, has_no_fixes, wants_example;
     json_t *request; /* the preflight.Request of main.lua */
     struct cli_progress progress;
 } given = {.first_seed = 1, .last_seed = SEED_COUNT_DEFAULT, .timeout_s = TIMEOUT_DEFAULT_S};
@@ -365,8 +366,26 @@ static int write_outputs(const json_t *response)
     return is_written || code != CLI_EXIT_PASS ? code : CLI_EXIT_WRONG;
 }
 
+/* Refuses manifests, because exit code 0 would then look like a verdict on them. */
+static int print_example(void)
+{
+    struct sim_text text;
+    if (given.manifests.count + given.targets.count > 0) {
+        (void)cli_refuse("--example only prints sample manifests; omit it to check your own");
+        return CLI_EXIT_WRONG;
+    }
+    if (!read_text("--example", cli_data_path(EXAMPLE_PATH), &text)) {
+        return CLI_EXIT_BROKEN;
+    }
+    (void)fputs(text.bytes, stdout);
+    return CLI_EXIT_PASS;
+}
+
 static int check_command(void)
 {
+    if (given.wants_example) {
+        return print_example();
+    }
     if (!check_options() || (given.baseline != NULL && !read_baseline()) || !import_models()) {
         return CLI_EXIT_WRONG;
     }
@@ -439,6 +458,8 @@ static const struct cli_option option_rows[] = {
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
      .help = "writes the patches, a scenario for each operation, check.json and the page\n"
              "index.html. Default: a new temporary directory, if there are findings"},
+    {"--example", .flag = &given.wants_example,
+     .help = "prints sample manifests of an Arc cluster with one mistake, and checks nothing"},
     {"--json", .flag = &given.is_json, .help = "prints the result as JSON"},
     {"--markdown", .flag = &given.is_markdown, .help = "prints it as Markdown, for a pull request"},
     {"--junit", "FILE", .file = &given.junit,
