@@ -321,7 +321,7 @@ action("neighbour", "another cluster starts on the network, perhaps without a li
   if is_licensed then other:flush{ bytes = "1KiB" } end
 end)
 
--- node.md, "When the majority is lost": keep the lost nodes down if they cannot reach the survivor.
+-- node.md, "Recover from a lost majority": keep the lost nodes down if they cannot reach the survivor.
 action("force", "all nodes but one are lost, and a new cluster is forced on the survivor",
   { takes_down = true, is_exclusive = true, on = "bare", weight = 1.5 }, function(self, survivor)
   if not survivor:ready() or #self.c:nodes{ release = "current" } < #self.c:nodes() then

@@ -10,7 +10,7 @@ endforeach()
 # scripts and docs around the program.
 set_tests_properties(cli.check_fixes cli.shrink cli.sweep cli.explore cli.explain cli.loss cli.report cli.check_operations
     cli.check_output cli.each_step cli.explain_necessary cli.shrink_cluster
-    cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.kubernetes_page cli.complete cli.describe cli.config cli.lag cli.matrix
+    cli.install cli.recipes cli.ci cli.deploy cli.api_page cli.docs_commands cli.complete cli.describe cli.config cli.lag cli.matrix
     PROPERTIES LABELS slow)
 # These tests start real nodes or fuzzers, and mostly wait for real time to pass.
 set_tests_properties(cli.arc_mock cli.calibrate cli.conform cli.conform_listen cli.conform_tls cli.fuzz cli.fuzz_listen
@@ -21,8 +21,9 @@ set_tests_properties(cli.bundled cli.live_verdicts PROPERTIES LABELS heavy)
 # This test waits for two minutes, so it starts first.
 set_tests_properties(cli.live_scenarios PROPERTIES LABELS slow COST 1000 TIMEOUT 600)
 set_tests_properties(cli.editor_types PROPERTIES LABELS lint)
-set_tests_properties(cli.check_readme PROPERTIES LABELS long)
-set_tests_properties(cli.check_samples cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
+add_test(NAME cli.docs_commands_all COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/test_docs_commands.sh $<TARGET_FILE:replisim>
+    ${CMAKE_SOURCE_DIR} ${CMAKE_BINARY_DIR} all)
+set_tests_properties(cli.docs_commands_all cli.check_samples cli.fuzz_package PROPERTIES LABELS long TIMEOUT 3600)
 
 # The program with defects planted in it, for cli.diff, cli.hashes and cli.shrink.
 add_executable(replisim_planted planted.c $<TARGET_OBJECTS:replisim>)

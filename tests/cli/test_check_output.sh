@@ -1,6 +1,6 @@
 #!/bin/sh
 # The outputs of replisim check: the terminal, JSON, JUnit, Markdown, annotations, the page and the baseline. Also runs the
-# commands of docs/check.md and docs/ci/check.yml, with mocks of kubectl, helm, docker and gh.
+# commands of docs/ci/check.yml, with mocks of kubectl, helm, docker and gh.
 # usage: test_check_output.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
@@ -40,8 +40,18 @@ paste_command()
 # shellcheck disable=SC2016 # for the mock
 mock kubectl 'if [ "$1" = kustomize ]; then cp -R "$2/." kustomized; cat sound.yaml; else printf "[%s]" "$@" >>kubectl.txt; fi'
 
-title='documented commands'
-prints_as_shown "$sources/docs/check.md" 5
+title='from a finding to its fix'
+run check db.yaml --data 100MiB --only delete-all --seeds 3 --out out
+expect 1 '' "$title"
+has out.txt 'FAIL  replisim: 3 writers, 100 MiB in 10 files; 3 seeds' '(db.yaml:23)' 'Set podManagementPolicy: Parallel in db.' \
+    '--patch-file out/fix-1-statefulset-db.yaml' 'replisim run out/delete-all.lua --seed 1' 'sh out/try-fixes.sh db.yaml'
+sh out/try-fixes.sh db.yaml >fixed.yaml
+check fixed.yaml
+expect 0 '' "$title: the fixed manifests"
+cp out/check.json baseline.json
+check db.yaml --baseline baseline.json
+expect 0 '' "$title: the baseline"
+has out.txt '1. Accepted: '
 has kustomized/kustomization.yaml 'resources: [1.yaml]' '- path: fix-1-statefulset-db.yaml'
 cmp db.yaml kustomized/1.yaml || fail "$title: try-fixes.sh does not read the manifests"
 

@@ -45,6 +45,8 @@ for path in "$sources" "$build"; do
 done
 check_program moved "$prefix/bin/replisim" "$prefix/share/replisim/scenarios"
 
+run check --example
+cmp -s out.txt "$sources/tests/data/check/arc-reader-empty-dir.yaml" || fail "check --example: $(cat err.txt)"
 run run pod-rotation --set files=2
 expect 0 '' "an installed scenario by its name"
 run sweep scenarios/rotation/pod_rotation.lua --seeds 1..1 --set files=2
@@ -52,6 +54,9 @@ expect 0 '' "an installed scenario by its path in the manual"
 
 # No installed page links to a file that is missing.
 [ -s "$prefix/share/doc/replisim/deploy/statefulset.yaml" ] || fail "docs/deploy is not installed"
+for file in README.md tutorial.md staleness.svg; do
+    [ -s "$prefix/share/doc/replisim/$file" ] || fail "$file is not installed"
+done
 [ -s "$prefix/share/replisim/types/replisim.lua" ] || fail "the definitions for editors are not installed"
 find "$prefix" -name '*.md' | while read -r page; do
     grep -o '](\([A-Za-z0-9._/-]*\)[)#]' "$page" | sed 's/^..//;s/.$//' | while read -r link; do

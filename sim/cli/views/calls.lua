@@ -103,7 +103,7 @@ function calls.markdown(out, document)
 `replisim list calls --markdown` generates this page. [scenario-api.md](scenario-api.md) explains
 the values, the defaults and the effects, with examples. `?` marks what may be omitted or nil. The
 kind tells `replisim shrink` what a call does. Calls marked "drill" also work on
-[real nodes](node.md#drills).
+[real nodes](node.md#run-a-drill).
 
 ## The table that a scenario returns
 ]] }

@@ -1,0 +1,91 @@
+#!/bin/sh
+# The commands of the README, the tutorial and the how-to pages work as typed, and print what the pages show.
+# usage: test_docs_commands.sh PROGRAM SOURCES BUILD [all]
+# Without "all", commands that take more than a few seconds are skipped.
+set -eu
+# shellcheck source=tests/cli/lib.sh
+. "$2/tests/cli/lib.sh"
+# shellcheck source=tests/cli/lib_page.sh
+. "$2/tests/cli/lib_page.sh"
+slow='replisim (check -.*--data|fuzz|calibrate|shrink)|machine\.toml|--each-step'
+[ "${4:-}" != all ] || slow=
+
+# enter NAME: changes to an empty folder. Its quick start skips the build, and runs the rest of the real script.
+enter()
+{
+    mkdir -p "$scratch/$1/sim" "$scratch/$1/build/release/sim/cli"
+    cd "$scratch/$1"
+    ln -s "$program" build/release/sim/cli/replisim
+    cp "$sources/sim/quickstart.sh" sim
+    echo 'setup_build_packages=; setup_packages() { :; }; setup_say() { :; }; setup_jobs() { :; }; cmake() { :; }' >sim/setup.sh
+}
+
+# ---- The runner reports planted mistakes ----
+enter planted
+cat >page.md <<'END'
+```sh
+false
+```
+```console
+$ printf 'one\ntwo three\n'
+two ... four
+$ printf 'one\ntwo\n'
+two
+one
+$ echo FAIL
+FAIL
+```
+END
+(run_page page.md 5) >found.txt
+for text in 'false: exit code 1' "print 'two ... four'" "print 'one'" 'echo FAIL: exit code 0' 'only 4 commands'; do
+    grep -qF "$text" found.txt || fail "the runner does not report \"$text\": $(cat found.txt)"
+done
+
+# ---- The pages ----
+enter readme
+run_page "$sources/README.md" 3 "tests/run.sh${slow:+|$slow}"
+[ "$(command -v replisim)" = "$PWD/build/release/sim/cli/replisim" ] || fail "the README does not set PATH"
+sh sim/quickstart.sh | grep -qF "export PATH=\"$PWD/build/release/sim/cli:" || fail "the quick start does not show PATH"
+
+enter tutorial
+run_page "$sources/docs/tutorial.md" 11
+
+enter node
+run_page "$sources/docs/node.md" 9
+
+if [ -z "$slow" ]; then
+    enter check
+    KUBECONFIG=/dev/null # kubectl only reads files here.
+    export KUBECONFIG
+    run_page "$sources/docs/check.md" 7
+fi
+
+enter running
+mock kubectl '[ "$*" = "create configmap replisim-scenarios --from-file=my-scenarios" ]'
+run_page "$sources/docs/running.md" 14 "$slow"
+
+enter kubernetes
+mock kubectl "cat '$sources/tests/data/kubernetes/rolling_update.'\${2%,*}.json"
+run_page "$sources/docs/kubernetes.md" 6
+
+# The page advises Parallel because, without it, the cluster never recovers from the deletion of all pods.
+run import-k8s "$sources/docs/deploy/statefulset.yaml" --out parallel.lua
+run run parallel.lua
+expect 0 '' "a rollout of docs/deploy/statefulset.yaml"
+sed -e '/podManagementPolicy/d' -e 's/c:controller("replisim"):rollout.*/for _, n in ipairs(c:nodes()) do n:delete_pod() end/' \
+    parallel.lua >ordered.lua
+run run ordered.lua --json
+expect 1 '' "OrderedReady"
+grep -q 'of 3 replicas.* 1 .* 0 .*pod replisim-0 .*not ready' "$scratch/out.txt" || fail "OrderedReady: $(cat "$scratch/out.txt")"
+# Pods that the StatefulSet still wants count as down until the end, not as retired. With no peer left running, they
+# first use their whole shutdown_timeout.
+grep -Eq '"reader-2":\{[^}]*"down":(574|575)\.' "$scratch/out.txt" || fail "time down: $(cat "$scratch/out.txt")"
+
+# ---- install.md builds for minutes, so only its files are checked; cli.install tests the installation ----
+version=$("$program" --version | awk '{ print $2; exit }')
+grep -q "replisim_${version}_" "$sources/docs/install.md" || fail "install.md does not name the package of version $version"
+grep -ohE '(sh|-f) (sim|docs|tests)/[A-Za-z/.]+' "$sources/README.md" "$sources/docs/install.md" >files.txt
+while read -r _ file; do
+    [ -f "$sources/$file" ] || fail "$file does not exist"
+done <files.txt
+finish
