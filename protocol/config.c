@@ -65,7 +65,7 @@ struct row {
     }
 #define ROW_UNUSED(name, text)                                                                     \
     {                                                                                              \
-        {name, RP_CONFIG_INTEGER, "s", text, "unused", "read and ignored, as the reference does"}, \
+        {name, RP_CONFIG_INTEGER, "s", text, "unused", "accepted and ignored, as in Arc"},         \
             FIELD_UNUSED, 0, RP_NS_PER_S, 0                                                        \
     }
 
@@ -73,16 +73,16 @@ struct row {
 static const struct row ROWS[] = {
     ROW_BOOL("enabled", is_enabled, "false", "whether the node takes part in a cluster"),
     ROW_TEXT("node_id", node_id, "", "empty: host name and port", "name of this node"),
-    ROW_TEXT("role", role, "standalone", "any other: the node does not start",
+    ROW_TEXT("role", role, "standalone", "any other value: the node does not start",
              "writer, reader, compactor or standalone"),
     ROW_TEXT("cluster_name", cluster_name, "arc-cluster", "",
              "name of the cluster, which every signature covers"),
     ROW_TEXT("seeds", seeds, "", "separated by commas",
-             "addresses of nodes that a new node asks to let it join"),
+             "addresses that a node contacts to join the cluster"),
     ROW_TEXT("coordinator_addr", coordinator_addr, ":9100", "empty: no listener",
              "address on which the node listens for its peers"),
     ROW_TEXT("advertise_addr", advertise_addr, "", "empty: unreachable",
-             "address under which peers reach the node"),
+             "address at which peers reach the node"),
     ROW_S("health_check_interval", health_check_interval_ns, "5",
           "time between heartbeats, and between health checks"),
     ROW_UNUSED("health_check_timeout", "3"),
@@ -94,8 +94,9 @@ static const struct row ROWS[] = {
              "folder of the consensus log"),
     ROW_TEXT("raft_bind_addr", raft_bind_addr, ":9200", "", "address on which consensus listens"),
     ROW_TEXT("raft_advertise_addr", raft_advertise_addr, "", "",
-             "address under which peers reach consensus"),
-    ROW_BOOL("raft_bootstrap", is_raft_bootstrap, "false", "form a new cluster of this node alone"),
+             "address at which peers reach consensus"),
+    ROW_BOOL("raft_bootstrap", is_raft_bootstrap, "false",
+             "form a new cluster with this node as its only member"),
     ROW_MS("raft_election_timeout", raft_election_timeout_ns, "1000",
            "time without a leader after which an election begins"),
     ROW_MS("raft_heartbeat_timeout", raft_heartbeat_timeout_ns, "500",
@@ -105,7 +106,7 @@ static const struct row ROWS[] = {
     ROW_COUNT("raft_snapshot_threshold", raft_snapshot_threshold, "10000", 1000000000,
               "log entries after which a snapshot is taken"),
     {{"shared_secret", RP_CONFIG_TEXT, "", "", "empty or blank: fatal with clustering",
-      "key of the signatures (MAC) of all messages; never shown"},
+      "key for the signatures (MACs) of all messages; never shown"},
      FIELD_SECRET,
      AT(shared_secret),
      0,
@@ -116,7 +117,7 @@ static const struct row ROWS[] = {
     ROW_TEXT("tls_ca_file", tls_ca_file, "", "empty: the system's roots",
              "certificate authorities, PEM; if set, clients are verified too"),
     ROW_BOOL("replication_enabled", is_replication_enabled, "false",
-             "whether the node fetches files from peers, and hands over its own at a stop"),
+             "whether the node fetches files from peers, and hands over its own when it stops"),
     ROW_COUNT("replication_pull_workers", replication_pull_workers, "4", 4096,
               "how many files are fetched at a time"),
     ROW_COUNT("replication_queue_size", replication_queue_size, "1024", 16777216,
@@ -126,12 +127,12 @@ static const struct row ROWS[] = {
     ROW_MS("replication_serve_timeout_ms", replication_serve_timeout_ns, "120000",
            "time limit for sending one file"),
     ROW_COUNT("replication_retry_max_attempts", replication_retry_max_attempts, "3", 1000000,
-              "attempts to fetch a file before the node gives it up"),
+              "attempts to fetch a file before the node gives up"),
     ROW_BOOL("replication_catchup_enabled", is_replication_catchup_enabled, "true",
              "whether a node looks for missing files at its start (catch-up)"),
     {{"replication_catchup_barrier_timeout_ms", RP_CONFIG_INTEGER, "ms", "0",
-      "<= 0: the release's own",
-      "time limit for getting the current manifest before catch-up begins; 0 stands for 10000, in "
+      "<= 0: the release's default",
+      "time limit for getting the current manifest before catch-up begins; 0 means 10000, in "
       "arc-26.09 for 30000"},
      FIELD_DURATION_OFF,
      AT(replication_catchup_barrier_timeout_ns),
@@ -157,7 +158,7 @@ static const struct row ROWS[] = {
     ROW_COUNT("reconciliation.max_manifest_size", reconciliation_manifest_cap, "200000", 100000000,
               "number of entries above which a run is aborted"),
     ROW_COUNT("reconciliation.max_deletes_per_run", reconciliation_delete_cap, "10000", 100000000,
-              "limit of deletions in a run, entries and files together"),
+              "maximum deletions in a run, counting both entries and files"),
     ROW_COUNT("reconciliation.batch_size", reconciliation_batch, "1000", 100000,
               "deletions in one command"),
     {{"reconciliation.schedule", RP_CONFIG_TEXT, "", "17 4 * * *", "empty: 17 4 * * *",
@@ -178,10 +179,9 @@ static const struct row ROWS[] = {
               "how many databases without an entry are listed in a run"),
     ROW_COUNT("reconciliation.recheck_concurrency", reconciliation_rechecks, "8", 1000000,
               "how many orphans are checked again at a time, at most 64"),
-    ROW_BOOL(
-        "reconciliation.delete_pre_manifest_orphans", is_reconciliation_of_strays, "false",
-        "whether files without an entry are deleted, and not only reported, that lie outside of "
-        "database/measurement/year/month/day/hour/"),
+    ROW_BOOL("reconciliation.delete_pre_manifest_orphans", is_reconciliation_of_strays, "false",
+             "whether orphan files outside database/measurement/year/month/day/hour/ are deleted "
+             "instead of reported"),
     {{"scrub_interval", RP_CONFIG_INTEGER, "s", "86400", "0: off; below 0: 86400",
       "time in which the scrub checks every local file once"},
      FIELD_DURATION_OFF,
@@ -206,30 +206,31 @@ static const struct row ROWS[] = {
      AT(max_staleness_ns),
      RP_NS_PER_S,
      0},
-    {{"raft_trailing_logs", RP_CONFIG_INTEGER, "", "0", "<= 0: the release's own",
-      "log entries that are kept behind a snapshot; 0 stands for raft_snapshot_threshold, in Arc's "
+    {{"raft_trailing_logs", RP_CONFIG_INTEGER, "", "0", "<= 0: the release's default",
+      "log entries that are kept behind a snapshot; 0 means raft_snapshot_threshold, in Arc's "
       "releases for 10240"},
      FIELD_COUNT,
      AT(raft_trailing_logs),
      0,
      1000000000},
     ROW_COUNT("nonce_memory_size", nonce_count_max, "1000000", RP_NONCE_COUNT_MAX,
-              "how many nonces the node remembers; with so many it refuses further requests"),
+              "how many nonces the node remembers; at this limit it refuses further requests"),
     ROW_TEXT("zone", zone, "", "empty: none",
-             "where the node is; it fetches files from nodes of its own zone if they have them"),
-    ROW_TEXT("shared_secret_file", shared_secret_file, "", "shared_secret stands above it",
+             "the node's zone; it prefers to fetch files from peers in the same zone"),
+    ROW_TEXT("shared_secret_file", shared_secret_file, "", "shared_secret overrides it",
              "file whose first line is the secret"),
     {{"second_shared_secret", RP_CONFIG_TEXT, "", "", "empty or blank: none",
-      "a secret that is accepted too and never signs, while the secret is changed; never shown"},
+      "a second secret for rotations, which is accepted but never used to sign; never shown"},
      FIELD_SECRET,
      AT(second_shared_secret),
      0,
      0},
     ROW_TEXT("second_shared_secret_file", second_shared_secret_file, "",
-             "second_shared_secret stands above it", "file whose first line is the second secret"),
+             "second_shared_secret overrides it", "file whose first line is the second secret"),
     ROW_TEXT("control_addr", control_addr, "127.0.0.1:9300", "empty: none",
              "address of /healthz, /readyz, /metrics, and of the commands flush and status"),
-    ROW_TEXT("storage.local_path", storage_local_path, "./data/arc", "", "folder of the files"),
+    ROW_TEXT("storage.local_path", storage_local_path, "./data/arc", "",
+             "folder of the data files"),
 };
 #define ROW_TOTAL (sizeof ROWS / sizeof ROWS[0])
 
@@ -516,7 +517,7 @@ static int set_number(struct rp_config *config, const struct row *row, double va
     case FIELD_DURATION:
     case FIELD_DURATION_OFF:
     case FIELD_UNUSED: return set_duration_number(config, row, value, note);
-    default: return refuse(row, note, ": is not a number");
+    default: return refuse(row, note, ": not a number");
     }
 }
 
@@ -576,7 +577,7 @@ static int set_row_text(struct rp_config *config, const struct row *row, struct 
         return set_number_text(config, row, text, note);
     }
     if (text.length_bytes > 0 && memchr(text.bytes, 0, text.length_bytes) != NULL) {
-        return refuse(row, note, ": holds a NUL");
+        return refuse(row, note, ": contains a NUL byte");
     }
     if (row->type == FIELD_SCHEDULE) {
         struct rp_schedule schedule;
@@ -729,8 +730,9 @@ static const char *why_alone(const struct rp_config *config, bool has_clustering
     if (!has_clustering_license) {
         return "no license for clustering: running standalone";
     }
-    return is_blank(config->raft_data_dir) ? "raft_data_dir is empty: no consensus, standalone"
-                                           : NULL;
+    return is_blank(config->raft_data_dir)
+               ? "raft_data_dir is empty: running standalone, without consensus"
+               : NULL;
 }
 
 /* The license first, since a standalone process needs no secret. */

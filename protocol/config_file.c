@@ -83,7 +83,7 @@ static int reject_misplaced_key(const char *key, char note[160])
     struct rp_nearest nearest;
     if (dot == NULL) {
         const struct rp_config_key *known = rp_config_key_find(rp_view_text(key));
-        (void)snprintf(note, 160, "%.64s: belongs below [cluster]", key);
+        (void)snprintf(note, 160, "%.64s: belongs in [cluster]", key);
         return known == NULL ? 0 : RP_ERR_SYNTAX;
     }
     (void)snprintf(table, sizeof table, "%.*s", (int)(dot - key), key);
@@ -129,7 +129,7 @@ static int reject_duplicate_key(struct config_file_reader *reading, const struct
 {
     for (size_t row = 0; row < reading->seen_count; row += 1) {
         if (reading->seen[row] == key) {
-            (void)snprintf(note, 160, "%s: is set already, in line %" PRIu32, key->name,
+            (void)snprintf(note, 160, "%s: is already set in line %" PRIu32, key->name,
                            reading->lines[row]);
             return RP_ERR_SYNTAX;
         }

@@ -11,16 +11,8 @@ if(EXISTS ${CMAKE_SOURCE_DIR}/.git/logs/HEAD)
 endif()
 configure_file(common/version.h.in common/version.h @ONLY)
 
-# `describe WORD` prints passages of these pages, so the program contains an index of them.
-set(pages scenario-api.md results.md running.md invariants.md)
-list(TRANSFORM pages PREPEND ${CMAKE_SOURCE_DIR}/docs/)
-set(indexer ${CMAKE_CURRENT_SOURCE_DIR}/commands/manual_index.awk)
-file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/commands)
-add_custom_command(OUTPUT commands/manual_index.inc DEPENDS ${indexer} ${pages} VERBATIM
-    COMMAND ${CMAKE_COMMAND} -E env LC_ALL=C awk -f ${indexer} ${pages} > commands/manual_index.inc)
-
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.c)
-add_executable(replisim ${sources} commands/manual_index.inc)
+add_executable(replisim ${sources})
 target_include_directories(replisim PRIVATE ${CMAKE_BINARY_DIR})
 target_compile_options(replisim PRIVATE ${replisim_path_options})
 target_link_libraries(replisim PRIVATE replisim_script replisim_shrink replisim_sweep replisim_lag_reports replisim_reports

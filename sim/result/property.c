@@ -62,25 +62,25 @@ const char *sim_property_judged(enum sim_property property)
     case SIM_PROP_SAME_SEED_SAME_TRACE:
         return "Checked by running twice: replisim run FILE.lua --check-determinism.";
     case SIM_PROP_MEMORY_SAFE:
-        return "Checked in every run; builds with sanitizers also find wrong accesses to memory.";
+        return "Checked in every run; builds with sanitizers also detect invalid memory accesses.";
     case SIM_PROP_LIVENESS:
         return "Checked by the scenario: c:wait, c:settle, c:eventually and its `limit`.";
     case SIM_PROP_SCENARIO_CHECK: return "Checked by the scenario: c:check, c:always and `expect`.";
-    default: return "Checked in every run; the scenario need not ask for it.";
+    default: return "Checked automatically in every run.";
     }
 }
 
 static const struct sim_sweep_property SWEEP[] = {
     {"reach-floors",
      "the runs of a sweep used every check, and caused every fault, state and ack code",
-     "Checked by replisim sweep --reach: what the runs counted under `reach` is added up and "
-     "compared with the minimum of each row."},
+     "Checked by replisim sweep --reach: the counts under `reach` are added up over all runs, and "
+     "each must reach its minimum."},
     {"checkers-bite", "every check is needed: without it a defect would go unnoticed",
-     "Checked with planted defects: each check finds one at least that no other one finds, "
-     "or tests/mutants/properties.txt says why it is kept."},
-    {"quiet-without-mutants", "no check fails where nothing is wrong",
-     "Checked over a sweep without planted defects: all that it finds is a known exception of an "
-     "older release."},
+     "Checked with planted defects: each check finds at least one that no other check finds, or "
+     "tests/mutants/properties.txt says why it is kept."},
+    {"quiet-without-mutants", "no check fails on correct code",
+     "Checked over a sweep without planted defects: it must find only known violations by Arc's "
+     "releases."},
 };
 
 size_t sim_sweep_property_count(void)

@@ -1,5 +1,5 @@
 /* Property checkers: they watch from outside (observers, truth) and report violations by the stable
- * names of invariants.md. "Checked at every event" means on the observation that can break it. */
+ * names of docs/properties.md. "Checked at every event" means on the observation that can break it. */
 #ifndef REPLISIM_SIM_RESULT_PROPERTY_H
 #define REPLISIM_SIM_RESULT_PROPERTY_H
 
@@ -18,7 +18,7 @@ enum sim_rank {
     SIM_RANK_COUNT
 };
 
-/* X(name, text, rank, about, exceptions): the properties checked in this build, in the order of invariants.md.
+/* X(name, text, rank, about, exceptions): the properties checked in this build.
  *
  * Exceptions are what older releases are known not to hold: the sections that say so (of behaviour.md where
  * no other page is named; wire: of wire.md). A defect that breaks several properties stands at each: else a
@@ -34,7 +34,7 @@ enum sim_rank {
 
 #define SIM_PROPERTY_TABLE(X)                                                                      \
     X(SIM_PROP_INTACT_BYTES, "intact-bytes", SIM_RANK_WRONG_RESULTS,                               \
-      "a file that a node shows has the bytes of its registered version",                          \
+      "every visible file has the contents of its registered version",                             \
       SIM_BROKEN_OLD("7.3: a file of the right name counts as present, whatever is in it",         \
                      "7.3: a file of the right name and size counts as present"))                  \
     X(SIM_PROP_ATOMIC_PUBLISH, "atomic-publish", SIM_RANK_WRONG_RESULTS,                           \
@@ -43,11 +43,11 @@ enum sim_rank {
                      "8: a download is resumed and published whatever the partial file holds"))    \
     X(SIM_PROP_SERVE_MANIFEST_ONLY, "serve-manifest-only", SIM_RANK_SECURITY,                      \
       "a node sends only files that its manifest lists and that are complete on its disk",         \
-      SIM_BROKEN("5.1: a transfer goes on after its file was deleted"))                            \
+      SIM_BROKEN("5.1: a transfer continues after its file was deleted"))                          \
     X(SIM_PROP_STAGING_DISCIPLINE, "staging-discipline", SIM_RANK_HYGIENE,                         \
-      "a partial download has one writer, and a resumed one goes on where it ended", NULL)         \
+      "a partial download has one writer, and a resumed one continues where it stopped", NULL)     \
     X(SIM_PROP_PATH_CONFINED, "path-confined", SIM_RANK_DATA_LOST,                                 \
-      "a node touches only files that were registered, and never one file or folder for two",      \
+      "a node touches only files that were registered, and never stores two paths in one place",   \
       SIM_BROKEN_UP_TO_ARC("8: two paths may be stored as one file"))                              \
     X(SIM_PROP_EXACT_STREAM, "exact-stream", SIM_RANK_HYGIENE,                                     \
       "a node sends well-formed frames, and sends and reads exactly the announced bytes of a "     \
@@ -57,20 +57,19 @@ enum sim_rank {
       "a downloaded file is published only while it is the version in the manifest",               \
       SIM_BROKEN("7.5, 7.8: the manifest is not checked again before a file is published"))        \
     X(SIM_PROP_NO_RESURRECTION, "no-resurrection", SIM_RANK_WRONG_RESULTS,                         \
-      "a deleted file leaves every disk within a grace period, and does not come back",            \
+      "a deleted file is removed from every disk within a grace period, and does not come back",   \
       SIM_BROKEN_OLD("12.1: deleted files stay on the disks",                                      \
                      "7.8, 12.1: files are fetched after their deletion, and a full queue or a "   \
                      "stop loses deletions"))                                                      \
     X(SIM_PROP_NO_WRONG_DELETE, "no-wrong-delete", SIM_RANK_DATA_LOST,                             \
-      "no node removes an intact file that its manifest has in force",                             \
+      "no node removes an intact file that is current in its manifest",                            \
       SIM_BROKEN_BY("7.5: after a wrong checksum the published file is removed",                   \
                     "7.5: after a wrong checksum the published file is removed",                   \
                     "7.5, 12.1: after a wrong checksum the published file is removed, and a "      \
                     "late deletion removes newer files",                                           \
                     "12.2: a compactor removes what it has merged before the manifest does"))      \
     X(SIM_PROP_MANIFEST_AGREEMENT, "manifest-agreement", SIM_RANK_WRONG_RESULTS,                   \
-      "after the same log entry all nodes have the same manifest: the one that the commands give", \
-      NULL)                                                                                        \
+      "after the same log entry all nodes have the same, correct manifest", NULL)                  \
     X(SIM_PROP_APPLY_DETERMINISTIC, "apply-deterministic", SIM_RANK_WRONG_RESULTS,                 \
       "restoring a snapshot, or replaying the log, gives exactly the same manifest again", NULL)   \
     X(SIM_PROP_ALL_OR_NOTHING, "all-or-nothing", SIM_RANK_WRONG_RESULTS,                           \
@@ -84,16 +83,16 @@ enum sim_rank {
     X(SIM_PROP_INDEX_CONSISTENT, "index-consistent", SIM_RANK_WRONG_RESULTS,                       \
       "order, count and per-database index of the manifest agree with its entries", NULL)          \
     X(SIM_PROP_CALLBACK_ORDER, "callback-order", SIM_RANK_HYGIENE,                                 \
-      "a node is told of each change of the manifest once, in the order of the log",               \
-      SIM_BROKEN("1.6: the node is not told of changes that a snapshot brings"))                   \
+      "a node is notified of each manifest change once, in log order",                             \
+      SIM_BROKEN("1.6: the node is not notified of changes that come with a snapshot"))            \
     X(SIM_PROP_WALK_COMPLETE, "walk-complete", SIM_RANK_WRONG_RESULTS,                             \
-      "catch-up runs at most once after a start, and looks at every file in the manifest",         \
+      "catch-up runs at most once after a start, and visits every file in the manifest",           \
       SIM_BROKEN_BY(NULL, NULL, "10.2: a page without entries ends catch-up", NULL))               \
     X(SIM_PROP_SINGLE_FLIGHT, "single-flight", SIM_RANK_HYGIENE,                                   \
       "a node downloads the same file at most once at a time",                                     \
       SIM_BROKEN_BY("7.2: each announcement of a file starts a download", NULL, NULL, NULL))       \
     X(SIM_PROP_OUTCOME_ACCOUNTING, "outcome-accounting", SIM_RANK_HYGIENE,                         \
-      "every download that a node takes on ends once, as a success or a counted failure",          \
+      "every download that a node accepts ends once, as a success or a counted failure",           \
       SIM_BROKEN("7.3, 7.9: downloads without a peer to ask, and those queued at a stop, are "     \
                  "not counted"))                                                                   \
     X(SIM_PROP_MISMATCH_STOPS_ATTEMPT, "mismatch-stops-attempt", SIM_RANK_HYGIENE,                 \
@@ -102,7 +101,7 @@ enum sim_rank {
       "a cancelled or obsolete transfer opens no connection, sends nothing and publishes nothing", \
       SIM_BROKEN("5.1, 6.2: a cancellation does not end a transfer in progress"))                  \
     X(SIM_PROP_QUERY_COMPLETE, "query-complete", SIM_RANK_WRONG_RESULTS,                           \
-      "a node that reports ready has every file that its catch-up had to bring, intact",           \
+      "a node that reports ready has every file that its catch-up had to fetch, intact",           \
       SIM_BROKEN_BY("10, 11: there is no catch-up to wait for",                                    \
                     "10.1, 11: followers do not wait for a current manifest, and report ready "    \
                     "before their downloads end",                                                  \
@@ -115,13 +114,13 @@ enum sim_rank {
       SIM_BROKEN_OLD(NULL,                                                                         \
                      "12.3: an entry is deleted when only the node that wrote the file lacks it")) \
     X(SIM_PROP_CRASH_DURABLE, "crash-durable", SIM_RANK_DATA_LOST,                                 \
-      "what counts as stored survives a loss of power, and the next start notices lost files",     \
+      "stored files survive a power loss, and the next start detects lost files",                  \
       SIM_BROKEN("7.2, 8: files are not synced, and files that a node wrote are never checked"))   \
     X(SIM_PROP_AUTH_BEFORE_EFFECT, "auth-before-effect", SIM_RANK_SECURITY,                        \
-      "a request causes nothing but a refusal unless the node has authenticated it",               \
+      "an unauthenticated request has no effect except a refusal",                                 \
       SIM_BROKEN_OLD("wire 8.1: heartbeats have no MAC", NULL))                                    \
     X(SIM_PROP_MAC_BINDS_ALL, "mac-binds-all", SIM_RANK_SECURITY,                                  \
-      "MACs cover what they should, and an accepted request arrived exactly as it was signed",     \
+      "MACs cover all required fields, and an accepted request arrived exactly as it was signed",  \
       SIM_BROKEN_OLD("wire 8.1: a MAC does not cover the type of a message, and fields are "       \
                      "separated by a byte that names may contain",                                 \
                      "wire 8.1: the MACs of fetches and forwarded commands do not cover their "    \
@@ -133,14 +132,14 @@ enum sim_rank {
                     "remembered",                                                                  \
                     "wire 8.5: nonces of fetches are not remembered"))                             \
     X(SIM_PROP_FRESHNESS_WINDOW, "freshness-window", SIM_RANK_SECURITY,                            \
-      "a request is too old or too new exactly when it is over 300 s off the node's clock",        \
+      "a request is stale exactly when its timestamp is over 300 s from the node's clock",         \
       SIM_BROKEN("wire 8.2: one extreme time stamp is accepted because of an overflow"))           \
     X(SIM_PROP_UNIFORM_REFUSAL, "uniform-refusal", SIM_RANK_SECURITY,                              \
-      "all requests that fail authentication get the same answer, whatever is wrong",              \
-      SIM_BROKEN_UP_TO_ARC("wire 5: a join with a wrong cluster name gets an answer of its own, "  \
+      "all requests that fail authentication get the same reply, whatever the cause",              \
+      SIM_BROKEN_UP_TO_ARC("wire 5: a join with a wrong cluster name gets a distinct reply, "      \
                            "before its MAC is checked"))                                           \
     X(SIM_PROP_ACK_CODE_FIXED, "ack-code-fixed", SIM_RANK_HYGIENE,                                 \
-      "a refusal has the code of its reason, which alone decides what the asking node does next",  \
+      "a refusal has the correct code, and only that code decides what the puller does next",      \
       NULL)                                                                                        \
     X(SIM_PROP_FAIL_CLOSED_START, "fail-closed-start", SIM_RANK_SECURITY,                          \
       "a node without a shared_secret, or with clustering off, joins no cluster and moves no "     \
@@ -152,12 +151,12 @@ enum sim_rank {
     X(SIM_PROP_BOUNDED_ALLOCATION, "bounded-allocation", SIM_RANK_SECURITY,                        \
       "a node does not allocate memory for data that a peer announced and has not sent", NULL)     \
     X(SIM_PROP_CONSENSUS_AUTHENTICATED, "consensus-authenticated", SIM_RANK_SECURITY,              \
-      "consensus accepts messages of cluster members only, and each message once", NULL)           \
+      "consensus accepts messages only from cluster members, and each message once", NULL)         \
     X(SIM_PROP_RETRY_BUDGET, "retry-budget", SIM_RANK_HYGIENE,                                     \
       "an attempt to download a file asks each peer at most once, and never the node itself",      \
       NULL)                                                                                        \
     X(SIM_PROP_TRANSFER_BUDGET, "transfer-budget", SIM_RANK_HYGIENE,                               \
-      "no byte is fetched twice, beyond the file's size, or of a file that is already there",      \
+      "a node fetches no byte twice, none beyond a file's size, and no file that it already has",  \
       NULL)                                                                                        \
     X(SIM_PROP_BOUNDED_STATE, "bounded-state", SIM_RANK_HYGIENE,                                   \
       "queues, buffers, connections, nonces and the list of peers stay within their limits", NULL) \
@@ -167,7 +166,7 @@ enum sim_rank {
     X(SIM_PROP_USES_WORKERS, "uses-workers", SIM_RANK_HYGIENE,                                     \
       "no download worker is idle while a file waits in the queue", NULL)                          \
     X(SIM_PROP_NO_STARVATION, "no-starvation", SIM_RANK_UNAVAILABLE,                               \
-      "a file that waits for its download is not overtaken by later ones for ever", NULL)          \
+      "later files do not overtake a queued download indefinitely", NULL)                          \
     X(SIM_PROP_CONVERGES, "converges", SIM_RANK_WRONG_RESULTS,                                     \
       "every file with an intact copy on a running node reaches all nodes in bounded time",        \
       SIM_BROKEN_BUT("7.3: an old or damaged file of the right size counts as present",            \
@@ -183,7 +182,7 @@ enum sim_rank {
       "files over",                                                                                \
       NULL)                                                                                        \
     X(SIM_PROP_WALK_ENDS, "walk-ends", SIM_RANK_UNAVAILABLE,                                       \
-      "catch-up comes to its end after every start", NULL)                                         \
+      "catch-up finishes after every start", NULL)                                                 \
     X(SIM_PROP_STAYS_AVAILABLE, "stays-available", SIM_RANK_UNAVAILABLE,                           \
       "a node accepts requests that are signed, fresh and new, however many others it refuses",    \
       NULL)                                                                                        \
@@ -196,16 +195,17 @@ enum sim_rank {
       "a wait for a peer ends within the limit set at its beginning, whatever the peer sends",     \
       SIM_BROKEN_UP_TO_ARC("wire 6: receiving a file has no time limit"))                          \
     X(SIM_PROP_STOPS_IN_TIME, "stops-in-time", SIM_RANK_HYGIENE,                                   \
-      "an orderly stop takes at most 9 seconds, besides the time for handing files over",          \
+      "a graceful stop takes at most 9 seconds, plus the time for handing files over",             \
       SIM_BROKEN_BUT("13.4: a stop may flush for 15 s, and delete files for 10 s",                 \
                      "7.9, 13.4: a stop waits for transfers without a limit"))                     \
     X(SIM_PROP_NO_LEAKS, "no-leaks", SIM_RANK_HYGIENE,                                             \
-      "an idle node keeps no unused connection, slot or partial file, and a stopped one nothing",  \
+      "an idle node holds no unused connection, slot or partial file; a stopped one holds "        \
+      "nothing",                                                                                   \
       SIM_BROKEN("13.4: a stop does not wait for transfers to peers"))                             \
     X(SIM_PROP_TIMEOUTS_AS_CONFIGURED, "timeouts-as-configured", SIM_RANK_HYGIENE,                 \
       "no timeout ends a wait earlier than its configuration key says", NULL)                      \
     X(SIM_PROP_CONSENSUS_SAFE, "consensus-safe", SIM_RANK_DATA_LOST,                               \
-      "a term has at most one leader, a voter one vote in it, and no committed entry is lost",     \
+      "each term has at most one leader and one vote per voter, and no committed entry is lost",   \
       NULL)                                                                                        \
     X(SIM_PROP_MEMORY_SAFE, "memory-safe", SIM_RANK_UNAVAILABLE,                                   \
       "nothing that a peer sends crashes a node",                                                  \
@@ -213,45 +213,45 @@ enum sim_rank {
                      "excused only in the final restart",                                          \
                      NULL))                                                                        \
     X(SIM_PROP_ROWS_STAY, "rows-stay", SIM_RANK_WRONG_RESULTS,                                     \
-      "rows that a ready node has shown stay visible there, once each, until they are deleted",    \
-      SIM_BROKEN("12.2: queries read whatever is on the disk, and merged files leave it before "   \
-                 "their replacement has come, or lie beside it"))                                  \
+      "rows that a ready node has returned stay visible there, without duplicates, until they "    \
+      "are deleted",                                                                               \
+      SIM_BROKEN("12.2: queries read whatever is on the disk, and merged files are removed "       \
+                 "before their replacement arrives, or remain beside it"))                         \
     X(SIM_PROP_MERGE_IS_CURRENT, "merge-is-current", SIM_RANK_DATA_LOST,                           \
       "a merge or a rewrite replaces exactly the versions of files that it has read",              \
       SIM_BROKEN(                                                                                  \
           "1.9, 12.2: what a rewrite or merge has read is not compared with what it replaces"))    \
     X(SIM_PROP_LAST_COPY, "last-copy", SIM_RANK_DATA_LOST,                                         \
-      "no node gives up the last intact copy of committed rows while it could hand it over",       \
+      "no node discards the last intact copy of committed rows while it could hand it over",       \
       SIM_BROKEN("13.4: a stop does not wait until others have its files"))                        \
     X(SIM_PROP_NOTHING_FORGOTTEN, "nothing-forgotten", SIM_RANK_DATA_LOST,                         \
-      "a complete file that was flushed is registered, whatever became of the life that wrote it", \
-      SIM_BROKEN("2: nothing on the disk says what was not registered"))                           \
+      "a completely flushed file is registered, even if the process that wrote it crashed",        \
+      SIM_BROKEN("2: the disk does not record which files are unregistered"))                      \
     X(SIM_PROP_STAYS_COMPLETE, "stays-complete", SIM_RANK_WRONG_RESULTS,                           \
-      "a ready node answers without a file that it could fetch for a limited time only",           \
-      SIM_BROKEN_BUT(                                                                              \
-          "7.3: an old or damaged file of the right size counts as present",                       \
-          "7.3, 10.4: a download that was given up is not tried again, and nobody looks "          \
-          "for files that vanish"))                                                                \
+      "a ready node lacks a file that it could fetch only for a limited time",                     \
+      SIM_BROKEN_BUT("7.3: an old or damaged file of the right size counts as present",            \
+                     "7.3, 10.4: a download that was given up is not tried again, and nothing "    \
+                     "detects files that disappear"))                                              \
     X(SIM_PROP_LISTS_MEMBERS, "lists-members", SIM_RANK_UNAVAILABLE,                               \
       "running nodes are listed as healthy, silent ones are not, and those that left are removed", \
-      SIM_BROKEN("5.3, 13.3: nobody takes a leader out that leaves, and a node that knows a "      \
-                 "leader does not ask to be listed again"))                                        \
+      SIM_BROKEN("5.3, 13.3: a leader that leaves is not removed, and a node that knows a leader " \
+                 "does not ask to be listed again"))                                               \
     X(SIM_PROP_ROLES_HOLD, "roles-hold", SIM_RANK_SECURITY,                                        \
-      "a forwarded command needs a role and changes no node, and nodes register only their own "   \
-      "files",                                                                                     \
+      "a forwarded command needs a permitted role and changes no node record, and nodes register " \
+      "only their own files",                                                                      \
       SIM_BROKEN_BY(NULL, NULL,                                                                    \
                     "4: an unknown role may do whatever a writer may, and (3) a registration may " \
                     "name any origin",                                                             \
                     "3: a forwarded registration may name any origin"))                            \
     X(SIM_PROP_REFUSES_ALONE, "refuses-alone", SIM_RANK_HYGIENE,                                   \
-      "a writer without a leader refuses files after the time that its configuration says",        \
-      SIM_BROKEN("2: a writer without a leader takes files for ever"))                             \
+      "a writer without a leader refuses files after its configured timeout",                      \
+      SIM_BROKEN("2: a writer without a leader accepts files indefinitely"))                       \
     X(SIM_PROP_NO_VAIN_ELECTION, "no-vain-election", SIM_RANK_HYGIENE,                             \
-      "a node that nobody hears does not go on to stand for election",                             \
-      SIM_BROKEN("15.4: a node does not ask the others before it stands for election"))            \
+      "a node that cannot reach the others does not keep starting elections",                      \
+      SIM_BROKEN("15.4: a node does not ask the others before it starts an election"))             \
     X(SIM_PROP_KEEPS_MAJORITY, "keeps-majority", SIM_RANK_UNAVAILABLE,                             \
       "graceful stops do not leave the cluster without a leader while most nodes kept their logs", \
-      SIM_BROKEN("15.2: a stop does not wait until the others can do without its vote"))           \
+      SIM_BROKEN("15.2: a stop does not wait until the others no longer need its vote"))           \
     X(SIM_PROP_FAILS_OVER, "fails-over", SIM_RANK_UNAVAILABLE,                                     \
       "leadership and roles pass from a node that is down or cannot write to one that can", NULL)  \
     X(SIM_PROP_OWN_FOLDER, "own-folder", SIM_RANK_DATA_LOST,                                       \
@@ -260,7 +260,7 @@ enum sim_rank {
     X(SIM_PROP_ASKS_EVERY_PEER, "asks-every-peer", SIM_RANK_HYGIENE,                               \
       "a download fails only after the node has asked every healthy peer for the file", NULL)      \
     X(SIM_PROP_STAYS_OFF, "stays-off", SIM_RANK_HYGIENE,                                           \
-      "a node does no work that its configuration switches off", NULL)                             \
+      "a node does no work that its configuration disables", NULL)                                 \
     X(SIM_PROP_STAYS_DELETED, "stays-deleted", SIM_RANK_WRONG_RESULTS,                             \
       "a file that was deleted or replaced is not registered again, unless it is flushed again",   \
       NULL)                                                                                        \
@@ -269,7 +269,7 @@ enum sim_rank {
     X(SIM_PROP_SAME_SEED_SAME_TRACE, "same-seed-same-trace", SIM_RANK_HYGIENE,                     \
       "the same scenario, parameters and seed give the same events in the same order", NULL)       \
     X(SIM_PROP_SCENARIO_CHECK, "scenario-check", SIM_RANK_WRONG_RESULTS,                           \
-      "the scenario's own checks (c:check, c:always) and its `expect` held", NULL)
+      "the scenario's own checks (c:check, c:always) and its `expect` hold", NULL)
 
 #define SIM_PROPERTY_ENUM(name, text, rank, about, exceptions) name,
 enum sim_property { SIM_PROPERTY_TABLE(SIM_PROPERTY_ENUM) SIM_PROPERTY_COUNT };
@@ -285,6 +285,8 @@ bool sim_property_parse(struct rp_view name, enum sim_property *property_out);
 const char *sim_property_exception(enum rp_release release, enum sim_property property);
 /* When and by what it is checked, in a sentence. */
 const char *sim_property_judged(enum sim_property property);
+/* Returns the exceptions and limits of the check as Markdown, with one paragraph on each line, or NULL. */
+const char *sim_property_details(enum sim_property property);
 
 /* Judged over all runs of a sweep, never by one: no names for `expect`. */
 struct sim_sweep_property {

@@ -133,7 +133,7 @@ static const char *suggest_method(lua_State *lua, const char *name, int methods)
         }
     }
     if (first != SCRIPT_OBJECT_COUNT) {
-        return lua_pushfstring(lua, " (here it is %s:%s)", script_objects[first].variable, name);
+        return lua_pushfstring(lua, " (use %s:%s)", script_objects[first].variable, name);
     }
     struct rp_nearest nearest;
     rp_nearest_init(&nearest, name);
@@ -235,12 +235,13 @@ static json_t *options_json(const struct script_option *option, unsigned variant
                            : is_implied               ? NULL
                                                       : lua_type_annotation(option->type);
         json_array_append_new(
-            options, json_pack("{ss ss* ss* so so sb sb sb so*}", "key", option->key, "type", type,
-                               "summary", option->summary, "words", words, "options",
-                               options_json(option->options, SCRIPT_OWN_CLUSTER), "required",
-                               option->is_required || option->if_missing != NULL, "may_be_false",
-                               option->may_be_false, "may_be_function", option->may_be_function,
-                               "max", option->max == 0 ? NULL : sim_json_count(option->max)));
+            options,
+            json_pack("{ss ss* ss* ss* so so sb sb sb so*}", "key", option->key, "type", type,
+                      "summary", option->summary, "default", option->by_default, "words", words,
+                      "options", options_json(option->options, SCRIPT_OWN_CLUSTER), "required",
+                      option->is_required || option->if_missing != NULL, "may_be_false",
+                      option->may_be_false, "may_be_function", option->may_be_function, "max",
+                      option->max == 0 ? NULL : sim_json_count(option->max)));
     }
     return options;
 }
@@ -259,10 +260,10 @@ json_t *script_api_json(void)
         }
         json_array_append_new(
             calls,
-            json_pack("{ss ss ss ss so so sb sb ss* sb}", "object", script_call_variable(call),
+            json_pack("{ss ss ss ss ss* so so sb sb ss* sb}", "object", script_call_variable(call),
                       "method", script_call_method(call), "kind", script_call_text(call->kind),
-                      "summary", call->summary, "parameters", parameters, "options",
-                      options_json(call->options, call->variant), "needs_options",
+                      "summary", call->summary, "details", call->details, "parameters", parameters,
+                      "options", options_json(call->options, call->variant), "needs_options",
                       call->needs_options, "accepts_false", call->accepts_false, "result",
                       call->result, "works_in_drills", call->works_in_drills));
     }

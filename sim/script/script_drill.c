@@ -97,8 +97,7 @@ static void refuse_medium_fault(lua_State *lua, enum fault_disk_kind kind)
 {
     if (kind == FAULT_DISK_TORN || kind == FAULT_DISK_LOSE_UNSYNCED ||
         kind == FAULT_DISK_LIE_ABOUT_SYNC || kind == FAULT_DISK_NO_TIMESTAMPS) {
-        luaL_error(lua, "n:disk: %s: cannot be done to a real disk, as it needs a simulated medium",
-                   fault_disk_rows[kind].key);
+        luaL_error(lua, "n:disk: %s: works only on a simulated disk", fault_disk_rows[kind].key);
     }
 }
 
@@ -170,7 +169,7 @@ static int node_clock(lua_State *lua)
 static void read_hostile_fault_paths(lua_State *lua, struct script_drill_step *step)
 {
     if (!lua_istable(lua, -1)) {
-        luaL_error(lua, "n:hostile: paths: a drill takes a list of paths, and no pattern");
+        luaL_error(lua, "n:hostile: paths: a drill takes a list of paths, not a pattern");
     }
     lua_Integer count = luaL_len(lua, -1);
     if (count < 0 || count > SCRIPT_FILE_COUNT_MAX) {
@@ -229,7 +228,7 @@ static int refuse_call_in_drill(lua_State *lua)
 {
     const struct script_call *call = script_running_call(lua);
     return luaL_error(lua,
-                      "%s:%s: cannot be done to a real node; a drill has n:clock, n:disk and "
+                      "%s:%s: is not available on a real node; a drill has n:clock, n:disk and "
                       "n:hostile, with c:node, c:sleep, c:at, c:every, c:go and c:now",
                       script_call_variable(call), script_call_method(call));
 }
@@ -287,8 +286,8 @@ static bool check_no_unfinished_tasks(struct script *script, const struct script
         char text[SCRIPT_TEXT_MAX], place[160];
         script_task_place(task, place, sizeof place);
         (void)snprintf(text, sizeof text,
-                       "%sthis would come after the end of the story, which `run` reaches at "
-                       "%.6g s; let it c:sleep until then",
+                       "%sthis would happen after `run` returns at %.6g s; add a c:sleep that "
+                       "lasts until then",
                        place, (double)drill->end_ns / (double)RP_NS_PER_S);
         script_place_error(script, text);
     }
@@ -321,8 +320,8 @@ static bool check_no_fault_starts_at_end(struct script *script, const struct scr
             const char *place = step->text + step->place_at;
             int place_length = (int)strlen(place) - 1;
             (void)snprintf(text, sizeof text,
-                           "%.*s%s%.*s: the story ends here, and all faults with it; let `run` "
-                           "c:sleep for as long as this one is to last",
+                           "%.*s%s%.*s: `run` returns here, which ends all faults; add a c:sleep "
+                           "for the duration of this one",
                            place_length, place, place_length == 0 ? "" : ": ",
                            (int)step->place_at - 2, step->text);
             script_place_error(script, text);
@@ -345,7 +344,7 @@ static bool run_scenario(struct script *script, struct drill_clock *clock,
     script_story_begin(script);
     for (size_t resume_count = 1; !script_story_is_dropped(script); resume_count += 1) {
         if (resume_count == RESUME_COUNT_MAX) {
-            script_place_error(script, "run: a drill has an end, after a million sleeps at most");
+            script_place_error(script, "run: a drill must end within a million sleeps");
             return false;
         }
         const bool has_run = sim_event_queue_step(clock->queue);

@@ -1,18 +1,20 @@
 #!/bin/sh
-# Checks the manual of the scenario API: the generated files are current, docs/scenario-api.md names only calls that
-# exist, and its examples run. usage: test_api_page.sh PROGRAM SOURCES BUILD
+# Checks that the generated reference is current, that docs/scenario-api.md and docs/calls.md name only calls that
+# exist, and that the examples run. usage: test_api_page.sh PROGRAM SOURCES BUILD
 set -eu
 # shellcheck source=tests/cli/lib.sh
 . "$2/tests/cli/lib.sh"
 page=$sources/docs/scenario-api.md
 
-# check_generated OPTION FILE
+# check_generated TOPIC OPTION FILE
 check_generated()
 {
-    "$program" list calls "$1" | cmp -s - "$sources/$2" || fail "$2 is out of date: replisim list calls $1 >$2"
+    "$program" list "$1" "$2" | cmp -s - "$sources/$3" || fail "$3 is out of date: replisim list $1 $2 >$3"
 }
-check_generated --markdown docs/calls.md
-check_generated --lua docs/types/replisim.lua
+for topic in calls properties faults config fields; do
+    check_generated $topic --markdown docs/$topic.md
+done
+check_generated calls --lua docs/types/replisim.lua
 run list calls --markdown --lua
 expect 2 'either --markdown or --lua' "two forms of the calls"
 run list faults --lua
@@ -21,13 +23,13 @@ expect 2 'is for calls' "definitions of another topic"
 "$program" list calls | cut -d ' ' -f 1 | sort >calls.txt
 [ "$(wc -l <calls.txt)" -ge 80 ] || fail "only $(wc -l <calls.txt) calls found in the program"
 [ -z "$(uniq -d calls.txt)" ] || fail "calls are declared twice: $(uniq -d calls.txt)"
-grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' "$page" | sort -u | comm -13 calls.txt - >unknown.txt
-[ ! -s unknown.txt ] || fail "docs/scenario-api.md names calls that do not exist: $(cat unknown.txt)"
+cat "$page" "$sources/docs/calls.md" | grep -oE '\<(c|n|a|m|set|c\.net|c\.rng):[a-z0-9_]+' |
+    sort -u | comm -13 calls.txt - >unknown.txt
+[ ! -s unknown.txt ] || fail "the manual names calls that do not exist: $(cat unknown.txt)"
 
 # An example is either a whole scenario, or a part of a `run` function that uses the variables of the page.
 mkdir examples
 awk '
-    /^## / { section = $2 }
     /^```lua$/ { number += 1; file = sprintf("examples/line-%03d.lua", NR); inside = 1; is_first = 1; next }
     /^```$/ && inside {
         if (is_story) print "  end }" >file
@@ -42,17 +44,22 @@ awk '
             print "  cluster = { writers = 2, config = { [\"reconciliation.enabled\"] = true } }," >file
             print "  run = function(c)" >file
             print "    local w, n = c:node(\"writer-1\"), c:node(\"reader-1\")" >file
-            print "    local a, path = c:attacker{ on_path = { w, n } }, c:flush()[1]" >file
+            print "    local path = c:flush()[1]" >file
             print "    c:settle()" >file
-            if (section == "Kubernetes") {
-                print "    local set = c:statefulset{ name = \"arc\", role = \"reader\", readinessProbe = {} }" >file
-                print "    local m = c:machine(n)" >file
-            }
         }
     }
     inside { print >file }
 ' "$page"
-[ "$(find examples -name '*.lua' | wc -l)" -ge 40 ] || fail "the page has lost its examples"
+[ "$(find examples -name '*.lua' | wc -l)" -ge 10 ] || fail "the page has lost its examples"
 run sweep examples --seeds 1..2 --quiet
 expect 0 '' "examples of docs/scenario-api.md, by their lines"
+
+# docs/fields.md has every top-level field of a result.
+echo 'return { name = "fields", run = function(c) c:statefulset{ name = "arc" } c:flush() end }' >fields.lua
+"$program" run fields.lua --json | python3 -c 'import json, sys; print(*json.load(sys.stdin), sep="\n")' >keys.txt
+[ "$(wc -l <keys.txt)" -ge 30 ] || fail "the result has too few fields: $(cat keys.txt)"
+sed -n '/^## result.json/,/^## service/p' "$sources/docs/fields.md" | cut -d '|' -f 2 >fields.txt
+while read -r key; do
+    grep -qF "\`$key\`" fields.txt || fail "sim/cli/views/fields.lua lacks the field $key"
+done <keys.txt
 finish

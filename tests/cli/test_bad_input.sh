@@ -215,7 +215,7 @@ run sweep good.lua --seeds 1 --db good.db -q
 run run good.lua --out good
 for command in run sweep explain shrink matrix; do
     run $command good.db
-    expect 2 '^good\.db: is a database and no scenario; replisim report good\.db' "$command of a database"
+    expect 2 '^good\.db: is a database, not a scenario; replisim report good\.db' "$command of a database"
 done
 run run good
 expect 2 '; replisim report reads the result' "a run of a result"

@@ -31,16 +31,16 @@ whole()
     ! grep -q '^hint' err.txt || fail "$1: $(cat err.txt)"
 }
 
-cut '4: c:flush beside the story was cut off at 3 of 50 files when the story ended; wait for it with c:wait' \
+cut '4: a concurrent c:flush was interrupted at 3 of 50 files when `run` returned; wait for it with c:wait' \
     'c:go(function() c:flush{ files = 50, every = "1s" } end)' 'c:sleep("2500ms")'
-cut '5: n:flush .* at 1 of 9 files' 'c:at("1s", function()' \
+cut '5: a concurrent n:flush .* at 1 of 9 files' 'c:at("1s", function()' \
     'c:node("writer-1"):flush{ files = 9, every = "1m" } end)' 'c:sleep("5s")'
-cut '4: c:flush beside the story was cut off when' \
+cut '4: a concurrent c:flush was interrupted when' \
     'c:go(function() c:flush{ files = 9 } end)' 'c:node("writer-1"):kill{}' 'c:sleep("1s")'
-cut '4: c:rotate beside' 'c:go(function() c:rotate{} end)' 'c:sleep("5s")'
-cut '5: c:sleep beside' 'c:go(function()' 'for _ = 1, 9 do c:flush{} c:sleep("1s") end end)' 'c:sleep("3s")'
+cut '4: a concurrent c:rotate' 'c:go(function() c:rotate{} end)' 'c:sleep("5s")'
+cut '5: a concurrent c:sleep' 'c:go(function()' 'for _ = 1, 9 do c:flush{} c:sleep("1s") end end)' 'c:sleep("3s")'
 cut '4: this function was never called' 'c:at("5m", function()' 'c:flush{} end)' 'c:sleep("1s")'
-cut '4: c:flush .* at 2 of 9' 'c:go(function() c:flush{ files = 9, every = "4s" } end)' \
+cut '4: a concurrent c:flush .* at 2 of 9' 'c:go(function() c:flush{ files = 9, every = "4s" } end)' \
     'c:go(function() c:flush{ files = 8, every = "4s" } end)' 'c:sleep("5s")'
 
 whole 'local done' 'c:go(function() c:flush{ files = 5, every = "1s" } done = true end)' \

@@ -127,9 +127,9 @@ nosuch=1 nosuch: unknown key; see: replisim list config
 replication_pull_worker=1 replication_pull_worker: unknown key .did you mean 'replication_pull_workers'
 replication_pull_workers=many replication_pull_workers: 'many' is not a whole number
 replication_enabled=maybe replication_enabled: 'maybe'
-shared_secret=hidden shared_secret: a secret is set in the scenario only
-second_shared_secret=hidden second_shared_secret: a secret is set in the scenario only
-cluster.shared_secret=hidden shared_secret: a secret is set in the scenario only
+shared_secret=hidden shared_secret: a secret can be set only in the scenario
+second_shared_secret=hidden second_shared_secret: a secret can be set only in the scenario
+cluster.shared_secret=hidden shared_secret: a secret can be set only in the scenario
 node_id=x node_id: cannot be set
 replication_pull_workers replication_pull_workers: is no KEY=VALUE
 =1 =1: is no KEY=VALUE

@@ -135,7 +135,7 @@ for limit in all page_size registrar_queue registrar_window rewrite_chain merge_
     ! grep -qF "$usual" out.txt || fail "the limit $limit changes nothing"
 done
 run run "$limits" --set cluster.limits.registrar_queue=1
-expect 2 'cluster.limits.registrar_queue: at least 2' "a limit below its minimum"
+expect 2 'cluster.limits.registrar_queue: must be at least 2' "a limit below its minimum"
 run run "$limits" --set cluster.limits.page_size=1001
 expect 2 'cluster.limits.page_size: ' "a limit above its default"
 

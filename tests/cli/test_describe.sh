@@ -19,20 +19,25 @@ for name in limits disk hostile nemesis attacker rogue bad_snapshot; do
     [ "$(wc -l <out.txt)" -ge 3 ] || fail "describe $name is short"
 done
 
-# What the manual explains, whatever kind of thing it is; and commands.
+# Calls, options, keys of a scenario, result fields and commands.
 while read -r name words; do
     run describe "$name"
     expect 0 '' "describe $name"
     grep -q "$words" out.txt || fail "describe $name without '$words': $(cat out.txt)"
 done <<WORDS
 lost no disk has any more
-grace time for an orderly stop
-n:replace starts another in its place
-settle waits until all running nodes have all files
+grace time for a graceful stop
+n:replace Replaces the pod
+settle Waits until all running nodes have all files
 unrecoverable could not bring back
 sweep ^usage: replisim sweep
-Settle waits until all running nodes have all files
-cluster starts a further cluster
+Settle Waits until all running nodes have all files
+cluster Starts another cluster
+storage.hash speed of hashing
+orphan_storage c:reconcile
+wasted_bytes largest pairs
+last-copy property: data lost
+last-copy is excused
 WORDS
 
 # What gates of a report are named after.
@@ -54,12 +59,12 @@ for command in run sweep explain shrink list 'list scenarios' 'list faults' desc
 done
 run list scenarios "$sources/scenarios/clock" --markdown
 expect 0 '' 'list scenarios --markdown'
-run list faults --markdown
-expect 2 'takes no further arguments' 'list faults --markdown'
+run list codes --markdown
+expect 2 'takes no further arguments' 'list codes --markdown'
 
 # Each key tells its default, its place outside, and what releases do with it.
 run describe replication_catchup_enabled
-for words in 'default    true' 'ARC_CLUSTER_REPLICATION_CATCHUP_ENABLED' 'phase2 *ignored'; do
+for words in 'default    true' 'ARC_CLUSTER_REPLICATION_CATCHUP_ENABLED' 'phase2: ignored'; do
     grep -q "$words" out.txt || fail "describe replication_catchup_enabled without $words"
 done
 run describe replication_pull_workers

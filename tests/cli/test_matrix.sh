@@ -13,10 +13,10 @@ return { name = "$1", about = "x", closing = "short", breaks = $2,
 LUA
 }
 
-# A name that is no property, no release, or a release that cannot break anything.
+# A name that is not a property, no release, or a release that cannot break anything.
 story property '{ arc = "query-compleet" }' ''
 run run property.lua
-expect 2 "^property\.lua: breaks\.arc: 'query-compleet' is no property" "a misspelt property"
+expect 2 "^property\.lua: breaks\.arc: 'query-compleet' is not a property" "a misspelt property"
 story release '{ ark = "query-complete" }' ''
 run run release.lua
 expect 2 "^release\.lua: breaks\.ark: unknown key" "a misspelt release"

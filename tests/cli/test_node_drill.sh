@@ -51,7 +51,7 @@ grep -q 'the drill does nothing here: it is for raeder, and this node is lonely'
 # ---- An invalid drill is reported before the node starts ----
 sed 's/write_error = 1/lose_unsynced = true/' drill.lua >bad.lua
 run node --data bad --listen 127.0.0.1:0 --faults bad.lua
-expect 2 '^bad.lua:5: n:disk: lose_unsynced: cannot be done to a real disk' "a fault of no real disk"
+expect 2 '^bad.lua:5: n:disk: lose_unsynced: works only on a simulated disk' "a fault of no real disk"
 run node --data bad --listen 127.0.0.1:0 --faults missing.lua
 expect 2 "missing.lua: cannot read" "a drill that is missing"
 [ ! -e bad ] || fail "a node with a wrong drill has begun"

@@ -12,11 +12,6 @@ for file in README.txt help.txt; do
         fail "$file does not say what replisim is"
 done
 
-# The table of properties in docs/invariants.md is the output of this command.
-run list properties --markdown
-expect 0 '' 'list properties --markdown'
-sed -n '/^| property | what holds |/,/^$/p' "$sources/docs/invariants.md" | sed '/^$/d' >table.txt
-cmp -s out.txt table.txt || fail "docs/invariants.md is not current: $(diff table.txt out.txt)"
 "$program" --manual >page.1
 cmp -s page.1 "$sources/docs/replisim.1" ||
     fail "docs/replisim.1 is out of date: replisim --manual >docs/replisim.1: $(diff page.1 "$sources/docs/replisim.1")"

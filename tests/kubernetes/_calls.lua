@@ -7,32 +7,32 @@ return function(t, rule)
     for _, case in ipairs{
       { "statefulset", { name = false }, "c:statefulset.name: expected" },
       { "statefulset", { replica = 3 }, "c:statefulset.replica: unknown key (did you mean 'replicas'?)" },
-      { "statefulset", { spec = {} }, "c:statefulset.spec: unknown key (no counterpart: " },
-      { "statefulset", { partition = 1 }, "partition: it is written updateStrategy = { rollingUpdate = " },
+      { "statefulset", { spec = {} }, "c:statefulset.spec: unknown key (not supported: " },
+      { "statefulset", { partition = 1 }, "partition: write updateStrategy = { rollingUpdate = " },
       { "statefulset", { lifecycle = {} }, 'have preStop = "5s"' },
-      { "statefulset", { livenessProbe = { tcpSocket = {} } }, 'a probe has path = "/healthz"' },
+      { "statefulset", { livenessProbe = { tcpSocket = {} } }, 'a probe with path = "/healthz"' },
       { "statefulset", { strategy = {} }, "c:statefulset.strategy: only a Deployment has it" },
       { "deployment", { volumeClaimTemplates = {} }, "c:deployment.volumeClaimTemplates: only a StatefulSet has it" },
       { "statefulset", { podManagementPolicy = "Paralel" }, "'Paralel' is unknown (did you mean 'Parallel'?)" },
-      { "statefulset", { updateStrategy = rolling{ maxUnavailable = 0 } }, "rollingUpdate.maxUnavailable: it cannot be 0" },
-      { "statefulset", { updateStrategy = rolling{ maxUnavailable = "101%" } }, "'101%' is no whole percentage" },
-      { "statefulset", { updateStrategy = { type = "OnDelete", rollingUpdate = {} } }, 'it needs type = "RollingUpdate"' },
-      { "deployment", { strategy = rolling{ maxUnavailable = 0, maxSurge = "0%" } }, "it cannot be 0 when maxSurge is 0" },
+      { "statefulset", { updateStrategy = rolling{ maxUnavailable = 0 } }, "rollingUpdate.maxUnavailable: cannot be 0" },
+      { "statefulset", { updateStrategy = rolling{ maxUnavailable = "101%" } }, "'101%' is not a whole percentage" },
+      { "statefulset", { updateStrategy = { type = "OnDelete", rollingUpdate = {} } }, 'needs type = "RollingUpdate"' },
+      { "deployment", { strategy = rolling{ maxUnavailable = 0, maxSurge = "0%" } }, "cannot be 0 when maxSurge is 0" },
       { "statefulset", { livenessProbe = { successThreshold = 2 } }, "only a readiness probe may have more than 1" },
-      { "statefulset", { readinessProbe = { periodSeconds = 0 } }, "readinessProbe.periodSeconds: it is at least a second" },
-      { "statefulset", { startupProbe = { path = "/up" } }, "there are /healthz, /readyz, /health and /ready" },
-      { "statefulset", { podDisruptionBudget = { { minAvailable = 1 }, {} } }, "podDisruptionBudget[2]: it has either" },
+      { "statefulset", { readinessProbe = { periodSeconds = 0 } }, "readinessProbe.periodSeconds: must be at least a second" },
+      { "statefulset", { startupProbe = { path = "/up" } }, "the choices are /healthz, /readyz, /health and /ready" },
+      { "statefulset", { podDisruptionBudget = { { minAvailable = 1 }, {} } }, "podDisruptionBudget[2]: needs exactly one" },
       { "statefulset", { podDisruptionBudget = { { minAvailable = 1 }, minAvailable = 1 } }, "expected a list" },
-      { "statefulset", { podDisruptionBudget = { minAvailable = 1, maxUnavailable = 1 } }, "either minAvailable or maxUnavailable" },
-      { "statefulset", { volumeClaimTemplates = { { storage = "1Gi" } } }, 'it is written { storage = "10Gi" }' },
+      { "statefulset", { podDisruptionBudget = { minAvailable = 1, maxUnavailable = 1 } }, "exactly one of minAvailable and maxUnavailable" },
+      { "statefulset", { volumeClaimTemplates = { { storage = "1Gi" } } }, 'so write { storage = "10Gi" }' },
       { "statefulset", { volumeClaimTemplates = {}, emptyDir = {} }, "emptyDir: a node has one volume" },
       { "deployment", { persistentVolumeClaim = {} }, "only one node can have it, not 3" },
       { "statefulset", { nodes = { "reader-1", "reader-1" } }, "nodes: reader-1 is named twice" },
-      { "statefulset", { nodes = "all", replicas = 2 }, "nodes: they are more than its replicas" },
-      { "deployment", { nodes = "all" }, "nodes: the pods of a Deployment have one role" },
-      { "deployment", { minReadySeconds = 600 }, "progressDeadlineSeconds: it has to be above minReadySeconds" },
+      { "statefulset", { nodes = "all", replicas = 2 }, "nodes: there are more nodes than replicas" },
+      { "deployment", { nodes = "all" }, "nodes: the pods of a Deployment must have the same role" },
+      { "deployment", { minReadySeconds = 600 }, "progressDeadlineSeconds: must be above minReadySeconds" },
       { "statefulset", { replicas = 2001 }, "2001 is above the limit of 2000" },
-      { "statefulset", { machines = { "a", "b" }, podAntiAffinity = true }, "they have no room for the 3 nodes" },
+      { "statefulset", { machines = { "a", "b" }, podAntiAffinity = true }, "no room for the 3 adopted nodes" },
       { "statefulset", { machines = { "a", "a" } }, "'a' is named twice" },
       { "statefulset", { config = { no_such = 1 } }, "c:statefulset.config.no_such: unknown key" },
     } do
@@ -43,14 +43,14 @@ return function(t, rule)
 
   rule("calls on what is not there say so", PAGE, function(c)
     local set, writer = c:statefulset(t.timed()), c:node("writer-1")
-    t.refused("there is a controller 'web' already", c.deployment, c, { name = "web" })
-    t.refused("reader-1 has a controller already", c.deployment, c, { name = "other", nodes = "reader-1" })
+    t.refused("a controller 'web' already exists", c.deployment, c, { name = "web" })
+    t.refused("reader-1 already has a controller", c.deployment, c, { name = "other", nodes = "reader-1" })
     t.refused("unknown controller 'webb' (did you mean 'web'?)", c.controller, c, "webb")
     t.refused("unknown machine 'machine-7' (did you mean ", c.machine, c, "machine-7")
     t.refused("writer-1 has no controller", c.machine, c, writer)
     t.refused("writer-1 has no controller", writer.delete_pod, writer)
     t.refused("web has had no rollout", set.undo, set)
-    t.refused("it cannot be changed once the controller exists", set.patch, set, { podManagementPolicy = "Parallel" })
+    t.refused("cannot be changed once the controller exists", set.patch, set, { podManagementPolicy = "Parallel" })
     t.refused("call it with a colon, as in set:rollout(...)", set.rollout, {})
     local node = set:pod(2)
     set:scale(2)
@@ -100,10 +100,10 @@ return function(t, rule)
   rule("a node that is being replaced and its successor get one pod", PAGE, function(c)
     local old = c:node("reader-1")
     local new = old:replace{ identity = "new" }
-    t.refused("and another of them are one pod", c.deployment, c, { name = "web", nodes = { old, new } })
+    t.refused("is listed together with its predecessor or successor", c.deployment, c, { name = "web", nodes = { old, new } })
     local set = c:deployment{ name = "web" }
     t.same(set:status().replicas, 3)
-    t.refused("has a controller already", c.deployment, c, { name = "other", nodes = { new } })
+    t.refused("already has a controller", c.deployment, c, { name = "other", nodes = { new } })
     c:machine(old):power_off{ for_ = 5 }
     c:sleep(4)
     t.same(new:up(), false)

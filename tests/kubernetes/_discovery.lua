@@ -113,7 +113,7 @@ return function(t, rule)
   rule("wrong values are refused", PAGE, function(c)
     t.refused("cluster.seeds: there is no node 'writer-4'", c.cluster, c, { name = "b", seeds = { "writer-4" } })
     t.refused("cluster.seeds: expected a list", c.cluster, c, { name = "b", seeds = "writer-1" })
-    t.refused("there are address and name", c.cluster, c, { name = "b", advertise = "dns" })
+    t.refused("the choices are address and name", c.cluster, c, { name = "b", advertise = "dns" })
     t.refused("cluster.bootstrap: expected a list", c.cluster, c, { name = "b", bootstrap = { ["writer-1"] = true } })
   end)
 end

@@ -1,13 +1,8 @@
 # Used by check.sh. Compares the headers of the patches, which are the last arguments, with the files before them.
 
-function unquoted(word) {
-    gsub(/`/, "", word)
-    return word
-}
-
 function judge_head() {
     if (patch != "" && !(defect && (by || difficulty) && by == told && is_known)) {
-        print patch ": its head is not defect, invariant (docs/invariants.md, or a section of wire.md), difficulty or found by"
+        print patch ": its head is not defect, invariant (docs/properties.md, or a section of wire.md), difficulty or found by"
     }
     if (patch != "" && difficulty != scored[id]) {
         print patch ": score.tsv has another difficulty, or no row: sh tests/mutants/run.sh --record " id
@@ -15,8 +10,8 @@ function judge_head() {
     delete scored[id]
 }
 
-FILENAME == "docs/invariants.md" {
-    if (/^\| `[a-z-]+` \|/) { properties[unquoted($2)] = 1 }
+FILENAME == "docs/properties.md" {
+    if (/^### /) { properties[$2] = 1 }
     next
 }
 FILENAME ~ /properties.txt$/ {

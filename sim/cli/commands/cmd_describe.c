@@ -1,76 +1,20 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "fault/catalog.h"
 #include "protocol/base/nearest.h"
-#include "protocol/release.h"
+#include "protocol/config.h"
+#include "sim/base/json_value.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
-#include "sim/cluster/protocol_event.h"
-#include "sim/result/property.h"
+#include "sim/cli/views/view.h"
 #include "sim/result/reach.h"
+#include "sim/script/api.h"
 #include "sim/script/script.h"
 
 void cli_describe_heading(const char *name, const char *kind)
 {
     printf("%s%s%s (%s)\n", cli_colour(stdout, CLI_BOLD), name, cli_colour(stdout, CLI_PLAIN),
            kind);
-}
-
-/* The releases from `release` on that break it for one reason; NULL when an earlier one was among them. */
-static const char *find_exception(enum sim_property property, int release, char names_out[64])
-{
-    const char *paragraph = sim_property_exception((enum rp_release)release, property);
-    names_out[0] = '\0';
-    for (int i = 0; paragraph != NULL && i < RP_RELEASE_COUNT; i++) {
-        const char *other = sim_property_exception((enum rp_release)i, property);
-        if (other != NULL && strcmp(paragraph, other) == 0) {
-            size_t used = strlen(names_out);
-            if (i < release) {
-                return NULL;
-            }
-            (void)snprintf(names_out + used, 64 - used, "%s%s", used == 0 ? "" : ", ",
-                           rp_release_name((enum rp_release)i));
-        }
-    }
-    return paragraph;
-}
-
-/* A paragraph is "7.3: any file counts": the section that tells more, and the reason. */
-static void print_exceptions(enum sim_property property)
-{
-    for (int i = 0; i < RP_RELEASE_COUNT; i++) {
-        char names[64];
-        const char *paragraph = find_exception(property, i, names);
-        const char *reason = paragraph == NULL ? NULL : strstr(paragraph, ": ");
-        if (reason != NULL) {
-            bool is_wire = strncmp(paragraph, "wire ", 5) == 0;
-            const char *section = is_wire ? paragraph + 5 : paragraph;
-            printf("  Known violations by %s: %s (docs/%s.md, %.*s)\n", names, reason + 2,
-                   is_wire ? "wire" : "behaviour", (int)(reason - section), section);
-        }
-    }
-}
-
-static bool describe_property(const char *name)
-{
-    enum sim_property property;
-    if (!sim_property_parse(rp_view_text(name), &property)) {
-        return false;
-    }
-    cli_describe_heading(name, "property");
-    printf("  rule: %s\n", sim_property_about(property));
-    printf("  %s\n", sim_property_judged(property));
-    if (property != SIM_PROP_SAME_SEED_SAME_TRACE) {
-        printf(
-            "  A scenario that is to show a violation declares expect = { violates = \"%s\" }.\n",
-            name);
-    }
-    if (property == SIM_PROP_CONVERGES) {
-        cli_describe_bound();
-    }
-    print_exceptions(property);
-    return true;
 }
 
 /* Every count that a sweep must reach. */
@@ -86,61 +30,22 @@ static void print_floors(void)
     }
 }
 
-static bool describe_sweep_property(const char *name)
+/* Prints what the program's tables have for a name. Unless `is_any_word`, only names that `list` prints count. */
+static bool describe_from_tables(const char *name, bool is_any_word)
 {
-    for (size_t i = 0; i < sim_sweep_property_count(); i++) {
-        const struct sim_sweep_property *property = sim_sweep_property_at(i);
-        if (strcmp(property->name, name) == 0) {
-            cli_describe_heading(name, "property of a sweep");
-            printf("  %s\n  %s\n", property->about, property->judged);
-            if (i == 0) {
-                print_floors();
-            }
-            return true;
-        }
+    const struct rp_config_key *key =
+        rp_config_key_find(rp_view_text(strncmp(name, "cluster.", 8) == 0 ? name + 8 : name));
+    json_t *tables = is_any_word ? script_api_json() : json_object();
+    json_object_update_new(tables, cli_tables_json());
+    json_object_update_new(tables, json_pack("{so ss*}", "name", sim_json_text(name), "config_key",
+                                             key == NULL ? NULL : key->name));
+    const bool is_found = cli_view(stdout, "reference.describe", tables);
+    if (strcmp(name, "converges") == 0) {
+        cli_describe_bound();
+    } else if (strcmp(name, "reach-floors") == 0) {
+        print_floors();
     }
-    return false;
-}
-
-static bool describe_release(const char *name)
-{
-    enum rp_release release;
-    if (!rp_release_parse(rp_view_text(name), &release)) {
-        return false;
-    }
-    cli_describe_heading(name, "release");
-    printf("  %s\n", rp_release_about(release));
-    const char *between = "  known to violate  ";
-    for (int i = 0; i < SIM_PROPERTY_COUNT; i++) {
-        if (sim_property_exception(release, (enum sim_property)i) != NULL) {
-            printf("%s%s", between, sim_property_name((enum sim_property)i));
-            between = ", ";
-        }
-    }
-    if (between[0] == ',') {
-        printf("\n");
-    }
-    printf("  all nodes         replisim run FILE.lua --set release=%s\n"
-           "  in a scenario     cluster = { release = \"%s\" }\n"
-           "  one node          cluster = { releases = { [\"reader-2\"] = \"%s\" } }\n"
-           "  from a restart on n:restart{ release = \"%s\" }\n",
-           name, name, name, name);
-    return true;
-}
-
-static bool describe_fault(const char *name)
-{
-    for (size_t i = 0; i < fault_catalog_count(); i++) {
-        const struct fault_kind *kind = fault_catalog_at(i);
-        bool is_disk = strncmp(kind->name, "disk.", 5) == 0 && strcmp(kind->name + 5, name) == 0;
-        if (strcmp(kind->name, name) == 0 || is_disk) {
-            cli_describe_heading(kind->name, "fault");
-            printf("  what happens   %s\n  what nodes see %s\n  in a scenario  %s\n", kind->about,
-                   kind->explanation, kind->example);
-            return true;
-        }
-    }
-    return false;
+    return is_found;
 }
 
 static bool describe_limits(const char *name)
@@ -186,7 +91,7 @@ static bool describe_scenario_file(const char *path, const char *name, int *code
     return is_meant;
 }
 
-/* Many file names are also words of the manual. Unless `is_last_resort`, only a path or the declared
+/* Many file names are also names of calls or options. Unless `is_last_resort`, only a path or the declared
  * name of a scenario counts. */
 static bool describe_scenario(const char *word, bool is_last_resort, int *code_out)
 {
@@ -197,22 +102,6 @@ static bool describe_scenario(const char *word, bool is_last_resort, int *code_o
     }
     return path != word && search_has_ending(path, ".lua") &&
            describe_scenario_file(path, is_last_resort ? NULL : word, code_out);
-}
-
-static bool describe_event(const char *name)
-{
-    for (size_t event = 0; event < SIM_PROTOCOL_EVENT_COUNT; event++) {
-        if (strcmp(sim_protocol_event_name(event), name) == 0) {
-            cli_describe_heading(name, "protocol event");
-            printf("  occurs when       %s\n"
-                   "  wait for it       c:wait_event(\"%s\")\n"
-                   "  inject a fault    c:fault_at(\"%s\", { node = \"writer-1\", kind = \"crash\" "
-                   "})\n",
-                   sim_protocol_event_about(event), name, name);
-            return true;
-        }
-    }
-    return false;
 }
 
 static bool describe_command(const char *name)
@@ -243,8 +132,7 @@ static int describe_nothing(const char *name)
     return nearest.best != NULL
                ? cli_error("replisim describe: there is no \"%s\"; did you mean %s?", name,
                            nearest.best)
-               : cli_error("replisim describe: there is no \"%s\"; replisim list names everything",
-                           name);
+               : cli_error("replisim describe: there is no \"%s\"; see replisim list", name);
 }
 
 static struct {
@@ -275,7 +163,7 @@ static bool parse(const struct cli_command *command, int argc, char **argv)
     }
     given.name = argv[1];
     return argc == 2 || cli_refuse("takes one name, as in `replisim describe converges`; "
-                                   "replisim list names everything");
+                                   "see replisim list");
 }
 
 static int describe(void)
@@ -285,16 +173,9 @@ static int describe(void)
     if (name == NULL) {
         return cli_describe_converges(given.path, &given.sets);
     }
-    bool is_found = describe_property(name) || describe_sweep_property(name) ||
-                    describe_release(name) || describe_fault(name) || cli_describe_group(name) ||
-                    cli_describe_config(name) || cli_describe_code(name) || describe_limits(name) ||
-                    describe_scenario(name, false, &code) || describe_command(name) ||
-                    cli_describe_trouble(name);
-    if (!is_found) { /* some names of figures are other words, too */
-        is_found = cli_describe_figure(name);
-        is_found = describe_event(name) || is_found;
-        is_found = cli_describe_docs(name) || is_found;
-    }
+    const bool is_found = describe_limits(name) || describe_from_tables(name, false) ||
+                          describe_scenario(name, false, &code) || describe_command(name) ||
+                          describe_from_tables(name, true);
     return is_found || describe_scenario(name, true, &code) ? code : describe_nothing(name);
 }
 
@@ -308,21 +189,16 @@ const struct cli_command cli_describe_command = {
     .summary = "explains a property, fault, configuration key, release, call or scenario",
     .usage = "NAME\n"
              "converges FILE.lua [--set KEY=VALUE]...",
-    .prose =
-        "Explains one thing that `replisim list` lists: "
-        "a property, a fault, a configuration key, a\n"
-        "release, a code of a refused fetch, "
-        "or a scenario (its name or its file). There are also\n\n"
-        "  disk, hostile, attacker   the faults of one kind, and how a scenario causes them\n"
-        "  nemesis                   the random faults of `c:nemesis`\n"
-        "  limits                    how much a scenario may compute, store and start\n"
-        "  lag.p99, stale.max, ...   the figures that `replisim report` compares and limits\n\n"
-        "Of any other name it shows what the manual says: "
-        "of calls (c:settle), options (grace), keys of\n"
-        "a result (lost), and commands.\n\n"
-        "With a scenario file after `converges` it computes "
-        "how long the nodes of that cluster may take\n"
-        "until all have all files.\n",
+    .prose = "Explains a property, fault, configuration key, release, ack code, protocol event, "
+             "scenario,\n"
+             "command, call (c:settle), option (grace), metric (lag.p99) or result field (lost). "
+             "Other names:\n\n"
+             "  disk, hostile, attacker   the faults of one kind, and how a scenario injects them\n"
+             "  nemesis                   the random faults of `c:nemesis`\n"
+             "  limits                    how much a scenario may compute, store and start\n\n"
+             "With a scenario file after `converges`, computes how long that cluster may take to "
+             "replicate\n"
+             "every file to every node.\n",
     .options = option_rows,
     .epilogue =
         "exit codes: 0 explained; 2 there is no such name, or the scenario file is wrong\n\n"

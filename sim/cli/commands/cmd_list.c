@@ -107,47 +107,24 @@ static int list_scenarios(void)
     return is_listed ? CLI_EXIT_PASS : CLI_EXIT_WRONG;
 }
 
-static int list_terms(enum cli_topic topic, const char *remark)
+static int list_terms(enum cli_topic topic)
 {
     for (size_t i = 0; i < cli_term_count(topic); i++) {
-        printf("%-24s %s%s\n", cli_term_at(topic, i).name, cli_term_at(topic, i).about, remark);
-    }
-    return CLI_EXIT_PASS;
-}
-
-/* Prints the table of docs/invariants.md. */
-static int list_properties_table(void)
-{
-    puts("| property | what holds | broken by |\n| --- | --- | --- |");
-    for (enum sim_property property = 0; property < SIM_PROPERTY_COUNT; property++) {
-        struct sim_builder names = {0};
-        size_t count = 0;
-        for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
-            if (sim_property_exception(release, property) != NULL) {
-                sim_builder_format(&names, "%s %s", count++ > 0 ? "," : "",
-                                   rp_release_name(release));
-            }
-        }
-        printf("| `%s` | %s |%s |\n", sim_property_name(property), sim_property_about(property),
-               count == RP_RELEASE_COUNT - 1 ? " all"
-               : count > 0                   ? names.bytes
-                                             : "");
-        sim_builder_clear(&names);
-    }
-    for (size_t i = 0; i < sim_sweep_property_count(); i++) {
-        printf("| `%s` | %s | |\n", sim_sweep_property_at(i)->name,
-               sim_sweep_property_at(i)->about);
+        printf("%-24s %s\n", cli_term_at(topic, i).name, cli_term_at(topic, i).about);
     }
     return CLI_EXIT_PASS;
 }
 
 static int list_properties(void)
 {
-    if (is_markdown) {
-        return list_properties_table();
-    }
-    (void)list_terms(CLI_PROPERTIES, "");
-    return list_terms(CLI_SWEEP_PROPERTIES, " (checked over a sweep)");
+    cli_view(stdout, "reference.list_properties", cli_tables_json());
+    return CLI_EXIT_PASS;
+}
+
+static int list_fields(void)
+{
+    cli_view(stdout, "reference.list_fields", NULL);
+    return CLI_EXIT_PASS;
 }
 
 static int list_config(void)
@@ -185,18 +162,27 @@ static const struct {
     const char *name;
     int (*list)(void); /* If it is NULL, `terms` are listed. */
     enum cli_topic terms;
+    const char *page; /* the view of --markdown */
 } topics[] = {
-    {"scenarios", .list = list_scenarios},   {"faults", .terms = CLI_FAULTS},
-    {"properties", .list = list_properties}, {"config", .list = list_config},
-    {"releases", .terms = CLI_RELEASES},     {"codes", .terms = CLI_CODES},
+    {"scenarios", .list = list_scenarios},
+    {"faults", .terms = CLI_FAULTS, .page = "reference.faults"},
+    {"properties", .list = list_properties, .page = "reference.properties"},
+    {"config", .list = list_config, .page = "reference.config"},
+    {"releases", .terms = CLI_RELEASES},
+    {"codes", .terms = CLI_CODES},
     {"events", .list = list_events},
+    {"fields", .list = list_fields, .page = "reference.fields"},
 };
 
 #define TOPIC_COUNT (sizeof topics / sizeof topics[0])
 
 static int list_row(size_t row)
 {
-    return topics[row].list != NULL ? topics[row].list() : list_terms(topics[row].terms, "");
+    if (is_markdown && topics[row].page != NULL) {
+        cli_view(stdout, topics[row].page, cli_tables_json());
+        return CLI_EXIT_PASS;
+    }
+    return topics[row].list != NULL ? topics[row].list() : list_terms(topics[row].terms);
 }
 
 static int list_everything(void)
@@ -219,8 +205,7 @@ static int list_topic(const char *name)
         bool takes_words = topics[i].list == list_scenarios;
         rp_nearest_try(&nearest, topics[i].name);
         if (strcmp(name, topics[i].name) == 0) {
-            return takes_words || (arguments.count == 1 &&
-                                   (!is_markdown || topics[i].list == list_properties))
+            return takes_words || (arguments.count == 1 && (!is_markdown || topics[i].page != NULL))
                        ? list_row(i)
                        : cli_error("replisim list %s: takes no further arguments", name);
         }
@@ -241,8 +226,7 @@ static int list_command(void)
     if (arguments.count > 0) {
         return list_topic(arguments.items[0]);
     }
-    return is_markdown ? cli_error("replisim list: --markdown is for scenarios")
-                       : list_everything();
+    return is_markdown ? cli_error("replisim list: --markdown needs a topic") : list_everything();
 }
 
 static void complete_folders(void)
@@ -262,12 +246,13 @@ static const struct cli_option option_rows[] = {
     {"releases", .help = "the releases that a node can run as"},
     {"codes", .help = "codes of a refused fetch"},
     {"events", .help = "protocol events, which a scenario can wait for"},
+    {"fields", .help = "the fields of results, traces and databases"},
     {"calls", .help = "the calls that a scenario can make"},
     {.prose = "Without a topic all of them are listed, except the calls.\n\n"
               "options:\n"},
     {"--markdown", .flag = &is_markdown,
-     .help = "prints the scenarios of one folder as a page with tables, and which property\n"
-             "each older release violates there; with `calls`, prints their reference page"},
+     .help = "prints a page of the manual: for the scenarios of one folder, or for faults, "
+             "properties, config, fields or calls"},
     {"--lua", .flag = &is_lua,
      .help = "prints the calls as definitions for the Lua language server"},
     {0},
@@ -278,6 +263,7 @@ const struct cli_command cli_list_command = {
     .summary = "lists scenarios, faults, properties, configuration keys, releases, codes",
     .usage = "[TOPIC]\n"
              "scenarios [FOLDER|FILE.lua|WORD...] [--markdown]\n"
+             "faults|properties|config|fields [--markdown]\n"
              "calls [--markdown|--lua]",
     .prose = "Lists what there is, with one line for each item; "
              "`replisim describe NAME` explains one of them.\n",

@@ -1,8 +1,8 @@
-/* What `describe` has beside the tables of other rooms; each says whether it knows the name. */
+/* The names that the program can explain, for `describe`, `list` and shell completion. */
 #ifndef REPLISIM_SIM_CLI_COMMANDS_DESCRIBE_H
 #define REPLISIM_SIM_CLI_COMMANDS_DESCRIBE_H
 
-#include <stdbool.h>
+#include <jansson.h>
 #include <stddef.h>
 
 /* The names that `list` prints, `describe` suggests and the shell completes. Completion offers them in this order. */
@@ -26,22 +26,8 @@ struct cli_term cli_term_at(enum cli_topic topic, size_t index);
 /* A name in bold, with its kind behind it. */
 void cli_describe_heading(const char *name, const char *kind);
 
-/* Ack codes of the fetch protocol. */
-bool cli_describe_code(const char *name);
-
-/* Groups of faults: `disk`, `hostile`, `nemesis`, `attacker`. */
-bool cli_describe_group(const char *name);
-bool cli_describe_trouble(const char *name); /* a kind of random fault */
-
-/* A configuration key, with its place in files and environment, its range, and what each release
- * does with it. */
-bool cli_describe_config(const char *name);
-
-/* A word that the manual explains: a call, an option, a key of a result. */
-bool cli_describe_docs(const char *name);
-
-/* What `report --gate` and `--at-most` can name. */
-bool cli_describe_figure(const char *name);
+/* Returns a new document with the tables, other than that of the calls, that sim/cli/views/reference.lua renders. */
+json_t *cli_tables_json(void);
 
 /* The bound of `converges`: its formula, and for a scenario file its terms. Gives the exit code. */
 void cli_describe_bound(void);

@@ -18,11 +18,11 @@ void cli_describe_bound(void)
            "           + files per worker x (connect + answer + size / speed of the slowest link)\n"
            "           + 3 health intervals\n"
            "  and up to %" PRIu64
-           " s later when faults lasted long, because rescans then become rare.\n"
-           "  All workers of all nodes share the slowest link; disks and hashing count as links.\n"
-           "  Files without an intact copy on a running node are left out: `unrecoverable` in the\n"
-           "  result lists them. To compute the time for a scenario:\n"
-           "    replisim describe converges FILE.lua [--set KEY=VALUE]...\n",
+           " s later when faults lasted long, because rescans then become rare.\n  All workers of "
+           "all nodes share the slowest link; disks and hashing count as links.\n  Files without "
+           "an intact copy on a running node are ignored: `unrecoverable` in the\n  result lists "
+           "them. To compute the time for a scenario:\n    replisim describe converges FILE.lua "
+           "[--set KEY=VALUE]...\n",
            RP_RESCAN_FIRST_NS / RP_NS_PER_S, (RP_RESCAN_MAX_NS - RP_RESCAN_FIRST_NS) / RP_NS_PER_S);
 }
 

@@ -346,7 +346,7 @@ static void push_changed(lua_State *lua, int changes)
                     script_message_type(script_take_text(lua, -1, "a:replay: type"), &type);
     const char *name = is_typed ? lua_tostring(lua, -1) : NULL;
     if (name == NULL || !script_get(lua, 2, "fields")) {
-        luaL_error(lua, "a:replay: the first argument is no capture");
+        luaL_error(lua, "a:replay: the first argument is not a capture");
     }
     int fields = lua_gettop(lua);
     if (script_get(lua, changes, "type")) {
@@ -389,15 +389,16 @@ static int replay_now(lua_State *lua, int status, lua_KContext context)
         luaL_checktype(lua, -1, LUA_TTABLE);
         push_changed(lua, lua_gettop(lua));
     } else if (!script_get(lua, 2, "bytes")) {
-        return luaL_error(lua, "a:replay: the first argument is no capture");
+        return luaL_error(lua, "a:replay: the first argument is not a capture");
     }
     return begin_exchange(lua, attacker, pod, script_view(lua, -1));
 }
 
 static const struct script_option replay_options[] = {
-    {"to", SCRIPT_NODE, .is_manual = true},
-    {"after", SCRIPT_DURATION, .to = SCRIPT_WHOLE(rp_time_ns)},
-    {"fields", SCRIPT_TABLE, .is_manual = true},
+    {"to", SCRIPT_NODE, .is_manual = true, .by_default = "its receiver"},
+    {"after", SCRIPT_DURATION, .to = SCRIPT_WHOLE(rp_time_ns), .by_default = "0"},
+    {"fields", SCRIPT_TABLE, .is_manual = true,
+     .summary = "fields to change; a `type` among them converts the message"},
     {0},
 };
 
@@ -448,7 +449,7 @@ static sim_site take_end(lua_State *lua, struct script_attacker *attacker)
     }
     struct sim_pod **pods = script_take_nodes(lua, -1, "c:attacker: on_path", true, &count);
     if (count != 1) {
-        luaL_error(lua, "c:attacker: on_path: each end is one node, or \"all\"");
+        luaL_error(lua, "c:attacker: on_path: each end must be one node, or \"all\"");
     }
     const struct sim_world_spec *spec = sim_world_spec(sim_pod_world(pods[0]));
     attacker->is_blind = attacker->is_blind || spec->cluster.is_tls;
@@ -465,7 +466,7 @@ static void read_path(const struct script_value *value)
         return;
     }
     if (!lua_istable(lua, -1) || luaL_len(lua, -1) != 2) {
-        luaL_error(lua, "c:attacker: on_path is a list of two nodes, or \"all\"");
+        luaL_error(lua, "c:attacker: on_path must be a list of two nodes, or \"all\"");
     }
     int ends = lua_gettop(lua);
     lua_rawgeti(lua, ends, 1);
@@ -473,14 +474,16 @@ static void read_path(const struct script_value *value)
     lua_rawgeti(lua, ends, 2);
     attacker->right = take_end(lua, attacker);
     if (attacker->left == attacker->right && attacker->left != SIM_SITE_NONE) {
-        luaL_error(lua, "c:attacker: on_path: from a node to itself nothing passes");
+        luaL_error(lua, "c:attacker: on_path: the two ends must be different nodes");
     }
 }
 
 static const struct script_option attacker_options[] = {
     {"on_path", SCRIPT_NODES, .read = read_path, .pass = 1,
-     .annotation = "replisim.Nodes[]|\"all\""},
-    {"member", SCRIPT_NODE, .to = SCRIPT_MEMBER(struct script_attacker, handle.subject)},
+     .annotation = "replisim.Nodes[]|\"all\"",
+     .summary = "two nodes, or \"all\", whose messages it sees unless `tls` is set"},
+    {"member", SCRIPT_NODE, .to = SCRIPT_MEMBER(struct script_attacker, handle.subject),
+     .summary = "a node whose secret and clock it has, even while that node is down"},
     {0},
 };
 
@@ -511,10 +514,14 @@ static int cluster_attacker(lua_State *lua)
 const struct script_call script_attacker_calls[] = {
     SCRIPT_CALL("c:attacker", cluster_attacker, FAULT, CHANGES, "Creates an attacker.",
                 .options = attacker_options, .result = "replisim.Attacker"),
-    SCRIPT_CALL("a:send", attacker_send, FAULT, UNGUARDED,
-                "Sends a message or bytes, and returns the reply.",
-                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}, {"message", SCRIPT_MESSAGE}),
-                .result = REPLY),
+    SCRIPT_CALL(
+        "a:send", attacker_send, FAULT, UNGUARDED,
+        "Sends a message or bytes, and returns the reply.",
+        SCRIPT_PARAMETERS({"node", SCRIPT_NODE}, {"message", SCRIPT_MESSAGE}), .result = REPLY,
+        .details = "A table has `type` and the fields. A member's `FetchFile` and `ForwardApply` "
+                   "are signed, and missing `node_id`, `nonce` and `timestamp` are filled in. "
+                   "`ForwardApply` takes `command` as in `n:propose`, or `command_json`. A "
+                   "consensus message takes `as`, its sender (the leader)."),
     SCRIPT_CALL("a:replay", attacker_replay, FAULT, SLEEPS, "Sends a captured message again.",
                 SCRIPT_PARAMETERS({"capture", SCRIPT_CAPTURE}), .options = replay_options,
                 .result = REPLY),

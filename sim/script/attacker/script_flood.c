@@ -16,9 +16,11 @@ static const char *const kinds[] = {[SIM_FLOOD_CONNECT] = "connect",
 #define FLOOD(member) SCRIPT_MEMBER(struct sim_flood_spec, member)
 #define UP_TO(limit)  .pass = 1, .max = (limit), .if_smaller = ": must be above 0"
 static const struct script_option flood_options[] = {
-    {"connections", SCRIPT_DRAWN_COUNT, .to = FLOOD(connection_max), UP_TO(CONNECTIONS_MAX)},
-    {"rate", SCRIPT_DRAWN_COUNT, .to = FLOOD(rate_per_s), UP_TO(SIM_FLOOD_RATE_MAX)},
-    {"kind", SCRIPT_WORD, .to = FLOOD(kind), .words = kinds},
+    {"connections", SCRIPT_DRAWN_COUNT, .to = FLOOD(connection_max), UP_TO(CONNECTIONS_MAX),
+     .by_default = "100", .summary = "open at a time"},
+    {"rate", SCRIPT_DRAWN_COUNT, .to = FLOOD(rate_per_s), UP_TO(SIM_FLOOD_RATE_MAX),
+     .by_default = "100", .summary = "new connections a second"},
+    {"kind", SCRIPT_WORD, .to = FLOOD(kind), .words = kinds, .by_default = "connect"},
     {"for_", SCRIPT_DURATION, .to = FLOOD(duration_ns), .pass = 1},
     {0},
 };
@@ -45,7 +47,13 @@ static int attacker_flood(lua_State *lua)
 }
 
 const struct script_call script_flood_calls[] = {
-    SCRIPT_CALL("a:flood", attacker_flood, FAULT, CHANGES, "Floods a node with connections.",
-                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), .options = flood_options),
+    SCRIPT_CALL(
+        "a:flood", attacker_flood, FAULT, CHANGES, "Floods a node with connections.",
+        SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), .options = flood_options,
+        .details =
+            "The call returns immediately. By `kind`, a connection sends nothing (`connect`), "
+            "random bytes (`garbage`), a byte a second (`slow-frame`), or requests that must be "
+            "`refused`. Members can also send signed `fetches` and `commands` with hostile "
+            "contents. The last three kinds change nothing in a correct cluster."),
     {0},
 };

@@ -96,7 +96,7 @@ void script_push_raft_changed(lua_State *lua, struct rp_view bytes, int changes,
     changes = lua_absindex(lua, changes);
     struct sim_raft_message **slot = script_push_raft_slot(lua);
     if (sim_raft_message_decode(sim_libc_alloc(), bytes, NULL, slot, &is_authentic) != 0) {
-        luaL_error(lua, "%s: these bytes are no consensus message", what);
+        luaL_error(lua, "%s: these bytes are not a consensus message", what);
     }
     script_set_raft_fields(lua, *slot, changes, what, NULL);
     script_push_raft_bytes(lua, *slot, rp_view_text(""));
@@ -118,7 +118,7 @@ static uint64_t take_number(lua_State *lua, const char *what, const char *name)
     int64_t number = script_take_field_integer(lua, what, name);
     bool is_id = length > 3 && strcmp(name + length - 3, "_id") == 0;
     if (number < 0 && !is_id) {
-        luaL_error(lua, "%s: %s: negative", what, name);
+        luaL_error(lua, "%s: %s: must not be negative", what, name);
     }
     return (uint64_t)number;
 }

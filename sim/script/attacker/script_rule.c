@@ -128,7 +128,7 @@ static struct script_attacker *on_path(lua_State *lua)
 {
     struct script_attacker *attacker = script_take_attacker(lua);
     if (!attacker->is_on_path) {
-        luaL_error(lua, "%s: this attacker is on no path (on_path = {x, y})",
+        luaL_error(lua, "%s: this attacker sees no messages; create it with on_path = {x, y}",
                    script_call_name(lua));
     }
     return attacker;
@@ -260,10 +260,11 @@ static const struct script_option rule_options[] = {
     {"from", SITE(struct script_rule, from)},
     {"to", SITE(struct script_rule, to)},
     {"fields", SCRIPT_TABLE, .read = read_changes, .pass = 2, .variant = TAMPER,
-     .if_missing = ": what is to be changed is missing"},
-    {"match", SCRIPT_FUNCTION, .given = RULE(has_match), .read = read_match, .pass = 2},
+     .if_missing = ": is missing"},
+    {"match", SCRIPT_FUNCTION, .given = RULE(has_match), .read = read_match, .pass = 2,
+     .summary = "selects messages by their fields"},
     {"for_", SCRIPT_DURATION, .to = RULE(until_ns), .read = read_until, .pass = 1},
-    {"p", SCRIPT_CHANCE, .to = RULE(chance)},
+    {"p", SCRIPT_CHANCE, .to = RULE(chance), .by_default = "1"},
     {0},
 };
 
@@ -303,7 +304,9 @@ void script_rules_stop(struct script_attacker *attacker)
 const struct script_call script_rule_calls[] = {
     SCRIPT_CALL("a:capture", attacker_capture, FAULT, SLEEPS,
                 "Waits for a passing message and returns a copy.", .options = capture_options,
-                .result = "replisim.Capture"),
+                .result = "replisim.Capture",
+                .details = "Without `type` it skips consensus messages. The copy has `type`, "
+                           "`fields`, `bytes`, `from` and `to`."),
     SCRIPT_CALL("a:tamper", add_rule, FAULT, CHANGES, "Changes fields of passing messages.",
                 .options = rule_options, .variant = TAMPER, .needs_options = true),
     SCRIPT_CALL("a:drop", add_rule, FAULT, CHANGES, "Discards passing messages.",

@@ -144,7 +144,7 @@ static int send_top(lua_State *lua, struct script_attacker *attacker, struct sim
         sim_net_detach(endpoint, SIM_NET_PROCESS_ENDED);
     }
     if (error == RP_ERR_INVALID) {
-        return luaL_error(lua, "%s: these bytes are no consensus message", call);
+        return luaL_error(lua, "%s: these bytes are not a consensus message", call);
     }
     if (error != 0) {
         return luaL_error(lua, "%s: %s", call, rp_strerror(error));
@@ -171,7 +171,7 @@ int script_send_raft(lua_State *lua, struct script_attacker *attacker, struct si
 int script_replay_raft(lua_State *lua, struct script_attacker *attacker, struct sim_pod *pod)
 {
     if (!script_get(lua, 2, "bytes")) {
-        return luaL_error(lua, "a:replay: the first argument is no capture");
+        return luaL_error(lua, "a:replay: the first argument is not a capture");
     }
     const struct rp_view bytes = script_view(lua, -1);
     if (script_get(lua, 3, "fields")) {

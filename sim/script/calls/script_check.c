@@ -45,7 +45,8 @@ static int call_sometimes(lua_State *lua)
 }
 
 static const struct script_option warn_options[] = {
-    {"first", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool)},
+    {"first", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .by_default = "false",
+     .summary = "makes it the first sentence of the verdict"},
     {0},
 };
 
@@ -71,7 +72,7 @@ static int call_metric(lua_State *lua)
                           luaL_typename(lua, 3));
     }
     if (!(value - value == 0)) {
-        return luaL_error(lua, "c:metric: '%s' is no finite number", name);
+        return luaL_error(lua, "c:metric: '%s' is not a finite number", name);
     }
     sim_world_metric(script_of(lua)->world, name, value);
     return 0;
@@ -87,7 +88,7 @@ static int call_window(lua_State *lua)
     for (lua_Integer row = 1; row <= count; row += 1) {
         (void)lua_rawgeti(lua, 3, row);
         if (lua_rawequal(lua, 2, -1)) {
-            return luaL_error(lua, "c:window: '%s': there was a window of that name", name);
+            return luaL_error(lua, "c:window: '%s': a window of that name already exists", name);
         }
         lua_pop(lua, 1);
     }
@@ -108,11 +109,15 @@ const struct script_call script_check_calls[] = {
                 "Records whether a state was ever reached.",
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"condition", SCRIPT_ANY})),
     SCRIPT_CALL("c:warn", call_warn, LOOK, READS, "Adds a warning to the verdict.",
-                SCRIPT_PARAMETERS({"text", SCRIPT_TEXT}), .options = warn_options),
+                SCRIPT_PARAMETERS({"text", SCRIPT_TEXT}), .options = warn_options,
+                .details = "It changes neither the exit code nor the fingerprint. A run keeps at "
+                           "most 32 distinct texts of 1000 bytes."),
     SCRIPT_CALL("c:metric", call_metric, LOOK, READS, "Adds a sample to the result.",
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"value", SCRIPT_NUMBER})),
     SCRIPT_CALL("c:window", call_window, LOOK, READS,
                 "Begins a period with lag statistics of its own.",
-                SCRIPT_PARAMETERS({"name", SCRIPT_NAME})),
+                SCRIPT_PARAMETERS({"name", SCRIPT_NAME}),
+                .details = "It lasts until the next one (`replisim report --window NAME`). A run "
+                           "has at most 100."),
     {0},
 };

@@ -120,8 +120,10 @@ static int add_twin(lua_State *lua, struct sim_pod *pod, const struct sim_add_sp
                     struct sim_pod **twin_out)
 {
     if (spec->role != NULL && !is_text(sim_pod_role(pod), spec->role)) {
-        luaL_error(lua, "c:add: the id is taken by a %s; a second pod with it has the same role",
-                   script_push_view(lua, sim_pod_role(pod)));
+        luaL_error(
+            lua,
+            "c:add: the id is taken by a %s; a second pod with that id must have the same role",
+            script_push_view(lua, sim_pod_role(pod)));
     }
     int error = sim_pod_twin_as(pod, spec, twin_out);
     if (error == 0) {
@@ -144,19 +146,21 @@ static int add_pod(lua_State *lua, struct sim_add_spec *spec, struct sim_pod **p
 static void read_new_volume(const struct script_value *value)
 {
     if (strcmp(script_take_text(value->lua, -1, value->what), "new") != 0) {
-        luaL_error(value->lua, "c:add: volume is \"new\"");
+        luaL_error(value->lua, "c:add: volume must be \"new\"");
     }
 }
 
 #define ADD(member) SCRIPT_MEMBER(struct sim_add_spec, member)
 static const struct script_option add_options[] = {
-    {"role", SCRIPT_WORD, .to = ADD(role), .read = read_role, .words = roles},
-    {"id", SCRIPT_NAME, .to = ADD(id)},
+    {"role", SCRIPT_WORD, .to = ADD(role), .read = read_role, .words = roles,
+     .by_default = "reader"},
+    {"id", SCRIPT_NAME, .to = ADD(id), .by_default = "the next number"},
     {"volume", SCRIPT_WORD, .read = read_new_volume, .pass = 1, .words = SCRIPT_WORDS("new")},
     {"release", SCRIPT_RELEASE, .to = ADD(release), .given = ADD(has_release), .pass = 1},
     {"config", SCRIPT_CONFIG, .to = ADD(config), .pass = 1},
     {"zone", SCRIPT_TEXT, .to = ADD(zone)},
-    {"capacity", SCRIPT_SIZE, .to = ADD(capacity_bytes), .given = ADD(has_capacity)},
+    {"capacity", SCRIPT_SIZE, .to = ADD(capacity_bytes), .given = ADD(has_capacity),
+     .by_default = "storage.capacity"},
     {0},
 };
 
@@ -258,27 +262,29 @@ static void read_unavailable(const struct script_value *value)
         spec->unavailable_max = wanted - whole > 1e-9 ? whole + 1 : whole; /* 7% of 100 is 7 */
     }
     if (spec->unavailable_max == 0) {
-        luaL_error(lua, "c:rotate: max_unavailable is at least 1");
+        luaL_error(lua, "c:rotate: max_unavailable must be at least 1");
     }
 }
 
 #define ROTATION(member) SCRIPT_MEMBER(struct sim_rotation_spec, member)
 #define READ_LAST        .pass = 2, .label = SCRIPT_LABEL_TABLE
 static const struct script_option rotate_options[] = {
-    {"nodes", SCRIPT_NODES, .is_manual = true},
-    {"max_unavailable", SCRIPT_DRAWN_COUNT, .read = read_unavailable, .max = SCRIPT_NODE_COUNT_MAX},
-    {"grace", SCRIPT_DURATION, .to = ROTATION(each.grace_ns), READ_LAST},
+    {"nodes", SCRIPT_NODES, .is_manual = true, .by_default = "all"},
+    {"max_unavailable", SCRIPT_DRAWN_COUNT, .read = read_unavailable, .max = SCRIPT_NODE_COUNT_MAX,
+     .by_default = "1", .summary = "pods at a time; a percentage is rounded up"},
+    {"grace", SCRIPT_DURATION, .to = ROTATION(each.grace_ns), READ_LAST, .by_default = "30s"},
     {"identity", SCRIPT_CHOICE, .to = ROTATION(each.is_new_identity), .pass = 1,
-     .words = SCRIPT_WORDS("new", "stable")},
+     .words = SCRIPT_WORDS("new", "stable"), .by_default = "stable"},
     {"volume", SCRIPT_CHOICE, .to = ROTATION(each.is_volume_lost), .pass = 1,
-     .words = SCRIPT_WORDS("lost", "keep")},
-    {"start_delay", SCRIPT_DURATION_RANGE, .to = ROTATION(start_delay_ns)},
+     .words = SCRIPT_WORDS("lost", "keep"), .by_default = "keep"},
+    {"start_delay", SCRIPT_DURATION_RANGE, .to = ROTATION(start_delay_ns), .by_default = "1s..10s"},
     {"release", SCRIPT_RELEASE, .to = ROTATION(each.release), .given = ROTATION(each.has_release),
      READ_LAST},
     {"config", SCRIPT_CONFIG, .to = ROTATION(each.config), READ_LAST},
-    {"ready_timeout", SCRIPT_DURATION, .to = ROTATION(ready_timeout_ns)},
+    {"ready_timeout", SCRIPT_DURATION, .to = ROTATION(ready_timeout_ns), .by_default = "5m",
+     .summary = "time that each pod may take to become ready"},
     {"address", SCRIPT_CHOICE, .to = ROTATION(each.is_address_kept), .pass = 1,
-     .words = SCRIPT_WORDS("keep", "new")},
+     .words = SCRIPT_WORDS("keep", "new"), .by_default = "new"},
     {0},
 };
 
@@ -305,7 +311,7 @@ static int call_rotate(lua_State *lua)
     spec.start_delay_ns.high += script->restart_ns;
     if (spec.each.is_new_identity &&
         sim_world_node_count(script_world(lua)) + spec.pod_count > SCRIPT_NODE_COUNT_MAX) {
-        return luaL_error(lua, "c:rotate: more than %d nodes with those of new identities",
+        return luaL_error(lua, "c:rotate: more than %d nodes, including the new identities",
                           (int)SCRIPT_NODE_COUNT_MAX);
     }
     struct sim_rotation *rotation = sim_rotation_new(script_world(lua), &spec, &script->draw_rng);
@@ -329,7 +335,12 @@ const struct script_call script_cluster_calls[] = {
     SCRIPT_CALL("c:leader", call_leader, LOOK, READS,
                 "Returns the leader, or nil if there is none.", .result = "replisim.Node?"),
     SCRIPT_CALL("c:add", call_add, WORK, CHANGES, "Adds a pod, or a twin of one that exists.",
-                .options = add_options, .result = "replisim.Node"),
+                .options = add_options, .result = "replisim.Node",
+                .details =
+                    "The call returns immediately. With the `id` of an existing pod it creates a "
+                    "twin, which has an empty volume and its own address (behaviour.md 16). "
+                    "\"reader-2#1\" and \"reader-2#2\" name the two pods. Plain \"reader-2\" means "
+                    "the newest in calls, and the first in results."),
     SCRIPT_CALL("c:manifest", call_manifest, LOOK, READS, "Lists the committed files, by path.",
                 .result = "{ path: string, sha256: string, origin_node_id: string, size_bytes: "
                           "integer, lsn: integer }[]"),
@@ -337,8 +348,11 @@ const struct script_call script_cluster_calls[] = {
                 "Counts the events of a node since its start.",
                 SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), .result = "integer"),
     SCRIPT_CALL("c:allocations", call_allocations, LOOK, READS,
-                "Counts the memory blocks of all nodes.", .result = "integer"),
+                "Counts the memory blocks of all nodes.", .result = "integer",
+                .details = "Those of consensus and shared manifest entries do not count."),
     SCRIPT_CALL("c:rotate", call_rotate, FAULT, SLEEPS, "Replaces pods, a few at a time.",
-                .options = rotate_options),
+                .options = rotate_options,
+                .details = "Pods that are down come first. The call returns when the last pod is "
+                           "ready. Other options are those of `n:replace`."),
     {0},
 };

@@ -49,8 +49,10 @@ struct compaction {
 };
 
 static const struct script_option compact_options[] = {
-    {"inputs", SCRIPT_DRAWN_COUNT, .to = SCRIPT_MEMBER(struct compaction, input_count)},
-    {"timeout", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct compaction, timeout_ns)},
+    {"inputs", SCRIPT_DRAWN_COUNT, .to = SCRIPT_MEMBER(struct compaction, input_count),
+     .by_default = "2"},
+    {"timeout", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct compaction, timeout_ns),
+     .by_default = "10m"},
     {0},
 };
 
@@ -61,7 +63,7 @@ static int compact(lua_State *lua, int status, lua_KContext since)
     (void)status;
     script_read_options(lua, &options);
     if (options.input_count == 0 || options.input_count > SCRIPT_FILE_COUNT_MAX) {
-        return luaL_error(lua, "c:compact: inputs is at least 1 and at most a million");
+        return luaL_error(lua, "c:compact: inputs must be from 1 to a million");
     }
     struct sim_compact_wait wait = {compact_done, script_running_task(lua)};
     int error =
@@ -122,7 +124,8 @@ static const struct rp_file_entry *make_live_entry(struct sim_pod *pod, struct r
 }
 
 static const struct script_option rewrite_options[] = {
-    {"bytes", SCRIPT_FILE_SIZE, .to = SCRIPT_MEMBER(struct sim_flush_spec, size_bytes)},
+    {"bytes", SCRIPT_FILE_SIZE, .to = SCRIPT_MEMBER(struct sim_flush_spec, size_bytes),
+     .by_default = "the same size"},
     {0},
 };
 
@@ -197,12 +200,21 @@ static int node_query(lua_State *lua)
 const struct script_call script_compact_calls[] = {
     SCRIPT_CALL("c:compact", call_compact, WORK, SLEEPS,
                 "Merges the oldest files, and returns the new path.", .options = compact_options,
-                .result = "string?, string?"),
+                .result = "string?, string?",
+                .details = "The active compactor merges, or else the primary writer; it must have "
+                           "the inputs within a minute. The call returns after the commit, which "
+                           "in `current` needs a second copy. On failure or timeout it returns nil "
+                           "and the reason, and the merge may still complete."),
     SCRIPT_CALL("n:rewrite", node_rewrite, WORK, SLEEPS, "Gives a registered file new content.",
-                SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = rewrite_options),
+                SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = rewrite_options,
+                .details = "`current` drops the rewrite if the version on the node's disk is "
+                           "replaced, merged or deleted first."),
     SCRIPT_CALL("n:query", node_query, LOOK, UNGUARDED,
                 "Reports what a query on the node would see.", .options = query_options,
                 .result =
-                    "{ gated: boolean, complete: boolean, missing: integer, duplicated: integer }"),
+                    "{ gated: boolean, complete: boolean, missing: integer, duplicated: integer }",
+                .details = "`missing` counts committed files whose rows it does not read, and "
+                           "`duplicated` those that it reads twice. `gated` is true if the node is "
+                           "down or refuses queries. `current` fetches what the query missed."),
     {0},
 };

@@ -109,16 +109,18 @@ static const char *refusal_text(int error)
 {
     switch (error) {
     case RP_ERR_STOPPED: return "the node is down";
-    case RP_ERR_NOT_FOUND: return "the node is no member";
+    case RP_ERR_NOT_FOUND: return "the node is not a member";
     case RP_ERR_INVALID: return "the node does not vote";
-    case RP_ERR_UNREACHABLE: return "there is no other voter in reach";
+    case RP_ERR_UNREACHABLE: return "no other voter is reachable";
     default: return rp_strerror(error);
     }
 }
 
 /* With `wait = false` the request is made once, and the call returns whether it was admitted. */
 static const struct script_option consensus_options[] = {
-    {"wait", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .label = SCRIPT_LABEL_TABLE},
+    {"wait", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .label = SCRIPT_LABEL_TABLE,
+     .by_default = "true",
+     .summary = "with false, asks once and returns whether the request was accepted"},
     {0},
 };
 
@@ -152,11 +154,16 @@ static int call_request(lua_State *lua)
 #define REQUEST(request)                                                                           \
     .argument = (request), .options = consensus_options, .result = "boolean?, string?"
 const struct script_call script_consensus_calls[] = {
-    SCRIPT_CALL("c:snapshot", call_request, FAULT, SLEEPS,
-                "Makes a node take a snapshot of the manifest.",
-                SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), REQUEST(SNAPSHOT)),
+    SCRIPT_CALL(
+        "c:snapshot", call_request, FAULT, SLEEPS, "Makes a node take a snapshot of the manifest.",
+        SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), REQUEST(SNAPSHOT),
+        .details = "Like the next three calls, it retries every second and returns true, or nil "
+                   "and the reason if the node died. After two minutes `liveness` is violated."),
     SCRIPT_CALL("c:truncate_log", call_request, FAULT, SLEEPS,
-                "Makes all nodes take a snapshot and drop the log before it.", REQUEST(TRUNCATE)),
+                "Makes all nodes take a snapshot and drop the log before it.", REQUEST(TRUNCATE),
+                .details =
+                    "Call it before a restart to model a cluster that has run for weeks. Arc's "
+                    "releases keep 10,240 entries unless `raft_trailing_logs` is set."),
     SCRIPT_CALL("c:transfer_leader", call_request, FAULT, SLEEPS, "Makes a voter the leader.",
                 SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), REQUEST(TRANSFER)),
     SCRIPT_CALL("c:force_election", call_request, FAULT, SLEEPS,

@@ -68,7 +68,7 @@ struct memory_fault {
 static const struct script_option memory_options[] = {
     {"fail", SCRIPT_CHANCE, .to = SCRIPT_MEMBER(struct memory_fault, chance)},
     {"for_", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct memory_fault, duration_ns),
-     .if_smaller = " is above 0"},
+     .if_smaller = " must be above 0"},
     {0},
 };
 
@@ -119,7 +119,7 @@ static int node_snapshot_volume(lua_State *lua)
     const struct rp_view name = take_name(lua, -1, call);
     int error = sim_pod_snapshot_volume(pod, name);
     if (error == RP_ERR_INVALID) {
-        return luaL_error(lua, "%s: %s has a snapshot '%s' already", call,
+        return luaL_error(lua, "%s: %s already has a snapshot '%s'", call,
                           script_push_label(lua, pod), (const char *)name.bytes);
     }
     return error == 0 ? 1 : luaL_error(lua, "%s: %s", call, rp_strerror(error));
@@ -136,7 +136,8 @@ static void read_source(const struct script_value *value)
 }
 
 static const struct script_option restore_options[] = {
-    {"from", SCRIPT_NODE, .read = read_source},
+    {"from", SCRIPT_NODE, .read = read_source,
+     .summary = "restores the snapshot of another node, of any cluster"},
     {0},
 };
 
@@ -158,7 +159,7 @@ static int node_restore_volume(lua_State *lua)
                           script_push_label(lua, source), lua_tostring(lua, 2));
     }
     if (error == RP_ERR_BUSY) {
-        return luaL_error(lua, "%s: %s is up, and its volume in use: n:stop or n:kill it first",
+        return luaL_error(lua, "%s: %s is running and using its volume: n:stop or n:kill it first",
                           call, script_push_label(lua, pod));
     }
     return error == 0 ? 0 : luaL_error(lua, "%s: %s", call, rp_strerror(error));
@@ -176,8 +177,10 @@ struct snapshot_damage {
 static const char *const snapshot_kinds[] = {FAULT_SNAPSHOT_TABLE(KIND_TEXT) NULL};
 static const struct script_option corrupt_snapshot_options[] = {
     {"kind", SCRIPT_WORD, .to = SCRIPT_MEMBER(struct snapshot_damage, kind),
-     .words = snapshot_kinds},
-    {"incoming", SCRIPT_FLAG, .to = SCRIPT_MEMBER(struct snapshot_damage, is_incoming)},
+     .words = snapshot_kinds, .by_default = "flip"},
+    {"incoming", SCRIPT_FLAG, .to = SCRIPT_MEMBER(struct snapshot_damage, is_incoming),
+     .by_default = "false",
+     .summary = "damages the next snapshot that the node receives, in memory only"},
     {0},
 };
 
@@ -201,21 +204,39 @@ static int node_corrupt_snapshot(lua_State *lua)
 const struct script_call script_disk_calls[] = {
     SCRIPT_CALL("n:disk", node_disk, FAULT, CHANGES,
                 "Sets disk faults. An empty table ends all of them.", .options = disk_options,
-                .works_in_drills = true),
-    SCRIPT_CALL("n:memory", node_memory, FAULT, CHANGES,
-                "Makes the node's allocations fail. An empty table ends that.",
-                .options = memory_options),
-    SCRIPT_CALL("n:resize", node_resize, FAULT, CHANGES, "Changes the size of the volume.",
-                SCRIPT_PARAMETERS({"size", SCRIPT_SIZE})),
+                .works_in_drills = true,
+                .details = "Faults add up, and false ends one. They belong to the volume, so a "
+                           "kept volume takes them to the next pod. Delays and write errors also "
+                           "affect the consensus log; `torn` and `lie_about_sync` do not."),
+    SCRIPT_CALL(
+        "n:memory", node_memory, FAULT, CHANGES,
+        "Makes the node's allocations fail. An empty table ends that.", .options = memory_options,
+        .details =
+            "The fault survives restarts. Applying the log can fail only in a process that starts "
+            "after the first call. Allocations of libraft, the ports and start-up never fail."),
+    SCRIPT_CALL(
+        "n:resize", node_resize, FAULT, CHANGES, "Changes the size of the volume.",
+        SCRIPT_PARAMETERS({"size", SCRIPT_SIZE}),
+        .details =
+            "The change is permanent. A volume that becomes too small is full, and loses nothing."),
     SCRIPT_CALL("n:scrub", node_scrub, FAULT, CHANGES, "Makes the node verify all its files."),
     SCRIPT_CALL("n:snapshot_volume", node_snapshot_volume, FAULT, CHANGES,
                 "Takes a snapshot of the volume, and returns its name.",
-                SCRIPT_PARAMETERS({"name?", SCRIPT_TEXT}), .result = "string"),
+                SCRIPT_PARAMETERS({"name?", SCRIPT_TEXT}), .result = "string",
+                .details = "On a running node it holds what a power loss would leave, including "
+                           "the consensus log."),
     SCRIPT_CALL("n:restore_volume", node_restore_volume, FAULT, UNGUARDED,
                 "Restores a snapshot while the node is down.",
-                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}), .options = restore_options),
+                SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}), .options = restore_options,
+                .details =
+                    "If all volumes are restored before the next election, newer files are `lost`. "
+                    "If only a majority is, force a new cluster, or `consensus-safe` is violated."),
     SCRIPT_CALL("n:corrupt_snapshot", node_corrupt_snapshot, FAULT, CHANGES,
                 "Damages the stored snapshot of the manifest; false repairs it.",
-                .options = corrupt_snapshot_options, .accepts_false = true, .result = "boolean?"),
+                .options = corrupt_snapshot_options, .accepts_false = true, .result = "boolean?",
+                .details =
+                    "It returns whether there is one (see `c:snapshot`). After `flip`, `truncate` "
+                    "or `unfinished` (truncated with a valid checksum), `current` exits at each "
+                    "start. It skips the invalid entries of the other kinds."),
     {0},
 };

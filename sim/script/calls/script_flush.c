@@ -42,12 +42,12 @@ static void flush_done(void *context, int error, const struct sim_flush_result *
         return;
     }
     if (error == RP_ERR_INVALID) { /* odd names may be tried, and are easily a mistake */
-        script_say(script,
-                   "flush: refused by the node: a path is relative, canonical, and names a folder");
+        script_say(script, "flush: refused by the node: a path must be relative and canonical, and "
+                           "include a folder");
     } else if (error == RP_ERR_TIMEOUT) {
         char text[128];
         (void)snprintf(text, sizeof text,
-                       "flush: given up after %zu files: for five minutes none could be stored",
+                       "flush: gave up after %zu files: none could be stored for five minutes",
                        result->path_count);
         script_say(script, text);
     }
@@ -77,7 +77,7 @@ static void read_folder(const struct script_value *value)
         resolved == NULL ? -1 : scandir(resolved, &entries, is_visible_name, compare_entries);
     if (count < 0) {
         free(resolved);
-        luaL_error(lua, "flush: from: '%s' is no folder of the scenario's own", folder);
+        luaL_error(lua, "flush: from: '%s' is not a folder within the scenario's folder", folder);
     }
     lua_newtable(lua);
     const char **names = lua_newuserdatauv(lua, 2 * (size_t)(count + 1) * sizeof *names, 0);
@@ -111,7 +111,7 @@ static void read_path(const struct script_value *value)
     const struct sim_flush_spec *spec = value->table->target;
     script_read_value(value);
     if (spec->file_count != 1) {
-        luaL_error(value->lua, "flush: path names one file, and files is above 1");
+        luaL_error(value->lua, "flush: path names one file, but files is above 1");
     }
 }
 
@@ -126,16 +126,21 @@ static void read_request_id(const struct script_value *value)
 
 #define FLUSH(member) SCRIPT_MEMBER(struct sim_flush_spec, member)
 static const struct script_option flush_options[] = {
-    {"files", SCRIPT_DRAWN_COUNT, .to = FLUSH(file_count)},
-    {"bytes", SCRIPT_FILE_SIZE, .to = FLUSH(size_bytes)},
-    {"every", SCRIPT_DURATION_RANGE, .to = FLUSH(every_ns)},
-    {"database", SCRIPT_TEXT, .to = FLUSH(database)},
-    {"measurement", SCRIPT_TEXT, .to = FLUSH(measurement)},
-    {"from", SCRIPT_TEXT, .read = read_folder, .pass = 2},
-    {"path", SCRIPT_PATH, .to = FLUSH(path), .read = read_path},
-    {"sparse", SCRIPT_FLAG, .to = FLUSH(is_sparse), .pass = 1},
-    {"request_id", SCRIPT_COUNT, .to = FLUSH(request_id), .read = read_request_id,
-     .max = INT64_MAX},
+    {"files", SCRIPT_DRAWN_COUNT, .to = FLUSH(file_count), .by_default = "1"},
+    {"bytes", SCRIPT_FILE_SIZE, .to = FLUSH(size_bytes), .by_default = "64KiB",
+     .summary = "size of each file"},
+    {"every", SCRIPT_DURATION_RANGE, .to = FLUSH(every_ns), .summary = "time between two files"},
+    {"database", SCRIPT_TEXT, .to = FLUSH(database), .by_default = "db"},
+    {"measurement", SCRIPT_TEXT, .to = FLUSH(measurement), .by_default = "cpu"},
+    {"from", SCRIPT_TEXT, .read = read_folder, .pass = 2,
+     .summary = "flushes the files of this folder beside the scenario"},
+    {"path", SCRIPT_PATH, .to = FLUSH(path), .read = read_path,
+     .summary = "the whole path of a single file"},
+    {"sparse", SCRIPT_FLAG, .to = FLUSH(is_sparse), .pass = 1, .by_default = "false",
+     .summary = "the content repeats one piece of 256 KiB"},
+    {"request_id", SCRIPT_COUNT, .to = FLUSH(request_id), .read = read_request_id, .max = INT64_MAX,
+     .summary = "with `path`, identifies a signed request: flushes with equal id and size have "
+                "equal contents, and `current` registers only the first"},
     {0},
 };
 
@@ -254,10 +259,23 @@ static int node_flush(lua_State *lua)
 }
 
 const struct script_call script_flush_calls[] = {
-    SCRIPT_CALL("c:flush", cluster_flush, WORK, READS, "Stores new files on the primary writer.",
-                .options = flush_options, .label = "flush", .result = "string[], string?"),
-    SCRIPT_CALL("n:flush", node_flush, WORK, UNGUARDED, "Stores new files and returns their paths.",
-                .options = flush_options, .label = "flush", .result = "string[], string?"),
+    SCRIPT_CALL(
+        "c:flush", cluster_flush, WORK, READS, "Stores new files on the primary writer.",
+        .options = flush_options, .label = "flush", .result = "string[], string?",
+        .details =
+            "See `n:flush`. With `every` it moves to the new primary when its writer fails."),
+    SCRIPT_CALL(
+        "n:flush", node_flush, WORK, UNGUARDED, "Stores new files and returns their paths.",
+        .options = flush_options, .label = "flush", .result = "string[], string?",
+        .details =
+            "The call returns when the registrations are queued. The list has only the files that "
+            "were stored, and the second result says why a node refused. A reader can flush only "
+            "while it leads.\nThe call waits five minutes for a node that is down, as `n:rewrite`, "
+            "`c:delete` and `c:compact` do; in a concurrent function it waits until `run` returns. "
+            "It ends at the first file that cannot be stored, unless `every` is set.\nGenerated "
+            "files above 1 MiB differ only in their last 32 bytes, so a run hashes their common "
+            "beginning once. Rewrites, damaged copies, widely varying sizes, `sparse`, "
+            "`request_id` and `from` need more hashing: about a second of CPU time for each GiB."),
     {0},
 };
 

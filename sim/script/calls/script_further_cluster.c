@@ -91,6 +91,9 @@ const struct script_call script_further_cluster_calls[] = {
     SCRIPT_CALL("c:cluster", call_cluster, WORK, SLEEPS,
                 "Starts another cluster and waits until it is ready.",
                 .options = script_cluster_options, .variant = SCRIPT_FURTHER_CLUSTER,
-                .needs_options = true, .result = "replisim.Cluster"),
+                .needs_options = true, .result = "replisim.Cluster",
+                .details = "Clusters share time, network, seed, `storage`, `--config` and the "
+                           "final checks. Calls of a cluster accept only its own nodes; other "
+                           "calls also accept \"staging/reader-1\"."),
     {0},
 };

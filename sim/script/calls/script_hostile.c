@@ -118,11 +118,16 @@ static const char *const kinds[] = {FAULT_HOSTILE_TABLE(KIND_TEXT) NULL};
 static const struct script_option hostile_options[] = {
     {"kind", SCRIPT_WORD, .to = HOSTILE(spec.kind), .read = read_kind, .words = kinds,
      .is_required = true},
-    {"p", SCRIPT_CHANCE, .to = HOSTILE(spec.chance)},
-    {"for_", SCRIPT_DURATION, .to = HOSTILE(duration_ns), .pass = 1, .if_smaller = " is above 0"},
-    {"paths", SCRIPT_LIST, .is_manual = true, .annotation = "string[]|string"},
+    {"p", SCRIPT_CHANCE, .to = HOSTILE(spec.chance), .by_default = "1",
+     .summary = "probability for each fetch"},
+    {"for_", SCRIPT_DURATION, .to = HOSTILE(duration_ns), .pass = 1,
+     .if_smaller = " must be above 0"},
+    {"paths", SCRIPT_LIST, .is_manual = true, .annotation = "string[]|string", .by_default = "all",
+     .summary = "a list of paths, or one Lua pattern"},
     {"after_bytes", SCRIPT_SIZE, .to = HOSTILE(spec.after_bytes),
-     .given = HOSTILE(spec.has_after_bytes)},
+     .given = HOSTILE(spec.has_after_bytes),
+     .summary = "correct bytes before the body changes: by default 0, random for `short-body`, and "
+                "all for `long-body`"},
     {0},
 };
 
@@ -146,6 +151,9 @@ static int node_hostile(lua_State *lua)
 const struct script_call script_hostile_calls[] = {
     SCRIPT_CALL("n:hostile", node_hostile, FAULT, CHANGES,
                 "Makes the node answer fetches wrongly; nil ends that.", .options = hostile_options,
-                .works_in_drills = true),
+                .works_in_drills = true,
+                .details =
+                    "The fault survives restarts, and the checks do not count the node as a holder "
+                    "of its files. [faults.md](faults.md#hostile-members) explains the kinds."),
     {0},
 };

@@ -185,7 +185,8 @@ static void read_faults(const struct script_value *value)
     struct sim_nemesis_spec *spec = value->target;
     lua_Integer count = lua_istable(lua, -1) ? luaL_len(lua, -1) : 0;
     if (count < 1) {
-        luaL_error(lua, "c:nemesis: faults is a list of kinds; see: replisim describe nemesis");
+        luaL_error(lua,
+                   "c:nemesis: faults must be a list of kinds; see: replisim describe nemesis");
     }
     memset(spec->kinds, 0, sizeof spec->kinds);
     for (lua_Integer row = 1; row <= count; row += 1) {
@@ -229,16 +230,24 @@ static void read_recoverable(const struct script_value *value)
 }
 
 #define NEMESIS(member) SCRIPT_MEMBER(struct sim_nemesis_spec, member)
-#define AT_LEAST_1MS    .min = RP_NS_PER_MS, .if_smaller = ": at least 1ms"
+#define AT_LEAST_1MS    .min = RP_NS_PER_MS, .if_smaller = ": must be at least 1ms"
 static const struct script_option nemesis_options[] = {
-    {"faults", SCRIPT_LIST, .read = read_faults, .annotation = "string[]"},
-    {"events", SCRIPT_LIST, .read = read_events, .annotation = "string[]"},
-    {"every", SCRIPT_DURATION_RANGE, .to = NEMESIS(every_ns), AT_LEAST_1MS},
-    {"heal", SCRIPT_DURATION_RANGE, .to = NEMESIS(heal_ns), AT_LEAST_1MS},
-    {"until_", SCRIPT_DURATION, .to = NEMESIS(until_ns), .read = read_until},
-    {"max_down", SCRIPT_COUNT, .to = NEMESIS(down_max), .max = SCRIPT_NODE_COUNT_MAX},
-    {"recoverable", SCRIPT_FLAG, .to = NEMESIS(may_destroy), .read = read_recoverable},
-    {"swarm", SCRIPT_FLAG, .to = NEMESIS(is_swarm)},
+    {"faults", SCRIPT_LIST, .read = read_faults, .annotation = "string[]",
+     .by_default = "all kinds, no actions", .summary = "see [faults.md](faults.md#random-faults)"},
+    {"events", SCRIPT_LIST, .read = read_events, .annotation = "string[]",
+     .summary = "protocol events that trigger further faults, mostly on the same node"},
+    {"every", SCRIPT_DURATION_RANGE, .to = NEMESIS(every_ns), AT_LEAST_1MS, .by_default = "5s..30s",
+     .summary = "time between two faults"},
+    {"heal", SCRIPT_DURATION_RANGE, .to = NEMESIS(heal_ns), AT_LEAST_1MS, .by_default = "5s..20s",
+     .summary = "duration of each fault"},
+    {"until_", SCRIPT_DURATION, .to = NEMESIS(until_ns), .read = read_until,
+     .summary = "virtual time at which it stops"},
+    {"max_down", SCRIPT_COUNT, .to = NEMESIS(down_max), .max = SCRIPT_NODE_COUNT_MAX,
+     .by_default = "1", .summary = "nodes that may be down, frozen, cut off or unready at a time"},
+    {"recoverable", SCRIPT_FLAG, .to = NEMESIS(may_destroy), .read = read_recoverable,
+     .by_default = "true", .summary = "destroys nothing that the cluster cannot recover"},
+    {"swarm", SCRIPT_FLAG, .to = NEMESIS(is_swarm), .by_default = "true",
+     .summary = "each seed uses only some of the kinds"},
     {0},
 };
 
@@ -259,7 +268,15 @@ static int call_nemesis(lua_State *lua)
 }
 
 const struct script_call script_nemesis_calls[] = {
-    SCRIPT_CALL("c:nemesis", call_nemesis, RANDOM, CHANGES,
-                "Injects random faults in the background.", .options = nemesis_options),
+    SCRIPT_CALL(
+        "c:nemesis", call_nemesis, RANDOM, CHANGES, "Injects random faults in the background.",
+        .options = nemesis_options,
+        .details =
+            "It splits the cluster into halves only while no node is down. Disk damage ends with "
+            "`n:scrub`, so `c:settle` may time out in releases without a scrub.\nActions on pods "
+            "need an existing controller, and those that restart nodes need a cluster without one. "
+            "An action always completes, even after `until_`. `stop_together`, `restore_all` and "
+            "`force` can exceed `max_down`. The last two, and actions on pods with an `emptyDir`, "
+            "can lose files despite `recoverable`."),
     {0},
 };

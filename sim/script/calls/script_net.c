@@ -47,7 +47,8 @@ static struct sides take_sides(lua_State *lua)
 /* ---- Partitions --------------------------------------------------------------------------------- */
 
 static const struct script_option partition_options[] = {
-    {"oneway", SCRIPT_FLAG, .to = CHANGE(is_oneway)},
+    {"oneway", SCRIPT_FLAG, .to = CHANGE(is_oneway), .by_default = "false",
+     .summary = "only from a to b"},
     {"for_", SCRIPT_DURATION, .to = CHANGE(duration_ns)},
     {0},
 };
@@ -83,7 +84,8 @@ static int net_isolate(lua_State *lua)
 static const struct script_option firewall_options[] = {
     {"idle", SCRIPT_DURATION, .to = FIREWALL(idle_ns), .if_smaller = ": must be longer than 0",
      .if_missing = ": is missing"},
-    {"action", SCRIPT_EITHER, .to = FIREWALL(is_reset), .words = SCRIPT_WORDS("drop", "reset")},
+    {"action", SCRIPT_EITHER, .to = FIREWALL(is_reset), .words = SCRIPT_WORDS("drop", "reset"),
+     .by_default = "drop"},
     {"for_", SCRIPT_DURATION, .to = FIREWALL(duration_ns)},
     {0},
 };
@@ -158,8 +160,10 @@ static const struct script_option link_options[] = {
     {"loss", SCRIPT_CHANCE, .to = CHANGE(faults.loss), .given = CHANGE(faults.has_loss)},
     {"bandwidth", SCRIPT_RATE, .to = CHANGE(faults.bandwidth_bytes_per_s)},
     FAULT_LINK_TABLE(LINK_OPTION) /* each with its comma */
-        [LINK_STALL] = {"stall", SCRIPT_DURATION, .to = CHANGE(stall_ns), .pass = 1},
-    {"oneway", SCRIPT_FLAG, .to = CHANGE(is_oneway), .pass = 2},
+        [LINK_STALL] = {"stall", SCRIPT_DURATION, .to = CHANGE(stall_ns), .pass = 1,
+                        .summary = "a time in which no data passes"},
+    {"oneway", SCRIPT_FLAG, .to = CHANGE(is_oneway), .pass = 2, .by_default = "false",
+     .summary = "only from a to b"},
     {0},
 };
 
@@ -204,7 +208,7 @@ static void read_sizes(const struct script_value *value)
     const int list = lua_gettop(lua);
     const lua_Integer count = lua_istable(lua, list) ? luaL_len(lua, list) : 1;
     if (count < 1 || count > SEGMENT_SIZES_MAX) {
-        luaL_error(lua, "net:segment: sizes is a list of 1 to 16 sizes");
+        luaL_error(lua, "net:segment: sizes must be a list of 1 to 16 sizes");
     }
     for (lua_Integer index = 1; index <= count; index += 1) {
         if (lua_istable(lua, list)) {
@@ -212,7 +216,7 @@ static void read_sizes(const struct script_value *value)
         }
         change->sizes_bytes[change->size_count] = script_draw_size(lua, -1, value->what);
         if (change->sizes_bytes[change->size_count++] == 0) {
-            luaL_error(lua, "net:segment: a size of 0");
+            luaL_error(lua, "net:segment: a size must be above 0");
         }
         lua_settop(lua, list);
     }
@@ -256,7 +260,8 @@ static int net_reuse_handles(lua_State *lua)
 /* ---- Names --------------------------------------------------------------------------------------- */
 
 static const struct script_option stale_dns_options[] = {
-    {"reuse", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool)},
+    {"reuse", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .by_default = "false",
+     .summary = "a pod of another cluster, or else the next new pod, has the old address"},
     {0},
 };
 
@@ -278,11 +283,16 @@ const struct script_call script_net_calls[] = {
                 SCRIPT_PARAMETERS({"nodes", SCRIPT_NODES}), .options = isolate_options),
     SCRIPT_CALL("net:firewall", net_firewall, FAULT, CHANGES,
                 "Adds a firewall that forgets idle connections.", SIDES,
-                .options = firewall_options),
+                .options = firewall_options,
+                .details = "Later data on such a connection is dropped, or its sender is reset. "
+                           "Keep-alive probes are not simulated, so this is the worst case: a real "
+                           "node probes after 5 s. Consensus redials after 10.25 s, or 0.25 s "
+                           "after a reset, and closes connections that are idle for 60 s."),
     SCRIPT_CALL("net:heal", net_heal, FAULT, CHANGES, "Ends all network faults."),
     SCRIPT_CALL("net:link", net_link, FAULT, CHANGES,
                 "Replaces the properties of the links between a and b.", SIDES,
-                .options = link_options, .needs_options = true),
+                .options = link_options, .needs_options = true,
+                .details = "`latency`, `loss` and `bandwidth` default to those of `network`."),
     SCRIPT_CALL(
         "net:late", net_late, FAULT, CHANGES, "Delays all data and closes between a and b.",
         SCRIPT_PARAMETERS({"a", SCRIPT_NODES}, {"b", SCRIPT_NODES}, {"delay", SCRIPT_DURATION})),

@@ -30,8 +30,10 @@ static int node_up(lua_State *lua)
 #define REPLACE(member) SCRIPT_MEMBER(struct sim_replace_spec, member)
 static const char *const volumes[] = {"lost", "keep", NULL};
 static const struct script_option stop_options[] = {
-    {"grace", SCRIPT_DURATION, .to = REPLACE(grace_ns)},
-    {"volume", SCRIPT_CHOICE, .to = REPLACE(is_volume_lost), .words = volumes},
+    {"grace", SCRIPT_DURATION, .to = REPLACE(grace_ns), .by_default = "30s",
+     .summary = "time until SIGKILL"},
+    {"volume", SCRIPT_CHOICE, .to = REPLACE(is_volume_lost), .words = volumes,
+     .by_default = "keep"},
     {0},
 };
 
@@ -49,7 +51,8 @@ static int node_stop(lua_State *lua)
 }
 
 static const struct script_option kill_options[] = {
-    {"host", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool)},
+    {"host", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .by_default = "true",
+     .summary = "a power loss, which may lose unsynced writes"},
     {0},
 };
 
@@ -88,7 +91,7 @@ static void read_force(const struct script_value *value)
         return;
     }
     if (!is_next && (generation < RP_GENERATION_FIRST_FORCED || generation > RP_GENERATION_MAX)) {
-        luaL_error(lua, "%s is true, or a generation from %d to %d", value->what,
+        luaL_error(lua, "%s must be true, or a generation from %d to %d", value->what,
                    (int)RP_GENERATION_FIRST_FORCED, (int)RP_GENERATION_MAX);
     }
     const char *obstacle = sim_history_force_obstacle(script_self(lua));
@@ -101,12 +104,15 @@ static void read_force(const struct script_value *value)
 enum { STOPS_FIRST = 1 }; /* the variant of n:restart */
 #define RESTART(member) SCRIPT_MEMBER(struct restart, member)
 static const struct script_option start_options[] = {
-    {"down", SCRIPT_DURATION, .to = RESTART(down_ns), .variant = STOPS_FIRST},
-    {"grace", SCRIPT_DURATION, .to = RESTART(grace_ns), .variant = STOPS_FIRST},
+    {"down", SCRIPT_DURATION, .to = RESTART(down_ns), .variant = STOPS_FIRST, .by_default = "5s"},
+    {"grace", SCRIPT_DURATION, .to = RESTART(grace_ns), .variant = STOPS_FIRST, .by_default = "30s",
+     .summary = "time until SIGKILL"},
     {"release", SCRIPT_RELEASE, .read = read_next_release, .label = SCRIPT_LABEL_TABLE},
     {"config", SCRIPT_CONFIG, .read = read_next_config, .label = SCRIPT_LABEL_TABLE},
     {"force_new_cluster", SCRIPT_FLAG, .to = RESTART(generation), .read = read_force,
-     .annotation = "boolean|integer"},
+     .annotation = "boolean|integer",
+     .summary = "the node continues from its own log as the only voter; a number is the "
+                "`--generation`. Needs `current`, a log and Raft"},
     {0},
 };
 
@@ -182,15 +188,18 @@ static void hint_at_identity(lua_State *lua, const struct sim_replace_spec *spec
 
 static const struct script_option replace_options[] = {
     {"identity", SCRIPT_CHOICE, .to = REPLACE(is_new_identity),
-     .words = SCRIPT_WORDS("new", "stable")},
-    {"volume", SCRIPT_CHOICE, .to = REPLACE(is_volume_lost), .words = volumes},
-    {"grace", SCRIPT_DURATION, .to = REPLACE(grace_ns), .pass = 1, .label = SCRIPT_LABEL_TABLE},
-    {"address", SCRIPT_CHOICE, .to = REPLACE(is_address_kept),
-     .words = SCRIPT_WORDS("keep", "new")},
+     .words = SCRIPT_WORDS("new", "stable"), .by_default = "new",
+     .summary = "\"stable\" keeps the name, as a StatefulSet does"},
+    {"volume", SCRIPT_CHOICE, .to = REPLACE(is_volume_lost), .words = volumes, .by_default = "lost",
+     .summary = "\"lost\" models `emptyDir` or a local disk"},
+    {"grace", SCRIPT_DURATION, .to = REPLACE(grace_ns), .pass = 1, .label = SCRIPT_LABEL_TABLE,
+     .by_default = "30s", .summary = "time for a graceful stop, until SIGKILL"},
+    {"address", SCRIPT_CHOICE, .to = REPLACE(is_address_kept), .words = SCRIPT_WORDS("keep", "new"),
+     .by_default = "new"},
     {"release", SCRIPT_RELEASE, .to = REPLACE(release), .given = REPLACE(has_release), .pass = 1,
      .label = SCRIPT_LABEL_TABLE},
     {"config", SCRIPT_CONFIG, .to = REPLACE(config), .pass = 1, .label = SCRIPT_LABEL_TABLE},
-    {"start_delay", SCRIPT_DURATION, .to = REPLACE(start_delay_ns), .pass = 2},
+    {"start_delay", SCRIPT_DURATION, .to = REPLACE(start_delay_ns), .pass = 2, .by_default = "0"},
     {0},
 };
 
@@ -219,7 +228,7 @@ static void read_drift(const struct script_value *value)
     int is_whole = 0;
     const int64_t drift_ppm = lua_tointegerx(value->lua, -1, &is_whole);
     if (!is_whole || drift_ppm < -100000 || drift_ppm > 100000) {
-        luaL_error(value->lua, "n:clock: drift_ppm is a whole number, at most 100000");
+        luaL_error(value->lua, "n:clock: drift_ppm must be a whole number, at most 100000");
     }
     if (drift_ppm < -5000 || drift_ppm > 5000) { /* Less is lost in the jitter of real timers. */
         script_check_live(value->lua, "n:clock", "drift_ppm>5000");
@@ -450,7 +459,7 @@ static int node_members(lua_State *lua)
 
 static const struct script_option corrupt_options[] = {
     {"kind", SCRIPT_WORD, .to = SCRIPT_WHOLE(enum sim_store_damage),
-     .words = SCRIPT_WORDS("flip", "truncate", "zero", "swap")},
+     .words = SCRIPT_WORDS("flip", "truncate", "zero", "swap"), .by_default = "flip"},
     {0},
 };
 
@@ -495,7 +504,8 @@ static int node_end_at(lua_State *lua)
     script_read_options(lua, &event);
     uint64_t over = sim_pod_node(pod) == NULL ? 0 : sim_pod_event_count(pod);
     if (event <= over) { /* it would never come */
-        return luaL_error(lua, "%s: event %I is over: the node has had %I events since its start",
+        return luaL_error(lua,
+                          "%s: event %I has passed: the node has had %I events since its start",
                           script_call_name(lua), (lua_Integer)event, (lua_Integer)over);
     }
     sim_pod_at_event(pod, event, script_running_call(lua)->argument != 0);
@@ -506,22 +516,34 @@ const struct script_call script_node_calls[] = {
     SCRIPT_CALL("n:up", node_up, LOOK, UNGUARDED, "Returns whether the process runs.",
                 .result = "boolean"),
     SCRIPT_CALL("n:stop", node_stop, FAULT, SLEEPS,
-                "Stops the process gracefully, and waits for its end.", .options = stop_options),
+                "Stops the process gracefully, and waits for its end.", .options = stop_options,
+                .details = "`arc` and `arc-26.09` keep working for the first 10 s. A second call "
+                           "keeps the first grace period."),
     SCRIPT_CALL("n:kill", node_kill, FAULT, CHANGES,
                 "Cuts the power of the host, or kills the process.", .options = kill_options),
-    SCRIPT_CALL("n:start", node_start, FAULT, CHANGES, "Starts the process.",
-                .options = start_options),
+    SCRIPT_CALL(
+        "n:start", node_start, FAULT, CHANGES, "Starts the process.", .options = start_options,
+        .details =
+            "The call returns immediately. A release or configuration applies from this start on."),
     SCRIPT_CALL("n:restart", node_restart, FAULT, SLEEPS,
                 "Stops the process, and waits until it runs again.", .options = start_options,
                 .variant = STOPS_FIRST),
-    SCRIPT_CALL("n:pause", node_pause, FAULT, CHANGES, "Freezes the process.",
-                SCRIPT_PARAMETERS({"duration", SCRIPT_DURATION})),
+    SCRIPT_CALL(
+        "n:pause", node_pause, FAULT, CHANGES, "Freezes the process.",
+        SCRIPT_PARAMETERS({"duration", SCRIPT_DURATION}),
+        .details =
+            "The call returns immediately. Flushes and proposals wait until the process resumes."),
     SCRIPT_CALL("n:replace", node_replace, FAULT, CHANGES,
                 "Replaces the pod, and returns its successor.", .options = replace_options,
-                .result = "replisim.Node"),
+                .result = "replisim.Node",
+                .details = "The call returns immediately. `current` may spend all but 5 s of "
+                           "`grace` (half of less than 10 s) on handing files over, unless "
+                           "`shutdown_timeout` is set or the node has a controller."),
     SCRIPT_CALL("n:clock", node_clock, FAULT, CHANGES,
                 "Skews the wall clock. An empty table corrects it.", .options = clock_options,
-                .needs_options = true, .works_in_drills = true),
+                .needs_options = true, .works_in_drills = true,
+                .details = "Skews may be negative. For the final checks, all clocks are set to the "
+                           "one furthest ahead."),
     SCRIPT_CALL("n:ready", node_ready, LOOK, UNGUARDED,
                 "Returns whether a probe of the node would succeed.",
                 SCRIPT_PARAMETERS({"probe_path?", SCRIPT_TEXT}), .result = "boolean"),
@@ -535,14 +557,19 @@ const struct script_call script_node_calls[] = {
     SCRIPT_CALL("n:files", node_files, LOOK, UNGUARDED, "Lists the paths on the disk.",
                 .result = "string[]"),
     SCRIPT_CALL("n:stats", node_stats, LOOK, UNGUARDED, "Returns the counters of the puller.",
-                .result = "table<string, integer>"),
+                .result = "table<string, integer>",
+                .details = "They add up over all starts, except those that begin with `catchup_`."),
     SCRIPT_CALL("n:status", node_status, LOOK, UNGUARDED, "Returns the state of the catch-up.",
                 .result = "{ ready: boolean, degraded: boolean, [string]: integer }"),
-    SCRIPT_CALL("n:members", node_members, LOOK, UNGUARDED,
-                "Returns the state of each member that the node lists.",
-                .result = "table<string, string>"),
+    SCRIPT_CALL(
+        "n:members", node_members, LOOK, UNGUARDED,
+        "Returns the state of each member that the node lists.", .result = "table<string, string>",
+        .details = "It is \"healthy\", \"unhealthy\", \"dead\", \"joining\" or \"leaving\"."),
     SCRIPT_CALL("n:corrupt", node_corrupt, FAULT, CHANGES, "Damages a file on the disk.",
-                SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = corrupt_options),
+                SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .options = corrupt_options,
+                .details =
+                    "The node notices at its next start or scrub, in `n:query` or in `c:settle`. "
+                    "`current` also learns of it from a peer that fetches the file."),
     SCRIPT_CALL("n:remove", node_remove, FAULT, CHANGES, "Removes a file from the disk.",
                 SCRIPT_PARAMETERS({"path", SCRIPT_PATH})),
     SCRIPT_CALL("n:put", node_put, WORK, CHANGES, "Puts an unregistered file on the disk.",

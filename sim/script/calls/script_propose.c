@@ -50,7 +50,7 @@ static int delete_file(lua_State *lua, int status, lua_KContext since)
         return script_sleep(lua, SCRIPT_REGISTERED_POLL_NS, since, delete_file);
     }
     if (sim_world_leader(world) == NULL && sim_world_primary_writer(world) == NULL) {
-        return script_wait_for_process(lua, "no writer is up, and nobody leads", since,
+        return script_wait_for_process(lua, "no writer is up, and there is no leader", since,
                                        delete_file);
     }
     struct sim_propose_wait wait = {propose_done, script_running_task(lua)};
@@ -413,8 +413,19 @@ static int node_propose(lua_State *lua)
 #define ANSWER "{ status: string, code: string, error: string }"
 const struct script_call script_propose_calls[] = {
     SCRIPT_CALL("c:delete", call_delete, WORK, SLEEPS, "Deletes a file through consensus.",
-                SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .result = ANSWER),
-    SCRIPT_CALL("n:propose", node_propose, WORK, SLEEPS, "Proposes any command, as a member could.",
-                SCRIPT_PARAMETERS({"command", SCRIPT_COMMAND}), .result = ANSWER),
+                SCRIPT_PARAMETERS({"path", SCRIPT_PATH}), .result = ANSWER,
+                .details = "It waits for the registration, and retries until the file is gone."),
+    SCRIPT_CALL(
+        "n:propose", node_propose, WORK, SLEEPS, "Proposes any command, as a member could.",
+        SCRIPT_PARAMETERS({"command", SCRIPT_COMMAND}), .result = ANSWER,
+        .details =
+            "Omitted fields get plausible values, and `payload` passes raw JSON. The fields by "
+            "`type`:\n- `RegisterFile`, `UpdateFile`: path, sha256, size_bytes, database, "
+            "measurement, tier, origin_node_id, partition_time, created_at\n- `DeleteFile`: path, "
+            "reason, request_id. `BatchFileOps`: ops, a list of commands\n- `AddNode`, "
+            "`UpdateNode`: id, name, role, state, address, api_address, raft_address, raft_id, "
+            "cluster_name, version, writer_state, core_count\n- `RemoveNode`, `UpdateNodeState`, "
+            "`PromoteWriter`, `DemoteWriter`, `AssignCompactor`, `Barrier`: node_id, and where "
+            "they apply new_state, old_primary_id, old_compactor_id, token"),
     {0},
 };

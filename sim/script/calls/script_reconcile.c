@@ -29,7 +29,8 @@ static void reconcile_done(void *context, const struct rp_reconcile_report *repo
 }
 
 static const struct script_option reconcile_options[] = {
-    {"act", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool)},
+    {"act", SCRIPT_FLAG, .to = SCRIPT_WHOLE(bool), .by_default = "false",
+     .summary = "also deletes orphans"},
     {0},
 };
 
@@ -49,6 +50,11 @@ const struct script_call script_reconcile_calls[] = {
         SCRIPT_PARAMETERS({"node", SCRIPT_NODE}), .options = reconcile_options,
         .result = "{ orphan_manifest: integer, orphan_storage: integer, deleted: integer, "
                   "deleted_manifest: integer, deleted_storage: integer, young: integer, held: "
-                  "integer, errors: integer, aborted: boolean, acted: boolean, reason: string }"),
+                  "integer, errors: integer, aborted: boolean, acted: boolean, reason: string }",
+        .details = "It needs `reconciliation.enabled`. To delete, `current` also needs "
+                   "`reconciliation.manifest_only_dry_run = false`, and must have seen the orphan "
+                   "for the grace window. `orphan_manifest` counts entries without a file, "
+                   "`orphan_storage` files without an entry, `young` orphans that are too new, and "
+                   "`held` entries whose file some node may have."),
     {0},
 };

@@ -95,7 +95,7 @@ static bool call_reading(struct script *script, lua_CFunction function,
 static void check_name(lua_State *lua, const char *name)
 {
     if (name[0] == '\0' || strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-") != strlen(name)) {
-        luaL_error(lua, "name: '%s' is not of a-z, 0-9 and -", name);
+        luaL_error(lua, "name: '%s' may contain only a-z, 0-9 and -", name);
     }
 }
 
@@ -110,7 +110,7 @@ static enum sim_property take_property(lua_State *lua, const char *what)
         for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
             rp_nearest_try(&nearest, sim_property_name((enum sim_property)row));
         }
-        luaL_error(lua, "%s: '%s' is no property%s; see: replisim list properties", what, name,
+        luaL_error(lua, "%s: '%s' is not a property%s; see: replisim list properties", what, name,
                    script_nearest_text(lua, &nearest));
     }
     return property;
@@ -233,22 +233,30 @@ static void read_section(lua_State *lua, const char *key, const struct script_op
 
 #define NETWORK(member) SCRIPT_MEMBER(struct script, spec.network.member)
 static const struct script_option network_options[] = {
-    {"latency", SCRIPT_DURATION_RANGE, .to = NETWORK(latency_ns)},
-    {"bandwidth", SCRIPT_RATE, .to = NETWORK(bandwidth_bytes_per_s)},
-    {"loss", SCRIPT_CHANCE, .to = NETWORK(loss)},
-    {"redial", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct script, redial_ns)},
+    {"latency", SCRIPT_DURATION_RANGE, .to = NETWORK(latency_ns), .by_default = "200us..2ms"},
+    {"bandwidth", SCRIPT_RATE, .to = NETWORK(bandwidth_bytes_per_s), .by_default = "10Gbit/s",
+     .summary = "of each node in each direction, shared equally by its connections"},
+    {"loss", SCRIPT_CHANCE, .to = NETWORK(loss), .by_default = "0"},
+    {"redial", SCRIPT_DURATION, .to = SCRIPT_MEMBER(struct script, redial_ns), .by_default = "0",
+     .summary = "wait before consensus redials a member that refused"},
     {0},
 };
 
 #define STORAGE(member) SCRIPT_MEMBER(struct sim_storage_spec, member)
 static const struct script_option storage_options[] = {
-    {"read", SCRIPT_RATE, .to = STORAGE(read_bytes_per_s)},
-    {"write", SCRIPT_RATE, .to = STORAGE(write_bytes_per_s)},
-    {"latency", SCRIPT_DURATION_RANGE, .to = STORAGE(latency_ns)},
-    {"sync", SCRIPT_DURATION_RANGE, .to = STORAGE(sync_ns)},
-    {"hash", SCRIPT_RATE, .to = STORAGE(hash_bytes_per_s)},
-    {"capacity", SCRIPT_SIZE, .to = STORAGE(capacity_bytes)},
-    {"pieces", SCRIPT_WORD, .to = STORAGE(pieces), .words = SCRIPT_WORDS("coarse", "fine")},
+    {"read", SCRIPT_RATE, .to = STORAGE(read_bytes_per_s), .by_default = "2GiB/s"},
+    {"write", SCRIPT_RATE, .to = STORAGE(write_bytes_per_s), .by_default = "1GiB/s"},
+    {"latency", SCRIPT_DURATION_RANGE, .to = STORAGE(latency_ns), .by_default = "50us..200us",
+     .summary = "of each operation"},
+    {"sync", SCRIPT_DURATION_RANGE, .to = STORAGE(sync_ns),
+     .summary = "extra time to make a file, a removal or log entries durable; syncs overlap"},
+    {"hash", SCRIPT_RATE, .to = STORAGE(hash_bytes_per_s),
+     .summary = "speed of hashing, which blocks the simulated node (not a real one). Without it, "
+                "writes take 1 s longer for each 1.75 GB"},
+    {"capacity", SCRIPT_SIZE, .to = STORAGE(capacity_bytes), .by_default = "1TiB"},
+    {"pieces", SCRIPT_WORD, .to = STORAGE(pieces), .words = SCRIPT_WORDS("coarse", "fine"),
+     .by_default = "coarse",
+     .summary = "\"fine\" moves large files in pieces of 256 KiB, as a real node does"},
     {0},
 };
 
@@ -346,35 +354,51 @@ static void read_lag_tolerance(const struct script_value *value)
 #define EXPECT(member) SCRIPT_MEMBER(struct sim_expect, member)
 static const struct script_option expect_options[] = {
     {"violates", SCRIPT_TEXT, .to = EXPECT(violates), .given = EXPECT(has_violates),
-     .read = read_violates},
-    {"accept", SCRIPT_LIST, .given = EXPECT(is_accepting), .read = read_accept, .pass = 1},
+     .read = read_violates,
+     .summary = "the run passes only if this property is violated, and no other except known "
+                "violations of the release"},
+    {"accept", SCRIPT_LIST, .given = EXPECT(is_accepting), .read = read_accept, .pass = 1,
+     .summary = "releases whose known violations do not fail the run"},
     {"judge", SCRIPT_TEXT, .to = EXPECT(is_judging_current_only), .read = read_judge,
-     .annotation = "\"all\"|\"current\""},
-    {"lost", SCRIPT_COUNT, .read = read_lost, .max = SCRIPT_FILE_COUNT_MAX},
-    {"at_most", SCRIPT_TABLE, .read = read_at_most, .annotation = "table<string, number|string>"},
-    {"lag_tolerance", SCRIPT_DURATION, .read = read_lag_tolerance},
+     .annotation = "\"all\"|\"current\"", .by_default = "all",
+     .summary = "\"current\" limits a run with Arc's releases to what nodes of `current` cause by "
+                "themselves"},
+    {"lost", SCRIPT_COUNT, .read = read_lost, .max = SCRIPT_FILE_COUNT_MAX,
+     .summary = "how many accepted files may end up on no disk"},
+    {"at_most", SCRIPT_TABLE, .read = read_at_most, .annotation = "table<string, number|string>",
+     .summary = "limits on metrics, with the names and values of `--at-most`"},
+    {"lag_tolerance", SCRIPT_DURATION, .read = read_lag_tolerance, .by_default = "10s",
+     .summary = "how long a pod may answer without new rows before `incomplete` counts"},
     {"properties", SCRIPT_TEXT, .to = EXPECT(is_reporting_properties), .read = read_properties,
-     .annotation = "\"fail\"|\"report\""},
+     .annotation = "\"fail\"|\"report\"", .by_default = "fail",
+     .summary = "\"report\" tolerates violations; only limits, the scenario's checks and timed-out "
+                "waits fail the run"},
     {0},
 };
 
 /* declare_head and declare_world read these keys, since the command line can add to the sections. */
 #define SECTION .is_manual = true, .may_be_function = true
 const struct script_option script_scenario_options[] = {
-    {"name", SCRIPT_TEXT, .is_manual = true, .is_required = true},
-    {"about", SCRIPT_TEXT, .is_manual = true},
-    {"phase", SCRIPT_COUNT, .is_manual = true},
+    {"name", SCRIPT_TEXT, .is_manual = true, .is_required = true,
+     .summary = "a-z, 0-9 and \"-\"; unique in its folder"},
+    {"about", SCRIPT_TEXT, .is_manual = true, .summary = "one sentence on what the scenario shows"},
+    {"phase", SCRIPT_COUNT, .is_manual = true, .summary = "a number for your own use"},
     {"params", SCRIPT_TABLE, .is_manual = true,
-     .annotation = "table<string, number|string|boolean>"},
+     .annotation = "table<string, number|string|boolean>",
+     .summary = "parameters, which `--set` overrides"},
     {"draw", SCRIPT_ANY, .is_manual = true,
-     .annotation = "table|fun(params: table, rng: replisim.Rng): table"},
+     .annotation = "table|fun(params: table, rng: replisim.Rng): table",
+     .summary = "draws the set-up from the seed"},
     {"cluster", SCRIPT_TABLE, SECTION, .options = script_cluster_options},
     {"network", SCRIPT_TABLE, SECTION, .options = network_options},
     {"storage", SCRIPT_TABLE, SECTION, .options = storage_options},
-    {"closing", SCRIPT_EITHER, SECTION, .words = SCRIPT_WORDS("full", "short")},
-    {"limit", SCRIPT_DURATION, SECTION},
+    {"closing", SCRIPT_EITHER, SECTION, .words = SCRIPT_WORDS("full", "short"),
+     .by_default = "full", .summary = "\"short\" skips the rolling restart of the final checks"},
+    {"limit", SCRIPT_DURATION, SECTION, .by_default = "30m",
+     .summary = "virtual time that `run` may take"},
     {"expect", SCRIPT_TABLE, SECTION, .options = expect_options},
-    {"breaks", SCRIPT_TABLE, .is_manual = true, .annotation = "table<string, string>"},
+    {"breaks", SCRIPT_TABLE, .is_manual = true, .annotation = "table<string, string>",
+     .summary = "by release, the property that it must violate; `replisim matrix` checks this"},
     {"run", SCRIPT_FUNCTION, .is_manual = true, .is_required = true,
      .annotation = "fun(c: replisim.Cluster)"},
     {0},

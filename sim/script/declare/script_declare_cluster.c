@@ -213,7 +213,8 @@ static const char *const consensus_kinds[] = {"raft", "ideal", NULL};
 static const struct script_option consensus_options[] = {
     {"kind", SCRIPT_EITHER, .read = read_consensus_kind, .words = consensus_kinds,
      .is_required = true, .label = SCRIPT_LABEL_TABLE},
-    {"delay", SCRIPT_DURATION_RANGE, .to = CLUSTER(consensus_delay_ns)},
+    {"delay", SCRIPT_DURATION_RANGE, .to = CLUSTER(consensus_delay_ns), .by_default = "5ms..50ms",
+     .summary = "commit time of ideal consensus"},
     {0},
 };
 
@@ -228,14 +229,15 @@ static void read_consensus(const struct script_value *value)
 }
 
 static const struct script_option license_options[] = {
-    {"clustering", SCRIPT_FLAG, .to = CLUSTER(has_clustering_license)},
+    {"clustering", SCRIPT_FLAG, .to = CLUSTER(has_clustering_license), .by_default = "true",
+     .summary = "with false, nodes run standalone"},
     {0},
 };
 
 static const struct script_option files_options[] = {
     {"count", SCRIPT_DRAWN_COUNT, .to = CLUSTER(file_count), .max = SCRIPT_FILE_COUNT_MAX,
      .if_missing = ": is missing"},
-    {"bytes", SCRIPT_FILE_SIZE, .to = CLUSTER(file_bytes)},
+    {"bytes", SCRIPT_FILE_SIZE, .to = CLUSTER(file_bytes), .by_default = "64KiB"},
     {0},
 };
 
@@ -249,7 +251,7 @@ static void read_files(const struct script_value *value)
 
 #define LIMIT_OPTION(member, usual, least, about)                                                  \
     {#member,           SCRIPT_COUNT,   .to = CLUSTER(traits[0].limits.member),                    \
-     .min = (least),    .max = (usual), .if_smaller = ": at least " #least,                        \
+     .min = (least),    .max = (usual), .if_smaller = ": must be at least " #least,                \
      .summary = (about)},
 static const struct script_option limit_options[] = {RP_LIMIT_TABLE(LIMIT_OPTION){0}};
 
@@ -275,34 +277,57 @@ static void read_restart(const struct script_value *value)
     .read = read_exceptions, .pass = 5, COMPUTED, .annotation = "table<string, " annotated ">"
 
 const struct script_option script_cluster_options[] = {
-    {"name", SCRIPT_NAME, .to = CLUSTER(name), .read = read_name},
-    {"writers", SCRIPT_DRAWN_COUNT, .to = CLUSTER(writer_count), .read = read_node_count},
-    {"readers", SCRIPT_DRAWN_COUNT, .to = CLUSTER(reader_count), .read = read_node_count},
-    {"compactors", SCRIPT_DRAWN_COUNT, .to = CLUSTER(compactor_count), .read = read_node_count},
+    {"name", SCRIPT_NAME, .to = CLUSTER(name), .read = read_name, .by_default = "prod"},
+    {"writers", SCRIPT_DRAWN_COUNT, .to = CLUSTER(writer_count), .read = read_node_count,
+     .by_default = "1"},
+    {"readers", SCRIPT_DRAWN_COUNT, .to = CLUSTER(reader_count), .read = read_node_count,
+     .by_default = "3"},
+    {"compactors", SCRIPT_DRAWN_COUNT, .to = CLUSTER(compactor_count), .read = read_node_count,
+     .by_default = "0"},
     {"consensus", SCRIPT_EITHER, .read = read_consensus, .pass = 3, .words = consensus_kinds,
-     .options = consensus_options, COMPUTED},
+     .options = consensus_options, COMPUTED, .by_default = "raft",
+     .summary = "\"ideal\" is a simple log, for very large clusters"},
     {"voters", SCRIPT_DRAWN_COUNT, .to = CLUSTER(voter_max), .given = CLUSTER(is_voter_max_set),
-     .read = read_voters, .pass = 1, .max = 1000},
-    {"config", SCRIPT_CONFIG, .is_manual = true, COMPUTED},
-    {"release", SCRIPT_RELEASE, .is_manual = true},
-    {"releases", SCRIPT_RELEASE, BY_NODE("string")},
-    {"configs", SCRIPT_CONFIG, BY_NODE("replisim.Config")},
-    {"zones", SCRIPT_TEXT, BY_NODE("string")},
-    {"tls", SCRIPT_FLAG, .to = CLUSTER(is_tls), .pass = 4},
+     .read = read_voters, .pass = 1, .max = 1000, .by_default = "5",
+     .summary = "writers vote first, then compactors, then readers. Arc's releases ignore this "
+                "key: all nodes vote, or in `arc-26.09` all writers"},
+    {"config", SCRIPT_CONFIG, .is_manual = true, COMPUTED,
+     .summary = "[configuration keys](config.md); a plain number is in the key's unit. `--config` "
+                "overrides them"},
+    {"release", SCRIPT_RELEASE, .is_manual = true, .by_default = "current",
+     .summary = "or a version of Arc, such as \"26.09.4\""},
+    {"releases", SCRIPT_RELEASE, BY_NODE("string"), .summary = "by node id"},
+    {"configs", SCRIPT_CONFIG, BY_NODE("replisim.Config"), .summary = "by node id"},
+    {"zones", SCRIPT_TEXT, BY_NODE("string"), .summary = "the key `zone`, by node id"},
+    {"tls", SCRIPT_FLAG, .to = CLUSTER(is_tls), .pass = 4, .by_default = "false",
+     .summary = "hides messages from attackers"},
     {"license", SCRIPT_TABLE, .options = license_options, .pass = 4, COMPUTED},
-    {"leader", SCRIPT_TEXT, .to = CLUSTER(leader), .read = read_leader, .pass = 1},
+    {"leader", SCRIPT_TEXT, .to = CLUSTER(leader), .read = read_leader, .pass = 1,
+     .by_default = "writer-1", .summary = "the first leader, which must be a voter"},
     {"files", SCRIPT_TABLE, .read = read_files, .options = files_options, .pass = 4,
-     .variant = SCRIPT_OWN_CLUSTER, COMPUTED},
-    {"restart", SCRIPT_DURATION, .read = read_restart, .pass = 2, .variant = SCRIPT_OWN_CLUSTER},
-    {"share_secret", SCRIPT_FLAG, .is_manual = true, .variant = SCRIPT_FURTHER_CLUSTER},
-    {"capacities", SCRIPT_SIZE, BY_NODE("replisim.Size")},
-    {"seeds", SCRIPT_LIST, .to = CLUSTER(seeds), .read = read_node_list, .pass = 1, COMPUTED},
+     .variant = SCRIPT_OWN_CLUSTER, COMPUTED,
+     .summary = "files that all nodes have at the start, which cause no lag. Contents repeat after "
+                "256 MiB, counting at most 1 MiB a file. In `current`, `leader` must be a writer"},
+    {"restart", SCRIPT_DURATION, .read = read_restart, .pass = 2, .variant = SCRIPT_OWN_CLUSTER,
+     .by_default = "0",
+     .summary = "time that a process takes to exit and start, added to `down` and `start_delay`"},
+    {"share_secret", SCRIPT_FLAG, .is_manual = true, .variant = SCRIPT_FURTHER_CLUSTER,
+     .by_default = "true", .summary = "uses the secret of `c`"},
+    {"capacities", SCRIPT_SIZE, BY_NODE("replisim.Size"), .summary = "volume sizes by node id"},
+    {"seeds", SCRIPT_LIST, .to = CLUSTER(seeds), .read = read_node_list, .pass = 1, COMPUTED,
+     .summary = "nodes whose DNS names are the seed addresses; by default the headless Service, "
+                "and in Arc's releases first the writers"},
     {"bootstrap", SCRIPT_LIST, .to = CLUSTER(bootstrap), .read = read_node_list, .pass = 1,
-     COMPUTED},
+     COMPUTED, .summary = "nodes that have `raft_bootstrap = true` at every start"},
     {"advertise", SCRIPT_WORD, .to = CLUSTER(advertises_names), .pass = 1,
-     .words = SCRIPT_WORDS("address", "name")},
-    {"env", SCRIPT_CONFIG, .is_manual = true, COMPUTED},
-    {"limits", SCRIPT_TABLE, .read = read_limits, .options = limit_options, .pass = 4, COMPUTED},
+     .words = SCRIPT_WORDS("address", "name"), .by_default = "address",
+     .summary = "a pod's IP address, or its DNS name as in Arc's charts"},
+    {"env", SCRIPT_CONFIG, .is_manual = true, COMPUTED,
+     .summary = "configuration keys as variables of the pods. They override `config` and `--config "
+                "FILE`, but not `--config KEY=VALUE`"},
+    {"limits", SCRIPT_TABLE, .read = read_limits, .options = limit_options, .pass = 4, COMPUTED,
+     .summary = "lowers compiled-in limits, so that a short run reaches them. `deletion_memory` "
+                "must cover the inputs of the largest merge"},
     {0},
 };
 
@@ -317,7 +342,7 @@ void script_declare_cluster(lua_State *lua, int index, unsigned variant,
     script_read_passes(&table, 0, 0);
     uint64_t node_count = (uint64_t)cluster->writer_count + cluster->reader_count;
     if (node_count + cluster->compactor_count > SCRIPT_NODE_COUNT_MAX || node_count == 0) {
-        luaL_error(lua, "cluster: from 1 to %d nodes", (int)SCRIPT_NODE_COUNT_MAX);
+        luaL_error(lua, "cluster: must have from 1 to %d nodes", (int)SCRIPT_NODE_COUNT_MAX);
     }
     script_read_passes(&table, 1, 3);
     declare_config(&table, cluster);

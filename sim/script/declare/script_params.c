@@ -13,7 +13,8 @@ static void copy_params(lua_State *lua, int defaults)
     lua_pushnil(lua);
     while (lua_next(lua, defaults) != 0) {
         if (lua_type(lua, -2) != LUA_TSTRING) {
-            luaL_error(lua, "params: a key of type %s", luaL_typename(lua, -2));
+            luaL_error(lua, "params: expected string keys, got a key of type %s",
+                       luaL_typename(lua, -2));
         }
         int type = lua_type(lua, -1);
         if (type != LUA_TNUMBER && type != LUA_TSTRING && type != LUA_TBOOLEAN) {
@@ -21,7 +22,7 @@ static void copy_params(lua_State *lua, int defaults)
                        lua_tostring(lua, -2), lua_typename(lua, type));
         }
         if (type == LUA_TNUMBER && !isfinite(lua_tonumber(lua, -1))) {
-            luaL_error(lua, "params.%s: is no finite number", lua_tostring(lua, -2));
+            luaL_error(lua, "params.%s: is not a finite number", lua_tostring(lua, -2));
         }
         lua_pushvalue(lua, -2);
         lua_insert(lua, -2);
@@ -63,7 +64,7 @@ static void push_number(lua_State *lua, const char *set, const char *text)
     double number = 0;
     if (lua_stringtonumber(lua, text) == strlen(text) + 1) {
         if (!isfinite(lua_tonumber(lua, -1))) {
-            luaL_error(lua, "--set %s: no finite number", set);
+            luaL_error(lua, "--set %s: not a finite number", set);
         }
         return;
     }

@@ -59,12 +59,13 @@ static void check_listed_nodes(lua_State *lua, const char *what,
     for (size_t row = 0; row < adoption->count; row += 1) {
         struct sim_pod *node = adoption->nodes[row];
         const char *problem =
-            sim_kube_node_has_controller(node) ? "has a controller already" : NULL;
+            sim_kube_node_has_controller(node) ? "already has a controller" : NULL;
         problem = sim_pod_is_gone(node) ? "was replaced by a pod with another name" : problem;
         const struct sim_pod *same = find_node_or_its_replacement(adoption, row, node);
         if (same != NULL && !sim_pod_is_gone(node)) {
-            problem = same == node ? "is named twice"
-                                   : "and another of them are one pod, which is being replaced";
+            problem = same == node
+                          ? "is named twice"
+                          : "is listed together with its predecessor or successor; name only one";
         }
         if (problem != NULL) {
             luaL_error(lua, "%s: %s %s", what, script_push_label(lua, node), problem);
@@ -80,7 +81,7 @@ static void require_same_role_for_all_pods(lua_State *lua, const char *what,
         struct rp_view role = adoption->role != NULL ? rp_view_text(adoption->role)
                                                      : sim_pod_role(adoption->nodes[0]);
         if (!rp_view_equal(sim_pod_role(adoption->nodes[row]), role)) {
-            luaL_error(lua, "%s: the pods of a Deployment have one role", what);
+            luaL_error(lua, "%s: the pods of a Deployment must have the same role", what);
         }
     }
 }
@@ -113,11 +114,11 @@ static const char *read_new_controller_name(lua_State *lua, const char *call)
 {
     const char *what = lua_pushfstring(lua, "%s.name", call);
     if (!script_get(lua, 2, "name")) {
-        luaL_error(lua, "%s: it is missing; pods are named after it", what);
+        luaL_error(lua, "%s: is missing; pods are named after it", what);
     }
     const char *name = script_take_name(lua, -1, what);
     if (sim_controller_find(sim_kubernetes_get_or_create(script_world(lua)), name) != NULL) {
-        luaL_error(lua, "%s: there is a controller '%s' already", what, name);
+        luaL_error(lua, "%s: a controller '%s' already exists", what, name);
     }
     return name;
 }
@@ -139,7 +140,7 @@ static int call_create_controller(lua_State *lua)
         spec.replicas = (uint32_t)adoption.count;
     }
     if (adoption.count > spec.replicas && adoption.is_listed) {
-        return luaL_error(lua, "%s.nodes: they are more than its replicas", call);
+        return luaL_error(lua, "%s.nodes: there are more nodes than replicas", call);
     }
     adoption.count = adoption.count < spec.replicas ? adoption.count : spec.replicas;
     if (kind == SIM_DEPLOYMENT && spec.has_claim && adoption.count > 1) {
@@ -150,8 +151,8 @@ static int call_create_controller(lua_State *lua)
     if (sim_controller_new(sim_kubernetes_get_or_create(script_world(lua)), name,
                            adoption.role != NULL ? adoption.role : ROLES[READER], &spec,
                            adoption.nodes, adoption.count, &controller) != 0) {
-        return luaL_error(lua, "%s.machines: they have no room for the %d nodes that it takes over",
-                          call, (int)adoption.count);
+        return luaL_error(lua, "%s.machines: no room for the %d adopted nodes", call,
+                          (int)adoption.count);
     }
     return push_controller(lua, controller);
 }
@@ -345,16 +346,22 @@ static int call_events(lua_State *lua)
 const struct script_call script_controller_calls[] = {
     SCRIPT_CALL("c:statefulset", call_create_controller, WORK, CHANGES,
                 "Creates a StatefulSet that adopts running nodes.",
-                FIELDS(SCRIPT_STATEFULSET | SCRIPT_CREATES), .result = "replisim.Controller"),
+                FIELDS(SCRIPT_STATEFULSET | SCRIPT_CREATES), .result = "replisim.Controller",
+                .details = "Pods are named NAME-0, NAME-1 and so on, and keep their node ids."),
     SCRIPT_CALL("c:deployment", call_create_controller, WORK, CHANGES,
                 "Creates a Deployment that adopts running nodes.",
-                FIELDS(SCRIPT_DEPLOYMENT | SCRIPT_CREATES), .result = "replisim.Controller"),
+                FIELDS(SCRIPT_DEPLOYMENT | SCRIPT_CREATES), .result = "replisim.Controller",
+                .details = "Each new pod is a new node."),
     SCRIPT_CALL("c:controller", call_controller, LOOK, READS, "Returns a controller by its name.",
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}), .result = "replisim.Controller"),
     SCRIPT_CALL("set:rollout", call_rollout, FAULT, READS,
-                "Sets fields and rolls out a new revision.", FIELDS(BOTH_KINDS | SCRIPT_WAITS)),
+                "Sets fields and rolls out a new revision.", FIELDS(BOTH_KINDS | SCRIPT_WAITS),
+                .details = "Like `set:undo` and `set:scale`, it then waits as `kubectl rollout "
+                           "status` does. A timeout violates `liveness`."),
     SCRIPT_CALL("set:patch", call_patch, FAULT, CHANGES, "Sets fields without waiting.",
-                FIELDS(BOTH_KINDS), .needs_options = true),
+                FIELDS(BOTH_KINDS), .needs_options = true,
+                .details = "Only fields of the pod template create a revision, and false removes a "
+                           "probe or budget. Claims and `podManagementPolicy` cannot change."),
     SCRIPT_CALL("set:undo", call_undo, FAULT, READS, "Rolls back to the previous revision.",
                 .options = script_waiting_options),
     SCRIPT_CALL("set:scale", call_scale, FAULT, READS, "Changes the number of replicas.",

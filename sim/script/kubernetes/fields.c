@@ -7,7 +7,7 @@
 
 #define OPTION(member) SCRIPT_MEMBER(struct script_kubernetes_options, member)
 #define SPEC(member)   OPTION(spec.member)
-#define ABOVE_0        .if_smaller = ": a size is above 0"
+#define ABOVE_0        .if_smaller = ": a size must be above 0"
 
 static struct sim_controller_spec *controller_spec_of(const struct script_value *value)
 {
@@ -26,7 +26,7 @@ static void read_count_or_percent(const struct script_value *value)
         number = script_take_count(lua, -1, value->what, SCRIPT_NODE_COUNT_MAX);
     } else if (rp_quantity_count(rp_view_make(text, length - 1), &number) != 0 ||
                number > value->option->max) {
-        luaL_error(lua, "%s: '%s' is no whole percentage from 0%% to %d%%", value->what, text,
+        luaL_error(lua, "%s: '%s' is not a whole percentage from 0%% to %d%%", value->what, text,
                    (int)value->option->max);
     }
     *(struct sim_kube_int_or_percent *)value->target =
@@ -43,16 +43,19 @@ static void read_probe_path(const struct script_value *value)
 }
 
 #define PROBE(member)  SCRIPT_MEMBER(struct sim_probe_spec, member)
-#define SECOND_OR_MORE .min = RP_NS_PER_S, .if_smaller = ": it is at least a second"
-#define ONE_OR_MORE    .max = INT32_MAX, .if_smaller = ": it is at least 1"
+#define SECOND_OR_MORE .min = RP_NS_PER_S, .if_smaller = ": must be at least a second"
+#define ONE_OR_MORE    .max = INT32_MAX, .if_smaller = ": must be at least 1"
 static const struct script_option probe_options[] = {
     {"path", SCRIPT_WORD, .to = PROBE(test), .read = read_probe_path,
-     .words = SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready")},
-    {"initialDelaySeconds", SCRIPT_DURATION, .to = PROBE(initial_delay_ns)},
-    {"periodSeconds", SCRIPT_DURATION, .to = PROBE(period_ns), SECOND_OR_MORE},
-    {"timeoutSeconds", SCRIPT_DURATION, .to = PROBE(timeout_ns), SECOND_OR_MORE},
-    {"successThreshold", SCRIPT_COUNT, .to = PROBE(success_threshold), ONE_OR_MORE},
-    {"failureThreshold", SCRIPT_COUNT, .to = PROBE(failure_threshold), ONE_OR_MORE},
+     .words = SCRIPT_WORDS("/healthz", "/readyz", "/health", "/ready"), .by_default = "/readyz",
+     .summary = "\"/readyz\" is `n:ready()`; Arc's \"/ready\" succeeds until SIGTERM"},
+    {"initialDelaySeconds", SCRIPT_DURATION, .to = PROBE(initial_delay_ns), .by_default = "0"},
+    {"periodSeconds", SCRIPT_DURATION, .to = PROBE(period_ns), SECOND_OR_MORE, .by_default = "10"},
+    {"timeoutSeconds", SCRIPT_DURATION, .to = PROBE(timeout_ns), SECOND_OR_MORE, .by_default = "1"},
+    {"successThreshold", SCRIPT_COUNT, .to = PROBE(success_threshold), ONE_OR_MORE,
+     .by_default = "1"},
+    {"failureThreshold", SCRIPT_COUNT, .to = PROBE(failure_threshold), ONE_OR_MORE,
+     .by_default = "3"},
     {0},
 };
 
@@ -79,7 +82,8 @@ static void read_crash_after(const struct script_value *value)
 }
 
 static const struct script_option empty_dir_options[] = {
-    {"sizeLimit", SCRIPT_SIZE, .to = SPEC(template.size_limit_bytes), ABOVE_0},
+    {"sizeLimit", SCRIPT_SIZE, .to = SPEC(template.size_limit_bytes), ABOVE_0,
+     .summary = "above it the pod is evicted"},
     {0},
 };
 
@@ -87,7 +91,8 @@ static void read_empty_dir(const struct script_value *value)
 {
     const struct script_table nested = script_open_nested(value);
     if (controller_spec_of(value)->has_claim) {
-        luaL_error(value->lua, "%s: a node has one volume, and here it is a claim", value->what);
+        luaL_error(value->lua, "%s: a node has one volume, and this controller already has a claim",
+                   value->what);
     }
     controller_spec_of(value)->template.size_limit_bytes = 0;
     script_read_table(&nested);
@@ -97,16 +102,17 @@ static void read_empty_dir(const struct script_value *value)
 
 static const struct script_option set_rolling_options[] = {
     {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable),
-     .given = SPEC(has_max_unavailable), .read = read_count_or_percent, .max = 100},
-    {"partition", SCRIPT_COUNT, .to = SPEC(partition), .max = INT32_MAX},
+     .given = SPEC(has_max_unavailable), .read = read_count_or_percent, .max = 100,
+     .by_default = "1"},
+    {"partition", SCRIPT_COUNT, .to = SPEC(partition), .max = INT32_MAX, .by_default = "0"},
     {0},
 };
 
 static const struct script_option deployment_rolling_options[] = {
     {"maxUnavailable", SCRIPT_COUNT, .to = SPEC(max_unavailable), .read = read_count_or_percent,
-     .max = 100},
+     .max = 100, .by_default = "25%"},
     {"maxSurge", SCRIPT_COUNT, .to = SPEC(max_surge), .read = read_count_or_percent,
-     .max = SURGE_PERCENT_MAX},
+     .max = SURGE_PERCENT_MAX, .by_default = "25%"},
     {0},
 };
 
@@ -116,12 +122,12 @@ static void read_rolling_update(const struct script_value *value)
     const bool is_set = spec->kind == SIM_STATEFULSET;
     const struct script_table nested = script_open_nested(value);
     if (!spec->is_rolling) {
-        luaL_error(value->lua, "%s: it needs type = \"RollingUpdate\"", value->what);
+        luaL_error(value->lua, "%s: needs type = \"RollingUpdate\"", value->what);
     }
     spec->has_rolling_update = true;
     script_read_table(&nested);
     if (spec->max_unavailable.value == 0 && (is_set || spec->max_surge.value == 0)) {
-        luaL_error(value->lua, "%s.maxUnavailable: it cannot be 0%s", value->what,
+        luaL_error(value->lua, "%s.maxUnavailable: cannot be 0%s", value->what,
                    is_set ? "" : " when maxSurge is 0");
     }
 }
@@ -145,14 +151,14 @@ static void read_strategy_type(const struct script_value *value)
 
 static const struct script_option set_strategy_options[] = {
     {"type", SCRIPT_WORD, .read = read_strategy_type,
-     .words = SCRIPT_WORDS("RollingUpdate", "OnDelete")},
+     .words = SCRIPT_WORDS("RollingUpdate", "OnDelete"), .by_default = "RollingUpdate"},
     {"rollingUpdate", SCRIPT_TABLE, .read = read_rolling_update, .options = set_rolling_options},
     {0},
 };
 
 static const struct script_option deployment_strategy_options[] = {
     {"type", SCRIPT_WORD, .read = read_strategy_type,
-     .words = SCRIPT_WORDS("RollingUpdate", "Recreate")},
+     .words = SCRIPT_WORDS("RollingUpdate", "Recreate"), .by_default = "RollingUpdate"},
     {"rollingUpdate", SCRIPT_TABLE, .read = read_rolling_update,
      .options = deployment_rolling_options},
     {0},
@@ -165,18 +171,18 @@ static void read_immutable_field(const struct script_value *value)
 {
     lua_State *lua = value->lua;
     if (!is_creating_controller(value)) {
-        luaL_error(lua, "%s: it cannot be changed once the controller exists", value->what);
+        luaL_error(lua, "%s: cannot be changed once the controller exists", value->what);
     }
     if (value->option->type == SCRIPT_TABLE && lua_istable(lua, -1) && lua_rawlen(lua, -1) > 0) {
-        luaL_error(lua, "%s: a node has one volume, so it is written { storage = \"10Gi\" }",
-                   value->what);
+        luaL_error(lua, "%s: a node has one volume, so write { storage = \"10Gi\" }", value->what);
     }
     script_read_value(value);
 }
 
 static const struct script_option set_claim_options[] = {
-    {"storage", SCRIPT_SIZE, .to = SPEC(claim_bytes), ABOVE_0},
-    {"pinned", SCRIPT_FLAG, .to = SPEC(is_claim_pinned)},
+    {"storage", SCRIPT_SIZE, .to = SPEC(claim_bytes), ABOVE_0, .summary = "overrides `capacities`"},
+    {"pinned", SCRIPT_FLAG, .to = SPEC(is_claim_pinned), .by_default = "false",
+     .summary = "a local volume, which ties the pod to its machine"},
     {0},
 };
 
@@ -187,7 +193,7 @@ static const struct script_option deployment_claim_options[] = {
 
 static const struct script_option retention_options[] = {
     {"whenScaled", SCRIPT_WORD, .to = SPEC(is_claim_deleted_when_scaled),
-     .words = SCRIPT_WORDS("Retain", "Delete")},
+     .words = SCRIPT_WORDS("Retain", "Delete"), .by_default = "Retain"},
     {0},
 };
 
@@ -208,7 +214,8 @@ static void add_disruption_budget(const struct script_value *value)
     budget->count += 1;
     budget->is_min_available = script_get(value->lua, nested.index, "minAvailable");
     if (script_get(value->lua, nested.index, "maxUnavailable") == budget->is_min_available) {
-        luaL_error(value->lua, "%s: it has either minAvailable or maxUnavailable", value->what);
+        luaL_error(value->lua, "%s: needs exactly one of minAvailable and maxUnavailable",
+                   value->what);
     }
     script_read_table(&nested);
 }
@@ -287,8 +294,8 @@ static void read_template_release(const struct script_value *value)
 }
 
 const struct script_option script_waiting_options[] = {
-    {"wait", SCRIPT_FLAG, WAITING(is_awaited)},
-    {"timeout", SCRIPT_DURATION, WAITING(timeout_ns)},
+    {"wait", SCRIPT_FLAG, WAITING(is_awaited), .by_default = "true"},
+    {"timeout", SCRIPT_DURATION, WAITING(timeout_ns), .by_default = "10m"},
     {0},
 };
 
@@ -296,41 +303,57 @@ const struct script_option script_waiting_options[] = {
 const struct script_option script_controller_options[] = {
     {"name", SCRIPT_NAME, .is_manual = true, .variant = SCRIPT_CREATES, .is_required = true},
     {"role", SCRIPT_WORD, .is_manual = true, .variant = SCRIPT_CREATES,
-     .words = SCRIPT_WORDS("writer", "compactor", "reader")},
-    {"nodes", SCRIPT_NODES, .is_manual = true, .variant = SCRIPT_CREATES},
-    {"wait", SCRIPT_FLAG, WAITING(is_awaited), .variant = SCRIPT_WAITS},
-    {"timeout", SCRIPT_DURATION, WAITING(timeout_ns), .variant = SCRIPT_WAITS},
-    {"replicas", SCRIPT_COUNT, .to = SPEC(replicas), .max = SCRIPT_NODE_COUNT_MAX},
+     .words = SCRIPT_WORDS("writer", "compactor", "reader"),
+     .summary = "of the nodes to adopt and of new pods. Without it a Deployment adopts the readers "
+                "and a StatefulSet all nodes, and new pods are readers"},
+    {"nodes", SCRIPT_NODES, .is_manual = true, .variant = SCRIPT_CREATES,
+     .summary = "the nodes to adopt instead, by ordinal"},
+    {"wait", SCRIPT_FLAG, WAITING(is_awaited), .variant = SCRIPT_WAITS, .by_default = "true"},
+    {"timeout", SCRIPT_DURATION, WAITING(timeout_ns), .variant = SCRIPT_WAITS, .by_default = "10m"},
+    {"replicas", SCRIPT_COUNT, .to = SPEC(replicas), .max = SCRIPT_NODE_COUNT_MAX,
+     .by_default = "the adopted nodes, or 1"},
     {"updateStrategy", SCRIPT_TABLE, .options = set_strategy_options, ONLY_SET},
     {"strategy", SCRIPT_TABLE, .options = deployment_strategy_options, ONLY_DEPLOYMENT},
     {"podManagementPolicy", SCRIPT_WORD, .to = SPEC(is_parallel), .read = read_immutable_field,
-     .words = SCRIPT_WORDS("OrderedReady", "Parallel"), ONLY_SET},
-    {"minReadySeconds", SCRIPT_DURATION, .to = SPEC(min_ready_ns)},
-    {"progressDeadlineSeconds", SCRIPT_DURATION, .to = SPEC(progress_deadline_ns), ONLY_DEPLOYMENT},
+     .words = SCRIPT_WORDS("OrderedReady", "Parallel"), ONLY_SET, .by_default = "OrderedReady"},
+    {"minReadySeconds", SCRIPT_DURATION, .to = SPEC(min_ready_ns), .by_default = "0"},
+    {"progressDeadlineSeconds", SCRIPT_DURATION, .to = SPEC(progress_deadline_ns), ONLY_DEPLOYMENT,
+     .by_default = "600"},
     {"volumeClaimTemplates", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable_field,
      .options = set_claim_options, ONLY_SET},
     {"persistentVolumeClaim", SCRIPT_TABLE, .given = SPEC(has_claim), .read = read_immutable_field,
-     .options = deployment_claim_options, ONLY_DEPLOYMENT},
+     .options = deployment_claim_options, ONLY_DEPLOYMENT,
+     .summary = "one volume; a pod waits while another uses it"},
     {"persistentVolumeClaimRetentionPolicy", SCRIPT_TABLE, .options = retention_options, ONLY_SET},
     {"emptyDir", SCRIPT_TABLE, .given = OPTION(changes_template), .read = read_empty_dir,
      .options = empty_dir_options},
-    {"terminationGracePeriodSeconds", SCRIPT_DURATION, TEMPLATE(grace_ns)},
-    {"preStop", SCRIPT_DURATION, TEMPLATE(pre_stop_ns)},
+    {"terminationGracePeriodSeconds", SCRIPT_DURATION, TEMPLATE(grace_ns), .by_default = "30"},
+    {"preStop", SCRIPT_DURATION, TEMPLATE(pre_stop_ns), .by_default = "0",
+     .summary = "a sleep before SIGTERM, within the grace period"},
     {"startupProbe", SCRIPT_TABLE, PROBE_OF(SIM_PROBE_STARTUP)},
     {"readinessProbe", SCRIPT_TABLE, PROBE_OF(SIM_PROBE_READINESS)},
     {"livenessProbe", SCRIPT_TABLE, PROBE_OF(SIM_PROBE_LIVENESS)},
-    {"podAntiAffinity", SCRIPT_FLAG, TEMPLATE(has_anti_affinity)},
-    {"tolerationSeconds", SCRIPT_DURATION, TEMPLATE(toleration_ns)},
+    {"podAntiAffinity", SCRIPT_FLAG, TEMPLATE(has_anti_affinity), .by_default = "false",
+     .summary = "allows one pod on each machine"},
+    {"tolerationSeconds", SCRIPT_DURATION, TEMPLATE(toleration_ns), .by_default = "300",
+     .summary = "how long a pod stays on a machine that is not ready"},
     {"release", SCRIPT_RELEASE, TEMPLATE(release), .read = read_template_release},
-    {"config", SCRIPT_CONFIG, TEMPLATE(config)},
+    {"config", SCRIPT_CONFIG, TEMPLATE(config),
+     .summary = "overrides the cluster's keys, and replaces those of earlier revisions"},
     {"crash_after", SCRIPT_DURATION, TEMPLATE(crash_after_ns), .read = read_crash_after,
-     .may_be_false = true},
+     .may_be_false = true,
+     .summary = "a broken image: the process dies this long after each start"},
     {"podDisruptionBudget", SCRIPT_TABLE, .read = read_disruption_budgets,
-     .options = budget_options, .may_be_false = true, .annotation = "table[]"},
-    {"publishNotReadyAddresses", SCRIPT_FLAG, .to = SPEC(publishes_not_ready)},
-    {"start_delay", SCRIPT_DURATION_RANGE, .to = SPEC(start_delay_ns), .read = read_start_delay},
-    {"dns_delay", SCRIPT_DURATION_RANGE, .to = SPEC(dns_delay_ns)},
-    {"machines", SCRIPT_LIST, .read = read_k8s_node_names, .annotation = "string[]"},
+     .options = budget_options, .may_be_false = true, .annotation = "table[]",
+     .summary = "a list means several budgets, which makes evictions fail"},
+    {"publishNotReadyAddresses", SCRIPT_FLAG, .to = SPEC(publishes_not_ready),
+     .by_default = "false", .summary = "of the headless Service"},
+    {"start_delay", SCRIPT_DURATION_RANGE, .to = SPEC(start_delay_ns), .read = read_start_delay,
+     .by_default = "1s..10s", .summary = "from scheduling to the start of the container"},
+    {"dns_delay", SCRIPT_DURATION_RANGE, .to = SPEC(dns_delay_ns), .by_default = "1s..5s",
+     .summary = "how far endpoints and DNS lag behind"},
+    {"machines", SCRIPT_LIST, .read = read_k8s_node_names, .annotation = "string[]",
+     .by_default = "one for each pod", .summary = "names of the machines that the pods may use"},
     {0},
 };
 
@@ -357,16 +380,14 @@ void script_read_controller_spec(lua_State *lua, struct script_kubernetes_option
         }
     }
     if (script_get(lua, 2, "partition")) {
-        luaL_error(
-            lua,
-            "%s.partition: it is written updateStrategy = { rollingUpdate = { partition = 1 } }",
-            table.what);
+        luaL_error(lua,
+                   "%s.partition: write updateStrategy = { rollingUpdate = { partition = 1 } }",
+                   table.what);
     }
     script_check_table(&table);
     script_read_table(&table);
     if (spec->kind == SIM_DEPLOYMENT && spec->progress_deadline_ns <= spec->min_ready_ns) {
-        luaL_error(lua, "%s.progressDeadlineSeconds: it has to be above minReadySeconds",
-                   table.what);
+        luaL_error(lua, "%s.progressDeadlineSeconds: must be above minReadySeconds", table.what);
     }
     luaL_checkstack(lua, LUA_MINSTACK, NULL);
 }

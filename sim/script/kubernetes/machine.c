@@ -104,7 +104,8 @@ enum { DISCONNECTS = 1 };
 #define OUTAGE(member) SCRIPT_MEMBER(struct outage_settings, member)
 static const struct script_option outage_options[] = {
     {"for_", SCRIPT_DURATION, .to = OUTAGE(duration_ns), .read = read_outage_duration, .pass = 1},
-    {"peers", SCRIPT_FLAG, .to = OUTAGE(reaches_peers), .variant = DISCONNECTS},
+    {"peers", SCRIPT_FLAG, .to = OUTAGE(reaches_peers), .variant = DISCONNECTS,
+     .by_default = "true", .summary = "false also cuts its pods off from all other pods"},
     {0},
 };
 
@@ -131,7 +132,10 @@ const struct script_call script_machine_calls[] = {
     SCRIPT_CALL("m:uncordon", call_cordon, FAULT, CHANGES, "Admits new pods again.",
                 .options = no_options),
     SCRIPT_CALL("m:drain", call_drain, FAULT, CHANGES, "Cordons the machine and evicts its pods.",
-                .options = script_waiting_options, .result = "boolean?, string?"),
+                .options = script_waiting_options, .result = "boolean?, string?",
+                .details = "It respects disruption budgets, and returns true when the pods are "
+                           "gone. Otherwise it returns nil and the reason, which does not fail the "
+                           "run. A `timeout` of 0 means no limit."),
     SCRIPT_CALL("m:power_off", call_set_fault, FAULT, CHANGES, "Cuts the power of the machine.",
                 .argument = SIM_MACHINE_OFF, .options = outage_options),
     SCRIPT_CALL("m:disconnect", call_set_fault, FAULT, CHANGES,

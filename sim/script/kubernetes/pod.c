@@ -11,7 +11,7 @@ static struct sim_kube_pod_status require_pod_status(lua_State *lua, struct sim_
         luaL_error(lua, "%s: %s %s", script_call_name(lua), script_push_label(lua, node),
                    sim_kube_node_has_controller(node) || sim_pod_is_gone(node)
                        ? "has no pod at this moment"
-                       : "has no controller; c:statefulset or c:deployment takes it over");
+                       : "has no controller; c:statefulset or c:deployment adopts it");
     }
     return status;
 }
@@ -20,7 +20,7 @@ struct sim_machine *script_require_pod_host(lua_State *lua, struct sim_pod *node
 {
     struct sim_kube_pod_status status = require_pod_status(lua, node);
     if (status.machine == NULL) {
-        luaL_error(lua, "%s: pod %s is on no machine yet", script_call_name(lua), status.name);
+        luaL_error(lua, "%s: pod %s is not scheduled yet", script_call_name(lua), status.name);
     }
     return status.machine;
 }
@@ -51,7 +51,7 @@ struct pod_removal {
 #define REMOVAL(member) SCRIPT_MEMBER(struct pod_removal, member)
 
 static const struct script_option delete_pod_options[] = {
-    {"grace", SCRIPT_DURATION, .to = REMOVAL(grace_ns)},
+    {"grace", SCRIPT_DURATION, .to = REMOVAL(grace_ns), .by_default = "that of the pod"},
     {"force", SCRIPT_FLAG, .to = REMOVAL(is_forced)},
     {0},
 };
@@ -68,9 +68,10 @@ static int node_delete_pod(lua_State *lua)
 
 static const char *const reasons[] = {"DiskPressure", "MemoryPressure", NULL};
 static const struct script_option evict_options[] = {
-    {"reason", SCRIPT_WORD, .to = REMOVAL(reason), .words = reasons},
-    {"grace", SCRIPT_DURATION, .to = REMOVAL(grace_ns)},
-    {"for_", SCRIPT_DURATION, .to = REMOVAL(pressure_ns)},
+    {"reason", SCRIPT_WORD, .to = REMOVAL(reason), .words = reasons, .by_default = "DiskPressure"},
+    {"grace", SCRIPT_DURATION, .to = REMOVAL(grace_ns), .by_default = "0"},
+    {"for_", SCRIPT_DURATION, .to = REMOVAL(pressure_ns), .by_default = "5m",
+     .summary = "how long the machine accepts no pods"},
     {0},
 };
 
@@ -81,7 +82,7 @@ static int node_evict(lua_State *lua)
     script_spend(lua, SCRIPT_KUBERNETES_WORK);
     script_read_options(lua, &removal);
     if (!sim_machine_has_power(script_require_pod_host(lua, node))) {
-        return luaL_error(lua, "n:evict: its machine has no power, so no kubelet could do it");
+        return luaL_error(lua, "n:evict: its machine has no power, so its kubelet cannot evict it");
     }
     sim_kube_pod_evict(node, reasons[removal.reason], removal.grace_ns, removal.pressure_ns);
     return 0;
@@ -92,8 +93,11 @@ const struct script_call script_pod_calls[] = {
                 .result = "{ name: string, state: string, machine: string?, ready: boolean, "
                           "restarts: integer }?"),
     SCRIPT_CALL("n:delete_pod", node_delete_pod, FAULT, CHANGES,
-                "Deletes the pod, as kubectl does.", .options = delete_pod_options),
+                "Deletes the pod, as kubectl does.", .options = delete_pod_options,
+                .details =
+                    "With `force` or a `grace` of 0 the name is free immediately, so a StatefulSet "
+                    "starts a twin of a pod that still runs on a disconnected machine."),
     SCRIPT_CALL("n:evict", node_evict, FAULT, CHANGES, "Makes the kubelet evict the pod.",
-                .options = evict_options),
+                .options = evict_options, .details = "It ignores the disruption budget."),
     {0},
 };

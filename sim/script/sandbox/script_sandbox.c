@@ -364,8 +364,7 @@ bool script_load(lua_State *lua, struct script *script, const char *name)
     int error = RP_ERR_IO;
     if (resolved != NULL && sim_text_is_database(resolved)) {
         free(resolved);
-        lua_pushfstring(lua,
-                        "is a database and no scenario; replisim report %s tells what is in it",
+        lua_pushfstring(lua, "is a database, not a scenario; replisim report %s shows its contents",
                         script->path);
         return false;
     }
@@ -422,7 +421,8 @@ static int require_file(lua_State *lua)
         return 1;
     }
     if (strstr(module, "..") != NULL || module[0] == '/' || module[0] == '.') {
-        return luaL_error(lua, "require '%s': only files of the scenario's own folder", module);
+        return luaL_error(lua, "require '%s': only files in the scenario's folder can be loaded",
+                          module);
     }
     check_cycle(lua, module);
     const char *name = luaL_gsub(lua, module, ".", "/");

@@ -366,7 +366,8 @@ static int call_eventually(lua_State *lua)
 }
 
 static const struct script_option always_options[] = {
-    {"every", SCRIPT_INTERVAL, .to = SCRIPT_WHOLE(struct sim_range)},
+    {"every", SCRIPT_INTERVAL, .to = SCRIPT_WHOLE(struct sim_range),
+     .summary = "checks at this interval instead"},
     {0},
 };
 
@@ -391,13 +392,21 @@ static int call_always(lua_State *lua)
 }
 
 const struct script_call script_condition_calls[] = {
-    SCRIPT_CALL("c:wait", call_wait, JUDGE, SLEEPS, "Waits until a function returns true.",
-                SCRIPT_PARAMETERS({"fn", SCRIPT_FUNCTION}, {"timeout?", SCRIPT_DURATION},
-                                  {"what?", SCRIPT_TEXT}),
-                .result = "true"),
+    SCRIPT_CALL(
+        "c:wait", call_wait, JUDGE, SLEEPS, "Waits until a function returns true.",
+        SCRIPT_PARAMETERS({"fn", SCRIPT_FUNCTION}, {"timeout?", SCRIPT_DURATION},
+                          {"what?", SCRIPT_TEXT}),
+        .result = "true",
+        .details =
+            "The function may read and check, but not sleep or change anything. After `timeout` "
+            "(5m) `liveness` is violated and the scenario ends with the message `what`."),
     SCRIPT_CALL("c:settle", call_settle, WAIT, SLEEPS,
                 "Waits until all running nodes have all files and are idle.",
-                SCRIPT_PARAMETERS({"timeout?", SCRIPT_DURATION}), .result = "true"),
+                SCRIPT_PARAMETERS({"timeout?", SCRIPT_DURATION}), .result = "true",
+                .details = "It ignores files that no disk has, nodes that cannot join or do not "
+                           "replicate, and files flushed after the call. It first makes nodes look "
+                           "for damaged files. It does not wait for deletions to reach a node that "
+                           "was cut off. `timeout` is as in `c:wait`."),
     SCRIPT_CALL("c:always", call_always, JUDGE, CHANGES,
                 "Requires a function to return true after every event.",
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"fn", SCRIPT_FUNCTION}),
@@ -405,6 +414,8 @@ const struct script_call script_condition_calls[] = {
     SCRIPT_CALL("c:eventually", call_eventually, JUDGE, CHANGES,
                 "Requires a function to return true within a time.",
                 SCRIPT_PARAMETERS({"name", SCRIPT_TEXT}, {"fn", SCRIPT_FUNCTION},
-                                  {"within", SCRIPT_DURATION})),
+                                  {"within", SCRIPT_DURATION}),
+                .details = "Otherwise `liveness` is violated. The run waits for it even after "
+                           "`run` has returned."),
     {0},
 };

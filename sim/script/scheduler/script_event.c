@@ -164,8 +164,9 @@ static int wait_returned(lua_State *lua, int status, lua_KContext context)
 #define WAIT(member) SCRIPT_MEMBER(struct wait_options, member)
 static const struct script_option wait_options[] = {
     {"node", SCRIPT_NODE, .to = WAIT(pod)},
-    {"count", SCRIPT_COUNT, .to = WAIT(count), .if_smaller = ": at least 1"},
-    {"timeout", SCRIPT_DURATION, .to = WAIT(timeout_ns)},
+    {"count", SCRIPT_COUNT, .to = WAIT(count), .if_smaller = ": must be at least 1",
+     .by_default = "1"},
+    {"timeout", SCRIPT_DURATION, .to = WAIT(timeout_ns), .by_default = "5m"},
     {0},
 };
 
@@ -196,10 +197,14 @@ static int call_protocol_events(lua_State *lua)
 }
 
 const struct script_call script_event_calls[] = {
-    SCRIPT_CALL("c:wait_event", call_wait_event, WAIT, SLEEPS,
-                "Waits for a protocol event, and returns its node, or nil on time-out.",
-                SCRIPT_PARAMETERS({"event", SCRIPT_TEXT}), .options = wait_options,
-                .result = "replisim.Node?, string?"),
+    SCRIPT_CALL(
+        "c:wait_event", call_wait_event, WAIT, SLEEPS,
+        "Waits for a protocol event, and returns its node, or nil on time-out.",
+        SCRIPT_PARAMETERS({"event", SCRIPT_TEXT}), .options = wait_options,
+        .result = "replisim.Node?, string?",
+        .details =
+            "`replisim list events` lists the events, and \"any\" matches all. The second result "
+            "is the event's path. The scenario resumes before the node does anything else."),
     SCRIPT_CALL("c:protocol_events", call_protocol_events, LOOK, READS,
                 "Lists the names of the protocol events.", .result = "string[]"),
     {0},

@@ -58,8 +58,10 @@ static void on_trigger(struct script_listener *listener,
 static const struct script_option fault_options[] = {
     {"node", SCRIPT_TEXT, .to = FAULT(node), .is_required = true},
     {"kind", SCRIPT_WORD, .to = FAULT(kind), .words = sim_node_fault_names, .is_required = true},
-    {"count", SCRIPT_COUNT, .to = FAULT(count), .if_smaller = ": at least 1"},
-    {"for_", SCRIPT_DURATION, .to = FAULT(duration_ns), .if_smaller = ": must be more than 0"},
+    {"count", SCRIPT_COUNT, .to = FAULT(count), .if_smaller = ": must be at least 1",
+     .by_default = "1", .summary = "which occurrence"},
+    {"for_", SCRIPT_DURATION, .to = FAULT(duration_ns), .if_smaller = ": must be more than 0",
+     .by_default = "20s"},
     {0},
 };
 
@@ -114,10 +116,13 @@ bool script_steps_report_unused(const struct script *script, char *error_out, si
 }
 
 const struct script_call script_step_calls[] = {
-    SCRIPT_CALL("c:fault_at", call_fault_at, FAULT, CHANGES,
-                "Injects a fault when a node reports a protocol event.",
-                SCRIPT_PARAMETERS({"event", SCRIPT_TEXT}), .options = fault_options,
-                .needs_options = true),
+    SCRIPT_CALL(
+        "c:fault_at", call_fault_at, FAULT, CHANGES,
+        "Injects a fault when a node reports a protocol event.",
+        SCRIPT_PARAMETERS({"event", SCRIPT_TEXT}), .options = fault_options, .needs_options = true,
+        .details =
+            "The call returns immediately, and the node need not exist yet. The final checks wait "
+            "until the fault has healed. The verdict warns if the event never came."),
     {0},
 };
 

@@ -179,7 +179,7 @@ struct sim_wait script_task_wait(lua_State *lua)
 void script_check_change(lua_State *lua)
 {
     if (script_of(lua)->is_condition) {
-        luaL_error(lua, "%s: a condition may not change the world", script_call_name(lua));
+        luaL_error(lua, "%s: a condition may not change the simulation", script_call_name(lua));
     }
 }
 
@@ -209,7 +209,7 @@ int script_sleep(lua_State *lua, rp_time_ns duration_ns, lua_KContext context, l
     struct script_story *story = script_of(lua)->story;
     const rp_time_ns now_ns = script_now(lua);
     if (duration_ns >= RP_TIME_NEVER - now_ns) {
-        return luaL_error(lua, "%s: the time is too far away", script_call_name(lua));
+        return luaL_error(lua, "%s: the time is too far in the future", script_call_name(lua));
     }
     /* Detect a loop of zero-length sleeps, which would never advance virtual time. */
     story->turn_count = story->turn_ns == now_ns ? story->turn_count + 1 : 1;
@@ -227,7 +227,7 @@ static struct script_task *new_task(lua_State *lua)
     struct script *script = script_of(lua);
     struct script_story *story = script->story;
     if (story->task_count == story->clock.task_count_max) {
-        luaL_error(lua, "more than %d functions wait for their time", (int)story->task_count);
+        luaL_error(lua, "more than %d functions are scheduled", (int)story->task_count);
     }
     script_spend(lua, TASK_WORK);
     lua_State *thread = lua_newthread(lua);
@@ -324,15 +324,14 @@ static void write_hint(const struct script_task *task, FILE *log)
     (void)write_progress(task, progress, sizeof progress);
     if (task->call == NULL) {
         (void)fprintf(log,
-                      "hint: %sthis function was never called: the story ended before its time\n",
+                      "hint: %sthis function was never called: `run` returned before it was due\n",
                       place);
         return;
     }
-    (void)fprintf(
-        log,
-        "hint: %s%s beside the story was cut off%s when the story ended; wait for it with "
-        "c:wait, or repeat with c:every what has no end\n",
-        place, task->call, progress);
+    (void)fprintf(log,
+                  "hint: %sa concurrent %s was interrupted%s when `run` returned; wait for it with "
+                  "c:wait, or use c:every for endless work\n",
+                  place, task->call, progress);
 }
 
 /* Work that c:go or c:at began and that is not done when the story has returned: a hint in the script's log names the

@@ -81,7 +81,8 @@ struct script_option {
     const char *if_smaller; /* if set, `min` is enforced; the error text after the option's name */
     const char *if_missing; /* if set, the key is required; the error text after the key */
     const char *annotation; /* overrides the type's annotation for the Lua language server */
-    const char *summary;
+    const char *summary;    /* the meaning, for the reference */
+    const char *by_default; /* for the reference: the value that the call assumes without the key */
     enum script_label label;
     unsigned
         variant; /* The option applies only if the call's or table's `variant` has all these bits. */
@@ -119,6 +120,8 @@ struct script_call {
     enum script_call_kind kind;
     enum script_guard guard;
     const char *summary;
+    const char
+        *details; /* Markdown that follows the summary; a line for each paragraph or list item */
     struct script_parameter {
         const char *name; /* ends with "?" if the argument is optional */
         enum script_type type;

@@ -45,7 +45,7 @@ struct sim_pod *script_self_node(lua_State *lua)
 {
     const struct script_handle *handle = script_to_handle(lua, 1, SCRIPT_OBJECT_NODE);
     if (handle == NULL) {
-        luaL_error(lua, "a call of a node is written with a colon, as in n:up()");
+        luaL_error(lua, "call a node's method with a colon, as in n:up()");
     }
     RP_ASSERT(handle != NULL && handle->subject != NULL);
     return handle->subject;
@@ -201,7 +201,8 @@ struct sim_pod *script_take_node(lua_State *lua, int index, const char *what)
     struct sim_pod *pod = read_node_of_any_cluster(lua, index, what);
     bool is_cluster_call = script_to_handle(lua, 1, SCRIPT_OBJECT_CLUSTER) != NULL;
     if (is_cluster_call && sim_pod_world(pod) != script_world(lua)) {
-        luaL_error(lua, "%s: node '%s' is of another cluster", what, script_push_label(lua, pod));
+        luaL_error(lua, "%s: node '%s' belongs to another cluster", what,
+                   script_push_label(lua, pod));
     }
     return pod;
 }

@@ -48,10 +48,10 @@ int script_refuse_node(lua_State *lua, const char *problem, const char *name,
     if (names->omitted_count > 0) {
         more = lua_pushfstring(lua, " and %I more", (LUAI_UACINT)names->omitted_count);
     }
-    return luaL_error(lua, "%s; there are %s%s%s", problem,
+    return luaL_error(lua, "%s; known names: %s%s%s", problem,
                       names->text[0] == '\0' ? "none" : names->text, more,
                       name_ends_with_ordinal_0(name)
-                          ? " (numbers begin with 1 here, the ordinals of a StatefulSet with 0)"
+                          ? " (node ids count from 1, StatefulSet ordinals from 0)"
                           : "");
 }
 

@@ -67,7 +67,7 @@ static bool read_two_word_choice(const struct script_value *value)
     const char *text = script_take_text(lua, -1, is_choice ? value->table->what : value->what);
     const bool is_known = strcmp(text, first) == 0 || strcmp(text, second) == 0;
     if (!is_known && is_choice) {
-        luaL_error(lua, "%s is \"%s\" or \"%s\"", value->what, first, second);
+        luaL_error(lua, "%s must be \"%s\" or \"%s\"", value->what, first, second);
     } else if (!is_known) {
         luaL_error(lua, "%s: '%s' is neither \"%s\" nor \"%s\"", value->what, text, first, second);
     }

@@ -145,7 +145,7 @@ bool script_keep_command_config(lua_State *lua, const char *set)
     struct rp_view name = script_plain_config_key(rp_view_make(key, (size_t)(equals - key)));
     if (rp_config_is_secret(name)) {
         /* The secret would appear in results, databases and logs. */
-        return luaL_error(lua, "--config %s: a secret is set in the scenario only",
+        return luaL_error(lua, "--config %s: a secret can be set only in the scenario",
                           rp_config_key_find(name)->name) != 0;
     }
     (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, COMMAND_KEY);

@@ -41,13 +41,13 @@ const char *script_known_text(lua_State *lua, const char *word, const char *cons
     const char *meant = nearest_of(lua, word, words);
     return meant[0] != '\0' || words[0] == NULL
                ? meant
-               : lua_pushfstring(lua, "; there are %s", push_list(lua, words));
+               : lua_pushfstring(lua, "; the choices are %s", push_list(lua, words));
 }
 
 int script_refuse_word(lua_State *lua, const char *what, const char *word, const char *const *words)
 {
     const char *meant = nearest_of(lua, word, words);
-    return luaL_error(lua, "%s '%s' is unknown%s; there are %s", what, word, meant,
+    return luaL_error(lua, "%s '%s' is unknown%s; the choices are %s", what, word, meant,
                       push_list(lua, words));
 }
 

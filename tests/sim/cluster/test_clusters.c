@@ -88,10 +88,11 @@ static const struct story_row holding[] = {
                    "c:flush{files=2} o:flush{files=1} c:settle('1m') o:settle('1m') "
                    "o:truncate_log() o:snapshot(o:leader()) o:force_election()"},
     {"a network of its own ids",
-     "local o = c:cluster{name='other', readers=1, voters=1} "
-     "o.net:isolate('reader-1') c:flush{files=1} o:flush{files=1} c:settle('1m') "
-     "c:check(c:node('reader-1'):holds_all(), 'here it is not isolated') "
-     "c:check(not o:node('reader-1'):holds_all(), 'there it is') c.net:heal() o:settle('2m')"},
+     "local o = c:cluster{name='other', readers=1, voters=1} o.net:isolate('reader-1') "
+     "c:flush{files=1} o:flush{files=1} c:settle('1m') c:check(c:node('reader-1'):holds_all(), "
+     "'here it is not isolated') c:check(not o:node('reader-1'):holds_all(), 'there it is') "
+     "c.net:heal() "
+     "o:settle('2m')"},
     {"faults between two clusters",
      OTHER "c.net:partition(c:node('reader-1'), o:node('reader-1'), {for_='1s'}) "
            "c.net:link('reader-1', 'other/reader-1', {loss=0.5}) "
@@ -148,9 +149,10 @@ static const struct refused_row refusals[] = {
      "case.lua:2: c:cluster: there is a cluster or a node 'prod' already"},
     {"a name twice", OTHER "\nc:cluster{name='other'}",
      "case.lua:3: c:cluster: there is a cluster or a node 'other' already"},
-    {"an empty name", "c:cluster{name=''}", "case.lua:2: cluster.name: a name has 1 to 100 bytes"},
+    {"an empty name", "c:cluster{name=''}",
+     "case.lua:2: cluster.name: a name must have 1 to 100 bytes"},
     {"an id too long", "c:add{id=('n'):rep(101)}",
-     "case.lua:2: c:add: id: a name has 1 to 100 bytes, this one has 101"},
+     "case.lua:2: c:add: id: a name must have 1 to 100 bytes; this one has 101"},
     {"unknown key", "c:cluster{name='other', redaers=1}",
      "case.lua:2: c:cluster.redaers: unknown key"},
     {"unknown node", "c:cluster{name='other', readers=1, zones={['reader-2']='b'}}",
@@ -165,9 +167,9 @@ static const struct refused_row refusals[] = {
     {"in a condition", "c:wait(function() return c:cluster{name='o'} end, '1s', 'x')",
      "case.lua:2: c:cluster: a condition may not sleep"},
     {"a node of another cluster", OTHER "c:transfer_leader(o:node('writer-1'))",
-     "case.lua:2: c:transfer_leader: node 'other/writer-1' is of another cluster"},
+     "case.lua:2: c:transfer_leader: node 'other/writer-1' belongs to another cluster"},
     {"a label of another cluster", OTHER "c:node('other/writer-1')",
-     "case.lua:2: c:node: node 'other/writer-1' is of another cluster"},
+     "case.lua:2: c:node: node 'other/writer-1' belongs to another cluster"},
     {"an id that reads like a label", OTHER "c:add{id='other/reader-1'}",
      "case.lua:2: c:add: the id is taken"},
     {"an id that reads like a label to come", OTHER "c:add{id='other/reader-2'}",

@@ -144,9 +144,9 @@ static const struct {
     struct history_case story;
     const char *error;
 } mistakes[] = {
-    {{"mistake", {"with=up"}}, "n:restore_volume: reader-1 is up"},
+    {{"mistake", {"with=up"}}, "n:restore_volume: reader-1 is running"},
     {{"mistake", {"with=of_another"}}, "reader-1 has no snapshot 'writer-1@1'"},
-    {{"mistake", {"with=twice"}}, "has a snapshot 'a' already"},
+    {{"mistake", {"with=twice"}}, "already has a snapshot 'a'"},
     {{"mistake", {"with=no_name"}}, "expected the name of a snapshot"},
     {{"mistake", {"with=running"}}, "the node is up: use n:restart"},
     {{"mistake", {"with=generation"}}, "a generation from 2 to 10"},

@@ -63,9 +63,9 @@ static const struct wrong_row wrongs[] = {
     {"first unknown key in order", "return {name = 'x', network = {b = 1, a = 1, c = 1}" RUN,
      "case.lua: network.a: unknown key"},
     {"no cluster name", "return {name = 'x', cluster = {name = ''}" RUN,
-     "case.lua: cluster.name: a name has 1 to 100 bytes, this one has 0"},
+     "case.lua: cluster.name: a name must have 1 to 100 bytes; this one has 0"},
     {"a cluster name too long", "return {name = 'x', cluster = {name = ('n'):rep(101)}" RUN,
-     "case.lua: cluster.name: a name has 1 to 100 bytes, this one has 101"},
+     "case.lua: cluster.name: a name must have 1 to 100 bytes; this one has 101"},
     {"a cluster name that is no address", "return {name = 'x', cluster = {name = 'a,b:1'}" RUN,
      "case.lua: cluster.name: 'a,b:1': letters, digits"},
     {"negative count", "return {name = 'x', cluster = {readers = -1}" RUN,
@@ -94,16 +94,15 @@ static const struct wrong_row wrongs[] = {
     {"bad consensus", "return {name = 'x', cluster = {consensus = 'paxos'}" RUN,
      "case.lua: cluster.consensus: 'paxos'"},
     {"unknown leader", "return {name = 'x', cluster = {leader = 'writer-2'}" RUN,
-     "case.lua: cluster.leader: there is no node 'writer-2'; there are writer-1, reader-1 to "
+     "case.lua: cluster.leader: there is no node 'writer-2'; known names: writer-1, reader-1 to "
      "reader-3"},
     {"an ordinal of Kubernetes", "return {name = 'x', cluster = {leader = 'writer-0'}" RUN,
-     "case.lua: cluster.leader: there is no node 'writer-0'; there are writer-1, reader-1 to "
-     "reader-3 "
-     "(numbers begin with 1 here, the ordinals of a StatefulSet with 0)"},
+     "case.lua: cluster.leader: there is no node 'writer-0'; known names: writer-1, reader-1 to "
+     "reader-3 (node ids count from 1, StatefulSet ordinals from 0)"},
     {"a name of Kubernetes", "return {name = 'x', cluster = {replicas = 3}" RUN,
-     "case.lua: cluster.replicas: unknown key (here it is 'writers', 'readers' and 'compactors'"},
+     "case.lua: cluster.replicas: unknown key (use 'writers', 'readers' and 'compactors'"},
     {"one without a counterpart", "return {name = 'x', resources = {limits = {cpu = '500m'}}" RUN,
-     "case.lua: scenario.resources: unknown key (no counterpart: CPU and memory"},
+     "case.lua: scenario.resources: unknown key (not supported: CPU and memory"},
     {"a size that may be two", "return {name = 'x', storage = {capacity = '100m'}" RUN,
      "case.lua: storage.capacity: '100m' is not a size such as \"64KiB\", \"100M\" (10^8 bytes) "
      "or "},
@@ -164,7 +163,7 @@ TEST(wrong_value_is_told_with_the_line_of_its_key, .end = 6)
         {"an unknown key", "return {name = 'x',\nclutser = {}" RUN,
          "case.lua: scenario.clutser: unknown key (did you mean 'cluster'?) (line 2)"},
         {"no key in the text", "local t = {} t['na' .. 'me'] = 'A' return t",
-         "case.lua: name: 'A' is not of a-z, 0-9 and -"},
+         "case.lua: name: 'A' may contain only a-z, 0-9 and -"},
     };
     struct script_outcome outcome;
     run_text(rows[_i].text, NULL, 0, &outcome);
@@ -201,8 +200,8 @@ static const struct set_row sets[] = {
     {"slow=maybe", "--set slow=maybe: the parameter is a boolean", NULL},
     {"flies=1", "--set flies=1: the scenario has no parameter 'flies' (did you mean 'files'?)",
      NULL},
-    {"nodes=1", "has no parameter 'nodes'; there are release, files, kind, p and slow", NULL},
-    {"replicas=1", "has no parameter 'replicas' (here it is 'writers', 'readers' and ", NULL},
+    {"nodes=1", "has no parameter 'nodes'; the choices are release, files, kind, p and slow", NULL},
+    {"replicas=1", "has no parameter 'replicas' (use 'writers', 'readers' and ", NULL},
     {"files", "--set files: expected key=value", NULL},
     {"release=arcane", "--set release=arcane: the releases are", NULL},
 };

@@ -1,0 +1,146 @@
+-- The fields of results, for `replisim describe` and docs/fields.md. Each section has a title and rows of the form
+-- "names: meaning"; an indented line continues its row.
+return {
+  { "result.json", [[
+version, closing: 1; `full` or `short`
+scenario, seed, params: what ran; `params` has the keys of `--config` as `config.KEY`
+release, releases, config: the cluster's release; all that ran; the keys that were set, without
+  secrets
+verdict, error: `pass`, `fail`, `error`, or in a live run `inconclusive`; the text of an error
+reason: why the run failed, or why it passed although something went wrong; else null
+warnings, warnings_first: sentences; how many of them precede `reason` in a verdict
+repeat, arguments: the command that reproduces the run; its `{command, path, options, text}`
+fingerprint: a hash of all events, equal for the same program, scenario, parameters and seed
+virtual_seconds, wall_seconds: virtual time of `run`; real time, the only value that varies
+events, nodes, files: numbers of events, of nodes (replaced ones too), and of committed files
+bytes_replicated, bytes_hashed: bytes that nodes downloaded; that they hashed
+violations: `{property, rank, time_s, final_checks, node, pod, place, detail, tolerated}`. `place`
+  is equal for equal causes; `tolerated` ones do not fail the run
+reached, missed: conditions of `c:sometimes` that were met; that were not
+reach: counts of `{checked, faults, states, acks_sent, acks_received}`
+without, not_judged: properties skipped by `--without`; those that a live run cannot check
+lag_seconds: all copies: `{count, unbounded, p50, p90, p99, max}` and a count for each `end`.
+  `unbounded` equals `missing`
+windows: `{name, from_s, to_s}`; the first, named "", is the whole scenario
+lag_parts: lag by `{window, node, kind}`; `buckets` lists `[upper bound, count]`, 32 an octave
+stages: where the lag went: `{window, node, stage, copies, seconds}`
+slow_copies: the 20 slowest: `{node, path, committed_s, lag_s, server, attempts, last_code}` and
+  their stages
+staleness: by node, in seconds: `{max, max_at, ready_max, behind, not_ready, down}`
+transfers: `{server, puller, files, bytes, wasted_bytes, refused, broken, retries}` for the 200
+  largest pairs, and one unnamed row for the rest
+counters, metrics: the puller's counters by node; `{count, last, max}` of each `c:metric`
+cut_off: pairs that could not communicate: `{nodes, releases, refused, cause, odd}`. The cluster
+  continues without the `odd` nodes. `cause` is `release`, `secret`, `cluster-name`, `unknown-node`
+  or `clock` (with `clock_off_s` and `tolerance_s`)
+alone: nodes without a cluster: `{node, release, cause, note}`, `standalone` or `not-started`
+unrecoverable: what the running nodes could not bring back, so that no property required it:
+  `{what, reason, path, cluster}`. `what` is `leader`, `file`, or `files` for unlisted ones
+lost: accepted files that no disk has any more: `{count, bytes, files}`. The first 1000 have `{path,
+  size_bytes, committed_s, time_s, node, cause, reason, cluster}`, and with controllers `{pod,
+  had_time}`. `cause` is `volume`, `restored`, `power`, `damaged`, `removed` (by the scenario),
+  `deleted` (by the node), `overwritten`, `absent` (gone before the commit), `undone` (by a forced
+  or restored cluster) or `unregistered`
+service: what clients of the pods saw, in runs with controllers
+live: `{driver, stall_s, compared}`: the longest delay of a timer, and with `--compare` a list of
+  `{what, simulated, live, agrees}`
+t_conv_s: the time that `converges` allowed; 0 without final checks
+decisions: random faults: `{index, nemesis, kind, variant, nodes, left, values, path, at_ns, for_ns,
+  applied, lua}`. The first `left` nodes are one side of a partition; `lua` injects the same fault
+vacuous: true if `c:nemesis` did nothing or no file was fetched, so that the run proves little
+]] },
+  { "service", [[
+incomplete, no_reader, no_leader: outages: `{seconds, longest_s, first_s, at_end}`. `incomplete`
+  names the `pod` that answered longest with missing or doubled rows
+lag_tolerance_s: the value of `expect.lag_tolerance`
+pods: `{name, controller, role, node, incomplete_s, missing, doubled, lane}`; `missing` and
+  `doubled` are `{seconds, files_max}`
+lane: up to 200 of `{from_s, to_s, state}`. The states are `answering`, `down`, `unready`,
+  `refusing` (by the query gate), `doubled` and `missing`; merged entries get the later state
+leaders: up to 200 of `{from_s, to_s, pod}`
+unregistered, avoidable_loss: `{count, pod, path}` of acknowledged files that were never registered;
+  of lost files that had time to be copied
+]] },
+  { "CSV files", [[
+lag.csv: a row for each copy: `node`, `path`, `committed_s`, `lag_s`, `from_s`, `kind`, `end` and
+  the stages
+kind: lag starts at the commit (`lag`), the node's first start (`fill`), or a loss (`refill`)
+end: `arrived`, `after_story` (in the final checks), `superseded`, `deleted`, `missing`, or
+  `retired` (its node was removed first)
+down, unheard, queued, failed, transfer, verify: the stages of a copy: the node was down; had not
+  learned of the commit; the file waited; attempts failed; it was transferred; verified and stored
+staleness.csv: `node`, `time_s`, `staleness_s`: the corners of each node's curve
+lanes.csv: each node's `state` over time: `down`, `not-ready`, `ready`, or `behind` (ready, but
+  missing a file for more than a second)
+faults.csv: `fault`, `node`, `detail`, `from_s`, `to_s`. Slow and lossy links are not listed
+]] },
+  { "Trace lines", [[
+time_s, time_ns, number: virtual time since `run` began; since the set-up began; line number
+name: a simulator event, or an observation of a node (protocol/observe.h)
+note: instead of `name`: other input of the fingerprint
+mark: instead of `name`, and not in the fingerprint: a fault (`kill`, `partition-over`), `decision`,
+  `release`, `phase`, `window`, `kubernetes`, `serving`, `replaced`, `rest` or `gone-CAUSE`
+fault_id, settings: the number that a fault's beginning and end share; its `key` and `value` pairs
+node, peer, address, path, sha256, size_bytes, lsn: the nodes and the file version concerned
+stamp_unix_ns: when the origin made the registration, by its own clock
+code, error, argument, value, value2, words, text: details; a `text` above 512 bytes is cut, and has
+  `length` and `digest`
+]] },
+  { "Database tables", [[
+run: one run, by `path` and `seed`. `end` is `pass` (exit code 0), `fail` (1), `error` (2), or (3)
+  `broken` (an internal error), `crash`, `timeout`, `memory`, `sanitizer`, `lost` (no result) or
+  `inconclusive`. `error_kind` is the first line of `error` without numbers
+violation, lag, counter, metric, stage, transfer, slow_copy, lag_part: as in result.json
+stretch, presence: the windows of a run; how long each node was down, unready or behind
+remark, document: `reason`, `releases` and `warnings` of a run; its whole `result`, and `extra`
+sweep: a sweep that wrote here, with its program, seeds, shard, times and `label`
+reach, reached, param, decision, lost_file, lag_bucket, novelty, cell: views of the documents
+failure, failure_group, lag_by_node: views that summarize
+]] },
+  { "report --json", [[
+scenarios: for each, `{scenario, path, params, value, seeds, without_result, copies, missing,
+  stages, nodes, slow_copies, transfers, releases, warnings, notes}` and the next four rows
+lag, median_run: `[value, low, high]` (95 % interval) over all copies; of the median run. null means
+  never if copies are missing, and else unknown
+run_range: `[median, least, greatest]` of single runs
+worst: `{seed, repeat}` of the run with the slowest copy
+troubles: `{runs, files, seed, repeat}` for `lost`, `failed` and `without_result`
+changes: `{scenario, figure, before, now, change, change_is, pairs, verdict, closed, probability,
+  seeds_needed}`; `change_is` is `factor` or `difference`
+differences: `{name, before, now}` for what the two sides ran with
+limits: `{scenario, figure, at_most, worst, seed, repeat, exceeded}` for each `--at-most`
+]] },
+  { "sweep --json", [[
+summary, runs, ends, exit_code, stop: true on the last line; totals; why the sweep ended
+reason, releases, warnings: of the worst run; of all runs; up to 100 `{text, first, runs, scenario}`
+groups: one for each cause of failure: `{end, property, rank, place, message, runs, first,
+  scenarios, path, scenario, seed, repeat, node, pod, detail, time_s, final_checks}`
+lag: by scenario: `{scenario, path, runs, p50, p99, max, missing, worst}`; quantiles are those of
+  the median run
+lost: `{runs, files, bytes, scenarios}`, each `{scenario, path, runs, files, seeds, example,
+  repeat}`
+not_reached, never_reached_states: seeds that did not run; conditions of `c:sometimes` never met
+reach, under_floor, novelty: the counts of `reach-floors`; those too low; states that were explored
+each_step: `{is_proven, steps, runs, violating_runs, tolerating_runs}`
+]] },
+  { "check --json", [[
+version, verdict, command, folder, seeds: 1; `pass`, `fail` or `error`; what ran; the output folder
+release, release_title, is_arc, counts, target: the release and the nodes by role; those of `--to`
+load: `{data_bytes, file_bytes, file_count, ingest_every_s, ingest_bytes, disk_bytes_per_s,
+  network_bytes_per_s, has_merges, defaults, texts}`
+warnings, assumed, ignored: notes from reading the manifests
+try_fixes: the command that prints the manifests with all patches
+operations: `{name, title, about, verdict, reason, reproduce, runs, failed_seeds, limits_s}` and the
+  next four rows. `verdict` may also be `accepted` or `skipped`
+lost_files, unregistered_files, incomplete_s, incomplete_pod, no_reader_s, no_leader_s, takes_s:
+  each from its worst run
+symptoms: `{id, kind, is_failure, is_accepted, workload, pod, seconds, files, failed_seeds,
+  sentence}`; `id` is `OPERATION/KIND/WORKLOAD`, and is stable between checks
+resolved: ids of the baseline that no longer fail
+violations: internal properties: `{property, rank, runs, detail, reproduce}`
+findings: `{symptoms, is_accepted, id, kind, operation, workload, sentence, failed_seeds, seed,
+  reproduce}` and the next two rows
+cause, advice, no_fix: `{text, file, line}`; `{text, command}`; `{text, defect, is_cut_short}`
+fix: `{text, changes, evidence, seeds, failed_seeds, caution, apply, patches}`
+]] },
+}

@@ -1,0 +1,302 @@
+-- Renders the program's tables (sim/cli/commands/describe_tables.c) for `replisim describe`, and as the generated
+-- pages docs/properties.md, faults.md, config.md and fields.md.
+local calls = require("sim.cli.views.calls")
+local FIELDS = require("sim.cli.views.fields")
+local terminal = require("sim.cli.views.terminal")
+local map = terminal.map
+local reference = {}
+
+---@class reference.Entry
+---@field name string
+---@field kind string
+---@field text string paragraphs in Markdown, one on each line
+---@field facts? string[][] rows of a label and a value
+
+local function sentence(text) return text:sub(1, 1):upper() .. text:sub(2) .. "." end
+local function code(text) return "`" .. text .. "`" end
+
+--- Returns a row for each distinct `text` of a list of { release, text }: the releases, and the text.
+local function by_release(rows)
+  return map(terminal.group(rows, function(row) return row.text end), function(group)
+    return { table.concat(map(group, function(row) return row.release end), ", "), group[1].text }
+  end)
+end
+
+local function property_entry(row)
+  local lines = { sentence(row.about), row.details }
+  for _, known in ipairs(by_release(row.broken_by or {})) do
+    local wire, section, reason = known[2]:match("^(%a*) ?(.-): (.*)")
+    lines[#lines + 1] = ("- Known to be violated by %s: %s (%s.md, %s)."):format(known[1], reason,
+      wire == "" and "behaviour" or wire, section)
+  end
+  return { name = row.name, kind = "property: " .. row.rank, text = table.concat(lines, "\n") }
+end
+
+local function config_entry(row)
+  local facts = {
+    { "value", row.type .. (row.unit ~= "" and ", in " .. row.unit or "") },
+    { "default", row.default == "" and '""' or row.default },
+    { "TOML key", (row.name:find(".", 1, true) and "" or "cluster.") .. row.name },
+    { "variable", row.variable },
+  }
+  facts[#facts + 1] = row.max > 0 and { "range", "1 to " .. row.max } or nil
+  facts[#facts + 1] = row.rule ~= "" and { "special", row.rule } or nil
+  for _, alias in ipairs(row.aliases) do facts[#facts + 1] = { "alias", alias } end
+  local text = sentence(row.about)
+  for _, use in ipairs(by_release(row.uses)) do
+    text = text .. ("\n- %s: %s."):format(use[1], use[2])
+  end
+  return { name = row.name, kind = "configuration key", text = text, facts = facts }
+end
+
+local function release_entry(row, tables)
+  local broken = map(tables.properties, function(property)
+    for _, known in ipairs(property.broken_by or {}) do
+      if known.release == row.name then return property.name end
+    end
+  end)
+  local text = #broken > 0 and "\nKnown to violate: " .. table.concat(broken, ", ") .. "." or ""
+  return { name = row.name, kind = "release", text = row.about .. text, facts = {
+    { "all nodes", "replisim run FILE.lua --set release=" .. row.name },
+    { "in a scenario", ('cluster = { release = "%s" }'):format(row.name) },
+    { "one node", ('cluster = { releases = { ["reader-2"] = "%s" } }'):format(row.name) },
+    { "at a restart", ('n:restart{ release = "%s" }'):format(row.name) },
+  } }
+end
+
+local function measure_entry(row)
+  local facts = { { "limit for each run", (row.is_service and "replisim run SCENARIO" or
+    "replisim report new.db") .. (" --at-most %s=%s"):format(row.name, row.limit) } }
+  facts[2] = not row.is_service and { "must not get worse", ("replisim report new.db --against " ..
+    "old.db --gate %s=%s"):format(row.name, row.limit == "0" and "0" or "5%") } or nil
+  return { name = row.name, kind = "metric", text = row.about, facts = facts }
+end
+
+--- Returns the random faults, followed by the actions.
+local function nemesis_kinds(tables)
+  local kinds = map(tables.nemesis, function(row)
+    local variants = #row.variants > 1 and " (" .. table.concat(row.variants, ", ") .. ")" or ""
+    return { name = row.name, about = row.about .. variants }
+  end)
+  for _, action in ipairs(require("sim.nemesis.actions").list) do
+    kinds[#kinds + 1] = { name = action.name, about = "action: " .. action.about }
+  end
+  return kinds
+end
+
+local function group_members(group, tables)
+  if group.name == "nemesis" then return nemesis_kinds(tables) end
+  return map(tables.faults, function(fault)
+    local name = fault.example:find("^n:disk") and "disk" or fault.example:find("^n:hostile") and
+      "hostile" or (fault.example:find("^a:") or fault.example:find("^c:attacker")) and "attacker"
+    return (name or "other") == group.name and { name = fault.name, example = fault.example,
+      about = fault.about:gsub("^hostile peer: ", ""), effect = fault.effect }
+  end)
+end
+
+-- Each function returns the entry of a row of the table with its name.
+local ENTRIES = {
+  config = config_entry, releases = release_entry, measures = measure_entry,
+  properties = function(row)
+    local entry = property_entry(row)
+    entry.text = entry.text .. "\n" .. (row.judged or "")
+    return entry
+  end,
+  faults = function(row)
+    local call = row.example:match("[%w.]+:" .. row.name) or row.example:match("[%w.]+:[%w_]+")
+    return { name = row.name, kind = "fault", text = sentence(row.about) .. " " .. row.effect,
+      facts = { { "example", row.example }, { "options", "replisim describe " .. call } } }
+  end,
+  groups = function(row, tables)
+    local lines = map(group_members(row, tables), function(member)
+      return ("- `%s`: %s"):format(member.name, member.about)
+    end)
+    return { name = row.name, kind = "group of faults", facts = { { "example", row.example } },
+      text = row.about .. "\n" .. table.concat(lines, "\n") }
+  end,
+  codes = function(row)
+    return { name = row.name, kind = "code of a refused fetch", text = sentence(row.about) .. " " ..
+      row.effect .. "\nRelease phase2 sends no codes, only a text." }
+  end,
+  nemesis = function(row)
+    return { name = row.name, kind = "random fault", text = sentence(row.about),
+      facts = { { "example", ('c:nemesis{ faults = { "%s" } }'):format(row.name) } } }
+  end,
+  events = function(row)
+    return { name = row.name, kind = "protocol event", text = "Occurs when " .. row.about .. ".",
+      facts = { { "wait for it", ('c:wait_event("%s")'):format(row.name) }, { "inject a fault",
+        ('c:fault_at("%s", { node = "writer-1", kind = "crash" })'):format(row.name) } } }
+  end,
+}
+
+local function print_entry(out, entry)
+  out.raw("%s (%s)", out.paint("bold", entry.name), entry.kind)
+  for paragraph in entry.text:gsub("%[([^]]+)%]%b()", "%1"):gmatch("[^\n]+") do
+    local item = paragraph:match("^%- (.*)")
+    out.raw("%s", terminal.wrap(item and "  -" or "", item or paragraph, item and 4 or 2))
+  end
+  local width = 10
+  for _, fact in ipairs(entry.facts or {}) do width = math.max(width, #fact[1] + 1) end
+  for _, fact in ipairs(entry.facts or {}) do
+    out.raw("  %-" .. width .. "s %s", fact[1], fact[2])
+  end
+end
+
+local function find_entries(tables, topics)
+  local entries, name = {}, tables.name:lower()
+  for _, topic in ipairs(topics) do
+    for _, row in ipairs(topic == "nemesis" and nemesis_kinds(tables) or tables[topic]) do
+      local is_match = row.name == name or row.name == "disk." .. name or
+        (topic == "config" and row.name == tables.config_key)
+      entries[#entries + 1] = is_match and ENTRIES[topic](row, tables) or nil
+    end
+  end
+  return entries
+end
+
+local function field_rows(section)
+  local rows = {}
+  for names, text in section[2]:gsub("\n  ", " "):gmatch("(.-): (.-)\n") do
+    rows[#rows + 1] = { names = code(names:gsub(", ", "`, `")), text = text }
+  end
+  return rows
+end
+
+--- Returns an entry with the result fields of that name, or with `is_thorough` those that mention it.
+local function find_fields(name, is_thorough)
+  local items, pattern = {}, "[`{ ]" .. name:gsub("%p", "%%%0") .. "[`,}]"
+  for _, section in ipairs(FIELDS) do
+    for _, row in ipairs(field_rows(section)) do
+      if (row.names .. (is_thorough and row.text or "")):find(pattern) then
+        items[#items + 1] = ("- %s %s: %s"):format(section[1], row.names, row.text)
+      end
+    end
+  end
+  local entry = { name = name, kind = "result field", text = table.concat(items, "\n") }
+  return #items > 0 and { entry } or {}
+end
+
+--- Prints the entries for `tables.name`. Without `tables.calls` only the names that `replisim list` prints are found.
+---@param out terminal.Output
+---@param tables table
+function reference.describe(out, tables)
+  local entries = find_entries(tables,
+    { "properties", "releases", "faults", "groups", "config", "codes" })
+  local name = tables.name:lower()
+  local function add(more) table.move(more, 1, #more, #entries + 1, entries) end
+  if #entries == 0 and tables.calls then
+    add(find_entries(tables, { "measures", "events", "nemesis" }))
+    add(calls.find(tables, name))
+    add(find_fields(name, false))
+  end
+  if #entries == 0 and tables.calls then
+    add(calls.find_mentions(tables, name))
+    add(find_fields(name, true))
+  end
+  for index, entry in ipairs(entries) do
+    if index > 1 then out.raw("") end
+    print_entry(out, entry)
+  end
+end
+
+local function write_section(out, entry)
+  out.raw("\n### %s\n\n%s", entry.name, (entry.text:gsub("\n", "\n\n")))
+  if entry.facts then
+    out.raw("\n%s.", table.concat(map(entry.facts, function(fact)
+      return sentence(fact[1]):sub(1, -2) .. ": " ..
+        (fact[2]:find("^[^ ]*[._][^ ]*$") and code(fact[2]) or fact[2])
+    end), ". "))
+  end
+end
+
+local function by_rank(tables)
+  local ranks = terminal.group(tables.properties, function(row) return row.rank end)
+  table.sort(ranks, function(left, right) return left[1].order < right[1].order end)
+  return ranks
+end
+
+--- Prints a line for each property, worst rank first.
+---@param out terminal.Output
+---@param tables table
+function reference.list_properties(out, tables)
+  for _, rows in ipairs(by_rank(tables)) do
+    for _, row in ipairs(rows) do out.raw("%-24s %s (%s)", row.name, row.about, row.rank) end
+  end
+end
+
+--- Prints the names of the result fields.
+---@param out terminal.Output
+function reference.list_fields(out)
+  for _, section in ipairs(FIELDS) do
+    local names = table.concat(map(field_rows(section), function(row) return row.names end), ", ")
+    out.raw("%s", terminal.wrap(section[1], (names:gsub("`", "")), 25))
+  end
+end
+
+--- Prints docs/properties.md.
+---@param out terminal.Output
+---@param tables table
+function reference.properties(out, tables)
+  calls.begin_page(out, "properties", "Properties", [[
+Every run checks these properties; [invariants.md](invariants.md) explains when. They are ranked by
+what a violation costs. Numbers in parentheses are sections of [behaviour.md](behaviour.md).
+]])
+  local ranks = by_rank(tables)
+  out.raw("\n| rank | properties |\n| --- | --- |")
+  for _, rows in ipairs(ranks) do
+    out.raw("| %s | %s |", rows[1].rank, table.concat(map(rows, function(row)
+      return ("[%s](#%s)"):format(row.name, row.name)
+    end), ", "))
+  end
+  for _, rows in ipairs(ranks) do
+    out.raw("\n## %s", sentence(rows[1].rank):sub(1, -2))
+    for _, row in ipairs(rows) do write_section(out, property_entry(row)) end
+  end
+end
+
+--- Prints docs/config.md.
+---@param out terminal.Output
+---@param tables table
+function reference.config(out, tables)
+  calls.begin_page(out, "config", "Configuration keys", [[
+A [real node](node.md) reads these keys from its TOML file, its environment and `--config`.
+A scenario sets them in `cluster.config`. `replisim node` turns `enabled` and `replication_enabled`
+on by default. A key applies to all releases unless a list under it says otherwise.
+
+## Keys
+]])
+  for _, row in ipairs(tables.config) do write_section(out, config_entry(row)) end
+end
+
+--- Prints docs/faults.md.
+---@param out terminal.Output
+---@param tables table
+function reference.faults(out, tables)
+  calls.begin_page(out, "faults", "Faults", [[
+A scenario injects these faults with the [calls](calls.md) in the examples. All faults end when its
+`run` function returns.
+]])
+  local other = { name = "other", title = "Network, processes and files" }
+  for _, group in ipairs({ other, table.unpack(tables.groups) }) do
+    local members = group_members(group, tables)
+    out.raw("\n## %s\n\n%s%s", group.title, group.about and group.about .. "\n\n" or "",
+      members[1].effect and "| fault | what happens | effect | example |\n| --- | --- | --- | --- |"
+      or "| kind | what happens |\n| --- | --- |")
+    for _, row in ipairs(members) do
+      out.raw("| `%s` | %s |%s", row.name, row.about,
+        row.effect and (" %s | `%s` |"):format(row.effect, row.example) or "")
+    end
+  end
+end
+
+--- Prints docs/fields.md.
+---@param out terminal.Output
+function reference.fields(out)
+  calls.begin_page(out, "fields", "Result fields", "[results.md](results.md) explains the files.\n")
+  for _, section in ipairs(FIELDS) do
+    out.raw("\n## %s\n\n| name | meaning |\n| --- | --- |", section[1])
+    for _, row in ipairs(field_rows(section)) do out.raw("| %s | %s |", row.names, row.text) end
+  end
+end
+
+return reference
