@@ -3,7 +3,7 @@ replisim_library(replisim_base FOLDERS base DEPENDS replisim_protocol PkgConfig:
 replisim_library(replisim_lua FOLDERS base/lua DEPENDS replisim_base PkgConfig::LUA m)
 replisim_library(replisim_sim
     FOLDERS engine lag result store consensus net cluster workload attack check check/* judge kubernetes nemesis run
-        live/conform live/traces
+        live/traces
     DEPENDS replisim_base replisim_fault replisim_raft PkgConfig::XXHASH)
 replisim_library(replisim_script FOLDERS script script/* DEPENDS replisim_sim replisim_lua)
 replisim_library(replisim_import FOLDERS import import/* DEPENDS replisim_sim PRIVATE PkgConfig::YAML)
@@ -17,8 +17,8 @@ replisim_library(replisim_sweep FOLDERS search/sweep search/sweep/load search/sw
     PRIVATE PkgConfig::SQLITE3)
 replisim_library(replisim_search FOLDERS search search/preflight
     DEPENDS replisim_sweep replisim_lag_reports replisim_import replisim_lua)
-replisim_library(replisim_live FOLDERS live live/node live/conform/sockets live/calibrate
-        live/proxy live/driver live/fuzz live/volume live/run
+replisim_library(replisim_live FOLDERS live live/node live/peer live/calibrate
+        live/proxy live/driver live/volume live/run
     DEPENDS replisim_script replisim_process replisim_uv)
 
 # The program's own Lua modules are embedded (base/lua/host.h).

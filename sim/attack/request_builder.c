@@ -178,7 +178,9 @@ void sim_request_authenticate(struct sim_request_builder *builder, enum sim_requ
 {
     struct sim_proof_fields fields = sim_proof_fields_of(request);
     RP_ASSERT(fields.nonce != NULL);
-    *fields.nonce = sim_request_draw_nonce(builder->choices, &builder->texts);
+    *fields.nonce = builder->choices == NULL
+                        ? builder->nonce
+                        : sim_request_draw_nonce(builder->choices, &builder->texts);
     *fields.timestamp = builder->timestamp_unix_s;
     *fields.timestamp += flaw == SIM_FLAW_TOO_OLD   ? -STALE_S
                          : flaw == SIM_FLAW_TOO_NEW ? STALE_S

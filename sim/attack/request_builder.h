@@ -1,7 +1,7 @@
 /* Builds, signs and spoils requests of the peer channel (wire.md 3, 8).
  *
- * The simulated attacker, `replisim conform` and the fuzzer for live peers all use it. It needs a signer and a random
- * stream, and no simulated world. The order of draws is part of the fingerprint of simulated runs. */
+ * The simulated attacker uses it directly, and `conform` and `fuzz --peer` through sim/live/peer/request.lua. It needs
+ * no simulated world. The order of draws is part of the fingerprint of simulated runs. */
 #ifndef REPLISIM_SIM_ATTACK_REQUEST_BUILDER_H
 #define REPLISIM_SIM_ATTACK_REQUEST_BUILDER_H
 
@@ -46,7 +46,8 @@ void sim_signer_sign(const struct sim_signer *signer, struct rp_view addressee,
 /* ---- Building ---------------------------------------------------------------------------------- */
 
 struct sim_request_builder {
-    struct sim_rng *choices;         /* borrowed */
+    struct sim_rng *choices; /* borrowed; if it is NULL, `nonce` is used */
+    struct rp_view nonce;
     const struct sim_signer *signer; /* borrowed; NULL makes every MAC wrong */
     struct rp_view addressee;        /* the node id of the receiver */
     int64_t timestamp_unix_s;
@@ -72,7 +73,7 @@ struct rp_message sim_request_harmless(enum rp_message_type type, struct rp_view
 /* Draws a nonce and stores it in `texts`. */
 struct rp_view sim_request_draw_nonce(struct sim_rng *choices, struct sim_proof_texts *texts);
 
-/* Gives a request a new nonce, its timestamp and its MACs, with this flaw. */
+/* Gives a request its nonce, its timestamp and its MACs, with this flaw. */
 void sim_request_authenticate(struct sim_request_builder *builder, enum sim_request_flaw flaw,
                               struct rp_message *request);
 

@@ -136,9 +136,9 @@ mock three-up --voters 3
 listen "$leader" --release arc
 expect_refused 'with the addresses of all voters'
 listen "$last" --release arc --voters "$all"
-expect_refused "name $leader instead"
+expect_refused "use $leader instead"
 listen "$leader" --release arc --voters "$leader,"
-expect_refused '--voters "": is no address'
+expect_refused '--voters "": expected an address'
 listen "$leader" --release arc --voters "$all"
 expect_events three-up "$visit"
 mock two-up --voters 2 --move-leader
@@ -150,7 +150,7 @@ expect_refused 'and --release arc-26.09'
 listen "$leader" --release arc-26.09
 expect_events one-writer "$visit"
 run conform "$leader" --voters none
-expect 2 'goes with --listen' "--voters alone"
+expect 2 'needs --listen' "--voters alone"
 
 # ---- conform --listen: a signal makes it delete its files and leave ----
 interrupt() # SIGNAL EVENT: sends the signal twice once the event has happened
@@ -185,9 +185,9 @@ mock wants-tls --tls arc.crt arc.key
 start tls-node --role writer $tls
 for address in "$leader" "$peers"; do
     run conform "$address" --release arc --junit tls.xml
-    expect_refused 'wants TLS'
+    expect_refused 'expects TLS'
     listen "$address" --release arc
-    expect_refused 'wants TLS'
+    expect_refused 'expects TLS'
 done
 [ ! -e tls.xml ] || fail "TLS: there is a JUnit file"
 mock mute --drop 1 2

@@ -40,29 +40,35 @@ for release in $releases; do
     has held fetch-body
     has held fetch-manifest
     has skipped deadline-frame
+    [ ! -s err.txt ] || fail "$release: $(cat err.txt)"
     case $release in
     current) grep -q ' 0 known weaknesses' out.txt || fail "current is weak: $(cat out.txt)" ;;
     *) has weak replay-fetch ;;
     esac
+    for other in $releases; do
+        [ "$other" != "$release" ] || continue
+        run fuzz --peer "$peers" --secret-file secret.txt --release "$other" --cases 1
+        grep -q "like a node of release $release, not $other;" err.txt || fail "$release as $other: $(cat err.txt)"
+    done
 done
 if command -v xmllint >/dev/null 2>&1; then
     xmllint --noout --schema "$sources/tests/data/junit.xsd" ./*.xml 2>lint.txt || fail "JUnit: $(cat lint.txt)"
 fi
 # The node that started last runs the release `current`.
 run conform "$peers" --secret-file secret.txt --cluster arc-cluster --release arc-26.09 --quick --json
-expect 1 '' "a node of another release"
+expect 1 'answers like a node of release current, not arc-26.09' "a node of another release"
 grep -q '"verdict": "failed"' out.txt || fail "JSON: $(cat out.txt)"
 run conform "$peers" --secret-file another.txt --cluster arc-cluster --quick
-expect_no_items 'refuses all that is signed: give the secret, --cluster and --release' "another secret"
+expect_no_items 'refuses every signed request: check the secret, --cluster, --release' "another secret"
 run conform "$peers" --secret-file secret.txt --cluster another --quick
-expect_no_items 'refuses all that is signed' "another cluster"
+expect_no_items 'refuses every signed request' "another cluster"
 run conform "$peers" --secret-file secret.txt --quick --file db/absent.parquet
-expect_no_items '--file db/absent.parquet: the node says that it has no such file' "a file that the node lacks"
+expect_no_items '--file db/absent.parquet: the node has no such file' "a file that the node lacks"
 leader=$peers
 start follower --role reader --seeds "$leader"
 until_true 20 "$program" status --node "$control" || fail "the follower is not ready: $(cat follower.log)"
 run conform "$peers" --secret-file secret.txt --listen 127.0.0.1:0 --quick
-expect_no_items "--listen needs the node that leads the cluster: name $leader instead" "a follower"
+expect_no_items "--listen needs the leader of the cluster: use $leader instead" "a follower"
 
 # ---- Items fail against a peer that answers every request ----
 cat >peer.pl <<'END'
@@ -90,26 +96,26 @@ has failed frame-empty
 has failed mac-heartbeat
 has failed deadline-frame
 has skipped fetch-body
-grep -q 'the peer answered with HeartbeatAck' out.txt || fail "what it did is not told: $(cat out.txt)"
-grep -q 'frame-empty: .*<failure type="conform" message="the peer answered' false.xml || fail "JUnit: $(cat false.xml)"
+grep -q 'the node answered with HeartbeatAck' out.txt || fail "what it did is not told: $(cat out.txt)"
+grep -q 'frame-empty: .*<failure type="conform" message="the node answered' false.xml || fail "JUnit: $(cat false.xml)"
 
 # ---- Usage errors ----
 run conform --list
 expect 0 '' "the catalogue"
-grep -q 'not in phase2, phase3, arc, arc-26.09: a recorded fetch is served again' out.txt || fail "--list: $(cat out.txt)"
+grep -q 'known weakness of phase2, phase3, arc, arc-26.09: a recorded fetch is served again' out.txt || fail "--list: $(cat out.txt)"
 run conform 127.0.0.1
-expect 2 'is no address as in 127.0.0.1:9100' "an address without a port"
+expect 2 'expected an address such as 127.0.0.1:9100' "an address without a port"
 run conform
-expect 2 'name a peer' "no address"
+expect 2 'give the address of a node' "no address"
 run conform "$peers" --secret-file absent.txt
 expect 2 'absent.txt: No such file' "no file of the secret"
 run conform "$peers" --release arc-26
 expect 2 'did you mean arc-26.09' "a misspelt release"
 run conform "$peers" --sha256 XYZ
-expect 2 'is no hash' "a wrong hash"
+expect 2 'expected 64 lowercase hex digits' "a wrong hash"
 run conform "$peers" --size 7
-expect 2 'the file that --file names' "a size of no file"
+expect 2 'need --file' "a size of no file"
 unset ARC_CLUSTER_SHARED_SECRET
 run conform "$peers"
-expect 2 'the secret of the cluster is needed' "no secret"
+expect 2 'the cluster secret is needed' "no secret"
 finish

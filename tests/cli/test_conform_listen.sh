@@ -92,13 +92,13 @@ grep -q 'the node keeps wrong bytes, and serves them to others' false.txt || fai
 # ---- Usage errors ----
 run conform --list --listen 127.0.0.1:0
 expect 0 '' "the catalogue"
-grep -q 'not in phase2, phase3, arc: the time of a body has no limit' out.txt || fail "--list: $(cat out.txt)"
+grep -q 'known weakness of phase2, phase3, arc: a body has no timeout' out.txt || fail "--list: $(cat out.txt)"
 run conform "$peer" --listen 192.0.2.1:9100
-expect 2 'say --i-own-this-peer' "an address of another machine"
+expect 2 'needs --i-own-this-peer' "an address of another machine"
 run conform "$peer" --listen "$peer"
 expect 2 'cannot listen at .*: address already in use' "an address that is taken"
 run conform "$peer" --listen 127.0.0.1:0 --release phase3
-expect 2 'nodes of release phase3 take no registrations' "a release without forwarded commands"
+expect 2 'nodes of release phase3 do not accept registrations' "a release without forwarded commands"
 run conform "$peer" --listen 127.0.0.1:0 --file db/a.parquet
-expect 2 'has files of its own' "a file"
+expect 2 'registers its own files' "a file"
 finish

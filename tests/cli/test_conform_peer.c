@@ -1,26 +1,26 @@
-/* Tests which addresses sim/live/conform/sockets/peer.c lets the suite dial. The test dials
+/* Tests which addresses sim/live/peer/sockets.c lets the suite dial. The test dials
  * nothing, and resolves names itself. */
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/live/conform/sockets/peer.h"
+#include "sim/live/peer/sockets.h"
 #include "tests/lib/test.h"
 
 /* Host names, and the addresses that they resolve to in this test. */
 static const struct test_host {
     const char *host, *first, *second;
-    enum conform_peer_result found;
+    enum peer_result found;
 } NAMES[] = {
-    {"own.test", "127.0.0.1", NULL, CONFORM_PEER_FOUND},
-    {"far-end.test", "127.255.0.9", "::1", CONFORM_PEER_FOUND},
-    {"mapped.test", "::ffff:127.0.0.1", NULL, CONFORM_PEER_FOUND},
-    {"foreign.test", "192.0.2.1", NULL, CONFORM_PEER_FOREIGN},
-    {"foreign-ipv6.test", "2001:db8::1", NULL, CONFORM_PEER_FOREIGN},
-    {"foreign-mapped.test", "::ffff:192.0.2.1", NULL, CONFORM_PEER_FOREIGN},
-    {"mixed.test", "127.0.0.1", "198.51.100.1", CONFORM_PEER_FOREIGN},
-    {"mixed-ipv6.test", "::1", "2001:db8::1", CONFORM_PEER_FOREIGN},
-    {"any.test", "0.0.0.0", NULL, CONFORM_PEER_UNKNOWN},
-    {"any-ipv6.test", "::", NULL, CONFORM_PEER_UNKNOWN},
+    {"own.test", "127.0.0.1", NULL, PEER_FOUND},
+    {"far-end.test", "127.255.0.9", "::1", PEER_FOUND},
+    {"mapped.test", "::ffff:127.0.0.1", NULL, PEER_FOUND},
+    {"foreign.test", "192.0.2.1", NULL, PEER_FOREIGN},
+    {"foreign-ipv6.test", "2001:db8::1", NULL, PEER_FOREIGN},
+    {"foreign-mapped.test", "::ffff:192.0.2.1", NULL, PEER_FOREIGN},
+    {"mixed.test", "127.0.0.1", "198.51.100.1", PEER_FOREIGN},
+    {"mixed-ipv6.test", "::1", "2001:db8::1", PEER_FOREIGN},
+    {"any.test", "0.0.0.0", NULL, PEER_UNKNOWN},
+    {"any-ipv6.test", "::", NULL, PEER_UNKNOWN},
 };
 #define NAME_COUNT ((int)(sizeof NAMES / sizeof NAMES[0]))
 
@@ -50,16 +50,14 @@ static int fake_getaddrinfo(const char *host, const char *port, const struct add
 TEST(only_loopback_is_found, .end = NAME_COUNT)
 {
     const struct test_host *name = &NAMES[_i];
-    struct conform_peer peer;
-    char address[64], note[CONFORM_NOTE_BYTES] = "";
+    struct peer_target peer;
+    char address[64], note[PEER_NOTE_BYTES] = "";
     (void)snprintf(address, sizeof address, "%s:9100", name->host);
-    ck_assert_msg(conform_peer_resolve(address, false, fake_getaddrinfo, &peer, note) ==
-                      name->found,
-                  "%s", name->host);
-    ck_assert_int_eq(peer.addresses != NULL, name->found == CONFORM_PEER_FOUND);
-    ck_assert_int_eq(strstr(note, "--i-own-this-peer") != NULL,
-                     name->found == CONFORM_PEER_FOREIGN);
-    conform_peer_clear(&peer);
+    ck_assert_msg(peer_resolve(address, false, fake_getaddrinfo, &peer, note) == name->found, "%s",
+                  name->host);
+    ck_assert_int_eq(peer.addresses != NULL, name->found == PEER_FOUND);
+    ck_assert_int_eq(strstr(note, "--i-own-this-peer") != NULL, name->found == PEER_FOREIGN);
+    peer_target_clear(&peer);
 }
 
 TEST(what_is_no_address_is_told)
@@ -67,10 +65,9 @@ TEST(what_is_no_address_is_told)
     static const char *const WRONG[] = {"",          ":9100",          "own.test",
                                         "own.test:", "own.test:99999", "unheard-of.test:9100"};
     for (size_t i = 0; i < sizeof WRONG / sizeof WRONG[0]; i++) {
-        struct conform_peer peer;
-        char note[CONFORM_NOTE_BYTES] = "";
-        ck_assert_msg(conform_peer_resolve(WRONG[i], true, fake_getaddrinfo, &peer, note) ==
-                          CONFORM_PEER_UNKNOWN,
+        struct peer_target peer;
+        char note[PEER_NOTE_BYTES] = "";
+        ck_assert_msg(peer_resolve(WRONG[i], true, fake_getaddrinfo, &peer, note) == PEER_UNKNOWN,
                       "%s", WRONG[i]);
         ck_assert_ptr_null(peer.addresses);
         ck_assert_str_ne(note, "");

@@ -34,7 +34,7 @@ grep -Eq ' held +resume ' out.txt || fail "as a server: $(cat out.txt)"
 
 # ---- The usual mistakes ----
 run conform "localhost:$port"
-expect 2 'wants TLS: give --tls-ca' "no TLS"
+expect 2 'expects TLS: give --tls-ca' "no TLS"
 run conform "$peers" "$@"
 expect 2 'IP address mismatch.*subject alternative name' "a host that the certificate lacks"
 run conform "localhost:$port" --tls-ca other.crt

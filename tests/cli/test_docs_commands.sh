@@ -53,6 +53,10 @@ run_page "$sources/docs/tutorial.md" 11
 enter node
 run_page "$sources/docs/node.md" 9
 
+enter fuzzing
+# The fuzz target would need a build with clang, which cli.fuzz tests.
+run_page "$sources/docs/fuzzing.md" 3 "fetch_server${slow:+|$slow|conform.*--listen}"
+
 if [ -z "$slow" ]; then
     enter check
     KUBECONFIG=/dev/null # kubectl only reads files here.

@@ -91,7 +91,7 @@ done
 has search '^exit code 1$' 'keeps wrong bytes' 'steps +corrupt_byte 542$' '^replay: .* --replay fuzz-puller-18-1.json'
 has accepts '^exit code 1$' 'though no answer was valid'
 has lingers '^exit code 1$' 'did not disconnect in time'
-has killed '^exit code 1$' 'The peer died' 'did not delete the test files'
+has killed '^exit code 1$' 'The node died' 'did not delete the test files'
 run fuzz --peer "$peers" --listen 127.0.0.1:0 --replay fuzz-puller-18-1.json
 expect 0 '' "the finding does not apply to a correct node"
 

@@ -53,7 +53,14 @@ shows '"verdict": "pass"' "replay with the right release"
 
 steps '"fetch", "flip hmac 3", "set path x"'
 run fuzz --peer "$peers" --replay case.json
-expect 2 'step 3 is unknown, out of order' "a step out of order"
+expect 2 'step 3: the step is out of order' "a step out of order"
+# No step may turn a fetch, which is signed with the secret, into another request.
+steps '"fetch", "set type LeaveNotify"'
+run fuzz --peer "$peers" --replay case.json
+expect 2 'step 2: unknown key' "a step that changes the type"
+run fuzz --steps
+shows '^  flip KEY INDEX +changes one character' "the steps of the server side"
+shows '^  corrupt_byte N ' "the steps of --listen"
 steps '"fetch",'
 run fuzz --peer "$peers" --replay case.json
 expect 2 'case.json:1: ' "a broken file"

@@ -20,8 +20,8 @@ FILENAME ~ /properties.txt$/ {
 }
 FILENAME == "docs/measurements.md" { manual = manual " " $0; next }
 FILENAME ~ /^sim\/live\/conform/ {
-    if (match($0, /[{]"[a-z-]+", "[0-9]/)) {
-        needed[(FILENAME ~ /listen/ ? "listen " : "conform ") substr($0, RSTART + 2, RLENGTH - 7)] = 1
+    if (match($0, /[{] "[a-z-]+", "[0-9]/)) {
+        needed[(FILENAME ~ /puller/ ? "listen " : "conform ") substr($0, RSTART + 3, RLENGTH - 8)] = 1
     }
     next
 }

@@ -7,8 +7,8 @@ scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT INT TERM
 mkdir -p "$scratch/docs" "$scratch/sim/live/conform" "$scratch/tests/mutants" "$scratch/scenarios/fetch"
 patch=tests/mutants/a-b.patch
-catalogue=sim/live/conform/catalogue.c
-puller=sim/live/conform/listen_items.c
+catalogue=sim/live/conform/server.lua
+puller=sim/live/conform/puller.lua
 score=tests/mutants/score.tsv
 reasons=tests/mutants/properties.txt
 
@@ -16,8 +16,8 @@ reasons=tests/mutants/properties.txt
 expect()
 {
     printf '%s\n' one two >"$scratch/a.c"
-    echo '{{"replay", "8.5",' >"$scratch/$catalogue"
-    echo '{.item = {"fetch", "5.4",' >"$scratch/$puller"
+    echo '  { "replay", "8.5",' >"$scratch/$catalogue"
+    echo '  { "fetch", "5.4",' >"$scratch/$puller"
     echo '### no-replay' >"$scratch/docs/properties.md"
     echo '# No reasons.' >"$scratch/$reasons"
     echo 'Simulations find 1 of 1 scored defects.' >"$scratch/docs/measurements.md"

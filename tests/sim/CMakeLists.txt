@@ -16,7 +16,7 @@ set_tests_properties(sim.pieces_warning PROPERTIES LABELS slow PASS_REGULAR_EXPR
 add_test(NAME sim.coarse_storm COMMAND replisim sweep ${CMAKE_SOURCE_DIR}/scenarios/nemesis/storm.lua
     --seeds 1..3 --jobs 1 --set bytes=1MiB..6MiB --set flush_every=3s)
 set_tests_properties(sim.coarse_storm PROPERTIES LABELS sim TIMEOUT 300)
-replisim_add_test(sim.conform SOURCES live/test_conform.c LINK replisim_sim LABELS unit)
+replisim_add_test(sim.conform SOURCES live/test_conform.c LINK replisim_live LABELS unit)
 replisim_add_test(sim.fuzz_server SOURCES live/test_fuzz_server.c LINK replisim_live LABELS unit)
 replisim_add_test(sim.consensus SOURCES consensus/test_consensus.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)
 replisim_add_test(sim.consensus_storm SOURCES consensus/test_consensus_storm.c consensus/consensus_harness.c LINK replisim_sim LABELS sim)

@@ -1,198 +1,109 @@
-/* replisim conform: runs the conformance suite against a node, and prints its results (conform.lua). */
-#include "protocol/base/error.h"
+/* replisim conform: runs a catalogue of sim/live/conform against a node, and prints its results (conform.lua). */
+#include "sim/base/json_value.h"
 #include "sim/cli/commands/peer_common.h"
 #include "sim/cli/views/view.h"
 
 static struct {
     const char *junit;
-    bool is_json, is_list;
+    bool is_json, is_list, is_quick;
 } given;
 
-/* ---- Results ----------------------------------------------------------------------------------- */
-
-static const struct conform_item *conformance_item_at(size_t index)
+static void print_item(json_t *item)
 {
-    return cli_peer.listen != NULL ? conform_listen_item_at(index) : conform_item_at(index);
+    cli_view(stdout, "conform.item", json_incref(item));
+    (void)fflush(stdout);
 }
 
-static json_t *item_json(size_t index)
+static json_t *call_catalogue(const char *function)
 {
-    const struct conform_item *item = conformance_item_at(index);
-    return json_pack("{sI ss ss ss}", "number", (json_int_t)index + 1, "name", item->name,
-                     "section", item->section, "claim", item->claim);
-}
-
-/* Prints the conformance test items, and the releases that are known to fail them. */
-static void print_catalogue(void)
-{
-    const size_t count =
-        cli_peer.listen != NULL ? conform_listen_item_count() : conform_item_count();
-    json_t *items = json_array();
-    for (size_t index = 0; index < count; index++) {
-        json_t *releases = json_array();
-        for (enum rp_release release = 0; release < RP_RELEASE_COUNT; release++) {
-            if (conform_is_known_weakness(conformance_item_at(index), rp_release_traits(release))) {
-                json_array_append_new(releases, json_string(rp_release_name(release)));
-            }
-        }
-        json_array_append_new(items, json_pack("{so so ss?}", "item", item_json(index),
-                                               "weak_releases", releases, "weakness",
-                                               conformance_item_at(index)->weakness));
-    }
-    cli_view(stdout, "conform.catalogue", items);
-}
-
-struct conformance_results {
-    json_t *items;
-    size_t counts[CONFORM_VERDICT_COUNT];
-};
-
-/* Adds the result of the next item. Without --json the result is printed at once. */
-static void add_result(void *context, size_t index, const struct conform_result *result)
-{
-    struct conformance_results *results = context;
-    RP_ASSERT(index == json_array_size(results->items));
-    json_t *item = item_json(index);
-    json_object_update_new(
-        item, json_pack("{ss ss sf}", "verdict", conform_verdict_name(result->verdict), "note",
-                        result->note, "seconds", (double)result->took_ns / (double)RP_NS_PER_S));
-    json_array_append_new(results->items, item);
-    results->counts[result->verdict] += 1;
-    if (!given.is_json) {
-        cli_view(stdout, "conform.item", json_incref(item));
-        (void)fflush(stdout);
-    }
+    return cli_peer_call(cli_peer.listen != NULL ? "conform.puller" : "conform.server", function,
+                         json_pack("{sb}", "is_quick", given.is_quick),
+                         given.is_json ? NULL : print_item);
 }
 
 /* Prints the totals, and writes the JUnit file. Returns the exit code. */
-static int print_totals(const struct conformance_results *results)
+static int print_report(json_t *report)
 {
-    int code = results->counts[CONFORM_FAILED] > 0 ? CLI_EXIT_FAIL : CLI_EXIT_PASS;
-    json_t *document = json_pack("{ss ss sO}", "peer", cli_peer.address, "release",
-                                 rp_release_name(cli_peer.spec.release), "items", results->items);
-    for (enum conform_verdict verdict = 0; verdict < CONFORM_VERDICT_COUNT; verdict++) {
-        json_object_set_new(document, conform_verdict_name(verdict),
-                            json_integer((json_int_t)results->counts[verdict]));
-    }
-    if (given.is_json) {
-        code = cli_print_json(json_incref(document), JSON_INDENT(2)) == CLI_EXIT_PASS
-                   ? code
-                   : CLI_EXIT_BROKEN;
-    } else {
-        const char *hint = cli_peer.listen != NULL
-                               ? "The node must lead its cluster: "
-                                 "are secret, cluster name, release and clock right, too?"
-                               : "The node does not answer even a heartbeat: "
-                                 "are secret, cluster name, release and clock right?";
-        json_object_set_new(document, "first_failed", json_string(hint));
-        cli_view(stdout, "conform.totals", json_incref(document));
-    }
+    int code = sim_json_get_count(report, "failed") > 0 ? CLI_EXIT_FAIL : CLI_EXIT_PASS;
     struct atomic_file junit;
-    if (given.junit != NULL && !(cli_file_open(&junit, given.junit) &&
-                                 cli_view(junit.file, "junit.conform", json_incref(document)) &&
-                                 cli_file_commit(&junit))) {
-        code = CLI_EXIT_WRONG;
+    if (!given.is_json) {
+        cli_view(stdout, "conform.totals", json_incref(report));
+    } else if (cli_print_json(json_incref(report), JSON_INDENT(2)) != CLI_EXIT_PASS) {
+        code = CLI_EXIT_BROKEN;
     }
-    json_decref(document);
-    return code;
-}
-
-/* ---- Running ----------------------------------------------------------------------------------- */
-
-static int run_server_checks(struct conformance_results *results)
-{
-    struct conform_session *session = conform_session_new(&cli_peer.spec);
-    int error = 0;
-    for (size_t i = 0; i < conform_item_count() && error == 0; i++) {
-        struct conform_result result;
-        error = conform_run_item(session, i, &result);
-        if (error == 0) {
-            add_result(results, i, &result);
-        }
-    }
-    conform_session_free(session);
-    return error;
-}
-
-static int run_puller_checks(struct listener *listener, void *results)
-{
-    return conform_listen_run_items(listener, add_result, results);
-}
-
-static int run_conformance_suite(void)
-{
-    struct conformance_results results = {.items = json_array()};
-    int error = cli_peer.listen != NULL
-                    ? conform_listen_on_socket(&cli_peer.spec, &cli_peer.listen_options,
-                                               run_puller_checks, &results)
-                    : run_server_checks(&results);
-    int code = error == 0 ? print_totals(&results) : cli_peer_exit_code(error);
-    json_decref(results.items);
-    return code;
-}
-
-/* ---- The command ------------------------------------------------------------------------------- */
-
-static bool parse_peer_argument(const char *word)
-{
-    bool is_first = cli_peer.address == NULL;
-    cli_peer.address = word;
-    return is_first || cli_refuse("%s: one peer at a time", word);
+    return given.junit == NULL || (cli_file_open(&junit, given.junit) &&
+                                   cli_view(junit.file, "junit.conform", json_incref(report)) &&
+                                   cli_file_commit(&junit))
+               ? code
+               : CLI_EXIT_WRONG;
 }
 
 static int conform_command(void)
 {
     if (given.is_list) {
-        print_catalogue();
+        cli_view(stdout, "conform.catalogue", call_catalogue("list"));
         return CLI_EXIT_PASS;
     }
     int code = cli_peer_open();
-    return code == CLI_EXIT_PASS ? run_conformance_suite() : code;
+    if (code == CLI_EXIT_PASS) {
+        json_t *result = call_catalogue("run");
+        code = cli_peer_exit_code(result);
+        code = code == CLI_EXIT_PASS ? print_report(json_object_get(result, "report")) : code;
+        json_decref(result);
+    }
+    return code;
+}
+
+static bool take_address(const char *word)
+{
+    bool is_first = cli_peer.address == NULL;
+    cli_peer.address = word;
+    return is_first || cli_refuse("%s: only one address may be given", word);
 }
 
 static const struct cli_option option_rows[] = {
     CLI_PEER_OPTIONS,
-    {"--quick", .flag = &cli_peer.spec.is_quick,
-     .help = "leaves out what waits for a time limit (11 s; with --listen 65 s)"},
-    {"--junit", "FILE", .file = &given.junit, .help = "writes the results as JUnit's XML, too"},
+    {"--quick", .flag = &given.is_quick,
+     .help = "skips the items that wait for a timeout (11 s; with --listen 65 s)"},
+    {"--junit", "FILE", .file = &given.junit, .help = "also writes the results as JUnit XML"},
     {"--json", .flag = &given.is_json, .help = "prints the results as one JSON object"},
     {"--list", .flag = &given.is_list,
-     .help = "prints the items, and which releases do not hold them"},
+     .help = "lists the items, and the releases that are known to fail them"},
     {0},
 };
 
 const struct cli_command cli_conform_command = {
     .name = "conform",
-    .summary = "checks whether a running node keeps to the protocol",
+    .summary = "checks whether a running node follows the protocol",
     .usage = "HOST:PORT --secret-file FILE --cluster NAME [OPTION...]\n"
              "HOST:PORT --listen HOST:PORT --secret-file FILE [OPTION...]",
     .prose =
-        "Checks whether a running node keeps to the "
-        "protocol of the peer channel (docs/wire.md). It\n"
-        "sends right and wrong requests, "
-        "each over a connection of its own, and changes nothing in the\n"
-        "cluster. What the release of the node is known not to hold is told, and is no failure.\n\n"
-        "With --listen it checks how the node fetches. "
-        "It joins the cluster of the node, registers\n"
-        "files there, and gives right and wrong answers when the node asks for them. "
-        "So let the node\n"
-        "lead a cluster of its own, without files that matter.\n\n"
-        "Arc before 26.09.2 gives every member a vote, "
-        "and the suite never casts it. There the suite\n"
-        "joins only if --voters shows that the cluster keeps its majority: "
-        "all of 2 or 3 voters must be\n"
-        "up, or 4 of 5.\n\n"
+        "Checks whether a running node of any implementation follows the protocol of the peer "
+        "channel (docs/wire.md). It sends valid and invalid requests, and changes nothing in the "
+        "cluster. Each check (item) gets one verdict:\n"
+        "  held  the node follows the rule\n"
+        "  failed  the node breaks the rule\n"
+        "  weak  the node breaks the rule as its release is known to; this is not a failure\n"
+        "  skipped  the item was not run, for the reason printed below it\n\n"
+        "With --listen it checks how the node fetches. It joins the cluster, registers files, and "
+        "gives valid and invalid answers when the node fetches them. The node must lead a cluster "
+        "that holds no important files.\n\n"
+        "Arc before 26.09.2 gives every member a vote, and the suite never casts it. The suite "
+        "joins such a cluster only if --voters shows that it keeps its majority: all of 2 or 3 "
+        "voters must be up, 3 of 4, or 4 of 5.\n\n"
         "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --cluster arc-cluster\n"
         "  replisim conform 127.0.0.1:9101 --secret-file secret.txt --listen 127.0.0.1:0\n"
         "  replisim conform --list\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 no item failed; 1 an item failed; "
-        "2 no item was checked: an option or a file is\n"
-        "wrong, TLS fails, or a join could cost its cluster the majority; "
-        "3 the node cannot be\n"
-        "reached, has no leader (--listen), or the program failed; 130 interrupted (--listen)\n",
-    .take_word = parse_peer_argument,
+        "exit codes:\n"
+        "  0  no item failed\n"
+        "  1  an item failed\n"
+        "  2  no item was checked: an option, a file or the secret is wrong, or TLS fails; with "
+        "--listen, the node is not the leader or its cluster could lose its majority\n"
+        "  3  the node cannot be reached, its cluster has no leader, or replisim itself failed\n"
+        "  130  --listen was interrupted, and has left the cluster\n",
+    .take_word = take_address,
     .complete = cli_complete_files,
     .run = conform_command,
 };

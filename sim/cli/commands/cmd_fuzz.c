@@ -5,6 +5,7 @@
 
 #include "protocol/base/nearest.h"
 #include "sim/cli/commands/fuzz_peer.h"
+#include "sim/cli/views/view.h"
 #include "sim/search/fuzz.h"
 
 #define DEFAULT_SECONDS 60.0
@@ -26,8 +27,7 @@ static void print_outcome(const struct fuzz_run *run)
     printf("target      %s\n", run->target);
     printf("executions  %llu in %.0f s, %llu a second\n", run->executions,
            cli_watch_now() - began_s, run->per_second);
-    printf("coverage    %llu branches of the code (edges), %llu features\n", run->edges,
-           run->features);
+    printf("coverage    %llu edges, %llu features\n", run->edges, run->features);
     printf("corpus      %llu inputs; new ones are kept in %s\n", run->inputs, run->corpus);
     if (run->cause[0] == '\0') {
         printf("findings    none\n");
@@ -93,7 +93,7 @@ static bool check_target(const char *name)
 static struct {
     const char *target, *source, *corpus; /* NULL if not given */
     double seconds;                       /* 0 if not given */
-    bool is_list;
+    bool is_list, is_steps;
     struct cli_fuzz_peer_options peer;
 } given = {.peer = {.seed = 1, .case_count_max = UINT64_MAX}};
 
@@ -109,7 +109,7 @@ static bool take_target(const char *word)
 static bool take_time(const char *value)
 {
     return cli_parse_seconds(value, &given.seconds) ||
-           cli_refuse("--time takes seconds above 0, not \"%s\"", value);
+           cli_refuse("--time takes a positive number of seconds, not \"%s\"", value);
 }
 
 static int fuzz_peer(void)
@@ -144,6 +144,11 @@ static int fuzz_command(void)
     struct fuzz_run run = {.target = given.target,
                            .seconds = given.seconds > 0 ? given.seconds : DEFAULT_SECONDS,
                            .on_progress = print_progress};
+    if (given.is_steps) {
+        cli_view(stdout, "fuzz.steps",
+                 cli_peer_call("fuzz.run", "list_steps", json_object(), NULL));
+        return CLI_EXIT_PASS;
+    }
     if (cli_peer.address != NULL) {
         return fuzz_peer();
     }
@@ -169,14 +174,16 @@ static const struct cli_option option_rows[] = {
     {"--list", .flag = &given.is_list, .help = "lists the targets"},
     {"--time", "S", .take = take_time, .help = "runs for S seconds; default 60"},
     {"--corpus", "DIR", .folder = &given.corpus,
-     .help = "folder of the corpus; default ~/.cache/replisim/corpus/TARGET (or\n"
-             "below XDG_CACHE_HOME), in a checkout build/fuzz/corpus/TARGET"},
+     .help = "folder of the corpus; default: ~/.cache/replisim/corpus/TARGET (or below "
+             "XDG_CACHE_HOME), and in a checkout build/fuzz/corpus/TARGET"},
     {"--source", "DIR", .folder = &given.source, .help = "builds the target from this checkout"},
     CLI_HEADING("a running node:"),
-    {"--peer", "HOST:PORT", .text = &cli_peer.address, .help = "the node's address for peers"},
+    {"--steps", .flag = &given.is_steps,
+     .help = "lists the steps that the file of a finding may contain"},
+    {"--peer", "HOST:PORT", .text = &cli_peer.address, .help = "the node's peer address"},
     CLI_PEER_OPTIONS,
     {"--unregistered", "PATH", .text = &given.peer.unregistered,
-     .help = "a file in the node's storage that is not in the manifest, and that\n"
+     .help = "a file in the node's storage that is not in the manifest, and that "
              "the node must therefore refuse"},
     CLI_SEED_OPTION(.number = &given.peer.seed),
     {"--cases", "N", .number = &given.peer.case_count_max, .min = 1,
@@ -192,34 +199,42 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_fuzz_command = {
     .name = "fuzz",
-    .summary = "feeds random input to one part of the protocol, or to a node",
+    .summary = "feeds random input to one part of the protocol, or to a running node",
     .usage = "TARGET [OPTION...]\n"
              "--peer HOST:PORT --secret-file FILE [OPTION...]\n"
              "--list",
     .prose =
-        "Feeds random input to one part of the protocol (a target), and reports crashes, failed\n"
-        "assertions, hangs and wrong uses of memory:\n\n"
+        "Feeds random input to one part of the protocol (a target), and reports crashes, failed "
+        "assertions, hangs and memory errors:\n\n"
         "  replisim fuzz frame\n\n"
-        "A package brings its targets, as does an installation of the CMake preset `package`.\n"
-        "In a checkout, or with --source, the target is built first, with clang, which\n"
-        "takes a minute. "
-        "Inputs that reach new code are kept in a folder, the corpus, and the next\n"
-        "call goes on from there. Ctrl-C stops early and keeps them. "
-        "An input that fails is written\n"
-        "to fuzz-TARGET-... in the current folder.\n\n"
-        "With --peer it tests a running node of any implementation (docs/fuzzing.md). It reports\n"
-        "a node that dies, hangs, gives bytes that it must not give, or answers differently from\n"
-        "the model of --release. A finding is reduced to a small file for --replay.\n"
-        "With --listen it tests how the node fetches. It then joins the cluster and registers\n"
-        "files, as `replisim conform --listen` does.\n\n"
-        "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file PATH\n",
+        "The packages include the targets, as does an installation of the CMake preset `package`. "
+        "In a checkout, or with --source, the target is first built with clang, which takes a "
+        "minute. Inputs that reach new code are saved in the corpus, even after Ctrl-C, and the "
+        "next run continues from them. A failing input is written to fuzz-TARGET-... in the "
+        "current folder.\n\n"
+        "With --peer it tests a running node of any implementation (docs/fuzzing.md). With "
+        "--listen it tests how that node fetches; it then joins the cluster and registers files, "
+        "as `replisim conform --listen` does.\n\n"
+        "  replisim fuzz --peer 127.0.0.1:9101 --secret-file secret.txt --file PATH\n\n"
+        "A finding is confirmed, and reduced to a small file for --replay. It has one of these "
+        "kinds:\n"
+        "  died  the node refuses connections. The case is confirmed and reduced only if a "
+        "supervisor restarts the node within 3 s (with --listen, 10 s)\n"
+        "  hang  the node is silent for 30 s, or leaves one request unanswered for 5 s while it "
+        "answers others promptly. With --listen, it disconnects 5 s late, or takes 15 s to fetch "
+        "or to serve a file\n"
+        "  bytes  the node serves what it must refuse, or sends wrong or surplus bytes\n"
+        "  differs  the node behaves differently from the model of --release, apart from its error "
+        "texts\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 nothing found; 1 an input fails; "
-        "2 the command is wrong, or the target has to\n"
-        "be built and clang, cmake or the sources are missing; 3 the target did not run;\n"
-        "130 interrupted. With --peer: 1 a finding; 2 an option or the secret is wrong; 3 the\n"
-        "node cannot be reached, or the run could not be completed\n\n"
+        "exit codes:\n"
+        "  0  no finding\n"
+        "  1  a finding\n"
+        "  2  an option or the secret is wrong, or the target cannot be built\n"
+        "  3  no verdict: the target did not run, or the node is unreachable, overloaded, or "
+        "changed its state during the run\n"
+        "  130  interrupted before a finding\n\n"
         "examples:\n"
         "  replisim fuzz --list\n"
         "  replisim fuzz fetch_client --time 600\n",

@@ -2,12 +2,9 @@
 
 #include <inttypes.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/arguments.h"
 #include "sim/base/json_value.h"
 #include "sim/cli/views/view.h"
-#include "sim/live/fuzz/puller.h"
-#include "sim/live/fuzz/server.h"
 
 /* The version of the format of a finding's file. */
 #define FINDING_FORMAT 1
@@ -46,19 +43,16 @@ static json_t *read_finding(const char *path)
 static json_t *command_line(const struct cli_fuzz_peer_options *options, const char *last[][2],
                             size_t last_count)
 {
-    const struct conform_spec *spec = &cli_peer.spec;
-    const bool has_default_cluster = rp_view_is(spec->cluster, "arc-cluster");
     const char *const pairs[][2] = {
         {"--secret-file", cli_peer.secret_file},
-        {"--cluster", has_default_cluster ? NULL : (const char *)spec->cluster.bytes},
-        {"--release", spec->release == RP_RELEASE_CURRENT ? NULL : rp_release_name(spec->release)},
+        {"--cluster", cli_peer.cluster},
+        {"--release",
+         cli_peer.release == RP_RELEASE_CURRENT ? NULL : rp_release_name(cli_peer.release)},
         {"--listen", cli_peer.listen},
         {"--voters", cli_peer.voters},
-        {"--file", spec->file.path},
-        {"--sha256", spec->file.sha256},
-        {"--size", spec->file.size_bytes < 0
-                       ? NULL
-                       : cli_keep(sim_format("%" PRId64, spec->file.size_bytes))},
+        {"--file", cli_peer.file},
+        {"--sha256", cli_peer.sha256},
+        {"--size", cli_peer.size},
         {"--unregistered", options->unregistered},
         {"--tls-ca", cli_peer.tls_files.ca_file},
         {"--tls-cert", cli_peer.tls_files.cert_file},
@@ -101,7 +95,7 @@ static bool write_finding(const char *path, json_t *finding)
         return false;
     }
     json_t *document = json_pack("{si ss ss}", "replisim_fuzz", FINDING_FORMAT, "side",
-                                 tested_side(), "release", rp_release_name(cli_peer.spec.release));
+                                 tested_side(), "release", rp_release_name(cli_peer.release));
     json_object_update(document, finding);
     (void)json_dumpf(document, output.file, JSON_INDENT(2));
     (void)fputc('\n', output.file);
@@ -133,34 +127,28 @@ static void save_finding(const struct cli_fuzz_peer_options *options, json_t *fi
 
 /* ---- Running ----------------------------------------------------------------------------------- */
 
-static void print_progress(const struct live_fuzz_run *run)
+static void print_progress(json_t *progress)
 {
-    const uint64_t elapsed_s = run->elapsed_ns / RP_NS_PER_S;
+    const uint64_t elapsed_s = sim_json_get_count(progress, "seconds");
     if (cli_has_terminal() || elapsed_s % 60 == 0) {
-        fprintf(stderr, "%" PRIu64 " requests in %" PRIu64 " s, %zu findings%s", run->request_count,
-                elapsed_s, json_array_size(run->findings), cli_has_terminal() ? "\x1b[K\r" : "\n");
+        fprintf(stderr, "%" PRIu64 " requests in %" PRIu64 " s, %" PRIu64 " findings%s",
+                sim_json_get_count(progress, "requests"), elapsed_s,
+                sim_json_get_count(progress, "findings"), cli_has_terminal() ? "\x1b[K\r" : "\n");
     }
 }
 
-/* `code` is the exit code that the run would have without findings. Returns the exit code. */
-static int print_summary(const struct cli_fuzz_peer_options *options,
-                         const struct live_fuzz_run *run, int code)
+/* `code` is the exit code of the run. Returns that of the command. */
+static int print_summary(const struct cli_fuzz_peer_options *options, json_t *run, int code)
 {
-    for (size_t index = 0; index < json_array_size(run->findings); index++) {
-        save_finding(options, json_array_get(run->findings, index));
-        code = CLI_EXIT_FAIL;
-    }
     const char *verdict = code == CLI_EXIT_PASS          ? "pass"
                           : code == CLI_EXIT_FAIL        ? "fail"
                           : code == CLI_EXIT_INTERRUPTED ? "interrupted"
                                                          : "incomplete";
-    json_t *report = json_pack(
-        "{ss so ss ss so sf so so so sO sO}", "verdict", verdict, "peer",
-        sim_json_text(cli_peer.address), "side", tested_side(), "release",
-        rp_release_name(cli_peer.spec.release), "seed", sim_json_seed(run->seed), "seconds",
-        (double)run->elapsed_ns / (double)RP_NS_PER_S, "cases", sim_json_count(run->case_count),
-        "requests", sim_json_count(run->request_count), "unconfirmed",
-        sim_json_count(run->unconfirmed_count), "notes", run->notes, "findings", run->findings);
+    json_t *report =
+        json_pack("{ss so ss ss so}", "verdict", verdict, "peer", sim_json_text(cli_peer.address),
+                  "side", tested_side(), "release", rp_release_name(cli_peer.release), "seed",
+                  sim_json_seed(options->seed));
+    json_object_update(report, run);
     if (options->is_json) {
         return cli_print_json(report, JSON_INDENT(2)) == CLI_EXIT_PASS ? code : CLI_EXIT_BROKEN;
     }
@@ -168,49 +156,24 @@ static int print_summary(const struct cli_fuzz_peer_options *options,
     return code;
 }
 
-static int fuzz_puller(struct live_fuzz_run *run)
+static int fuzz_and_report(const struct cli_fuzz_peer_options *options, json_t *replay)
 {
-    const int error = live_fuzz_puller(run, &cli_peer.spec, &cli_peer.listen_options);
-    if (run->error.length_bytes > 0) {
-        return error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
-    }
-    return error == 0 ? CLI_EXIT_PASS : cli_peer_exit_code(error);
-}
-
-/* Returns the exit code that the run would have without findings. */
-static int fuzz_tested_side(const struct cli_fuzz_peer_options *options, struct live_fuzz_run *run)
-{
-    if (cli_peer.listen != NULL) {
-        return fuzz_puller(run);
-    }
-    int error = live_fuzz_server(&cli_peer.spec, options->unregistered, run);
-    return error == 0 ? CLI_EXIT_PASS : error == RP_ERR_INVALID ? CLI_EXIT_WRONG : CLI_EXIT_BROKEN;
-}
-
-static int fuzz_and_report(const struct cli_fuzz_peer_options *options, const json_t *replay)
-{
-    const struct conform_port *port = cli_peer.spec.port;
-    struct live_fuzz_run run = {
-        .seed = options->seed,
-        .duration_ns = options->seconds > 0 ? (rp_time_ns)(options->seconds * (double)RP_NS_PER_S)
-                                            : RP_TIME_NEVER,
-        .case_count_max = options->case_count_max,
-        .keeps_going = options->keeps_going,
-        .replay = replay,
-        .is_interrupted = cli_watch_is_interrupted,
-        .on_progress = print_progress,
-    };
+    json_t *limits = json_pack(
+        "{sI sf so sb sO? so?}", "seed", (json_int_t)options->seed, "seconds", options->seconds,
+        "cases_max", sim_json_count(options->case_count_max), "keeps_going", options->keeps_going,
+        "replay", replay, "unregistered", json_string_nocheck(options->unregistered));
     cli_watch_begin(0);
-    live_fuzz_begin(&run, port->now_ns(port->state));
-    int code = fuzz_tested_side(options, &run);
+    json_t *result = cli_peer_call(cli_peer.listen != NULL ? "fuzz.puller" : "fuzz.server", "run",
+                                   limits, print_progress);
+    json_t *run = json_object_get(result, "report"), *findings = json_object_get(run, "findings");
+    int code = cli_peer_exit_code(result);
     fputs(cli_has_terminal() ? "\x1b[K" : "", stderr);
-    if (run.error.length_bytes > 0) {
-        cli_refuse_with(&run.error);
+    for (size_t index = 0; index < json_array_size(findings); index++) {
+        save_finding(options, json_array_get(findings, index));
+        code = CLI_EXIT_FAIL;
     }
-    if (code != CLI_EXIT_WRONG || json_array_size(run.findings) > 0) {
-        code = print_summary(options, &run, run.is_interrupted() ? CLI_EXIT_INTERRUPTED : code);
-    }
-    live_fuzz_clear(&run);
+    code = code == CLI_EXIT_WRONG ? code : print_summary(options, run, code);
+    json_decref(result);
     return code;
 }
 

@@ -1,49 +1,56 @@
 #include "sim/cli/commands/peer_common.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "protocol/base/error.h"
+#include "sim/base/json_value.h"
 
-struct cli_peer_options cli_peer = {
-    .spec = {.release = RP_RELEASE_CURRENT, .file = {.size_bytes = -1}}};
+struct cli_peer_options cli_peer = {.release = RP_RELEASE_CURRENT};
+
+/* What cli_peer_open has set up. The first member is the node under test, and the others are --voters. */
+static struct {
+    struct peer_spec spec;
+    struct peer_target node;
+    SIM_ARRAY(struct peer_port) ports;
+    json_t *addresses;
+    uint64_t size_bytes;
+} opened = {.spec = {.warn = cli_refuse, .is_interrupted = cli_watch_is_interrupted}};
 
 /* ---- Options ----------------------------------------------------------------------------------- */
 
 bool cli_peer_take_sha256(const char *value)
 {
     return (strlen(value) == RP_SHA256_HEX && strspn(value, "0123456789abcdef") == RP_SHA256_HEX) ||
-           cli_refuse("--sha256 %s: is no hash of 64 lowercase hex digits", value);
+           cli_refuse("--sha256 %s: expected 64 lowercase hex digits", value);
 }
 
 bool cli_peer_take_size(const char *value)
 {
-    uint64_t size_bytes = 0;
-    bool is_valid = cli_take_number("--size", value, 0, INT64_MAX, &size_bytes);
-    cli_peer.spec.file.size_bytes = (int64_t)size_bytes;
-    return is_valid;
+    return cli_take_number("--size", value, 0, INT64_MAX, &opened.size_bytes);
 }
 
 /* Returns false after printing an error, as do the functions below. */
 static bool check_options(void)
 {
-    const struct conform_file *file = &cli_peer.spec.file;
     if (cli_peer.address == NULL) {
-        return cli_refuse("name a peer, as in 127.0.0.1:9100; see replisim %s --help",
-                          cli_command_name());
+        return cli_refuse(
+            "give the address of a node, such as 127.0.0.1:9100; see replisim %s --help",
+            cli_command_name());
     }
-    if (file->path == NULL && (file->sha256 != NULL || file->size_bytes >= 0)) {
-        return cli_refuse("--sha256 and --size tell of the file that --file names");
+    if (cli_peer.file == NULL && (cli_peer.sha256 != NULL || cli_peer.size != NULL)) {
+        return cli_refuse("--sha256 and --size need --file");
     }
     if (cli_peer.listen == NULL) {
-        return cli_peer.voters == NULL || cli_refuse("--voters goes with --listen");
+        return cli_peer.voters == NULL || cli_refuse("--voters needs --listen");
     }
-    if (file->path != NULL) {
-        return cli_refuse("--file: with --listen the suite has files of its own");
+    if (cli_peer.file != NULL) {
+        return cli_refuse("--file cannot be used with --listen, which registers its own files");
     }
-    return rp_release_traits(cli_peer.spec.release)->forwarded_commands != 0 ||
-           cli_refuse("--listen: nodes of release %s take no registrations from others",
-                      rp_release_name(cli_peer.spec.release));
+    return rp_release_traits(cli_peer.release)->forwarded_commands != 0 ||
+           cli_refuse("--listen: nodes of release %s do not accept registrations from other nodes",
+                      rp_release_name(cli_peer.release));
 }
 
 /* A secret from --secret-file overrides the environment. */
@@ -68,11 +75,12 @@ static bool load_cluster_secret(void)
         }
     }
     if (config.shared_secret[0] == '\0') {
-        return cli_refuse("the secret of the cluster is needed: name its file with "
+        return cli_refuse("the cluster secret is needed: give its file with "
                           "--secret-file, or set ARC_CLUSTER_SHARED_SECRET");
     }
-    cli_peer.spec.secret = rp_view_text(config.shared_secret);
-    cli_peer.spec.cluster = rp_view_text(config.cluster_name);
+    opened.spec.secret = rp_view_text(config.shared_secret);
+    opened.spec.cluster = rp_view_text(config.cluster_name);
+    cli_peer.cluster = strcmp(config.cluster_name, "arc-cluster") == 0 ? NULL : config.cluster_name;
     return true;
 }
 
@@ -99,12 +107,35 @@ static bool load_certificates(struct real_tls_context **context_out)
 
 /* Accepts only loopback addresses, unless the user owns the peer. */
 static bool resolve_permitted_address(const char *option, const char *address,
-                                      struct conform_peer *peer_out)
+                                      struct peer_target *peer_out)
 {
-    char note[CONFORM_NOTE_BYTES];
-    return conform_peer_resolve(address, cli_peer.is_own, getaddrinfo, peer_out, note) ==
-               CONFORM_PEER_FOUND ||
-           cli_refuse("%s%s: %s", option, address, note);
+    char note[PEER_NOTE_BYTES];
+    return peer_resolve(address, cli_peer.is_own, getaddrinfo, peer_out, note) == PEER_FOUND ||
+           cli_refuse("%s\"%s\": %s", option, address, note);
+}
+
+static bool has_no_vote(void)
+{
+    return cli_peer.voters != NULL && strcmp(cli_peer.voters, "none") == 0;
+}
+
+static bool add_voters(void)
+{
+    for (const char *rest = has_no_vote() ? NULL : cli_peer.voters; rest != NULL;) {
+        rest += strspn(rest, " ");
+        const size_t length = strcspn(rest, ",");
+        const char *address = cli_keep(sim_copy_view(rp_view_make(rest, length)));
+        struct peer_target *voter = sim_calloc(1, sizeof *voter);
+        *SIM_APPEND(opened.ports) = (struct peer_port){.state = voter};
+        if (!resolve_permitted_address("--voters ", address, voter)) {
+            return false;
+        }
+        voter->tls = opened.node.tls;
+        opened.ports.items[opened.ports.count - 1] = peer_target_port(voter);
+        json_array_append_new(opened.addresses, json_string_nocheck(address));
+        rest = rest[length] == '\0' ? NULL : rest + length + 1;
+    }
+    return true;
 }
 
 /* ---- The first connections --------------------------------------------------------------------- */
@@ -118,13 +149,13 @@ static const char *client_certificate_advice(void)
 
 static void explain_tls_failure(void)
 {
-    if (!conform_peer_speaks_tls(&cli_peer.peer)) {
-        cli_refuse("%s does not answer a TLS handshake: omit the TLS options, or name the node's "
-                   "port for peers (coordinator_addr)",
+    if (!peer_speaks_tls(&opened.node)) {
+        cli_refuse("%s does not answer a TLS handshake: omit the TLS options, or give the node's "
+                   "peer port (coordinator_addr)",
                    cli_peer.address);
         return;
     }
-    const char *reason = cli_peer.peer.tls_failure;
+    const char *reason = opened.node.tls_failure;
     cli_refuse("%s: TLS failed (%s); %s", cli_peer.address, reason,
                strstr(reason, "mismatch") != NULL
                    ? "use a host that the node's certificate lists as a subject alternative name"
@@ -135,98 +166,101 @@ static void explain_tls_failure(void)
 
 static void explain_silence(void)
 {
-    if (cli_peer.peer.tls != NULL) {
+    if (opened.node.tls != NULL) {
         /* In TLS 1.3 a server refuses a client after the client's handshake is complete, and its alert may be lost. */
         cli_refuse("%s accepts TLS, but answers no request; %s", cli_peer.address,
                    client_certificate_advice());
-    } else if (conform_peer_speaks_tls(&cli_peer.peer)) {
-        cli_refuse("%s wants TLS: give --tls-ca, and --tls-cert and --tls-key if it requires a "
+    } else if (peer_speaks_tls(&opened.node)) {
+        cli_refuse("%s expects TLS: give --tls-ca, and --tls-cert and --tls-key if it requires a "
                    "client certificate",
                    cli_peer.address);
     } else {
-        cli_refuse("%s answers neither a heartbeat nor a fetch: name the node's port for peers "
-                   "(coordinator_addr); no item was checked",
+        cli_refuse("%s answers neither a heartbeat nor a fetch: give the node's peer port "
+                   "(coordinator_addr)",
                    cli_peer.address);
     }
 }
 
-static int check_setup(void)
+/* Connects once, which also selects the numeric address that the listener dials. Returns an exit code. */
+static int reach_node(void)
 {
-    struct conform_session *session = conform_session_new(&cli_peer.spec);
-    enum conform_outlook outlook = CONFORM_GOOD;
-    int error = conform_check_setup(session, &outlook);
-    conform_session_free(session);
-    if (error != 0) {
-        return cli_peer_exit_code(error);
+    const struct peer_port *port = opened.ports.items;
+    char reached[PEER_ADDRESS_BYTES];
+    const int connection = port->dial(port->state);
+    if (connection < 0 && opened.node.tls_failure[0] != '\0') {
+        explain_tls_failure();
+        return CLI_EXIT_WRONG;
     }
-    switch (outlook) {
-    case CONFORM_GOOD: return CLI_EXIT_PASS;
-    case CONFORM_STRANGER:
-        cli_refuse("%s refuses all that is signed: give the secret, --cluster and --release of "
-                   "the node, and set the clocks alike",
-                   cli_peer.address);
-        break;
-    case CONFORM_NO_FILE:
-        cli_refuse("--file %s: the node says that it has no such file; name one as `replisim "
-                   "flush` tells it, or none",
-                   cli_peer.spec.file.path);
-        break;
-    case CONFORM_MUTE: explain_silence(); break;
+    if (connection < 0 || !peer_connected_address(connection, reached)) {
+        cli_refuse("%s: %s", cli_peer.address, strerror(errno));
+        return CLI_EXIT_BROKEN;
     }
-    return CLI_EXIT_WRONG;
+    port->hang_up(port->state, connection);
+    json_array_insert_new(opened.addresses, 0, json_string(reached));
+    json_t *result = cli_peer_call("peer.setup", "check", json_object(), NULL);
+    if (strcmp(sim_json_get_text(result, "status"), "mute") == 0) {
+        explain_silence();
+    }
+    const int code = cli_peer_exit_code(result);
+    json_decref(result);
+    return code;
 }
 
 int cli_peer_open(void)
 {
-    static struct conform_peer own;
-    static struct conform_port port;
-    static char reached[CONFORM_PEER_ADDRESS_BYTES];
+    static struct peer_target own;
     static struct real_tls_context *tls;
     if (!check_options() || !load_cluster_secret() || !load_certificates(&tls) ||
         (cli_peer.listen != NULL &&
          !resolve_permitted_address("--listen ", cli_peer.listen, &own)) ||
-        !resolve_permitted_address("", cli_peer.address, &cli_peer.peer)) {
+        !resolve_permitted_address("", cli_peer.address, &opened.node)) {
         return CLI_EXIT_WRONG;
     }
     if (tls != NULL && cli_peer.listen != NULL && !real_tls_context_is_for(tls, own.host)) {
-        cli_refuse("--tls-cert %s is not valid for %s, where the node will dial --listen; it needs "
-                   "that subject alternative name",
+        cli_refuse("--tls-cert %s is not valid for %s, the host of --listen; it needs that subject "
+                   "alternative name",
                    cli_peer.tls_files.cert_file, own.host);
         return CLI_EXIT_WRONG;
     }
-    cli_peer.peer.tls = tls;
-    port = conform_peer_io_interface(&cli_peer.peer);
-    cli_peer.spec.port = &port;
-    cli_peer.listen_options = (struct conform_listen_options){.own_address = cli_peer.listen,
-                                                              .peer = &cli_peer.peer,
-                                                              .peer_address = reached,
-                                                              .peer_name = cli_peer.address,
-                                                              .voters = cli_peer.voters,
-                                                              .is_own = cli_peer.is_own,
-                                                              .on_message = cli_refuse};
-    int connection = port.dial(port.state);
-    if (connection < 0 && cli_peer.peer.tls_failure[0] != '\0') {
-        explain_tls_failure();
-        return CLI_EXIT_WRONG;
-    }
-    if (connection < 0 || !conform_peer_connected_address(connection, reached)) {
-        cli_refuse("%s: %s", cli_peer.address, strerror(errno));
-        return CLI_EXIT_BROKEN;
-    }
-    port.hang_up(port.state, connection);
-    return check_setup();
+    opened.spec.tls = opened.node.tls = tls;
+    opened.spec.tls_host = opened.node.host;
+    opened.addresses = json_array();
+    *SIM_APPEND(opened.ports) = peer_target_port(&opened.node);
+    return add_voters() ? reach_node() : CLI_EXIT_WRONG;
 }
 
-int cli_peer_exit_code(int error)
+/* ---- Lua --------------------------------------------------------------------------------------- */
+
+json_t *cli_peer_call(const char *module, const char *function, json_t *options,
+                      void (*on_progress)(json_t *progress))
 {
-    RP_ASSERT(error != 0);
-    switch (error) {
-    case RP_ERR_IO: return CLI_EXIT_WRONG;
-    case RP_ERR_CANCELLED: return CLI_EXIT_INTERRUPTED;
-    case RP_ERR_NO_LEADER:
-        cli_refuse("%s: its cluster has no leader now; try again when `replisim status` names one",
-                   cli_peer.address);
-        return CLI_EXIT_BROKEN;
-    default: cli_refuse("%s", rp_strerror(error)); return CLI_EXIT_BROKEN;
+    const struct peer_port unopened = peer_target_port(&opened.node);
+    struct peer_spec spec = opened.spec;
+    struct sim_builder error = {0};
+    spec.ports = opened.ports.count > 0 ? opened.ports.items : &unopened;
+    spec.release = cli_peer.release;
+    spec.on_progress = on_progress;
+    json_object_update_new(
+        options,
+        json_pack("{so? sO? sb so? s{so? ss? so?}}", "peer", sim_json_text(cli_peer.address),
+                  "members", opened.addresses, "has_no_vote", has_no_vote(), "listen",
+                  json_string_nocheck(cli_peer.listen), "file", "path",
+                  json_string_nocheck(cli_peer.file), "sha256", cli_peer.sha256, "size_bytes",
+                  cli_peer.size != NULL ? sim_json_count(opened.size_bytes) : NULL));
+    json_t *result = peer_run(&spec, module, function, options, &error);
+    json_decref(options);
+    if (result == NULL) {
+        cli_error("replisim: internal error in %s: %s", module, error.bytes);
+        exit(CLI_EXIT_BROKEN);
     }
+    return result;
+}
+
+int cli_peer_exit_code(const json_t *result)
+{
+    const char *status = sim_json_get_text(result, "status");
+    return strcmp(status, "ok") == 0            ? CLI_EXIT_PASS
+           : strcmp(status, "incomplete") == 0  ? CLI_EXIT_BROKEN
+           : strcmp(status, "interrupted") == 0 ? CLI_EXIT_INTERRUPTED
+                                                : CLI_EXIT_WRONG;
 }

@@ -3,7 +3,7 @@
 #define REPLISIM_SIM_CLI_COMMANDS_PEER_COMMON_H
 
 #include "sim/cli/commands/commands.h"
-#include "sim/live/conform/sockets/listener.h"
+#include "sim/live/peer/sockets.h"
 
 struct cli_peer_options {
     const char *address; /* as the user gave it; the command sets it */
@@ -11,11 +11,9 @@ struct cli_peer_options {
     struct live_settings settings;
     struct real_tls_files tls_files; /* NULL for a file that was not given */
     bool is_own, is_tls;
-
-    /* cli_peer_open completes these members. */
-    struct conform_spec spec;
-    struct conform_peer peer;
-    struct conform_listen_options listen_options;
+    enum rp_release release;
+    const char *file, *sha256, *size; /* NULL if not given */
+    const char *cluster;              /* cli_peer_open sets it, unless the name is the default */
 };
 extern struct cli_peer_options cli_peer;
 
@@ -25,41 +23,46 @@ bool cli_peer_take_size(const char *value);
 /* clang-format off */
 #define CLI_PEER_OPTIONS \
     {"--secret-file", "FILE", .file = &cli_peer.secret_file, \
-     .help = "its first line is the secret of the cluster; default:\n" \
-             "ARC_CLUSTER_SHARED_SECRET"}, \
+     .help = "reads the cluster secret from its first line; default: ARC_CLUSTER_SHARED_SECRET"}, \
     {"--cluster", "NAME", .settings = &cli_peer.settings, .key = "cluster_name", \
-     .help = "default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster"}, \
-    {"--release", "NAME", .release = &cli_peer.spec.release, \
-     .help = "what the node runs (`replisim list releases`); default: current"}, \
+     .help = "the cluster name; default: ARC_CLUSTER_CLUSTER_NAME, or arc-cluster"}, \
+    {"--release", "NAME", .release = &cli_peer.release, \
+     .help = "the release that the node runs (`replisim list releases`); default: current"}, \
     {"--listen", "HOST:PORT", .text = &cli_peer.listen, \
-     .help = "tests how the node fetches, from this address; port 0: any"}, \
+     .help = "joins the cluster with this address, and tests how the node fetches; port 0 " \
+             "selects a free port"}, \
     {"--voters", "HOST:PORT,..", .text = &cli_peer.voters, \
-     .help = "\nwith --listen: the peer addresses of all voters of the cluster, even\n" \
-             "those that are down. `none`: the node gives a compactor no vote"}, \
-    {"--file", "PATH", .text = &cli_peer.spec.file.path, \
-     .help = "a file that the node has, as `replisim flush` prints it. Without one,\n" \
-             "bodies and offsets are not tested"}, \
-    {"--sha256", "HEX", .text = &cli_peer.spec.file.sha256, .take = cli_peer_take_sha256}, \
-    {"--size", "BYTES", .take = cli_peer_take_size, \
-     .help = "\nof that file; default: what the node says"}, \
+     .help = "with --listen: the peer addresses of all voters, even those that are down; or " \
+             "`none` if the node gives a compactor no vote"}, \
+    {"--file", "PATH", .text = &cli_peer.file, \
+     .help = "a file that the node serves, as `replisim flush` prints it. Without one, bodies " \
+             "and offsets are not tested"}, \
+    {"--sha256", "HEX", .text = &cli_peer.sha256, .take = cli_peer_take_sha256}, \
+    {"--size", "BYTES", .text = &cli_peer.size, .take = cli_peer_take_size, \
+     .help = "the hash and size of that file; default: those that the node announces"}, \
     {"--tls", .flag = &cli_peer.is_tls, \
      .help = "connects with TLS; each of the next three options implies it"}, \
     {"--tls-ca", "FILE", .file = &cli_peer.tls_files.ca_file, \
-     .help = "the CA of the node's certificate, PEM; default: the system's CAs"}, \
+     .help = "the CA of the node's certificate, in PEM; default: the system's CAs. With " \
+             "--listen, the node must present a client certificate of this CA"}, \
     {"--tls-cert", "FILE", .file = &cli_peer.tls_files.cert_file}, \
     {"--tls-key", "FILE", .file = &cli_peer.tls_files.key_file, \
-     .help = "\na certificate and its key, PEM: for a node that requires client\n" \
-             "certificates, and for the address of --listen"}, \
+     .help = "a certificate and its key, in PEM, for a node that requires client certificates " \
+             "and for the address of --listen"}, \
     {"--i-own-this-peer", .flag = &cli_peer.is_own, \
-     .help = "the node is on another host, and yours. Without this option only\n" \
-             "loopback addresses are used"}
+     .help = "allows addresses other than loopback; use it only for your own nodes"}
 /* clang-format on */
 
 /* Checks the options, reads the secret and the certificates, and connects to the node. Detects mistakes that would
  * make a correct node look broken. Returns CLI_EXIT_PASS, or another exit code after printing an error. */
 int cli_peer_open(void);
 
-/* Returns the exit code for the error that ended a run, and prints the error unless the run has done so. */
-int cli_peer_exit_code(int error);
+/* Calls a function of a Lua module as peer_run does, with the common options added to `options`, which it releases.
+ * Without cli_peer_open the function must not use the network. A Lua error is a bug, and ends the program. */
+json_t *cli_peer_call(const char *module, const char *function, json_t *options,
+                      void (*on_progress)(json_t *progress));
+
+/* Returns the exit code for the `status` in the result of such a call. */
+int cli_peer_exit_code(const json_t *result);
 
 #endif

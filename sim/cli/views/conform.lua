@@ -15,7 +15,8 @@ function conform.catalogue(out, rows)
   for _, row in ipairs(rows) do
     out.raw("%3d  %s", row.item.number, format_item_claim(row.item))
     if #row.weak_releases > 0 then
-      out.raw("%23snot in %s: %s", "", table.concat(row.weak_releases, ", "), row.weakness)
+      out.raw("%23sknown weakness of %s: %s", "",
+        table.concat(row.weak_releases, ", "), row.weakness)
     end
   end
 end
@@ -33,7 +34,9 @@ end
 function conform.totals(out, report)
   out.raw("\n%d held, %d failed, %d known weaknesses of %s, %d skipped",
     report.held, report.failed, report.weak, report.release, report.skipped)
-  if report.items[1].verdict == "failed" then out.raw("%s", report.first_failed) end
+  if report.items[1].verdict == "failed" then
+    out.raw("The first item failed: check the secret, --cluster, --release and the clocks.")
+  end
 end
 
 return conform

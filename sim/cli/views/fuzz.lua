@@ -1,4 +1,4 @@
--- The summary of `replisim fuzz --peer`.
+-- The summary of `replisim fuzz --peer`, and the steps of its cases.
 local format = require("sim.base.lua.format")
 local terminal = require("sim.cli.views.terminal")
 local fuzz = {}
@@ -9,10 +9,10 @@ local VERDICTS = {
 }
 
 local HEADLINES = {
-  died = "The peer died.",
-  hang = "The peer hangs.",
-  bytes = "The peer gave bytes that it must not give.",
-  differs = "The peer behaves differently from the model.",
+  died = "The node died.",
+  hang = "The node hangs.",
+  bytes = "The node gave bytes that it must not give.",
+  differs = "The node behaves differently from the model.",
 }
 
 local STEPS_MAX = 12
@@ -27,7 +27,7 @@ local function print_finding(out, finding)
   end
   if more > 0 then out.line("%12sand %d more", "", more) end
   if not finding.reproduced and finding.rerun then
-    out.line("  note      These steps came last, and may not be the cause. To repeat the run:")
+    out.line("  note      These steps came last, and may not be the cause. To rerun the search:")
     out.line("%12s%s", "", finding.rerun)
   end
   if finding.replay then out.line("replay: %s", finding.replay) end
@@ -52,6 +52,26 @@ function fuzz.summary(out, report)
   for _, finding in ipairs(report.findings) do
     out.write("\n")
     print_finding(out, finding)
+  end
+end
+
+local SIDES = {
+  server = "Without --listen a case is a list of these steps. The steps of one request must follow "
+    .. "this order. In a TEXT, %XX is a byte, $FILE and $UNREGISTERED are the paths of those "
+    .. "options, and $PEER is the node's id.",
+  puller = "With --listen a case has a file and up to three answers; later answers are correct. In "
+    .. "a TEXT, %XX is a byte, $size, $offset and $sha256 are the fields of the ack, and $forged "
+    .. "is the hash of the corrupt file.",
+}
+
+---@param out terminal.Output
+---@param sides table<string, string[][]> the usage and the effect of each step
+function fuzz.steps(out, sides)
+  for index, side in ipairs({ "server", "puller" }) do
+    out.raw("%s%s\n", index > 1 and "\n" or "", terminal.wrap("", SIDES[side], 0))
+    for _, step in ipairs(sides[side]) do
+      out.raw("%s", terminal.wrap("  " .. step[1], step[2], 29))
+    end
   end
 end
 

@@ -1,9 +1,9 @@
-/* Tests the conformance suite itself (sim/live/conform/), on virtual time and against misbehaving peers. */
+/* Tests the conformance suite itself (sim/live/conform/server.lua), on virtual time and against misbehaving peers. */
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "sim/live/conform/conform.h"
-#include "sim/base/alloc.h"
+#include "sim/live/peer/host.h"
+#include "sim/base/json_value.h"
 #include "tests/lib/test.h"
 
 /* A peer that sends the start of its answer at once, and then one byte per second for an hour. */
@@ -33,9 +33,8 @@ static bool discard_sent_bytes(void *state, int connection, struct rp_view bytes
     return true;
 }
 
-static enum conform_received trickle_answer_bytes(void *state, int connection,
-                                                  rp_time_ns patience_ns, uint8_t *room,
-                                                  size_t room_bytes, size_t *length_out)
+static enum peer_received trickle_answer_bytes(void *state, int connection, rp_time_ns patience_ns,
+                                               uint8_t *room, size_t room_bytes, size_t *length_out)
 {
     struct slow_peer *peer = state;
     (void)connection;
@@ -44,18 +43,18 @@ static enum conform_received trickle_answer_bytes(void *state, int connection,
         ck_assert_uint_ge(room_bytes, peer->answer_bytes);
         memcpy(room, peer->answer, peer->answer_bytes);
         *length_out = peer->given_bytes = peer->answer_bytes;
-        return CONFORM_RECEIVED;
+        return PEER_RECEIVED;
     }
     peer->now_ns += patience_ns < RP_NS_PER_S ? patience_ns : RP_NS_PER_S;
     if (patience_ns < RP_NS_PER_S) {
-        return CONFORM_SILENT;
+        return PEER_SILENT;
     }
     if (peer->now_ns > 3600 * RP_NS_PER_S) {
-        return CONFORM_ENDED;
+        return PEER_ENDED;
     }
     room[0] = ' ';
     *length_out = 1;
-    return CONFORM_RECEIVED;
+    return PEER_RECEIVED;
 }
 
 static void advance_virtual_time(void *state, rp_time_ns span_ns)
@@ -93,54 +92,56 @@ static void set_answer_frame(struct slow_peer *peer, uint8_t type, const char *j
     peer->answer_bytes = sizeof head + strlen(json);
 }
 
-static void run_conformance_check(struct slow_peer *peer, const char *name,
-                                  struct conform_result *result)
+/* Returns the note of the item, which must fail within `seconds_max`. The caller frees it. */
+static char *fail_item(struct slow_peer *peer, const char *name, double seconds_max)
 {
-    const struct conform_port port = {peer,
-                                      dial,
-                                      hang_up,
-                                      discard_sent_bytes,
-                                      trickle_answer_bytes,
-                                      advance_virtual_time,
-                                      now_ns,
-                                      wall_unix_s,
-                                      {NULL, fill_fixed_random_bytes}};
-    const struct conform_spec spec = {.port = &port,
-                                      .release = RP_RELEASE_CURRENT,
-                                      .secret = rp_view_text("secret"),
-                                      .cluster = rp_view_text("cluster"),
-                                      .file = {"db/a.parquet", NULL, -1}};
-    struct conform_session *session = conform_session_new(&spec);
-    size_t index = 0;
-    while (strcmp(conform_item_at(index)->name, name) != 0) {
-        index += 1;
+    const struct peer_port port = {peer,
+                                   dial,
+                                   hang_up,
+                                   discard_sent_bytes,
+                                   trickle_answer_bytes,
+                                   advance_virtual_time,
+                                   now_ns,
+                                   wall_unix_s,
+                                   {NULL, fill_fixed_random_bytes}};
+    const struct peer_spec spec = {.ports = &port,
+                                   .release = RP_RELEASE_CURRENT,
+                                   .secret = rp_view_text("secret"),
+                                   .cluster = rp_view_text("cluster")};
+    struct sim_builder error = {0};
+    json_t *options = json_pack("{s{ss}}", "file", "path", "db/a.parquet");
+    json_t *result = peer_run(&spec, "conform.server", "run", options, &error);
+    ck_assert_msg(result != NULL, "%s", error.bytes);
+    json_t *items = json_object_get(json_object_get(result, "report"), "items"), *item = NULL;
+    for (size_t index = 0; strcmp(sim_json_get_text(item, "name"), name) != 0; index++) {
+        item = json_array_get(items, index);
+        ck_assert_ptr_nonnull(item);
     }
-    ck_assert_int_eq(conform_run_item(session, index, result), 0);
-    conform_session_free(session);
+    ck_assert_str_eq(sim_json_get_text(item, "verdict"), "failed");
+    ck_assert_double_le(json_real_value(json_object_get(item, "seconds")), seconds_max);
+    char *note = sim_format("%s", sim_json_get_text(item, "note"));
+    json_decref(result);
+    json_decref(options);
+    return note;
 }
 
 /* The conformance suite abandons a very slow answer after 5 s, instead of waiting hours for a frame of 1 MiB. */
 TEST(a_trickling_answer_is_given_up)
 {
     struct slow_peer peer = {.now_ns = 0};
-    struct conform_result result;
     set_answer_frame(&peer, 0x05, "{", 1048576);
-    run_conformance_check(&peer, "heartbeat", &result);
-    ck_assert_int_eq(result.verdict, CONFORM_FAILED);
-    ck_assert_uint_le(result.took_ns, 6 * RP_NS_PER_S);
+    free(fail_item(&peer, "heartbeat", 6));
 }
 
 /* A body that trickles in is abandoned within the time that a puller allows for the whole body. */
 TEST(a_trickling_body_is_given_up)
 {
     struct slow_peer peer = {.now_ns = 0};
-    struct conform_result result;
     char json[256];
     (void)snprintf(json, sizeof json,
                    "{\"status\":\"ok\",\"size_bytes\":1000000,\"sha256\":\"%064d\"}", 0);
     set_answer_frame(&peer, 0x21, json, strlen(json) + 1);
-    run_conformance_check(&peer, "fetch-body", &result);
-    ck_assert_int_eq(result.verdict, CONFORM_FAILED);
-    ck_assert_ptr_nonnull(strstr(result.note, "fewer bytes came within 60 s"));
-    ck_assert_uint_le(result.took_ns, 61 * RP_NS_PER_S);
+    char *note = fail_item(&peer, "fetch-body", 61);
+    ck_assert_ptr_nonnull(strstr(note, "fewer bytes arrived within 60 s"));
+    free(note);
 }

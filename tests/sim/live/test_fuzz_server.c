@@ -1,10 +1,9 @@
-/* Tests how the fuzzer judges a peer that dies, hangs or is slow (sim/live/fuzz/server.c), on virtual time. */
+/* Tests how the fuzzer judges a peer that dies, hangs or is slow (sim/live/fuzz/server.lua), on virtual time. */
 #include <errno.h>
 #include <stdio.h>
 
-#include "protocol/base/error.h"
 #include "sim/base/json_value.h"
-#include "sim/live/fuzz/server.h"
+#include "sim/live/peer/host.h"
 #include "tests/lib/test.h"
 
 #define NOW_UNIX_S    1800000000
@@ -23,7 +22,8 @@ static const struct behaviour {
     bool ignores_trigger; /* it never answers the trigger */
 
     bool is_reproduced; /* this member and those below are the expected result */
-    int error, unconfirmed_count;
+    bool is_incomplete;
+    int unconfirmed_count;
     const char *kind; /* NULL for no finding */
 } BEHAVIOURS[] = {
     {.name = "correct"},
@@ -36,8 +36,8 @@ static const struct behaviour {
     {"wrong twice", .wrong_count = 2, .kind = "differs", .is_reproduced = true},
     {"wrong once", .wrong_count = 1, .unconfirmed_count = 1},
     {"out of descriptors", .code = "backend", .kind = "differs", .is_reproduced = true},
-    {"nonce memory full", .code = "auth", .error = RP_ERR_IO},
-    {"no local port", .down_ns = 3600 * SECOND, .dial_error = EADDRNOTAVAIL, .error = RP_ERR_IO},
+    {"nonce memory full", .code = "auth", .is_incomplete = true},
+    {"no local port", .down_ns = 3600 * SECOND, .dial_error = EADDRNOTAVAIL, .is_incomplete = true},
 };
 
 struct mock {
@@ -89,8 +89,8 @@ static bool take_request(void *state, int connection, struct rp_view bytes)
     return true;
 }
 
-static enum conform_received give_answer(void *state, int connection, rp_time_ns patience_ns,
-                                         uint8_t *room, size_t room_bytes, size_t *length_out)
+static enum peer_received give_answer(void *state, int connection, rp_time_ns patience_ns,
+                                      uint8_t *room, size_t room_bytes, size_t *length_out)
 {
     struct mock *mock = state;
     const size_t length = strlen(mock->answer);
@@ -98,16 +98,16 @@ static enum conform_received give_answer(void *state, int connection, rp_time_ns
     *length_out = 0;
     if (mock->is_silent || mock->now_ns < mock->frozen_until_ns) {
         mock->now_ns += patience_ns;
-        return CONFORM_SILENT;
+        return PEER_SILENT;
     }
     if (length == 0) {
-        return CONFORM_ENDED;
+        return PEER_ENDED;
     }
     mock->now_ns += mock->trigger_count > 0 ? mock->behaviour->delay_ns : 0;
     *length_out = (size_t)snprintf((char *)room, room_bytes, "%c%c%c%c%s", 0, 0, 0, (int)length,
                                    mock->answer);
     mock->answer[0] = '\0';
-    return CONFORM_RECEIVED;
+    return PEER_RECEIVED;
 }
 
 static void advance_time(void *state, rp_time_ns span_ns)
@@ -134,51 +134,53 @@ static void fill_zeros(void *state, enum rp_random_purpose purpose, uint8_t *byt
     memset(bytes, 0, length_bytes);
 }
 
-static bool is_interrupted(void)
+static char warning[256];
+
+static bool __attribute__((format(printf, 1, 2))) keep_warning(const char *format, ...)
 {
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(warning, sizeof warning, format, arguments);
+    va_end(arguments);
     return false;
 }
 
-static void ignore_progress(const struct live_fuzz_run *run)
+/* Replays one fetch of the trigger, and checks the status. Returns the report, which the caller releases. */
+static json_t *fuzz_mock(struct mock *mock, enum rp_release release, const char *file,
+                         bool is_incomplete)
 {
-    (void)run;
-}
-
-/* Replays one fetch of the trigger. */
-static int fuzz_mock(struct mock *mock, enum rp_release release, const char *file,
-                     struct live_fuzz_run *run)
-{
-    const struct conform_port port = {mock,         dial,        hang_up,
-                                      take_request, give_answer, advance_time,
-                                      now_ns,       wall_unix_s, {NULL, fill_zeros}};
-    const struct conform_spec spec = {.port = &port,
-                                      .release = release,
-                                      .secret = rp_view_text("secret"),
-                                      .cluster = rp_view_text("cluster"),
-                                      .file = {file, NULL, -1}};
-    json_t *steps = json_pack("[ss]", "fetch", "set path a/trigger");
-    *run = (struct live_fuzz_run){
-        .replay = steps, .is_interrupted = is_interrupted, .on_progress = ignore_progress};
-    live_fuzz_begin(run, 0);
-    const int error = live_fuzz_server(&spec, NULL, run);
-    json_decref(steps);
-    return error;
+    const struct peer_port port = {mock,         dial,        hang_up,
+                                   take_request, give_answer, advance_time,
+                                   now_ns,       wall_unix_s, {NULL, fill_zeros}};
+    const struct peer_spec spec = {.ports = &port,
+                                   .release = release,
+                                   .secret = rp_view_text("secret"),
+                                   .cluster = rp_view_text("cluster"),
+                                   .warn = keep_warning};
+    struct sim_builder error = {0};
+    json_t *options = json_pack("{si s{ss?} s[ss]}", "seed", 1, "file", "path", file, "replay",
+                                "fetch", "set path a/trigger");
+    json_t *result = peer_run(&spec, "fuzz.server", "run", options, &error);
+    ck_assert_msg(result != NULL, "%s", error.bytes);
+    ck_assert_str_eq(sim_json_get_text(result, "status"), is_incomplete ? "incomplete" : "ok");
+    json_t *report = json_incref(json_object_get(result, "report"));
+    json_decref(result);
+    json_decref(options);
+    return report;
 }
 
 TEST(only_a_broken_peer_is_a_finding, .end = ROWS(BEHAVIOURS))
 {
     const struct behaviour *row = &BEHAVIOURS[_i];
     struct mock mock = {.behaviour = row, .trigger = "a/trigger"};
-    struct live_fuzz_run run;
-    ck_assert_msg(fuzz_mock(&mock, RP_RELEASE_CURRENT, NULL, &run) == row->error, "%s: %s",
-                  row->name, run.error.bytes);
-    const json_t *finding = json_array_get(run.findings, 0);
+    json_t *report = fuzz_mock(&mock, RP_RELEASE_CURRENT, NULL, row->is_incomplete);
+    const json_t *finding = json_array_get(json_object_get(report, "findings"), 0);
     ck_assert_msg(strcmp(sim_json_get_text(finding, "kind"), row->kind != NULL ? row->kind : "") ==
                       0,
                   "%s: observed %s", row->name, sim_json_get_text(finding, "observed"));
     ck_assert_int_eq(json_is_true(json_object_get(finding, "reproduced")), row->is_reproduced);
-    ck_assert_int_eq((int)run.unconfirmed_count, row->unconfirmed_count);
-    live_fuzz_clear(&run);
+    ck_assert_int_eq((int)sim_json_get_count(report, "unconfirmed"), row->unconfirmed_count);
+    json_decref(report);
 }
 
 /* behaviour.md 5.1: the first fetch of a file can end a node of `phase2`. In `current` that would be a bug. */
@@ -187,12 +189,10 @@ TEST(a_known_crash_is_no_finding_and_is_not_repeated, .end = 2)
     const struct behaviour dies = {.down_ns = 3600 * SECOND};
     const bool is_known = _i == 0;
     struct mock mock = {.behaviour = &dies, .trigger = "db/a.parquet"};
-    struct live_fuzz_run run;
-    ck_assert_int_eq(
-        fuzz_mock(&mock, is_known ? RP_RELEASE_PHASE2 : RP_RELEASE_CURRENT, mock.trigger, &run),
-        is_known ? RP_ERR_IO : 0);
-    ck_assert_uint_eq(json_array_size(run.findings), is_known ? 0 : 1);
-    ck_assert(!is_known || strstr(run.error.bytes, "known defect") != NULL);
+    json_t *report =
+        fuzz_mock(&mock, is_known ? RP_RELEASE_PHASE2 : RP_RELEASE_CURRENT, mock.trigger, is_known);
+    ck_assert_uint_eq(json_array_size(json_object_get(report, "findings")), is_known ? 0 : 1);
+    ck_assert(!is_known || strstr(warning, "known defect") != NULL);
     ck_assert_int_eq(mock.trigger_count, 1);
-    live_fuzz_clear(&run);
+    json_decref(report);
 }

@@ -1,0 +1,79 @@
+---@meta
+-- Declares what the C files of this folder provide. Times are integers. A release defaults to that of --release.
+
+---@class peer.Options the command's options; see cli_peer_call
+---@field peer string the node's address as the user gave it
+---@field members string[] the numeric address of the node, and then --voters
+---@field has_no_vote boolean --voters none
+---@field listen? string
+---@field file { path: string?, sha256: string?, size_bytes: integer? }
+---@field [string] any the options of one command
+
+---@alias peer.Message table<string, any> the name of the `type`, and each key of wire.md 3 except lists
+---@alias peer.File { path: string?, sha256: string?, size_bytes: integer }
+---@alias peer.Status "ok"|"invalid"|"incomplete"|"interrupted" how a command ended, apart from its findings
+
+---@class peer.Signing
+---@field nonce string
+---@field unix_s integer
+---@field addressee string
+---@field flaw? "no MAC"|"wrong MAC"|"for another"|"no second MAC"
+---@field release? string
+---@field secret? string replaces the cluster's secret
+---@field cluster? string
+
+---@class peer.Native
+---@field options peer.Options
+---@field release string
+---@field releases table<string, table<string, boolean>> the traits of each release (host.c), oldest first
+---@field traits table<string, boolean> those of --release
+---@field FRAME_LENGTH_MAX integer
+---@field JSON_DEPTH_MAX integer
+---@field MAC_TOLERANCE_S integer
+---@field NONCE_COUNT_MAX integer
+---@field FIRST_FRAME_TIMEOUT_NS integer
+---@field NO_FILE string a path that no file has
+---
+--- host.c. `member` is an index of options.members.
+---@field now_ns fun(): integer
+---@field wall_unix_s fun(): integer
+---@field pause fun(span_ns: integer)
+---@field is_interrupted fun(): boolean
+---@field warn fun(text: string) prints an error or a notice
+---@field progress fun(progress: table)
+---@field dial fun(member: integer): integer?, string, string or nil, "refused"|"broken"|"unreachable" and the reason
+---@field send fun(member: integer, connection: integer, bytes: string) ignores a failure
+---@field receive fun(member: integer, connection: integer, timeout_ns: integer): string?, string? or "closed"|"silent"
+---@field hang_up fun(member: integer, connection: integer)
+---@field stream fun(seed: integer, purpose: string, key: string, number: integer): userdata see sim/engine/rng.h
+---@field draw fun(stream: userdata, what: string, argument: any?): any a number "below" a bound, or hostile content
+---@field nonce fun(): string
+---
+--- messages.c. `decode` takes a frame without its length, and checks an answer's MAC if it gets the request's nonce.
+---@field describe_type fun(type: integer): string, string[] returns the name and the keys
+---@field harmless_request fun(type: string, sender: string, unix_s: integer): peer.Message
+---@field authenticate fun(request: peer.Message, signing: peer.Signing): peer.Message
+---@field encode fun(message: peer.Message, release: string?): string? nil if it is too long, or the release lacks it
+---@field encode_batch fun(files: peer.Probe[], origin: string, unix_s: integer): string deletes the withdrawn files
+---@field decode fun(frame: string, release: string?, nonce: string?, unix_s: integer?): peer.Message?
+---@field encode_probe fun(step: integer, unix_s: integer): string, string returns the frame and its nonce
+---@field judge_probe fun(step: integer, answer: peer.Message?, is_closed: boolean): string see protocol/wire/probe.h
+---
+--- models.c. `serve` returns the ack of a node with one file, and whether that node has looked the nonce up.
+--- `step_fetch` returns the request or the next part of the body, the rp_fetch_class once the fetch has ended, the
+--- deadline, and whether the ack said ok.
+---@field hash fun(bytes: string, hash: userdata?): userdata updates a SHA-256, or begins one
+---@field hex fun(hash: userdata): string
+---@field serve fun(fetch: peer.Message, file: peer.File, id: string, unix_s: integer, is_replay: any): string, boolean
+---@field new_fetch fun(file: peer.File|peer.Probe, request: table<string, string>): userdata
+---@field step_fetch fun(fetch: userdata, event: string, bytes: string?): string, string?, integer, boolean
+---
+--- loop.c. An event is a kind, a connection, and the bytes received or whether a dial was refused.
+---@field listen fun(address: string): integer? returns the port, or nil after printing an error
+---@field poll fun(timeout_ns: integer): any[][]
+---@field open_link fun(address: string): integer
+---@field write_link fun(connection: integer, bytes: string): integer returns how many bytes it took
+---@field close_link fun(connection: integer, is_reset: boolean?)
+local native = {}
+
+return native

@@ -1,0 +1,319 @@
+#include "sim/live/peer/sockets.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <time.h>
+#include <unistd.h>
+#include <uv.h>
+
+#include "protocol/base/error.h"
+#include "protocol/uv/ports/random.h"
+#include "sim/base/alloc.h"
+#include "sim/live/tcp.h"
+
+#define DIAL_TIMEOUT_S 5
+
+/* ---- Addresses ------------------------------------------------------------------------------- */
+
+static bool is_loopback(const struct sockaddr *address)
+{
+    if (address->sa_family == AF_INET) {
+        struct sockaddr_in ipv4;
+        memcpy(&ipv4, address, sizeof ipv4);
+        return ntohl(ipv4.sin_addr.s_addr) >> 24 == 127;
+    }
+    struct sockaddr_in6 ipv6;
+    if (address->sa_family != AF_INET6) {
+        return false;
+    }
+    memcpy(&ipv6, address, sizeof ipv6);
+    return IN6_IS_ADDR_LOOPBACK(&ipv6.sin6_addr) ||
+           (IN6_IS_ADDR_V4MAPPED(&ipv6.sin6_addr) && ipv6.sin6_addr.s6_addr[12] == 127);
+}
+
+/* A process can listen at "0.0.0.0" or "::", but peers cannot dial these addresses. */
+static bool is_wildcard(const struct sockaddr *address)
+{
+    struct sockaddr_in ipv4;
+    struct sockaddr_in6 ipv6;
+    if (address->sa_family == AF_INET) {
+        memcpy(&ipv4, address, sizeof ipv4);
+        return ipv4.sin_addr.s_addr == 0;
+    }
+    if (address->sa_family != AF_INET6) {
+        return false;
+    }
+    memcpy(&ipv6, address, sizeof ipv6);
+    return IN6_IS_ADDR_UNSPECIFIED(&ipv6.sin6_addr);
+}
+
+static bool is_all_loopback(const struct addrinfo *list)
+{
+    for (; list != NULL; list = list->ai_next) {
+        if (!is_loopback(list->ai_addr)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+enum peer_result peer_resolve(const char *address, bool is_own, peer_resolver resolve,
+                              struct peer_target *peer_out, char note_out[PEER_NOTE_BYTES])
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    struct real_address parts;
+    *peer_out = (struct peer_target){0};
+    if (real_address_parse(rp_view_text(address), &parts) != 0 || parts.host[0] == '\0') {
+        (void)snprintf(note_out, PEER_NOTE_BYTES, "expected an address such as 127.0.0.1:9100");
+        return PEER_UNKNOWN;
+    }
+    (void)snprintf(peer_out->host, sizeof peer_out->host, "%s", parts.host);
+    int status = resolve(parts.host, parts.port, &hints, &peer_out->addresses);
+    if (status != 0) {
+        peer_out->addresses = NULL;
+        (void)snprintf(note_out, PEER_NOTE_BYTES, "%s", gai_strerror(status));
+        return PEER_UNKNOWN;
+    }
+    if (is_wildcard(peer_out->addresses->ai_addr)) {
+        peer_target_clear(peer_out);
+        (void)snprintf(note_out, PEER_NOTE_BYTES, "a wildcard address cannot be connected to");
+        return PEER_UNKNOWN;
+    }
+    if (!is_own && !is_all_loopback(peer_out->addresses)) {
+        peer_target_clear(peer_out);
+        (void)snprintf(note_out, PEER_NOTE_BYTES,
+                       "not a loopback address; this command sends invalid requests, so it needs "
+                       "--i-own-this-peer for other hosts");
+        return PEER_FOREIGN;
+    }
+    return PEER_FOUND;
+}
+
+void peer_target_clear(struct peer_target *peer)
+{
+    if (peer->addresses != NULL) {
+        freeaddrinfo(peer->addresses);
+    }
+    free(peer->sessions.items);
+    *peer = (struct peer_target){0};
+}
+
+/* ---- Connections ------------------------------------------------------------------------------- */
+
+bool peer_connected_address(int connection, char address_out[PEER_ADDRESS_BYTES])
+{
+    struct sockaddr_storage address;
+    socklen_t address_bytes = sizeof address;
+    char host[64], port[8];
+    if (getpeername(connection, (struct sockaddr *)&address, &address_bytes) != 0) {
+        return false;
+    }
+    if (getnameinfo((struct sockaddr *)&address, address_bytes, host, sizeof host, port,
+                    sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) != 0) {
+        errno = EAFNOSUPPORT;
+        return false;
+    }
+    (void)snprintf(address_out, PEER_ADDRESS_BYTES,
+                   address.ss_family == AF_INET6 ? "[%s]:%s" : "%s:%s", host, port);
+    return true;
+}
+
+static int dial(void *state)
+{
+    const struct peer_target *peer = state;
+    return live_tcp_connect(peer->addresses, DIAL_TIMEOUT_S, NULL);
+}
+
+static void hang_up(void *state, int connection)
+{
+    (void)state;
+    if (connection >= 0) {
+        (void)close(connection);
+    }
+}
+
+static bool send_all(void *state, int connection, struct rp_view bytes)
+{
+    (void)state;
+    return live_tcp_send(connection, bytes);
+}
+
+static enum peer_received receive(void *state, int connection, rp_time_ns timeout_ns,
+                                  uint8_t *buffer, size_t buffer_bytes, size_t *length_out)
+{
+    (void)state;
+    struct pollfd wait = {.fd = connection, .events = POLLIN};
+    *length_out = 0;
+    if (poll(&wait, 1, (int)(timeout_ns / RP_NS_PER_MS)) <= 0) {
+        return PEER_SILENT;
+    }
+    ssize_t length = recv(connection, buffer, buffer_bytes, 0);
+    if (length <= 0) {
+        return PEER_ENDED; /* The peer resets the connection if it left our bytes unread. */
+    }
+    *length_out = (size_t)length;
+    return PEER_RECEIVED;
+}
+
+/* Go's TLS server closes a plaintext connection without sending an alert, so only a real handshake detects TLS. */
+bool peer_speaks_tls(struct peer_target *peer)
+{
+    enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
+    uint8_t hello[4096], record_type = 0;
+    size_t hello_bytes = real_tls_client_hello(sim_libc_alloc(), hello, sizeof hello), length = 0;
+    int connection = hello_bytes == 0 ? -1 : dial(peer);
+    if (connection >= 0 && send_all(peer, connection, rp_view_make(hello, hello_bytes))) {
+        (void)receive(peer, connection, DIAL_TIMEOUT_S * RP_NS_PER_S, &record_type, 1, &length);
+    }
+    hang_up(peer, connection);
+    return record_type == RECORD_ALERT || record_type == RECORD_HANDSHAKE;
+}
+
+/* ---- Connections with TLS ---------------------------------------------------------------------- */
+
+static bool send_tls_output(struct peer_target *peer, int connection)
+{
+    struct real_tls *tls = peer->sessions.items[connection];
+    uint8_t bytes[16384];
+    bool is_sent = true;
+    for (size_t length; is_sent && (length = real_tls_output_bytes(tls)) > 0;) {
+        length = length < sizeof bytes ? length : sizeof bytes;
+        real_tls_read_output(tls, bytes, length);
+        is_sent = live_tcp_send(connection, rp_view_make(bytes, length));
+    }
+    return is_sent;
+}
+
+static enum peer_received receive_tls_input(struct peer_target *peer, int connection,
+                                            rp_time_ns until_ns)
+{
+    const rp_time_ns now_ns = uv_hrtime();
+    uint8_t bytes[16384];
+    size_t length = 0;
+    enum peer_received received = receive(
+        peer, connection, until_ns > now_ns ? until_ns - now_ns : 0, bytes, sizeof bytes, &length);
+    sim_must_succeed(
+        real_tls_feed_received(peer->sessions.items[connection], rp_view_make(bytes, length)));
+    return received;
+}
+
+static void hang_up_tls(void *state, int connection)
+{
+    struct peer_target *peer = state;
+    if (connection >= 0) {
+        real_tls_shutdown(peer->sessions.items[connection]);
+        (void)send_tls_output(peer, connection);
+        real_tls_free(peer->sessions.items[connection]);
+        hang_up(peer, connection);
+    }
+}
+
+/* Returns NULL, or why the handshake failed. */
+static const char *shake_hands(struct peer_target *peer, int connection)
+{
+    const rp_time_ns until_ns = uv_hrtime() + DIAL_TIMEOUT_S * RP_NS_PER_S;
+    struct real_tls *tls = peer->sessions.items[connection];
+    for (bool is_done = false;;) {
+        if (real_tls_handshake(tls, &is_done) != 0) {
+            return real_tls_failure_reason(tls);
+        }
+        (void)send_tls_output(peer, connection);
+        if (is_done) {
+            return NULL;
+        }
+        if (receive_tls_input(peer, connection, until_ns) != PEER_RECEIVED) {
+            return "the handshake did not finish";
+        }
+    }
+}
+
+static int dial_tls(void *state)
+{
+    struct peer_target *peer = state;
+    int connection = dial(peer);
+    if (connection < 0) {
+        return connection;
+    }
+    while (peer->sessions.count <= (size_t)connection) {
+        *SIM_APPEND(peer->sessions) = NULL;
+    }
+    sim_must_succeed(real_tls_new(peer->tls, peer->host, &peer->sessions.items[connection]));
+    const char *failure = shake_hands(peer, connection);
+    if (failure == NULL) {
+        return connection;
+    }
+    (void)snprintf(peer->tls_failure, sizeof peer->tls_failure, "%s", failure);
+    hang_up_tls(peer, connection);
+    errno = EPROTO;
+    return -1;
+}
+
+static bool send_tls(void *state, int connection, struct rp_view bytes)
+{
+    struct peer_target *peer = state;
+    return real_tls_write(peer->sessions.items[connection], bytes) == 0 &&
+           send_tls_output(peer, connection);
+}
+
+static enum peer_received receive_tls(void *state, int connection, rp_time_ns timeout_ns,
+                                      uint8_t *buffer, size_t buffer_bytes, size_t *length_out)
+{
+    struct peer_target *peer = state;
+    struct real_tls *tls = peer->sessions.items[connection];
+    const rp_time_ns until_ns = uv_hrtime() + timeout_ns;
+    enum peer_received received = PEER_RECEIVED;
+    while (received == PEER_RECEIVED) {
+        int error = real_tls_read(tls, buffer, buffer_bytes, length_out);
+        if (error == RP_ERR_RESET) {
+            (void)snprintf(peer->tls_failure, sizeof peer->tls_failure, "%s",
+                           real_tls_failure_reason(tls));
+        }
+        if (error != 0 || *length_out > 0) {
+            return error != 0 ? PEER_ENDED : PEER_RECEIVED;
+        }
+        received = receive_tls_input(peer, connection, until_ns);
+    }
+    return received;
+}
+
+/* ---- Time -------------------------------------------------------------------------------------- */
+
+static rp_time_ns now_ns(void *state)
+{
+    (void)state;
+    return uv_hrtime();
+}
+
+static int64_t wall_unix_s(void *state)
+{
+    (void)state;
+    return (int64_t)time(NULL);
+}
+
+static void pause_for(void *state, rp_time_ns span_ns)
+{
+    (void)state;
+    const struct timespec span = {.tv_sec = (time_t)(span_ns / RP_NS_PER_S),
+                                  .tv_nsec = (long)(span_ns % RP_NS_PER_S)};
+    (void)nanosleep(&span, NULL);
+}
+
+struct peer_port peer_target_port(struct peer_target *peer)
+{
+    const bool is_tls = peer->tls != NULL;
+    return (struct peer_port){
+        .state = peer,
+        .dial = is_tls ? dial_tls : dial,
+        .hang_up = is_tls ? hang_up_tls : hang_up,
+        .send = is_tls ? send_tls : send_all,
+        .receive = is_tls ? receive_tls : receive,
+        .pause = pause_for,
+        .now_ns = now_ns,
+        .wall_unix_s = wall_unix_s,
+        .random = real_random_port(),
+    };
+}
