@@ -14,9 +14,10 @@ static int unknown_command(const char *name)
         rp_nearest_try(&nearest, cli_commands[i]->name);
     }
     if (nearest.best != NULL) {
-        return cli_error("replisim: no command \"%s\"; did you mean \"%s\"?", name, nearest.best);
+        return cli_error("replisim: unknown command \"%s\"; did you mean \"%s\"?", name,
+                         nearest.best);
     }
-    return cli_error("replisim: no command \"%s\"; replisim --help lists them", name);
+    return cli_error("replisim: unknown command \"%s\"; replisim --help lists them", name);
 }
 
 static bool asks_for_help(int argc, char **argv)

@@ -27,16 +27,16 @@ static const struct {
     const char *name, *about;
     enum { RATE, RANGE, DURATION } kind;
 } quantities[CALIBRATE_QUANTITY_COUNT] = {
-    [CALIBRATE_HASH_RATE] = {"storage.hash", "SHA-256, on one processor", RATE},
-    [CALIBRATE_DISK_READ] = {"storage.read", "files that were just written", RATE},
-    [CALIBRATE_DISK_WRITE] = {"storage.write", "until it is on the disk", RATE},
-    [CALIBRATE_DISK_LATENCY] = {"storage.latency", "of each call", RANGE},
+    [CALIBRATE_HASH_RATE] = {"storage.hash", "SHA-256, on one core", RATE},
+    [CALIBRATE_DISK_READ] = {"storage.read", "recently written files", RATE},
+    [CALIBRATE_DISK_WRITE] = {"storage.write", "including fsync", RATE},
+    [CALIBRATE_DISK_LATENCY] = {"storage.latency", "per call", RANGE},
     [CALIBRATE_DISK_SYNC] = {"storage.sync", "to make a file durable under its name", RANGE},
-    [CALIBRATE_NET_RATE] = {"network.bandwidth", "of loopback", RATE},
+    [CALIBRATE_NET_RATE] = {"network.bandwidth", "over loopback", RATE},
     [CALIBRATE_NET_LATENCY] = {"network.latency", "one way, between two processes", RANGE},
-    [CALIBRATE_NET_REDIAL] = {"network.redial", "pause of consensus after a refused connection",
+    [CALIBRATE_NET_REDIAL] = {"network.redial", "delay before consensus reconnects after a refusal",
                               DURATION},
-    [CALIBRATE_NODE_RESTART] = {"cluster.restart", "for a process to end and to start", DURATION},
+    [CALIBRATE_NODE_RESTART] = {"cluster.restart", "to stop and start a process", DURATION},
 };
 
 static bool reject_positional_argument(const char *word)
@@ -84,14 +84,15 @@ static bool is_measurement_reliable(void)
 
 static void print_warning(FILE *file, const char *prefix)
 {
-    char reason[64] = "they changed while they were measured";
+    char reason[64] = "they varied during the measurement";
     if (measured.others_busy > OTHERS_BUSY_MAX) {
-        (void)snprintf(reason, sizeof reason, "other processes used %.0f %% of the processors",
+        (void)snprintf(reason, sizeof reason, "other processes used %.0f %% of the CPU",
                        100 * measured.others_busy);
     }
     if (!is_measurement_reliable()) {
-        (void)fprintf(file, "%sDo not trust these figures: %s. Measure again at rest.\n", prefix,
-                      reason);
+        (void)fprintf(file,
+                      "%sThese measurements are unreliable: %s. Measure again on an idle host.\n",
+                      prefix, reason);
     }
 }
 
@@ -104,7 +105,7 @@ static void write_parameters(FILE *file)
         (void)strftime(date, sizeof date, "%Y-%m-%d %H:%M UTC", &parts);
     }
     (void)fprintf(
-        file, "# A machine as `replisim calibrate` measured it, %s. For `replisim run --set`.\n",
+        file, "# Measured by `replisim calibrate`, %s. Use this file with `replisim run --set`.\n",
         date);
     print_warning(file, "# ");
     for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
@@ -131,8 +132,9 @@ static void print_summary(void)
     }
     print_warning(stdout, "\n");
     if (given.out == NULL) {
-        puts("\nnext: replisim calibrate --out machine.toml   writes them for "
-             "`replisim run --set machine.toml`");
+        puts("\n"
+             "next: replisim calibrate --out machine.toml   saves them for `replisim run --set "
+             "machine.toml`");
         return;
     }
     char *scenario = sim_format("%s/rotation/pod_rotation.lua", cli_find_folder("scenarios"));
@@ -201,38 +203,33 @@ static int calibrate_command(void)
 
 static const struct cli_option option_rows[] = {
     {"--data", "DIR", .folder = &given.data,
-     .help = "a folder on the disk to be measured; default: the current one"},
+     .help = "a folder on the disk to measure; default: the current folder"},
     {"--out", "FILE", .alias = "-o", .file = &given.out,
-     .help = "writes the figures as parameters, for --set FILE"},
-    {"--json", .flag = &given.is_json, .help = "prints them as one JSON object, with their spread"},
+     .help = "saves the measurements as parameters for --set FILE"},
+    {"--json", .flag = &given.is_json, .help = "prints the measurements and their spread as JSON"},
     {0},
 };
 
 const struct cli_command cli_calibrate_command = {
     .name = "calibrate",
-    .summary = "measures this machine, so that simulations run with its figures",
+    .summary = "measures this host's disk, CPU and network for use in simulations",
     .usage = "[--data DIR] [--out FILE]",
-    .prose =
-        "Measures this machine for the simulator: "
-        "how fast it hashes, how fast its disk writes, reads and\n"
-        "makes files durable, and how fast its nodes reach each other over loopback. "
-        "Any scenario then runs\n"
-        "with these figures in the place of its own:\n\n"
-        "  replisim calibrate --data /var/lib/arc --out machine.toml\n"
-        "  replisim run scenarios/rotation/pod_rotation.lua --set machine.toml\n\n"
-        "Files are written, read and sent with the code of real nodes (`replisim node`). "
-        "It takes a few\n"
-        "seconds, up to 60 MiB of the disk, and removes its files, also when it is interrupted.\n",
+    .prose = "Measures the hash rate of one core, disk throughput and fsync time, and loopback "
+             "speed, with the code of `replisim node`. Any scenario can then use these values "
+             "instead of its own.\n\n"
+             "Run it on an idle host. It takes a few seconds and up to 60 MiB of disk space, and "
+             "removes its files even if interrupted.\n",
     .options = option_rows,
     .epilogue =
-        "A duration such as 40us..60us is a range: "
-        "each use draws a value from it. The network is that of one\n"
-        "machine; for nodes on several ones edit `latency` "
-        "and `bandwidth` in FILE, or set them behind it:\n\n"
-        "  replisim run FILE.lua --set machine.toml --set network.latency=300us..500us\n\n"
-        "exit codes: "
-        "0 measured, even if the machine was too busy for figures to trust, which is told;\n"
-        "2 an option is wrong, or DIR cannot be used; 3 the program itself failed\n",
+        "A value such as 40us..60us is a range, from which each use draws a sample. The network "
+        "values are those of loopback, so override them for nodes on several hosts.\n\n"
+        "exit codes:\n"
+        "  0  measured; a warning says if the host was too busy for reliable values\n"
+        "  2  invalid option, or DIR cannot be used\n"
+        "  3  replisim itself failed\n\n"
+        "examples:\n"
+        "  replisim calibrate --data /var/lib/arc --out machine.toml\n"
+        "  replisim run pod-rotation --set machine.toml --set network.latency=300us..500us\n",
     .take_word = reject_positional_argument,
     .complete = cli_complete_files,
     .run = calibrate_command,

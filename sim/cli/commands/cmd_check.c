@@ -54,8 +54,8 @@ static bool take_seeds(const char *value)
     given.first_seed = strstr(value, "..") == NULL ? 1 : given.first_seed;
     return (is_parsed && given.first_seed <= given.last_seed && given.last_seed <= SEED_MAX &&
             given.last_seed - given.first_seed < SEED_COUNT_MAX) ||
-           cli_refuse("--seeds %s: expected a number of seeds from 1 to %d, or a range of as many, "
-                      "such as 11..20",
+           cli_refuse("--seeds %s: expected a number of seeds from 1 to %d, or a range of that "
+                      "size, such as 11..20",
                       value, SEED_COUNT_MAX);
 }
 
@@ -96,7 +96,7 @@ static bool take_config(const char *value)
         return cli_take_config(value, &validated);
     }
     if (stat(value, &about) == 0 && !S_ISREG(about.st_mode)) {
-        return cli_refuse("--config %s: is not a regular file", value);
+        return cli_refuse("--config %s: not a regular file", value);
     }
     const bool is_read = cli_take_config(value, &validated) && read_text("--config", value, &file);
     *SIM_APPEND(given.import_configs) = (struct import_config){.file = value, .text = file.bytes};
@@ -125,7 +125,7 @@ static bool check_options(void)
             given.targets.count > 0 ? " before --to" : "");
     }
     if (given.is_json && given.is_markdown) {
-        return cli_refuse("standard output takes either --json or --markdown");
+        return cli_refuse("--json and --markdown cannot be combined");
     }
     if (given.choice.options.other_release != NULL && given.targets.count == 0) {
         return cli_refuse("--to-release needs the new manifests: --to NEW...");
@@ -302,8 +302,7 @@ static bool write_page(const struct atomic_folder *folder, json_t *document, boo
     *has_page_out = error == 0;
     if (error == REPORT_ERR_READ) {
         (void)cli_error(
-            "warning: %s: no index.html: %s; the program needs the share folder that it was "
-            "installed with",
+            "warning: %s: no index.html: %s; the share folder of the installation is needed",
             given.out, note);
     }
     return error == 0 || error == REPORT_ERR_READ ||
@@ -412,62 +411,72 @@ static int check_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_HEADING("your load (the defaults that apply are printed):"),
+    CLI_HEADING("load (the verdict holds only for this load, which is printed):"),
     {"--data", "SIZE", .text = &given.data,
-     .help = "the data that each pod holds, such as 500GiB, 500Gi or 2TB. It decides how\n"
-             "long a new pod catches up. Default: a third of the smallest volume claim"},
+     .help = "data on each pod, such as 500GiB or 2TB. It determines the catch-up time of a new "
+             "pod. Default: a third of the smallest volume claim, else of the smallest sizeLimit, "
+             "else 20GiB. Limits: 1,000,000 files, 5,000,000 copies, and 24 h to fill a pod"},
     {"--file-size", "SIZE", .text = &given.file_size,
-     .help = "the average size of a file; default 20MiB, less with volumes below 60GiB\n"
-             "and more with data above 1TiB"},
+     .help = "average file size; default 20MiB, less for volumes below 60GiB and more for data "
+             "above 1TiB"},
     {"--ingest", "RATE", .text = &given.ingest,
-     .help = "new files or bytes in the whole cluster, such as 12/min, 1/5s or 30GB/day;\n"
-             "default 12/min"},
-    {"--disk", "RATE", .text = &given.disk, .help = "the throughput of a volume; default 125MB/s"},
+     .help = "new files or bytes in the whole cluster, such as 1/5s or 30GB/day; default 12/min. A "
+             "byte rate arrives as one file every 5 s, or as more if that would exceed "
+             "--file-size. Limits: from one file in 5 min to 20 a second"},
+    {"--disk", "RATE", .text = &given.disk, .help = "throughput of a volume; default 125MB/s"},
     {"--network", "RATE", .text = &given.network,
-     .help = "the bandwidth of a pod, such as 10Gbps; default 1Gbit/s"},
-    CLI_HEADING("what is checked:"),
+     .help = "bandwidth of a pod, such as 10Gbps; default 1Gbit/s"},
+    CLI_HEADING("what to check:"),
     {"--to", "NEW...", .list = &given.targets, .complete = cli_complete_files,
-     .help = "also checks the change to the manifests that follow, an upgrade included"},
+     .help = "also checks the rollout from the given manifests to those that follow this option, "
+             "such as an upgrade. The other operations use the old manifests"},
     {"--only", "OPERATION", .list = &given.only,
      .suggestions =
          "rolling-restart pod-crash node-drain node-loss partition scale delete-all upgrade",
-     .help = "rolling-restart, pod-crash, node-drain, node-loss, partition, scale,\n"
-             "delete-all or upgrade; may be given again, or as a list with commas"},
+     .help = "checks only rolling-restart, pod-crash, node-drain, node-loss, partition, scale, "
+             "delete-all or upgrade; repeatable, or a comma-separated list"},
     {"--seeds", "N", .take = take_seeds,
-     .help = "runs each operation with N random seeds, or with those of a range such as\n"
-             "11..20; default 10"},
+     .help =
+         "runs each operation with N random seeds, or with a range such as 11..20; default 10. The "
+         "seed selects the affected pod (seed 1: the leader), so fewer than 6 may skip pods"},
     {"--at-most", "WHAT=LIMIT", .list = &given.limits, .take = take_limit,
      .suggestions = "incomplete= no_reader= no_leader=",
-     .help = "how long users may see incomplete results, no_reader or no_leader, as in\n"
-             "no_leader=1m; may be given again. Defaults: 10s, 5s and 10s in a run, plus\n"
-             "the time that an operation forces, such as the restart of the only reader"},
+     .help = "changes a limit for each run, as in no_leader=1m; repeatable. The durations are "
+             "incomplete (default 10s), no_reader (5s) and no_leader (10s), plus any outage that "
+             "the operation forces, such as restarting the only reader. The file counts are lost, "
+             "avoidable_loss and unregistered"},
     {"--baseline", "FILE", .file = &given.baseline,
-     .help = "accepts the findings of an earlier --json, so that only new ones fail"},
+     .help = "accepts the findings in an earlier check.json or --json output, so that only new "
+             "ones fail"},
     {"--no-fixes", .flag = &given.has_no_fixes,
-     .help = "skips the search for fixes, which takes most of the time"},
-    CLI_HEADING("how the manifests are read:"),
+     .help = "skips the search for fixes, which takes most of the time. The search has a fixed "
+             "budget of simulated events; --only gives one operation all of it"},
+    CLI_HEADING("how to read the manifests:"),
     CLI_IMPORT_OPTIONS(&given.choice),
     {"--to-release", "RELEASE", .text = &given.choice.options.other_release,
      .take = cli_check_release, .complete = cli_complete_releases,
-     .help = "the same for the new images of --to"},
+     .help = "overrides the image tag of the --to manifests, to which --release does not apply"},
     {"--config", "FILE", .list = &given.configs, .take = take_config,
      .complete = cli_complete_files,
-     .help = "an arc.toml that is part of your image; the pods' variables override it"},
-    {"--config", "KEY=VALUE", .help = "sets a configuration key of every pod; may be given again"},
+     .help =
+         "an arc.toml that is built into your image; the pods' environment variables override it"},
+    {"--config", "KEY=VALUE",
+     .help = "sets a configuration key on every pod, overriding all other sources; repeatable"},
     CLI_HEADING("results:"),
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
-     .help = "writes the patches, a scenario for each operation, check.json and the page\n"
-             "index.html. Default: a new temporary directory, if there are findings"},
+     .help = "writes the patches, a scenario for each operation, check.json and index.html. "
+             "Default: if there are findings, a new directory in $TMPDIR, which is not removed"},
     {"--example", .flag = &given.wants_example,
      .help = "prints sample manifests of an Arc cluster with one mistake, and checks nothing"},
     {"--json", .flag = &given.is_json, .help = "prints the result as JSON"},
-    {"--markdown", .flag = &given.is_markdown, .help = "prints it as Markdown, for a pull request"},
+    {"--markdown", .flag = &given.is_markdown,
+     .help = "prints the result as Markdown that fits into a GitHub comment"},
     {"--junit", "FILE", .file = &given.junit,
-     .help = "writes a JUnit report with one test case for each operation"},
+     .help = "writes a JUnit report with one test case for each operation; accepted findings pass"},
     {"--verbose", .alias = "-v", .flag = &given.is_verbose,
-     .help = "also lists all assumptions, and the internal properties that were violated"},
+     .help = "also lists all assumptions and the violated internal properties"},
     {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = PROCESS_JOBS_MAX,
-     .help = "runs N simulations at a time; default: one for each processor"},
+     .help = "runs N simulations in parallel; default: the number of CPUs"},
     CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
     {0},
 };
@@ -476,32 +485,30 @@ const struct cli_command cli_check_command = {
     .name = "check",
     .summary = "checks whether Kubernetes manifests lose data or serve incomplete results",
     .usage = "MANIFEST.yaml|DIRECTORY|-... [OPTION...] [--to NEW...]",
-    .prose = "Simulates the cluster that your manifests describe, under load, through a rolling "
-             "restart, crashes,\n"
-             "drains, the loss of a node, a partition, scaling, and the deletion of all pods. It "
-             "needs no cluster.\n\n"
-             "A table shows what users would notice: lost files, incomplete query results, and "
-             "time without a\n"
-             "ready reader or a leader. Each finding names its cause in your manifests, and the "
-             "smallest change\n"
-             "that removed it in further simulations, as a patch.\n\n"
-             "Files are YAML or JSON; - is standard input, and a directory stands for its "
-             "manifests. Include the\n"
-             "Services, disruption budgets and ConfigMaps. The image tag selects the release of "
-             "Arc. Give --data\n"
-             "and --ingest as they are in production, because the verdict depends on them.\n",
+    .prose =
+        "Simulates the cluster that your manifests describe, under load, through a rolling "
+        "restart, crashes, drains, the loss of a Node, a partition, scaling, and the deletion of "
+        "all pods. It needs no Kubernetes cluster.\n\n"
+        "A table shows what users would notice: lost files, incomplete query results, and time "
+        "without a ready reader or a leader. Each finding names its cause in your manifests, and "
+        "gives the smallest patch that fixed it in further simulations.\n\n"
+        "The input is YAML or JSON files, directories of them, or - for standard input. Include "
+        "the Services, disruption budgets and ConfigMaps. The image tag selects the Arc release. "
+        "Set --data and --ingest to your production values, because the verdict depends on them.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 passed; 1 there are findings; 2 an option or a file is wrong, or the "
-        "deployment cannot\n"
-        "be simulated; 3 a simulation crashed or took too long; 130 interrupted.\n"
-        "Under GitHub Actions, findings also appear as annotations on the manifests' lines.\n\n"
-        "examples:\n"
-        "  helm template arc ./chart -f prod.yaml | replisim check - --data 500GiB --ingest "
-        "12/min\n"
-        "  kubectl get sts,deploy,svc,pdb,cm -o yaml | replisim check - --out check\n"
-        "  replisim check old/ --only upgrade --to new/\n"
-        "  replisim check manifests/ --baseline known.json --junit junit.xml\n",
+    .epilogue = "Under GitHub Actions, findings also appear as annotations on the manifests.\n\n"
+                "exit codes:\n"
+                "  0  no findings, or all are in the baseline\n"
+                "  1  there are new findings\n"
+                "  2  invalid option or file, or the deployment cannot be simulated\n"
+                "  3  a simulation crashed or timed out\n"
+                "  130  interrupted\n\n"
+                "examples:\n"
+                "  helm template arc ./chart -f prod.yaml | replisim check - --data 500GiB "
+                "--ingest 12/min\n"
+                "  kubectl get sts,deploy,svc,pdb,cm -o yaml | replisim check - --out check\n"
+                "  replisim check old/ --only upgrade --to new/\n"
+                "  replisim check manifests/ --baseline known.json --junit junit.xml\n",
     .take_word = take_manifest,
     .complete = cli_complete_files,
     .parse = parse_command_line,

@@ -15,10 +15,9 @@ static int run_delete_command(void)
         const struct rp_view path = rp_view_text(cli_signed.words.items[i]);
         if (rp_path_admit(rp_release_traits(RP_RELEASE_CURRENT), path) != RP_PATH_OK ||
             !rp_path_is_utf8(path)) {
-            code =
-                cli_error("replisim delete: '%s' cannot be in the manifest: give a path as flush "
-                          "prints it, such as default/cpu/2026/04/11/16/a.parquet",
-                          cli_signed.words.items[i]);
+            code = cli_error("replisim delete: '%s' is not a valid path; give it as flush prints "
+                             "it, such as default/cpu/2026/04/11/16/a.parquet",
+                             cli_signed.words.items[i]);
         }
     }
     for (size_t i = 0; i < cli_signed.words.count && code <= CLI_EXIT_FAIL; i++) {
@@ -45,22 +44,21 @@ const struct cli_command cli_delete_command = {
     .name = "delete",
     .summary = "deletes files from a running cluster",
     .usage = "[OPTION...] PATH...",
-    .prose = "Deletes files from a running cluster, "
-             "through a writer that has a leader. Prints each path when\n"
-             "its deletion is committed. Every node then removes its copy; "
-             "a node that is down does so when\n"
-             "it is back. A deletion cannot be undone.\n\n"
-             "A path is the first column of what `replisim flush` prints. "
-             "It is also the name of the file\n"
-             "below DATA/files on any node that is ready, so `find` lists all paths.\n\n"
-             "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
-             "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete\n"
-             "\n" CLI_SIGNED_PROSE,
+    .prose = "Deletes files from a running cluster through a writer, and prints each path when its "
+             "deletion is committed. Every node then removes its copy; a node that is down does so "
+             "when it returns. A deletion cannot be undone. Without a leader, the command retries "
+             "for 3 s.\n\n"
+             "PATH is the first column that `replisim flush` prints. It is also the file's name "
+             "below DATA/files on any ready node.\n\n" CLI_SIGNED_PROSE,
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 all were deleted; "
-        "1 a path is not in the manifest, and the others were deleted;\n"
-        "2 an argument is wrong, and nothing was sent; 3 the node refused, or did not answer\n",
+    .epilogue = "exit codes:\n"
+                "  0  all files were deleted\n"
+                "  1  a path is not in the file manifest; the others were deleted\n"
+                "  2  invalid argument; nothing was sent\n"
+                "  3  the node refused the request or did not answer\n\n"
+                "examples:\n"
+                "  replisim delete --node 127.0.0.1:9301 default/cpu/2026/04/11/16/a.parquet\n"
+                "  (cd a/files && find default/cpu/2025 -type f) | xargs -r replisim delete\n",
     .words = &cli_signed.words,
     .complete = cli_complete_files,
     .run = run_delete_command,

@@ -26,20 +26,20 @@ static bool check_words(void)
     bool is_run_asked = given.against != NULL || given.seed_text != NULL || given.sets.count > 0 ||
                         given.timeout_text != NULL;
     if (given.word_count == 0) {
-        return cli_refuse("name a scenario file or two traces; replisim diff --help has examples");
+        return cli_refuse("give a scenario file or two traces; see replisim diff --help");
     }
     if (given.word_count == 1 && is_trace(given.words[0])) {
-        return cli_refuse("%s: name what to compare it with: another trace, or FILE.lua "
-                          "--against %s",
-                          given.words[0], given.words[0]);
+        return cli_refuse(
+            "%s: give a second trace to compare it with, or use FILE.lua --against %s",
+            given.words[0], given.words[0]);
     }
     if (given.word_count == 2 && !(is_trace(given.words[0]) && is_trace(given.words[1]))) {
         return cli_refuse("takes one scenario or two .jsonl traces, not %s and %s", given.words[0],
                           given.words[1]);
     }
     if (given.word_count == 2 && is_run_asked) {
-        return cli_refuse("two traces are compared without a run: leave out --seed, --set, "
-                          "--against and --timeout");
+        return cli_refuse(
+            "--seed, --set, --against and --timeout do not apply when comparing two traces");
     }
     return true;
 }
@@ -98,7 +98,7 @@ static int run_side(struct side *side)
     if (cli_watch_is_interrupted()) {
         code = CLI_EXIT_INTERRUPTED;
     } else if (cli_watch_is_timed_out()) {
-        cli_error("%s: stopped after %g s of real time, as --timeout says", given.words[0],
+        cli_error("%s: stopped by --timeout after %g s of real time", given.words[0],
                   given.timeout_s);
         code = CLI_EXIT_BROKEN;
     } else if (search_parting_is_found(side->parting)) {
@@ -234,8 +234,8 @@ static const struct cli_option option_rows[] = {
     CLI_SEED_OPTION(.number = &given.seed, .text = &given.seed_text),
     CLI_SET_AND_CONFIG_OPTIONS(&given.sets),
     {"--events-only", .flag = &given.is_events_only,
-     .help = "compares events only: other versions of replisim may write other notes\n"
-             "between them"},
+     .help = "compares only events, and ignores the notes between them, which may differ between "
+             "versions"},
     CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s, .text = &given.timeout_text),
     {0},
 };
@@ -245,19 +245,19 @@ const struct cli_command cli_diff_command = {
     .summary = "finds the first event in which two runs differ",
     .usage = "FILE.lua [--against PROGRAM | --against TRACE.jsonl] [OPTION...]\n"
              "A.jsonl B.jsonl",
-    .prose = "Finds the first event in which two runs differ, "
-             "and prints it with the events before it. Use it\n"
-             "to see what another build of replisim, or another machine, does differently:\n\n"
-             "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n\n"
-             "Without --against it runs the scenario twice, "
-             "which must give the same events. Traces come from\n"
-             "`replisim run FILE.lua --trace TRACE.jsonl`.\n",
+    .prose = "Prints the first event in which two runs differ, and the events before it. Use it to "
+             "see what another build of replisim, or another host, does differently.\n\n"
+             "Without --against, it runs the scenario twice to check that the run is "
+             "deterministic. To record a trace, use `replisim run FILE.lua --trace TRACE.jsonl`.\n",
     .options = option_rows,
-    .epilogue = "exit codes: 0 both runs are the same; 1 they differ; "
-                "2 the command, the scenario, a trace or the\n"
-                "other program is wrong; 3 two runs of this program differ, or it failed\n\n"
+    .epilogue = "exit codes:\n"
+                "  0  the runs are identical\n"
+                "  1  the runs differ\n"
+                "  2  invalid option, scenario, trace or PROGRAM\n"
+                "  3  two runs of this program differ, or it failed\n\n"
                 "examples:\n"
                 "  replisim diff scenarios/rotation/pod_rotation.lua --seed 42\n"
+                "  replisim diff scenarios/rotation/pod_rotation.lua --against ./replisim-before\n"
                 "  replisim diff here.jsonl there.jsonl\n",
     .take_word = take_word,
     .complete = cli_complete_scenarios,

@@ -57,9 +57,8 @@ static int explain(const struct shrink_small *found)
 
 static int explain_command(void)
 {
-    static const char plan[] =
-        "Looks for the faults that the failure needs: repeats the run without some of "
-        "them, again and again.";
+    static const char plan[] = "Searching for the faults that cause the failure, by rerunning the "
+                               "scenario without some of them.";
     cli_small.request.is_faults_only = true;
     bool is_ready =
         cli_small_begin(plan) && (cli_small.out == NULL || cli_folder_check(cli_small.out));
@@ -67,49 +66,29 @@ static int explain_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_FAILING_RUN_OPTIONS,
-    {"--no-loss", .flag = &cli_small.request.is_no_loss,
-     .help = "explain why a file is lost, also when the run passes"},
-    {"--at-most", "WHAT=LIMIT", .limits = &cli_small.sets,
-     .help = "a limit of the failing run; may be given again"},
-    {"--property", "NAME", .take = cli_small_take_property, .complete = cli_complete_properties,
-     .help = "explain the first violation of this property; default: the first of the\n"
-             "run"},
+    CLI_SMALL_OPTIONS,
     {"--out", "DIR", .alias = "-o", .folder = &cli_small.out,
-     .help = "also write DIR/index.html: the same text beside a diagram of the\n"
-             "messages and faults before the failure"},
-    {"--jobs", "N", .alias = "-j", .count = &cli_small.request.jobs, .min = 1,
-     .max = SHRINK_JOBS_MAX,
-     .help = "runs at the same time; default: as many as processors. The result is\n"
-             "the same"},
-    {"--tries", "N", .number = &cli_small.request.tries_max, .min = 1,
-     .help = "at most N runs; default 3000"},
-    {"--budget", "TIME", .seconds = &cli_small.request.budget_s,
-     .help = "stop searching after so long, such as 10m"},
-    {"--timeout", "TIME", .seconds = &cli_small.request.timeout_s,
-     .help = "stop a single run after so long"},
-    {"--json", .flag = &cli_small.is_json, .help = "one JSON object instead of the text"},
-    {"-q", .alias = "--quiet", .flag = &cli_small.is_quiet, .help = "no progress"},
+     .help = "also writes DIR/index.html, with a diagram of the messages and faults before the "
+             "failure"},
+    {"--json", .flag = &cli_small.is_json, .help = "prints the explanation as JSON"},
     {0},
 };
 
 const struct cli_command cli_explain_command = {
     .name = "explain",
-    .summary = "finds out which faults a failing run needs, and shows its last events",
+    .summary = "finds the faults that cause a failure, and shows the events before it",
     .usage = "FILE.lua --seed N [OPTION...]",
-    .prose =
-        "Finds out why a run fails. "
-        "The run is repeated without some of its faults until only those\n"
-        "are left that the failure needs. You read\n"
-        "  - which faults these are, and whether the whole run passes without each of them,\n"
-        "  - what the nodes did before the failure, the file and the property concerned first,\n"
-        "  - the rule that was broken.\n"
-        "This takes some 20 runs. Ctrl-C ends the search and prints what it found.\n",
+    .prose = "Explains why a run fails. It reruns the scenario with fewer and fewer faults, "
+             "typically 20 times. Then it prints the faults that cause the failure, whether the "
+             "original run passes without each of them, what the nodes did before the failure, and "
+             "the violated property. Ctrl-C stops the search and prints the result so far.\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 explained; 2 the run does not fail, "
-        "or the command or the scenario is wrong;\n"
-        "3 the program itself failed; 130 interrupted\n\n"
+        "exit codes:\n"
+        "  0  the failure was explained\n"
+        "  2  the run passes, or invalid option or scenario\n"
+        "  3  replisim itself failed\n"
+        "  130  interrupted\n\n"
         "example:\n"
         "  replisim explain scenarios/nemesis/storm.lua --seed 7 --set release=arc --out cause\n",
     .take_word = cli_small_take_scenario,

@@ -99,31 +99,31 @@ static int run_flush_command(void)
 
 static const struct cli_option option_rows[] = {
     CLI_SIGNED_OPTIONS,
-    {"--database", "NAME", .text = &database, .help = "default: default"},
-    {"--measurement", "NAME", .text = &measurement, .help = "default: files"},
+    {"--database", "NAME", .text = &database, .help = "first part of the path; default: default"},
+    {"--measurement", "NAME", .text = &measurement,
+     .help = "second part of the path; default: files"},
     {0},
 };
 
 const struct cli_command cli_flush_command = {
     .name = "flush",
-    .summary = "gives files to a running node, as a database does",
+    .summary = "writes files to a running writer, as the database would",
     .usage = "[OPTION...] FILE...",
-    .prose =
-        "Gives files to a running writer, "
-        "as a database does that has just written them: the node stores\n"
-        "and registers each, and the other nodes fetch it. "
-        "Prints the path, the SHA-256 and the size of\n"
-        "each. The path is DATABASE/MEASUREMENT/YEAR/MONTH/DAY/HOUR/NAME, "
-        "so a file replaces one that was\n"
-        "flushed with the same name in the same hour; standard error says so.\n\n"
-        "Names are UTF-8, end in .parquet, contain no colon, and do not begin with a dot or an\n"
-        "underscore. Different files of one command need different names.\n\n"
-        "  replisim flush --node 127.0.0.1:9301 --measurement cpu a.parquet b.parquet\n"
-        "\n" CLI_SIGNED_PROSE,
+    .prose = "Uploads files to a running writer, which stores and registers them; the other nodes "
+             "then fetch them. Prints the path, SHA-256 and size of each file once it is durable "
+             "on that writer. While the node answers 503, the command retries for 30 s.\n\n"
+             "The path is DATABASE/MEASUREMENT/YEAR/MONTH/DAY/HOUR/NAME, with the current hour in "
+             "UTC. A file therefore replaces one that was flushed with the same name in the same "
+             "hour, with a notice on standard error. Each part is UTF-8, has at most 255 bytes and "
+             "no colon, and does not begin with a dot or an underscore. NAME ends in .parquet, and "
+             "must be unique within the command.\n\n" CLI_SIGNED_PROSE,
     .options = option_rows,
-    .epilogue = "exit codes: 0 the node has all files; "
-                "2 a file or option is wrong; 3 the node refused one, or\n"
-                "did not answer\n",
+    .epilogue = "exit codes:\n"
+                "  0  the node stored all files\n"
+                "  2  invalid file or option\n"
+                "  3  the node refused a file or did not answer\n\n"
+                "example:\n"
+                "  replisim flush --node 127.0.0.1:9301 --measurement cpu a.parquet b.parquet\n",
     .words = &cli_signed.words,
     .complete = cli_complete_files,
     .run = run_flush_command,

@@ -56,7 +56,7 @@ static bool parse_volume_option(const char *value)
 static const char *find_option_conflict(const struct import_request *request)
 {
     if (request->events != NULL) {
-        return request->manifests.count > 0 ? "it takes either manifests or --events" : NULL;
+        return request->manifests.count > 0 ? "give either manifests or --events, not both" : NULL;
     }
     if (request->needs_events) {
         return "--pods, --replicas, --volume, --since, --until and --now need --events";
@@ -137,7 +137,7 @@ static int import_and_write_scenario(const struct import_request *request)
     bool is_written = write_scenario(result.scenario, out);
     if (is_written) {
         (void)fprintf(stderr, "%s\nNext%s:\n  replisim run ", result.summary,
-                      out == NULL ? ", with the scenario saved (--out scenario.lua)" : "");
+                      out == NULL ? ", after saving the scenario (--out scenario.lua)" : "");
         print_shell_quoted_path(out == NULL ? "scenario.lua" : out);
     }
     import_result_clear(&result);
@@ -153,31 +153,33 @@ static int import_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_HEADING("what is read:"),
+    CLI_HEADING("input:"),
     {"--events", "FILE", .file = &given.events,
-     .help = "what `kubectl get events -o json` prints, also with --watch; a table\n"
-             "of events; a log of an event exporter; or `kubectl cluster-info dump`"},
+     .help = "the output of `kubectl get events -o json`, with or without --watch. An event "
+             "exporter's log and `kubectl cluster-info dump` also work. So does a table of events, "
+             "but its times are only estimates. `kubectl describe` is refused"},
     {"--pods", "FILE", .file = &given.pods, .flag = &given.needs_events,
-     .help = "what `kubectl get pods -o json` prints: adds pods without events, volumes,\n"
-             "roles, configuration, crashes and readiness; may hold ConfigMaps"},
+     .help = "the output of `kubectl get pods -o json`, which may include ConfigMaps. It adds pods "
+             "without events, volumes, roles, configuration, crashes and readiness"},
     CLI_IMPORT_OPTIONS(&given.choice),
     CLI_HEADING("with --events:"),
     {"--replicas", "N", .list = &given.replicas, .take = parse_replicas_option,
      .flag = &given.needs_events,
-     .help = "how many pods a StatefulSet has, where there is no --pods; NAME=N for one\n"
-             "of several. Default: up to the highest ordinal that has events"},
+     .help = "size of a StatefulSet if --pods is not given; NAME=N for one of several. Default: up "
+             "to the highest ordinal that has events"},
     {"--volume", "WHAT", .take = parse_volume_option, .flag = &given.needs_events,
      .suggestions = "keep lost",
-     .help = "keep or lost; what becomes of the files of a pod that is replaced"},
+     .help = "whether a replaced pod keeps its files: keep or lost. Default: as --pods shows; "
+             "without it, keep for a StatefulSet and lost for a Deployment"},
     {"--since", "TIME", .take = parse_since_option, .flag = &given.needs_events,
-     .help = "ignores what is earlier, such as 2026-03-14T09:30:00Z"},
+     .help = "ignores earlier events; TIME is like 2026-03-14T09:30:00Z"},
     {"--until", "TIME", .take = parse_until_option, .flag = &given.needs_events,
-     .help = "ignores what is later"},
+     .help = "ignores later events"},
     {"--now", "TIME", .take = parse_now_option, .flag = &given.needs_events,
-     .help = "when a table of events was printed; its ages count back from this time"},
+     .help = "the time at which a table of events was printed; its ages are relative to this"},
     CLI_HEADING("results:"),
     {"--out", "FILE", .alias = "-o", .file = &given.out,
-     .help = "writes the scenario there, whole or not at all; default: standard output"},
+     .help = "writes the scenario to FILE, atomically; default: standard output"},
     {"--verbose", .alias = "-v", .flag = &given.choice.options.is_verbose,
      .help = "also lists ignored fields that cannot change the verdict, such as labels"},
     {0},
@@ -185,36 +187,36 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_import_k8s_command = {
     .name = "import-k8s",
-    .summary = "writes a scenario from the events or the manifests of Kubernetes",
+    .summary = "converts Kubernetes events or manifests into a scenario",
     .usage = "--events FILE [--pods FILE] [OPTION...]\n"
              "MANIFEST.yaml|DIRECTORY... [OPTION...]",
     .prose =
-        "Writes a scenario that you can read, edit and run. "
-        "To replay an incident with its times, save\n"
-        "it within the hour for which Kubernetes keeps events:\n\n"
-        "  kubectl get events --all-namespaces -o json >events.json\n"
-        "  kubectl get pods -o json >pods.json\n"
-        "  replisim import-k8s --events events.json --pods pods.json --out incident.lua\n"
-        "  replisim run incident.lua\n\n"
-        "Pods are stopped, killed, started and cut off when they were. "
-        "Whether they are ready is compared\n"
-        "with what Kubernetes saw. Times that Kubernetes has folded into a count are estimated.\n\n"
-        "From manifests it makes the same StatefulSets and Deployments, "
-        "with their sizes, probes and\n"
-        "disruption budgets, and rolls all of them out together under load:\n\n"
-        "  helm template db ./chart | replisim import-k8s - --out rollout.lua\n\n"
-        "The image tag selects the release. "
-        "The configuration is read as Arc reads it: its defaults, a\n"
-        "mounted arc.toml, then the variables. Include the ConfigMaps that the pods refer to.\n\n"
-        "Files are JSON or YAML; - is standard input, "
-        "and a directory stands for its manifests. A summary\n"
-        "on standard error lists warnings, assumptions and what was ignored. "
-        "Warnings also appear in every\n"
-        "verdict of the scenario. No secret is copied.\n",
+        "Writes a scenario that you can read, edit and run. A summary on standard error lists "
+        "warnings, assumptions and ignored fields. The warnings also appear in every verdict of "
+        "the scenario. Secrets are never copied.\n\n"
+        "With --events, the scenario replays an incident: it stops, kills, starts and isolates "
+        "pods at the recorded times, and compares their readiness with what Kubernetes saw. The "
+        "times of aggregated events are estimated. Kubernetes keeps events for only an hour, so "
+        "save them promptly.\n\n"
+        "With manifests, the scenario creates the same StatefulSets and Deployments, with their "
+        "sizes, probes and disruption budgets, and rolls them all out together under load. Include "
+        "the ConfigMaps that the pods refer to. The image tag selects the release.\n\n"
+        "The load is synthetic. Change it with `replisim run --set` and the parameters files, "
+        "every and bytes; the parameter after is how long a replay continues after the last "
+        "event.\n\n"
+        "The input is JSON or YAML in UTF-8 or UTF-16, a directory of such files (without its "
+        "subdirectories), or - for standard input. The limits are 8 MiB per object, 128 MiB of "
+        "relevant objects, 1,000 pods, and 24 h and 20,000 lines per incident.\n",
     .options = option_rows,
-    .epilogue = "exit codes: 0 the scenario is written; "
-                "2 an option or a file is wrong, or the deployment cannot be\n"
-                "simulated: shared object storage, Arc before 26.05.1, or no pod to replace\n",
+    .epilogue = "exit codes:\n"
+                "  0  the scenario was written\n"
+                "  2  invalid option or file, or the deployment cannot be simulated: shared object "
+                "storage, Arc before 26.05.1, or no pod to replace\n\n"
+                "examples:\n"
+                "  kubectl get events --all-namespaces -o json >events.json\n"
+                "  kubectl get pods -o json >pods.json\n"
+                "  replisim import-k8s --events events.json --pods pods.json --out incident.lua\n"
+                "  helm template db ./chart | replisim import-k8s - --out rollout.lua\n",
     .words = &given.manifests,
     .complete = cli_complete_files,
     .refuses_repeats = true,

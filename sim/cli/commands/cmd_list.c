@@ -211,8 +211,10 @@ static int list_topic(const char *name)
         }
     }
     return nearest.best != NULL
-               ? cli_error("replisim list: no topic \"%s\"; did you mean %s?", name, nearest.best)
-               : cli_error("replisim list: no topic \"%s\"; replisim list --help names them", name);
+               ? cli_error("replisim list: unknown topic \"%s\"; did you mean %s?", name,
+                           nearest.best)
+               : cli_error("replisim list: unknown topic \"%s\"; replisim list --help lists them",
+                           name);
 }
 
 static int list_command(void)
@@ -240,15 +242,17 @@ static const struct cli_option option_rows[] = {
     {"scenarios", .help = "the scenarios in ./scenarios, or else the bundled ones. A terminal "
                           "shows their folders with counts; a pipe gets every scenario. FOLDER "
                           "lists one folder, and WORD searches names, files and descriptions"},
-    {"faults", .help = "what a scenario can break, and `c:nemesis` breaks at random"},
+    {"faults",
+     .help = "the faults that a scenario can inject, and that `c:nemesis` injects at random"},
     {"properties", .help = "the rules that every run checks"},
-    {"config", .help = "configuration keys of a node, with their defaults"},
+    {"config", .help = "the configuration keys of a node, with their defaults"},
     {"releases", .help = "the releases that a node can run as"},
-    {"codes", .help = "codes of a refused fetch"},
-    {"events", .help = "protocol events, which a scenario can wait for"},
+    {"codes", .help = "the error codes of a refused fetch"},
+    {"events", .help = "the protocol events that a scenario can wait for"},
     {"fields", .help = "the fields of results, traces and databases"},
     {"calls", .help = "the calls that a scenario can make"},
-    {.prose = "Without a topic all of them are listed, except the calls.\n\n"
+    {.prose = "\n"
+              "Without a topic, all topics except calls are listed.\n\n"
               "options:\n"},
     {"--markdown", .flag = &is_markdown,
      .help = "prints a page of the manual: for the scenarios of one folder, or for faults, "
@@ -260,15 +264,16 @@ static const struct cli_option option_rows[] = {
 
 const struct cli_command cli_list_command = {
     .name = "list",
-    .summary = "lists scenarios, faults, properties, configuration keys, releases, codes",
+    .summary = "lists scenarios, faults, properties, configuration keys, releases and calls",
     .usage = "[TOPIC]\n"
              "scenarios [FOLDER|FILE.lua|WORD...] [--markdown]\n"
              "faults|properties|config|fields [--markdown]\n"
              "calls [--markdown|--lua]",
-    .prose = "Lists what there is, with one line for each item; "
-             "`replisim describe NAME` explains one of them.\n",
+    .prose = "Lists the items of a topic. `replisim describe NAME` explains one of them.\n",
     .options = option_rows,
-    .epilogue = "exit codes: 0 listed; 2 the command or a scenario file is wrong\n\n"
+    .epilogue = "exit codes:\n"
+                "  0  success\n"
+                "  2  invalid option or scenario file, or nothing matches\n\n"
                 "examples:\n"
                 "  replisim list properties\n"
                 "  replisim list scenarios rotation\n"

@@ -38,9 +38,8 @@ static bool add_rows(struct matrix *matrix)
         script_about_clear(&about);
     }
     return is_read &&
-           (matrix->rows.count > 0 ||
-            cli_refuse(
-                "none of these scenarios declares what an older release violates (`breaks`)"));
+           (matrix->rows.count > 0 || cli_refuse("none of these scenarios declares a property that "
+                                                 "an Arc release violates (`breaks`)"));
 }
 
 /* Returns false after printing an error. The seed is added as text, because Jansson's integers are signed. */
@@ -83,9 +82,9 @@ static const struct cli_option option_rows[] = {
      .help = "runs every scenario as this release (replisim list releases)"},
     CLI_SEED_OPTION(.number = &given.seed),
     {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = JOBS_MAX,
-     .help = "runs N at a time; default 1"},
+     .help = "runs N simulations in parallel; default 1"},
     CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
-    {"--json", .flag = &is_json, .help = "prints one JSON object instead of the table"},
+    {"--json", .flag = &is_json, .help = "prints the result as JSON"},
     {0},
 };
 
@@ -93,29 +92,22 @@ const struct cli_command cli_matrix_command = {
     .name = "matrix",
     .summary = "checks which properties the models of Arc's releases violate",
     .usage = "[PATH...] [OPTION...]",
-    .prose =
-        "Checks that scenarios show the known defects of older releases. "
-        "A scenario declares them with\n"
-        "breaks = { arc = \"query-complete\" }: "
-        "run as release arc it must violate that property, and as\n"
-        "release `current` it must pass. Each such run is one row of the table:\n\n"
-        "  replisim matrix scenarios/reference/empty_file.lua\n\n"
-        "With --release, every scenario is run as that release, "
-        "whatever it declares. The table tells\n"
-        "which properties each violates, or why its story cannot be played in that release:\n\n"
-        "  replisim matrix scenarios --release arc-26.09\n\n"
-        "PATH is a scenario file, or a folder that is searched for *.lua; "
-        "default: the scenarios in\n"
-        "reference/ that come with the program, with --release all that do.\n",
+    .prose = "Checks that scenarios reproduce the known defects of Arc's releases. A scenario with "
+             "`breaks = { arc = \"query-complete\" }` must violate that property as release `arc`, "
+             "and pass as release `current`. Each run is one row of the table.\n\n"
+             "With --release, every scenario runs as that release, whatever it declares. The table "
+             "shows the violated properties, or why the scenario cannot run as that release.\n\n"
+             "PATH is a scenario, or a folder that is searched for *.lua. The default is the "
+             "bundled folder reference/, or all bundled scenarios with --release.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 every run ended as its scenario declares; "
-        "1 some did not; 2 the command or a\n"
-        "scenario is wrong; 3 the program itself failed. With --release: 0 whatever is violated,\n"
-        "3 when a run crashed or took too long\n\n"
-        "examples:\n"
-        "  replisim matrix scenarios/reference/empty_file.lua\n"
-        "  replisim matrix --jobs 4 --seed 7\n",
+    .epilogue = "exit codes:\n"
+                "  0  every run ended as declared; with --release, violations do not count\n"
+                "  1  a run did not end as declared\n"
+                "  2  invalid option or scenario\n"
+                "  3  a run crashed or timed out, or replisim itself failed\n\n"
+                "examples:\n"
+                "  replisim matrix scenarios/reference/empty_file.lua\n"
+                "  replisim matrix scenarios --release arc-26.09 --jobs 4\n",
     .take_word = take_path,
     .complete = cli_complete_files,
     .is_simulation = true,

@@ -21,7 +21,7 @@ static int merge(void)
         printf("%s: %" PRIu64 " run%s of %zu database%s", paths.items[0], counts.runs,
                counts.runs == 1 ? "" : "s", paths.count - 1, paths.count == 2 ? "" : "s");
         if (counts.duplicates > 0) {
-            printf("; %" PRIu64 " were in more than one", counts.duplicates);
+            printf("; %" PRIu64 " were duplicates", counts.duplicates);
         }
         printf("\n");
         return CLI_EXIT_PASS;
@@ -33,31 +33,26 @@ static int merge(void)
 
 static const struct cli_option option_rows[] = {
     {"--force", .flag = &is_forced,
-     .help = "join results of different versions, parameters or scenarios as well"},
+     .help = "also merges results of different versions, parameters or scenarios"},
     {0},
 };
 
 const struct cli_command cli_merge_command = {
     .name = "merge",
-    .summary = "joins the result databases of a sweep that ran on several machines",
+    .summary = "merges the result databases of a sharded sweep",
     .usage = "OUT.db IN.db... [--force]",
-    .prose =
-        "Joins databases of `replisim sweep --db` into a new one, "
-        "as if one sweep had made all the runs.\n"
-        "Use it for the parts of a sweep that ran with --shard, on one machine or on many. Then\n\n"
-        "  replisim sweep PATH... --seeds A..B --resume --budget 0 --db OUT.db\n\n"
-        "prints the summary of them all, and its exit code is their verdict. "
-        "A run that several databases\n"
-        "have counts once; if its results differ, nothing is joined. "
-        "OUT.db must not exist yet, and is made\n"
-        "only when everything could be joined. "
-        "Copy the IN.db-wal of an interrupted sweep along with IN.db.\n",
+    .prose = "Merges databases of `replisim sweep --db`, typically those of its shards, into a new "
+             "one. A run that is in several databases counts once; if its results differ, nothing "
+             "is merged. OUT.db must not exist, and is created only if the whole merge succeeds. "
+             "If a sweep was interrupted, copy its IN.db-wal along with IN.db.\n",
     .options = option_rows,
-    .epilogue = "exit codes: 0 joined; 2 a database cannot be read, "
-                "or does not belong to the others; 3 OUT.db could\n"
-                "not be written\n\n"
-                "example:\n"
-                "  replisim merge all.db shard-*.db\n",
+    .epilogue = "exit codes:\n"
+                "  0  the databases were merged\n"
+                "  2  a database is unreadable or belongs to another sweep\n"
+                "  3  OUT.db could not be written\n\n"
+                "example, which also prints the summary and verdict of the whole sweep:\n"
+                "  replisim merge all.db shard-*.db\n"
+                "  replisim sweep scenarios --seeds 1..1000 --resume --budget 0 --db all.db\n",
     .words = &paths,
     .complete = cli_complete_files,
     .run = merge,

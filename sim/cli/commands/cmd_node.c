@@ -41,8 +41,9 @@ static bool parse_listen_option(const char *address)
     uint64_t port = 0;
     if (colon == NULL || colon - address > 255 || !cli_parse_u64(colon + 1, &port) ||
         port > UINT16_MAX - 200) {
-        return cli_refuse("--listen %s: is no address as in 10.0.0.7:9100, with a port below 65336",
-                          address);
+        return cli_refuse(
+            "--listen %s: expected an address such as 10.0.0.7:9100, with a port below 65336",
+            address);
     }
     const char *raft = cli_keep(sim_format("%.*s:%u", (int)(colon - address), address,
                                            port == 0 ? 0 : (unsigned)port + 100));
@@ -62,7 +63,7 @@ static bool parse_log_level_option(const char *name)
             return true;
         }
     }
-    return cli_refuse("--log %s: is none of debug, info, warn, error", name);
+    return cli_refuse("--log %s: expected debug, info, warn or error", name);
 }
 
 /* ---- Running ----------------------------------------------------------------------------------- */
@@ -119,7 +120,7 @@ static int node_command(void)
     /* Ignore SIGHUP for now. The node installs its own handler once it has read its certificates. */
     (void)signal(SIGHUP, SIG_IGN);
     if (given.has_generation && !given.is_forced) {
-        return cli_error("replisim node: --generation goes with --force-new-cluster");
+        return cli_error("replisim node: --generation needs --force-new-cluster");
     }
     sim_must_succeed(rp_config_init(&config, sim_libc_alloc()));
     bool is_ready =
@@ -131,39 +132,43 @@ static int node_command(void)
 
 static const struct cli_option option_rows[] = {
     {"--config", "FILE", .settings = &given.settings,
-     .help = "a configuration file of Arc, such as arc.toml; may be given again"},
+     .help = "reads an Arc configuration file, such as arc.toml; repeatable"},
     {"--config", "KEY=VALUE",
-     .help = "one key, over files and environment. `replisim list config` lists them"},
+     .help = "sets one key, overriding files and the environment; see `replisim list config`"},
     {"--data", "DIR", .take = parse_data_option, .complete = cli_complete_folders,
-     .help = "the files are in DIR/files, the log of consensus in DIR/raft"},
+     .help = "data folder; files go to DIR/files and the consensus log to DIR/raft"},
     {"--listen", "HOST:PORT", .take = parse_listen_option,
-     .help = "where peers connect. Consensus listens at PORT+100, and the control\n"
-             "address (/readyz, /metrics, replisim status) at PORT+200 of loopback"},
+     .help = "address for peers. Consensus listens on PORT+100, and the control endpoint (/readyz, "
+             "/metrics, `replisim status`) on PORT+200 of loopback"},
     {"--seeds", "HOST:PORT,..", .settings = &given.settings, .key = "seeds",
-     .help = "nodes of the cluster that is to be joined"},
+     .help = "seed addresses of the cluster to join"},
     {"--bootstrap", .settings = &given.settings, .key = "raft_bootstrap",
-     .help = "forms a new cluster, if the node has none yet"},
+     .help = "forms a new cluster if the data folder has none. Use it only for the first start of "
+             "the first node"},
     {"--force-new-cluster", .flag = &given.is_forced,
-     .help = "after the majority is lost for good: goes on from this node's log, as\n"
-             "the only voter. What only others knew may be lost. Ignored once the\n"
-             "cluster was forced"},
+     .help = "recovers from the permanent loss of the majority. The node continues from its own "
+             "log as the only voter, so changes that only other nodes had are lost. Ignored once "
+             "the cluster has been forced"},
     {"--generation", "N", .count = &given.generation, .flag = &given.has_generation,
      .min = RP_GENERATION_FIRST_FORCED, .max = RP_GENERATION_MAX,
-     .help = "with it, forces a cluster again: 3 the second time; default: 2"},
+     .help = "forces the same cluster again: 3 for the second time, up to 10; default 2"},
     {"--role", "ROLE", .settings = &given.settings, .key = "role",
      .suggestions = "writer reader compactor standalone",
      .help = "writer, reader, compactor or standalone"},
     {"--release", "NAME", .release = &given.release,
-     .help = "behaves as an older release (`replisim list releases`)"},
+     .help = "behaves like this Arc release; see `replisim list releases`"},
     {"--log", "LEVEL", .take = parse_log_level_option, .suggestions = "debug info warn error",
      .help = "debug, info, warn or error; default: info"},
     {"--trace", "FILE", .file = &given.trace_path,
-     .help = "appends what the node observes, one JSON object a line"},
+     .help =
+         "appends the node's events to FILE as JSON lines, once a second, for `replisim report`. "
+         "Each node needs its own file. The size is not limited; use logrotate with copytruncate"},
     {"--faults", "FILE.lua", .text = &given.faults_path, .complete = cli_complete_lua_files,
-     .help = "a drill: gives the node the faults of a scenario (n:disk, n:clock,\n"
-             "n:hostile) at the story's times, counted from the start"},
+     .help = "runs a fault drill. The node injects the faults of a scenario (n:disk, n:clock, "
+             "n:hostile) at the times that c:sleep, c:at and c:every give. The drill begins again "
+             "at each start"},
     {"--faults-seed", "N", .number = &given.faults_seed, .flag = &given.has_faults_seed,
-     .help = "seed of what the drill leaves to chance; default: any, the log says which"},
+     .help = "random seed of the drill; default: a new one, which is logged"},
     {0},
 };
 
@@ -171,32 +176,27 @@ const struct cli_command cli_node_command = {
     .name = "node",
     .summary = "runs a node as a real process, over TCP and TLS",
     .usage = "[OPTION...]",
-    .prose =
-        "Runs one node as a real process, "
-        "with the protocol code that simulations run. Three on one\n"
-        "machine, of which the first forms the cluster and the others join it:\n\n"
+    .prose = "Runs one node as a real process, with the same protocol code as the simulations. It "
+             "joins only other replisim nodes, because Arc uses a different consensus library.\n\n"
+             "The log goes to standard error as JSON lines. SIGTERM or SIGINT stops the node "
+             "gracefully, after it has handed over the files that only it has. A second signal, at "
+             "least a second later, stops it immediately. SIGHUP reloads the TLS certificates.\n",
+    .options = option_rows,
+    .epilogue =
+        "Each configuration key is also an environment variable, such as ARC_CLUSTER_SEEDS. The "
+        "secret comes from ARC_CLUSTER_SHARED_SECRET, or from the keys shared_secret or "
+        "shared_secret_file in a file. While you rotate it, ARC_CLUSTER_SECOND_SHARED_SECRET is "
+        "accepted too. UV_THREADPOOL_SIZE sets the number of worker threads; the default is the "
+        "number of cores (4 to 32) plus 2.\n\n"
+        "exit codes:\n"
+        "  0  the node stopped gracefully\n"
+        "  2  invalid configuration or data folder, or the seeds are not replisim nodes\n"
+        "  3  the node failed, or was stopped immediately\n\n"
+        "example, with each node in its own terminal and the same secret:\n"
         "  export ARC_CLUSTER_SHARED_SECRET=\"$(openssl rand -hex 32)\"\n"
         "  replisim node --data a --listen 127.0.0.1:9101 --role writer --bootstrap\n"
         "  replisim node --data b --listen 127.0.0.1:9102 --role reader --seeds 127.0.0.1:9101\n"
-        "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n\n"
-        "It joins only other replisim nodes. "
-        "Arc uses another consensus library, so the node probes\n"
-        "each peer before it joins, and ends with exit code 2 if its seeds lead to Arc.\n\n"
-        "It logs to standard error, one JSON object a line. "
-        "SIGTERM and SIGINT stop it gracefully: it\n"
-        "hands over what only it has. A second one, "
-        "at least a second later, stops it at once. SIGHUP\n"
-        "reloads the TLS certificates.\n",
-    .options = option_rows,
-    .epilogue =
-        "Each key of the configuration is also a variable: "
-        "ARC_CLUSTER_SEEDS, ARC_CLUSTER_TLS_ENABLED.\n"
-        "The secret comes from ARC_CLUSTER_SHARED_SECRET "
-        "or a file (shared_secret, shared_secret_file).\n"
-        "While it is changed, ARC_CLUSTER_SECOND_SHARED_SECRET names one that is accepted too.\n\n"
-        "exit codes: 0 stopped gracefully; "
-        "2 the configuration is wrong, or the seeds are not replisim\n"
-        "nodes; 3 the node failed, or was stopped at once\n",
+        "  replisim node --data c --listen 127.0.0.1:9103 --role reader --seeds 127.0.0.1:9101\n",
     .complete = cli_complete_files,
     .run = node_command,
 };

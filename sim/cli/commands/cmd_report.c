@@ -45,9 +45,9 @@ static bool warn_if_gate_lacks_unit(const char *value, const struct many_regress
     bool has_unit = strspn(strchr(value, '=') + 1, "0123456789.") < strlen(strchr(value, '=') + 1);
     if (!has_unit && gate->amount > 0 && sim_measure_unit(gate->measure) != SIM_UNIT_COUNT) {
         char *amount = many_gate_text(gate);
-        cli_error("replisim report: warning: --gate %s lets it get worse by %s; for %s %% write "
-                  "%s%%",
-                  value, amount, strchr(value, '=') + 1, value);
+        cli_error(
+            "replisim report: warning: --gate %s allows a regression of %s; for %s %% write %s%%",
+            value, amount, strchr(value, '=') + 1, value);
         free(amount);
     }
     return true;
@@ -73,19 +73,18 @@ static bool parse_output_format_option(const char *option)
     }
     bool is_only = given.form == MANY_TERMINAL || given.form == form;
     given.form = form;
-    return is_only ||
-           cli_refuse("standard output takes one of --markdown, --csv, --openmetrics and --json");
+    return is_only || cli_refuse("give only one of --markdown, --csv, --openmetrics and --json");
 }
 
 static bool check_options(void)
 {
     if (given.paths.count == 0) {
-        return cli_refuse("no results named, as in `replisim report results.db`; replisim "
-                          "sweep --db makes them");
+        return cli_refuse("no results given; create them with `replisim sweep --db results.db`, "
+                          "then run `replisim report results.db`");
     }
     if (given.against.count == 0 && (given.gate_count > 0 || given.is_unpaired)) {
-        return cli_refuse("--gate and --unpaired need results to compare with: --against "
-                          "FILE; a limit by itself is --at-most");
+        return cli_refuse("--gate and --unpaired need results to compare with: --against FILE; for "
+                          "an absolute limit, use --at-most");
     }
     return given.out == NULL || cli_folder_check(given.out);
 }
@@ -151,10 +150,9 @@ static bool write_pages(const struct many_report *report, const struct search_re
         many_report_write_pages(report, reruns->runs, folder.temporary, reruns->plots, note);
     if (status != REPORT_OK) {
         atomic_folder_drop(&folder);
-        return cli_refuse("%s: %s%s", given.out, note,
-                          status == REPORT_ERR_READ
-                              ? "; the program needs the share folder that it was installed with"
-                              : "");
+        return cli_refuse(
+            "%s: %s%s", given.out, note,
+            status == REPORT_ERR_READ ? "; the share folder of the installation is needed" : "");
     }
     if (note[0] != '\0') {
         cli_error("warning: %s", note);
@@ -223,7 +221,7 @@ static int compare_and_report(const struct many_result_set *set)
                         : 0;
     if (needed > 0) {
         cli_refuse(
-            "warning: with so few seeds only missing copies can close a gate; run at least %zu",
+            "warning: with this few seeds, only missing copies can fail a gate; run at least %zu",
             needed);
     }
     int code = status == REPORT_OK ? write_report(set, &comparison) : print_error(status, note);
@@ -253,75 +251,69 @@ static int report_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_HEADING("what is told:"),
+    CLI_HEADING("what to report:"),
     {"--window", "NAME", .text = &given.query.window,
-     .help = "only what was committed in that part of the story (c:window)"},
+     .help = "reports only the files committed in this window of the scenario (c:window)"},
     {"--by", "NAME", .text = &given.query.by,
-     .help = "one column a value of that parameter or configuration key; --by label has\n"
-             "one a sweep, by its --label or version"},
+     .help = "prints a column for each value of a parameter, a configuration key or release. `--by "
+             "label` prints one for each sweep, named by its --label or version"},
     {"--fresh", "TIME", .seconds = &given.query.fresh_s,
-     .help = "a node may be so stale and still counts as complete; default 1s"},
-    CLI_HEADING("did it change, and may it:"),
+     .help = "staleness up to which a node still counts as complete; default 1s"},
+    CLI_HEADING("comparisons and limits:"),
     {"--against", "FILE", .list = &given.against, .complete = cli_complete_files,
-     .help = "compares with these results, seed by seed; may be given again"},
+     .help = "compares with these baseline results, seed by seed; repeatable"},
     {"--gate", "WHAT=LIMIT", .take = parse_gate_option, .complete = cli_complete_limits,
-     .help = "fails when WHAT got worse by more than LIMIT, as in lag.p99=5%,\n"
-             "stale.max=200ms, missing=0; may be given again"},
+     .help = "fails if WHAT regressed by more than LIMIT, as in lag.p99=5%, stale.max=200ms or "
+             "missing=0; repeatable. Needs --against"},
     {"--at-most", "WHAT=LIMIT", .take = parse_at_most_option, .complete = cli_complete_limits,
-     .help = "fails when WHAT is above LIMIT in any run, as in lag.p99=10s; needs no\n"
-             "other results; may be given again"},
-    {"--unpaired", .flag = &given.is_unpaired, .help = "the two sides have other seeds on purpose"},
+     .help = "fails if WHAT exceeds LIMIT in any run, as in lag.p99=10s; repeatable"},
+    {"--unpaired", .flag = &given.is_unpaired,
+     .help = "allows the two sides to have different seeds"},
     {.prose =
-         "\nWHAT is lag.p50, lag.p90, lag.p99, lag.max, "
-         "stale.max, behind, bytes, missing or lost;\n"
+         "\n"
+         "WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing or lost; "
          "`replisim describe stale.max` explains one.\n\n"
-         "Runs are compared by scenario and seed. "
-         "Whatever else differs between the two sides (program,\n"
-         "release, configuration, parameters) is the question, and is named first. The verdict is\n"
-         "\"slower\", \"faster\" or \"same\" when the seeds prove it, "
-         "else \"cannot tell\", with the number of\n"
-         "seeds that would probably do. "
-         "Only \"slower\" closes a gate, and more missing copies than before\n"
-         "close any.\n\n"
+         "Runs are paired by scenario and seed, and the report first lists what else differs: "
+         "program, release, configuration or parameters. Traces have no seeds, so a folder of "
+         "traces is compared unpaired with the scenario of its name. The verdict is \"slower\", "
+         "\"faster\" or \"same\" if the data proves it, and otherwise \"cannot tell\", with an "
+         "estimate of the seeds needed. Differences below 1 ms or 1 KiB count as \"same\". A gate "
+         "fails on \"slower\", or if more copies are missing than before.\n\n"
          "results:\n"},
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
-     .help = "pages, plots and tables; DIR/index.html opens offline. The worst run of each\n"
-             "scenario is repeated for its curves, so call it where the sweep ran"},
-    CLI_HEADING("on standard output, instead of the summary:"),
+     .help = "writes DIR/index.html with plots and tables; it works offline. The plots rerun the "
+             "worst run of each scenario, so use the folder in which the sweep ran"},
+    CLI_HEADING("formats that replace the summary on standard output:"),
     {"--markdown", .take = parse_output_format_option,
-     .help = "for a pull request; fits into a comment"},
-    {"--csv", .take = parse_output_format_option, .help = "a row a scenario, node and statistic"},
-    {"--openmetrics", .take = parse_output_format_option,
-     .help = "for Prometheus and its dashboards"},
-    {"--json", .take = parse_output_format_option, .help = "everything"},
-    {.prose = "\n"},
+     .help = "Markdown that fits into a GitHub comment"},
+    {"--csv", .take = parse_output_format_option,
+     .help = "one row for each scenario, node and statistic"},
+    {"--openmetrics", .take = parse_output_format_option, .help = "metrics for Prometheus"},
+    {"--json", .take = parse_output_format_option, .help = "all data of the report"},
     {0},
 };
 
 const struct cli_command cli_report_command = {
     .name = "report",
-    .summary = "sums up the replication lag of many runs, and says whether it changed",
+    .summary = "summarizes the replication lag of many runs, and detects regressions",
     .usage = "FILE... [OPTION...]",
-    .prose = "Sums up replication lag of many runs, simulated or real. FILE is\n\n"
-             "  a database           of `replisim sweep --db`\n"
-             "  a folder             of `replisim run --out`\n"
-             "  a folder of traces   of a real cluster: "
-             "a file a node, by `replisim node --trace`. A folder with\n"
-             "                       such folders has a run in each\n"
-             "  a trace              of `replisim run --trace FILE.jsonl`\n\n"
-             "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
-             "  replisim report new.db\n\n"
-             "It says first whether a node was behind while it said that it was ready, "
-             "then how late data was, and\n"
-             "why. \"p99 9.1 s (8.8..9.5)\": "
-             "99 % of all copies arrived within 9.1 s, and with other seeds that\n"
-             "would be between 8.8 and 9.5 s (95 %). What never arrived is infinitely late.\n",
+    .prose =
+        "Summarizes the replication lag of simulated or real runs. FILE is a database of `replisim "
+        "sweep --db`, a folder of `replisim run --out`, a trace of `replisim run --trace "
+        "FILE.jsonl`, or a folder with one `replisim node --trace` file for each node. A folder of "
+        "such folders counts as several runs.\n\n"
+        "The report first says whether a ready node was ever behind, then how long replication "
+        "took, and why. In \"p99 9.1 s (8.8..9.5)\", 99 % of all copies arrived within 9.1 s, and "
+        "the range is the 95 % confidence interval. A copy that never arrived has infinite lag.\n",
     .options = option_rows,
-    .epilogue = "exit codes: 0 reported; 1 a gate closed, "
-                "or a limit was exceeded; 2 the command or a file is\n"
-                "wrong; 3 the report could not be written\n\n"
+    .epilogue = "exit codes:\n"
+                "  0  success\n"
+                "  1  a gate failed, or a limit was exceeded\n"
+                "  2  invalid option or file\n"
+                "  3  the report could not be written\n\n"
                 "examples:\n"
-                "  replisim report results.db\n"
+                "  replisim sweep scenarios/rotation/rolling.lua --seeds 1..50 --db new.db\n"
+                "  replisim report new.db\n"
                 "  replisim report w1.db w2.db --by replication_pull_workers --out out/workers\n"
                 "  replisim report new.db --against old.db --gate lag.p99=5% --markdown\n"
                 "  replisim report new.db --at-most stale.max=10s --at-most missing=0\n"

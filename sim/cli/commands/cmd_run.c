@@ -55,8 +55,8 @@ static bool take_trace(const char *value)
     bool is_chrome = search_has_ending(value, ".json");
     given.trace_format = is_chrome ? SIM_TRACE_CHROME : SIM_TRACE_LINES;
     return is_chrome || search_has_ending(value, ".jsonl") ||
-           cli_refuse("--trace %s: the name ends neither in .json nor in .jsonl; "
-                      "ui.perfetto.dev opens .json, and .jsonl has one event a line",
+           cli_refuse("--trace %s: the name must end in .json (for ui.perfetto.dev) or .jsonl (one "
+                      "event per line)",
                       value);
 }
 
@@ -169,7 +169,8 @@ static bool check_determinism(const struct run *first)
     cli_run_progress_end(&second.progress);
     if (is_parted) {
         char what[SCRIPT_TEXT_MAX];
-        snprintf(what, sizeof what, "%s: not deterministic: two equal runs differ", given.path);
+        snprintf(what, sizeof what, "%s: not deterministic: two runs with the same inputs differ",
+                 given.path);
         search_parting_print(first->parting, stderr, what, "first run", "second run");
     } else if (!is_equal) {
         cli_error("%s: not deterministic: two runs with the same events had different results",
@@ -242,8 +243,7 @@ static bool write_folder(const struct run *run, bool *has_page_out)
     int error = given.write_report(folder.temporary, cli_data_path("reports/plots"), note);
     *has_page_out = error == 0;
     if (error == REPORT_ERR_READ) {
-        cli_error("warning: %s: no index.html: %s; the program needs the share folder that it was "
-                  "installed with",
+        cli_error("warning: %s: no index.html: %s; the share folder of the installation is needed",
                   given.out, note);
     } else if (error != 0) {
         cli_error("%s: the report could not be written: %s", given.out, note);
@@ -308,8 +308,8 @@ static void note_wrong_hashes(struct run *run)
 {
     const struct sim_hash_check *check = &run->hashes;
     snprintf(run->outcome.error, sizeof run->outcome.error,
-             "%s: --check-hashes: %" PRIu64 " of %" PRIu64 " remembered hashes are wrong, which is "
-             "a bug in replisim. The first, of %" PRIu64
+             "%s: --check-hashes: %" PRIu64 " of %" PRIu64
+             " cached hashes are wrong, which is a bug in replisim. The first, of %" PRIu64
              " bytes, is %.64s, but the bytes give %.64s",
              given.path, check->differing_count, check->compared_count, check->first.length_bytes,
              check->first.given, check->first.computed);
@@ -359,8 +359,7 @@ static int run_and_tell(struct run *run, struct atomic_file *trace)
     }
     if (cli_watch_is_timed_out()) {
         snprintf(run->outcome.error, sizeof run->outcome.error,
-                 "%s: stopped after %g s of real time, as --timeout says", given.path,
-                 given.timeout_s);
+                 "%s: stopped by --timeout after %g s of real time", given.path, given.timeout_s);
         note_broken(&run->outcome);
     }
     if (run->hashes.differing_count > 0) {
@@ -428,15 +427,15 @@ static void close_outputs(struct atomic_file *trace)
 static int run_command(void)
 {
     if (given.path == NULL) {
-        return cli_error("replisim run: no scenario named, as in `replisim run FILE.lua`; "
-                         "replisim list scenarios lists those that come with the program");
+        return cli_error("replisim run: no scenario given; use `replisim run FILE.lua`, or choose "
+                         "one from `replisim list scenarios`");
     }
     if (given.is_compared && given.driver == NULL) {
         return cli_error(CLI_COMPARE_NEEDS_LIVE);
     }
     if (given.driver != NULL && given.is_determinism_checked) {
-        return cli_error("--check-determinism cannot be combined with --live: real processes never "
-                         "run the same way twice");
+        return cli_error("--check-determinism cannot be combined with --live: real processes are "
+                         "not deterministic");
     }
     struct atomic_file trace = {.file = NULL};
     struct run run = {.sink = NULL};
@@ -466,46 +465,48 @@ static int run_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_HEADING("what is run:"),
+    CLI_HEADING("what to run:"),
     CLI_SEED_OPTION(.number = &given.seed),
     {"--set", "KEY=VALUE", .parameters = &given.sets,
-     .help = "sets a parameter of the scenario; may be given again. Each scenario takes\n"
-             "release=arc, which runs all its nodes as that older release, and keys of its\n"
-             "cluster, network and storage such as storage.write=300MiB/s"},
-    {"--set", "FILE", .help = "sets all that a file of TOML assigns, such as machine.toml"},
+     .help = "sets a parameter of the scenario; repeatable. Every scenario also accepts "
+             "release=arc, which runs all nodes as that release, and keys of its cluster, network "
+             "and storage, such as storage.write=300MiB/s"},
+    {"--set", "FILE", .help = "sets all keys of a TOML file, such as that of `replisim calibrate`"},
     {"--config", "KEY=VALUE", .config = &given.sets,
-     .help = "sets a configuration key of every node over what the scenario sets; may be\n"
-             "given again. `replisim list config` lists them"},
+     .help = "sets a key of `replisim list config` on every node, except secrets; repeatable, and "
+             "the last value wins. It overrides the scenario, except for its per-node `configs`"},
     {"--config", "FILE",
-     .help = "the same with the keys of a configuration file of Arc, such as arc.toml; of\n"
-             "--config that name one key, the last counts"},
+     .help = "sets the keys of an arc.toml: [cluster], [reconciliation] and "
+             "server.shutdown_timeout, without per-node keys such as addresses. The pods' "
+             "environment variables override it. For Arc releases it is parsed as Arc does, with a "
+             "warning where that surprises: \"10m\" is 0"},
     {"--decisions", "FILE", .file = &given.decisions_path,
-     .help = "repeats the random faults that FILE lists (a result.json, or its\n"
-             "`decisions`) instead of drawing new ones"},
+     .help = "replays the random faults in FILE (a result.json, or its `decisions`) instead of "
+             "drawing new ones"},
     CLI_WITHOUT_OPTION(.properties = &given.withouts),
     {"--no-loss", .flag = &given.is_no_loss,
-     .help = "fails when a file is lost: when no disk has it any more"},
+     .help = "fails if a file is lost, that is, no disk has it any more"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
-     .help = "fails when WHAT is above LIMIT, as in stale.max=10s; may be given again.\n"
-             "WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes,\n"
-             "missing or lost; `replisim describe stale.max` explains one"},
+     .help = "fails if WHAT exceeds LIMIT, as in stale.max=10s; repeatable, and the stricter limit "
+             "wins. WHAT is lag.p50, lag.p90, lag.p99, lag.max, stale.max, behind, bytes, missing "
+             "or lost. With Kubernetes controllers it can also be incomplete, no_reader, "
+             "no_leader, unregistered or avoidable_loss. `replisim describe WHAT` explains each"},
     {"--check-determinism", .flag = &given.is_determinism_checked,
-     .help = "runs twice and names the first event that differs"},
+     .help = "runs twice, and prints the first event that differs"},
     {"--check-hashes", .flag = &given.are_hashes_checked,
-     .help = "computes the SHA-256 of every copy from its bytes, and compares it with\n"
-             "the one that the simulator has remembered; slower, and the same run"},
+     .help = "recomputes the SHA-256 of every copy, and compares it with the simulator's cached "
+             "value. The run is slower but otherwise identical"},
     CLI_TIMEOUT_OPTION(.seconds = &given.timeout_s),
     CLI_LIVE_OPTIONS(&given.driver, &given.is_compared),
     CLI_HEADING("results:"),
     {"--out", "DIR", .alias = "-o", .folder = &given.out,
      .help = "writes result.json, lag.csv and a report, DIR/index.html"},
-    {"--json", .flag = &given.is_json,
-     .help = "prints the result as one JSON object instead of the summary"},
+    {"--json", .flag = &given.is_json, .help = "prints the result as JSON instead of the summary"},
     {"--trace", "FILE", .file = &given.trace, .take = take_trace,
-     .help = "records the run: FILE.json opens in ui.perfetto.dev, FILE.jsonl has one\n"
-             "event on each line"},
+     .help = "records all events. FILE.json opens in ui.perfetto.dev, and FILE.jsonl has one event "
+             "per line"},
     {"-q", .alias = "--quiet", .flag = &given.is_quiet,
-     .help = "prints only warnings, one line for each violation, and one for lost files"},
+     .help = "prints only warnings, violations and lost files"},
     {0},
 };
 
@@ -513,29 +514,25 @@ const struct cli_command cli_run_command = {
     .name = "run",
     .summary = "runs one scenario with one seed and checks every property",
     .usage = "FILE.lua|NAME [OPTION...]",
-    .prose =
-        "Runs one scenario and checks every property (rule) that a cluster has to keep:\n\n"
-        "  replisim run pod-rotation\n\n"
-        "It ends with PASS or FAIL. Below FAIL are the reason, "
-        "the violations, the command that repeats\n"
-        "the run, and those that explain it and make it smaller. "
-        "The same program, scenario, parameters\n"
-        "and seed give the same run on every machine.\n\n"
-        "`replisim list scenarios` lists the bundled scenarios. Every command finds them from any\n"
-        "folder, by name or by a path such as scenarios/rotation/pod_rotation.lua. "
-        "Your own file with\n"
-        "that path takes precedence.\n",
+    .prose = "Runs one scenario, checks every property (`replisim list properties`), and prints "
+             "PASS or FAIL. A failure comes with its reason, and with the commands that reproduce, "
+             "explain and shrink it. The same program, scenario, parameters and seed give the same "
+             "run on every host.\n\n"
+             "All commands find a scenario by its path or its name: first in ./scenarios, then "
+             "among the bundled ones (`replisim list scenarios`). A path such as x.lua, ./x or /x "
+             "always means your own file, never a bundled one.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 all properties held; 1 a property was violated or a limit exceeded;\n"
-        "2 the command, an option or the\n"
-        "scenario is wrong; 3 the program itself failed (a crash, "
-        "a time-out, two equal runs that differ,\n"
-        "a wrong hash), or a live run is inconclusive\n\n"
-        "examples:\n"
-        "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
-        "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n"
-        "  replisim run pod-rotation --live replisim --compare\n",
+    .epilogue = "exit codes:\n"
+                "  0  all properties held\n"
+                "  1  a property was violated, or a limit exceeded\n"
+                "  2  invalid option or scenario\n"
+                "  3  replisim itself failed (crash, timeout, nondeterminism, wrong hash), or a "
+                "live run was inconclusive\n"
+                "  130  interrupted\n\n"
+                "examples:\n"
+                "  replisim run scenarios/rotation/pod_rotation.lua --seed 42 --set files=100\n"
+                "  replisim run scenarios/rotation/pod_rotation.lua --out out/rotation\n"
+                "  replisim run pod-rotation --live replisim --compare\n",
     .take_word = take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

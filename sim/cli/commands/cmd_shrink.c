@@ -10,10 +10,11 @@
 
 static int refuse_file(void)
 {
-    cli_error("%s: the small scenario was found, but does not fail as a file of its own%s",
+    cli_error("%s: a minimal scenario was found, but it does not fail when run from its file%s",
               cli_small.request.path,
-              cli_small.out == NULL ? ""
-                                    : "; if it flushes files of a folder, write it beside them");
+              cli_small.out == NULL
+                  ? ""
+                  : "; if it flushes files from a folder, save it next to that folder");
     return CLI_EXIT_BROKEN;
 }
 
@@ -84,59 +85,42 @@ static int write_result(const struct shrink_small *found)
 
 static int shrink_command(void)
 {
-    static const char plan[] = "Makes the failing run smaller: repeats it with less in it, as long "
-                               "as it fails in the same way.";
+    static const char plan[] =
+        "Shrinking the failing run, by removing parts of it as long as it fails in the same way.";
     bool is_ready = cli_small_begin(plan) && (!cli_small.is_json || cli_small.out != NULL ||
-                                              cli_refuse("--json goes with --out FILE"));
+                                              cli_refuse("--json needs --out FILE"));
     return is_ready ? cli_small_search(write_result) : CLI_EXIT_WRONG;
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_FAILING_RUN_OPTIONS,
-    {"--at-most", "WHAT=LIMIT", .limits = &cli_small.sets,
-     .help = "a limit of the failing run; may be given again"},
-    {"--no-loss", .flag = &cli_small.request.is_no_loss,
-     .help = "keep a loss of files, also when the run passes"},
-    {"--property", "NAME", .take = cli_small_take_property, .complete = cli_complete_properties,
-     .help = "keep the first violation of this property; default: the first of the run"},
+    CLI_SMALL_OPTIONS,
     {"--out", "FILE", .alias = "-o", .file = &cli_small.out,
-     .help = "where to write the small scenario; default: standard output"},
-    {"--jobs", "N", .alias = "-j", .count = &cli_small.request.jobs, .min = 1,
-     .max = SHRINK_JOBS_MAX,
-     .help = "runs at the same time; default: as many as processors. The result is\n"
-             "the same"},
-    {"--tries", "N", .number = &cli_small.request.tries_max, .min = 1,
-     .help = "at most N runs; default 3000"},
-    {"--budget", "TIME", .seconds = &cli_small.request.budget_s,
-     .help = "stop searching after so long, such as 10m; the result then depends on\n"
-             "the machine"},
-    {"--timeout", "TIME", .seconds = &cli_small.request.timeout_s,
-     .help = "stop a single run after so long"},
-    {"--json", .flag = &cli_small.is_json,
-     .help = "a summary as one JSON object on standard output; needs --out"},
-    {"-q", .alias = "--quiet", .flag = &cli_small.is_quiet, .help = "no progress"},
+     .help = "writes the minimal scenario to FILE; default: standard output"},
+    {"--json", .flag = &cli_small.is_json, .help = "prints a summary as JSON; needs --out"},
     {0},
 };
 
 const struct cli_command cli_shrink_command = {
     .name = "shrink",
-    .summary = "turns a failing run into the smallest scenario that still fails",
+    .summary = "reduces a failing run to a minimal scenario that still fails",
     .usage = "FILE.lua --seed N [OPTION...]",
     .prose =
-        "Makes a failing scenario small. The run is repeated with fewer faults, nodes, files and\n"
-        "settings, and with shorter times, "
-        "as long as the same property fails at the same place.\n"
-        "What is left is written as a scenario that needs no other file: "
-        "keep it as a test, or read\n"
-        "it to see the cause. This takes some 150 runs. Ctrl-C ends the search and writes the\n"
-        "smallest so far.\n",
+        "Reduces a failing run to a minimal, self-contained scenario, which you can read or keep "
+        "as a test. It reruns the scenario, typically 150 times, with fewer faults, nodes, files "
+        "and settings and with shorter times, as long as the same property fails at the same "
+        "place. Ctrl-C stops the search and writes the smallest scenario so far.\n\n"
+        "Timeouts, intervals, capacities and `expect` are never lowered, because that could make "
+        "correct code fail. A scenario that flushes files with `from` must stay next to that "
+        "folder.\n",
     .options = option_rows,
-    .epilogue =
-        "exit codes: 0 written; 2 the run does not fail, or the command or the scenario is wrong;\n"
-        "3 the program itself failed; 130 interrupted\n\n"
-        "example:\n"
-        "  replisim shrink scenarios/nemesis/storm.lua "
-        "--seed 7 --set release=arc --out small.lua\n",
+    .epilogue = "exit codes:\n"
+                "  0  the scenario was written\n"
+                "  2  the run passes, or invalid option or scenario\n"
+                "  3  replisim itself failed\n"
+                "  130  interrupted\n\n"
+                "example:\n"
+                "  replisim shrink scenarios/nemesis/storm.lua --seed 7 --set release=arc --out "
+                "small.lua\n",
     .take_word = cli_small_take_scenario,
     .complete = cli_complete_scenarios,
     .is_simulation = true,

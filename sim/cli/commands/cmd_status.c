@@ -20,7 +20,7 @@ static int status_command(void)
     json_t *status = json_loads(response.body, 0, NULL);
     int code = json_is_true(json_object_get(status, "ready")) ? CLI_EXIT_PASS : CLI_EXIT_FAIL;
     if (status == NULL) {
-        cli_refuse("%s: the answer is none of a replisim node", node);
+        cli_refuse("%s: the response is not from a replisim node", node);
         code = CLI_EXIT_BROKEN;
     } else if (is_json) {
         (void)fputs(response.body, stdout);
@@ -34,20 +34,23 @@ static int status_command(void)
 
 static const struct cli_option option_rows[] = {
     CLI_NODE_OPTION(.text = &node),
-    {"--json", .flag = &is_json, .help = "prints all that the node tells, as one JSON object"},
+    {"--json", .flag = &is_json, .help = "prints the node's full status as JSON"},
     {0},
 };
 
 const struct cli_command cli_status_command = {
     .name = "status",
-    .summary = "shows what a running node knows: files, peers, lag",
+    .summary = "shows the files, peers and lag of a running node",
     .usage = "[OPTION...]",
-    .prose = "Shows what a running node knows: "
-             "its files and those that it still lacks, its peers, the replication\n"
-             "lag of its copies, and how far catch-up is.\n",
+    .prose = "Shows the status of a running node: how many files it has and is missing, its peers, "
+             "its replication lag, and its catch-up progress.\n",
     .options = option_rows,
-    .epilogue = "exit codes: 0 the node is ready; 1 it answers, and is not ready; "
-                "2 an option is wrong; 3 it does not\n"
-                "answer\n",
+    .epilogue = "exit codes:\n"
+                "  0  the node is ready\n"
+                "  1  the node answers but is not ready\n"
+                "  2  invalid option\n"
+                "  3  the node does not answer\n\n"
+                "example:\n"
+                "  replisim status --node 127.0.0.1:9301\n",
     .run = status_command,
 };

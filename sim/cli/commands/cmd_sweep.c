@@ -70,21 +70,22 @@ static bool take_shard(const char *value)
 static bool take_weight(const char *value)
 {
     return (strchr(value, '=') != NULL && value[0] != '=') ||
-           cli_refuse("--weight %s: is no KEY=VALUE, as in --weight release=arc", value);
+           cli_refuse("--weight %s: expected NAME=W, as in --weight pod-rotation=3", value);
 }
 
 static bool take_memory(const char *value)
 {
 #ifdef __SANITIZE_ADDRESS__
     (void)value;
-    return cli_refuse("--memory: AddressSanitizer needs all of the address space");
+    return cli_refuse(
+        "--memory does not work with AddressSanitizer, which needs the whole address space");
 #else
     uint64_t bytes = 0;
     int error = rp_quantity_size(rp_view_text(value), UINT64_C(1) << 20, &bytes);
     given.memory_mib = bytes >> 20;
     return (error == 0 && given.memory_mib >= MEMORY_MIB_MIN) ||
            cli_refuse("--memory %s: not " RP_QUANTITY_SIZE_FORMS
-                      ", %d MiB or more; a plain number counts MiB",
+                      ", %d MiB or more; a plain number means MiB",
                       value, MEMORY_MIB_MIN);
 #endif
 }
@@ -137,13 +138,13 @@ static bool check_each_step(void)
 static bool check_options(void)
 {
     if (given.files.count == 0) {
-        return cli_refuse("no scenario named; see replisim sweep --help");
+        return cli_refuse("no scenario given; see replisim sweep --help");
     }
     if (given.is_resumed && given.db_path == NULL) {
-        return cli_refuse("--resume needs --db FILE: the database of the sweep to go on with");
+        return cli_refuse("--resume needs --db FILE, the database of the sweep to resume");
     }
     if (given.is_unjudged && given.db_path == NULL) {
-        return cli_refuse("--no-verdict needs --db FILE: without it nobody would see what failed");
+        return cli_refuse("--no-verdict needs --db FILE; otherwise failures would go unnoticed");
     }
     if (given.is_compared && given.driver == NULL) {
         return cli_refuse(CLI_COMPARE_NEEDS_LIVE);
@@ -155,7 +156,7 @@ static bool check_options(void)
         return check_each_step();
     }
     if (given.is_explored && given.budget_s == INFINITY && !given.has_seeds) {
-        return cli_refuse("--explore goes on until --budget S is over; or say how many --seeds");
+        return cli_refuse("--explore needs --budget TIME or --seeds A..B to know when to stop");
     }
     return given.fault_duration == NULL || cli_refuse("--fault-for needs --each-step");
 }
@@ -498,75 +499,74 @@ static int sweep_command(void)
 }
 
 static const struct cli_option option_rows[] = {
-    CLI_HEADING("which runs:"),
+    CLI_HEADING("what to run:"),
     {"--seeds", "A..B", .flag = &given.has_seeds, .take = take_seeds,
-     .help = "every seed from A to B, up to 2^64-1; default 1..100, and 1 with --live.\n"
-             "`--seeds 10` is seed 10 alone. All scenarios run with one seed before any\n"
-             "runs with the next"},
+     .help =
+         "runs every seed from A to B, up to 2^64-1; default 1..100, or 1 with --live. `--seeds "
+         "10` runs only seed 10. All scenarios run with one seed before the next seed starts"},
     {"--set", "KEY=VALUE", .parameters = &given.sets,
-     .help = "sets a parameter of every scenario; may be given again"},
-    {"--set", "FILE", .help = "sets all that a file of TOML assigns, such as machine.toml"},
+     .help = "sets a parameter of every scenario, or all keys of a TOML file, as in `replisim "
+             "run`; repeatable"},
     {"--config", "KEY=VALUE", .config = &given.sets,
-     .help = "sets a configuration key of every node over what scenarios set; may be\n"
-             "given again. `replisim list config` lists them"},
-    {"--config", "FILE",
-     .help = "the same with the keys of a configuration file of Arc, such as arc.toml"},
+     .help = "sets a configuration key on every node, or the keys of an arc.toml, as in `replisim "
+             "run`; repeatable"},
     {"--weight", "NAME=W", .list = &given.weights, .take = take_weight,
-     .help = "runs the scenario NAME with W times as many seeds; 0 leaves it out"},
+     .help = "runs the scenario NAME with W times as many seeds; 0 skips it"},
     {"--shard", "I/N", .flag = &given.is_sharded, .take = take_shard,
-     .help = "runs part I of N, where I is 0 to N-1; `replisim merge` joins the results.\n"
-             "Default: JOB_COMPLETION_INDEX of REPLISIM_SHARDS when both are set, else all"},
+     .help = "runs shard I of N, counted from 0; `replisim merge` combines the results. Default: "
+             "JOB_COMPLETION_INDEX and REPLISIM_SHARDS, if both are set"},
     CLI_WITHOUT_OPTION(.properties = &given.withouts),
-    {"--no-loss", .flag = &given.is_no_loss,
-     .help = "a run fails when a file is lost: when no disk has it any more"},
+    {"--no-loss", .flag = &given.is_no_loss, .help = "fails a run in which a file is lost"},
     {"--at-most", "WHAT=LIMIT", .limits = &given.sets,
-     .help = "a run fails when WHAT is above LIMIT, as in stale.max=10s; may be given\n"
-             "again. `replisim run --help` lists the names"},
+     .help = "fails a run in which WHAT exceeds LIMIT, as in stale.max=10s; repeatable. `replisim "
+             "run --help` lists the metrics"},
     {"--explore", .flag = &given.is_explored,
-     .help = "prefers scenarios that recently led to new states\n"
-             "(docs/running.md); needs --budget or --seeds"},
+     .help = "prefers the scenarios that recently reached new protocol states; needs --budget or "
+             "--seeds. It has no effect on a single scenario"},
     {"--each-step", .flag = &given.is_each_step,
-     .help = "repeats one small scenario, with one seed, with a crash, a power cut, a\n"
-             "graceful stop, a partition and a pause at each protocol step of each node"},
+     .help = "runs one small scenario and seed many times, with one fault after one step: a crash, "
+             "a power cut, a graceful stop, a partition or a pause. A step is a protocol event of "
+             "a node, except heartbeats and consensus; the limit is 5,000. `--set "
+             "fault_at=KIND:NODE:EVENT:N:DURATION` reproduces one run. If --budget runs out, the "
+             "verdict is INCOMPLETE with exit code 0"},
     {"--fault-for", "TIME", .text = &given.fault_duration, .take = take_fault_duration,
-     .help = "how long each fault of --each-step lasts; default 20s"},
+     .help = "duration of each fault of --each-step; default 20s"},
     CLI_LIVE_OPTIONS(&given.driver, &given.is_compared),
-    CLI_HEADING("when to stop:"),
+    CLI_HEADING("limits:"),
     {"--budget", "TIME", .take = take_budget,
-     .help = "after so long, such as 10m (a plain number counts seconds); the summary\n"
-             "lists the runs that were not reached. With 0 nothing is run: the summary\n"
-             "tells what --db holds"},
+     .help = "stops after this much real time, such as 10m, and lists the remaining runs; this "
+             "does not change the exit code. With 0, it runs nothing and summarizes --db"},
     CLI_RUN_TIMEOUT_OPTION(.seconds = &given.timeout_s),
     {"--memory", "SIZE", .take = take_memory,
-     .help = "stops a run that needs more address space, such as 2Gi (a plain number\n"
-             "counts MiB)"},
-    {"--fail-fast", .flag = &given.is_fail_fast, .help = "at the first run that does not pass"},
+     .help = "stops a run that needs more address space, such as 2Gi; a plain number means MiB"},
+    {"--fail-fast", .flag = &given.is_fail_fast,
+     .help = "stops at the first run that does not pass"},
     {"--jobs", "N", .alias = "-j", .count = &given.jobs, .min = 1, .max = PROCESS_JOBS_MAX,
-     .help = "runs N at a time; default: one for each processor"},
+     .help = "runs N simulations in parallel; default: the number of CPUs"},
     CLI_HEADING("results:"),
     {"--db", "FILE", .file = &given.db_path,
-     .help = "writes each run to an SQLite database as soon as it has ended"},
+     .help = "writes each finished run to an SQLite database"},
     {"--label", "TEXT", .text = &given.label,
-     .help = "what the database calls this sweep, such as a version: replisim report\n"
-             "--by label compares several"},
+     .help = "names this sweep in the database, for `replisim report --by label`"},
     {"--resume", .flag = &given.is_resumed,
-     .help = "leaves out the runs that the database already has"},
-    {"--force", .flag = &given.is_forced,
-     .help = "does so even if the program, the scenarios or the parameters have changed"},
+     .help = "skips the runs that are already in the database. The program, scenario files, "
+             "parameters, seeds and shard must be the same"},
+    {"--force", .flag = &given.is_forced, .help = "resumes even if they differ"},
     {"--junit", "FILE", .file = &given.junit_path,
      .help = "writes a JUnit report with one test case for each scenario"},
     {"--json", .flag = &given.is_json,
      .help = "prints a JSON object for each run, then one with \"summary\": true"},
     {"--no-verdict", .flag = &given.is_unjudged,
-     .help = "exit code 0 whatever the runs found: for a shard, whose results are judged\n"
-             "after `replisim merge`; needs --db"},
+     .help = "exits with 0 even if runs fail; needs --db. Use it for shards that are judged after "
+             "`replisim merge`"},
     {"--reach", .flag = &given.is_reach_demanded,
-     .help = "also lists what the runs never or too seldom came to: checks, faults, states,\n"
-             "ack codes (`replisim describe reach-floors`); exit code 1 if there are any"},
+     .help = "also lists the checks, faults, states and ack codes that the runs reached too "
+             "rarely, and exits with 1 if there are any. See `replisim describe reach-floors`"},
     {"--curve", "FILE", .file = &given.curve_path,
-     .help = "writes a CSV row after each run: seconds, runs, states and cells seen so far"},
+     .help = "writes a CSV row after each run, with the elapsed seconds and the runs, states and "
+             "cells so far. A cell is a kind of fault in one protocol state"},
     {"-q", .alias = "--quiet", .flag = &given.is_quiet,
-     .help = "prints no progress, and only warnings and what failed or was not reached"},
+     .help = "prints only warnings, failures and what was not reached"},
     {0},
 };
 
@@ -574,22 +574,20 @@ const struct cli_command cli_sweep_command = {
     .name = "sweep",
     .summary = "runs scenarios with many seeds and groups the failures by cause",
     .usage = "PATH... [OPTION...]",
-    .prose = "Runs scenarios with many seeds, several runs at a time, "
-             "and groups what fails by cause. For each\n"
-             "cause it names the commands that repeat the shortest such run, "
-             "explain it and make it smaller.\n"
-             "Each run has a process of its own: "
-             "one that crashes, hangs or uses up its memory fails alone.\n"
-             "PATH is a scenario file, "
-             "or a folder that is searched for *.lua files (names that begin with \"_\"\n"
-             "are left out: those are helpers of other files).\n",
+    .prose =
+        "Runs scenarios with many seeds in parallel, and groups the failures by cause. For each "
+        "cause it prints the commands that reproduce, explain and shrink the shortest failing run. "
+        "Each run has its own process, so a crash or hang affects only that run.\n\n"
+        "PATH is a scenario, or a folder that is searched for *.lua. Files whose names begin with "
+        "\"_\" are helpers, and are skipped.\n",
     .options = option_rows,
     .epilogue =
-        "exit codes: 0 every run passed; 1 a property failed; "
-        "2 the command or a scenario file is wrong;\n"
-        "3 a run crashed, took too long or ran out of memory, "
-        "or no run has ended; 130 interrupted.\n"
-        "Where several apply: 3 before 1 before 2.\n\n"
+        "exit codes (3 takes precedence over 1, and 1 over 2):\n"
+        "  0  every run passed\n"
+        "  1  a property was violated\n"
+        "  2  invalid option or scenario\n"
+        "  3  a run crashed, timed out or ran out of memory, or no run finished\n"
+        "  130  interrupted\n\n"
         "examples:\n"
         "  replisim sweep scenarios --seeds 1..20\n"
         "  replisim sweep scenarios/steps/rotation.lua --each-step\n"

@@ -33,22 +33,21 @@ void cli_complete_described(void);
 
 /* clang-format off */
 #define CLI_SEED_OPTION(...) \
-    {"--seed", "N", __VA_ARGS__, .help = "seed of all random choices, 0 to 2^64-1; default 1"}
+    {"--seed", "N", __VA_ARGS__, .help = "random seed, from 0 to 2^64-1; default 1"}
 #define CLI_TIMEOUT_OPTION(...) \
     {"--timeout", "TIME", __VA_ARGS__, \
-     .help = "stops after so much real time, such as 10m; default: no limit"}
+     .help = "stops after this much real time, such as 10m; default: no limit"}
 #define CLI_RUN_TIMEOUT_OPTION(...) \
-    {"--timeout", "TIME", __VA_ARGS__, .help = "stops a single run after so long; default 10m"}
+    {"--timeout", "TIME", __VA_ARGS__, .help = "limits the real time of each run; default 10m"}
 #define CLI_WITHOUT_OPTION(...) \
-    {"--without", "PROPERTY", __VA_ARGS__, \
-     .help = "does not check this property; may be given again"}
+    {"--without", "PROPERTY", __VA_ARGS__, .help = "does not check this property; repeatable"}
 #define CLI_LIVE_OPTIONS(driver, is_compared) \
     CLI_HEADING("real processes (docs/live.md):"), \
     {"--live", "DRIVER", .file = (driver), \
-     .help = "runs the nodes as processes on this machine, in real time. DRIVER is\n" \
-             "replisim, arc, or a Lua file that says how to run another program"}, \
+     .help = "runs the nodes as processes on this host, in real time. DRIVER is replisim, " \
+             "arc, or a Lua file that describes how to run another program"}, \
     {"--compare", .flag = (is_compared), \
-     .help = "with --live, fails if the simulation of the same seed differs in verdict,\n" \
+     .help = "with --live, fails if the simulation of the same seed differs in verdict, " \
              "lost files, leader or lag"}
 #define CLI_COMPARE_NEEDS_LIVE "--compare needs --live DRIVER, as in --live replisim --compare"
 #define CLI_NODE_OPTION(...) \
@@ -56,9 +55,9 @@ void cli_complete_described(void);
      .help = "control address of the node; default: " LIVE_CONTROL_ADDRESS}
 #define CLI_SET_AND_CONFIG_OPTIONS(sets) \
     {"--set", "KEY=VALUE", .parameters = (sets), \
-     .help = "sets a parameter of the scenario; may be given again"}, \
+     .help = "sets a parameter of the scenario; repeatable"}, \
     {"--config", "KEY=VALUE", .config = (sets), \
-     .help = "sets a configuration key of every node; may be given again"}
+     .help = "sets a configuration key on every node; repeatable"}
 /* clang-format on */
 
 #endif

@@ -21,19 +21,21 @@ bool cli_check_release(const char *value);
 /* clang-format off */
 #define CLI_IMPORT_OPTIONS(choice) \
     {"--select", "NAME", .list = &(choice)->selections, \
-     .help = "the controllers that are the cluster: a name, a pattern such as 'arc-*',\n" \
-             "or LABEL=VALUE; may be given again. Default: all that run Arc,\n" \
-             "else the only application"}, \
+     .help = "selects the controllers that form the cluster, by name, by a pattern such as " \
+             "'arc-*', or by LABEL=VALUE; repeatable. Default: all that run Arc, or else the " \
+             "only application"}, \
     {"--namespace", "NAME", .alias = "-n", .text = &(choice)->options.namespace_name, \
-     .help = "only controllers of this namespace"}, \
+     .help = "selects only controllers in this namespace"}, \
     {"--container", "NAME", .text = &(choice)->options.container, \
-     .help = "the container that is the node; default: the one that is no sidecar"}, \
+     .help = "the container that runs the node; default: the one with Arc's image or " \
+             "variables, or else the one that is not a sidecar"}, \
     {"--role", "NAME=ROLE", .list = &(choice)->roles, .take = cli_check_role_rule, \
-     .help = "gives a controller or a pod, or all that match a pattern, the role writer,\n" \
-             "reader or compactor; may be given again"}, \
+     .help = "assigns the role writer, reader or compactor to a controller, a pod or a " \
+             "pattern; repeatable. Default: cluster.role for Arc; for other images, a guess " \
+             "from variables, labels and names"}, \
     {"--release", "RELEASE", .text = &(choice)->options.release, .take = cli_check_release, \
      .complete = cli_complete_releases, \
-     .help = "overrides the image tag: a release, or a version of Arc such as 26.09.4"}
+     .help = "overrides the image tag with a release, or an Arc version such as 26.09.4"}
 /* clang-format on */
 
 struct cli_inputs {

@@ -14,8 +14,7 @@ bool cli_small_take_property(const char *value)
 {
     enum sim_property property;
     if (!sim_property_parse(rp_view_text(value), &property)) {
-        return cli_refuse("--property %s: no property of that name; see replisim list properties",
-                          value);
+        return cli_refuse("--property %s: unknown property; see replisim list properties", value);
     }
     cli_small.request.property = sim_property_name(property);
     return true;
@@ -59,11 +58,10 @@ static void tell_length(const struct shrink_trials *trials)
     is_length_told = true;
     cli_format_seconds(trials->run_s, run);
     cli_format_seconds(trials->run_s * runs / cli_small.request.jobs, all);
-    (void)fprintf(
-        stderr,
-        "One run takes %s. Some %u runs are usual, %u at a time: about %s in all. Ctrl-C ends "
-        "the search and keeps what it found.\n",
-        run, runs, cli_small.request.jobs, all);
+    (void)fprintf(stderr,
+                  "One run takes %s. A search typically needs %u runs, %u in parallel: about %s in "
+                  "total. Ctrl-C stops it and keeps the result so far.\n",
+                  run, runs, cli_small.request.jobs, all);
 }
 
 /* One line that is written over. */
@@ -90,7 +88,7 @@ bool cli_small_begin(const char *plan)
     cli_small.request.is_interrupted = cli_watch_is_interrupted;
     cli_small.request.on_progress = on_progress;
     if (cli_small.request.path == NULL) {
-        return cli_refuse("no scenario named; see replisim %s --help", cli_command_name());
+        return cli_refuse("no scenario given; see replisim %s --help", cli_command_name());
     }
     if (!cli_sets_resolve(&cli_small.sets, &cli_small.request.path, 1)) {
         return false;
@@ -113,10 +111,11 @@ static int refuse(const struct shrink_small *found)
         return CLI_EXIT_INTERRUPTED;
     }
     if (found->end == SHRINK_PASSES) {
-        return cli_error(
-            "%s: passes with seed %llu: there is no failure to %s%s", path, seed,
-            cli_command_name(),
-            found->first.lost_count > 0 ? ", but files are lost: --no-loss makes that one" : "");
+        return cli_error("%s: passes with seed %llu: there is no failure to %s%s", path, seed,
+                         cli_command_name(),
+                         found->first.lost_count > 0
+                             ? ", but files are lost; --no-loss makes that a failure"
+                             : "");
     }
     if (found->end == SHRINK_ERROR) {
         return cli_error("%s", found->error);

@@ -14,8 +14,8 @@ bool cli_signed_load_options(const char *noun)
     sim_must_succeed(rp_config_init(&cli_signed.config, sim_libc_alloc()));
     return cli_settings_apply(&cli_signed.settings, &cli_signed.config) &&
            (cli_signed.config.shared_secret[0] != '\0' ||
-            cli_refuse("the secret of the cluster is needed: set ARC_CLUSTER_SHARED_SECRET, "
-                       "or name its file with --config arc.toml"));
+            cli_refuse("the cluster's secret is missing; set ARC_CLUSTER_SHARED_SECRET, or give "
+                       "the node's configuration with --config arc.toml"));
 }
 
 static void print_retry(const struct live_signed_request *request, const char *reason)

@@ -17,11 +17,9 @@ extern struct cli_signed_options cli_signed;
 #define CLI_SIGNED_OPTIONS \
     CLI_NODE_OPTION(.text = &cli_signed.node), \
     {"--config", "FILE", .settings = &cli_signed.settings, \
-     .help = "the configuration file of the cluster, for its secret and name"}
+     .help = "reads the cluster's secret and name from the node's configuration file"}
 #define CLI_SIGNED_PROSE \
-    "Requests are signed with the secret of the cluster: " \
-    "from ARC_CLUSTER_SHARED_SECRET, or from\n" \
-    "the node's own configuration file.\n"
+    "Requests are signed with the cluster's secret, from ARC_CLUSTER_SHARED_SECRET or --config.\n"
 /* clang-format on */
 
 /* Checks the options and reads the secret. `noun` names one argument. Returns false after printing an error. */

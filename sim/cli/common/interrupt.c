@@ -61,7 +61,7 @@ static void on_alarm(int signal_number)
             sim_world_abandon(watch.world);
         }
     } else if (watch.has_script || (watch.overdue_s += RUN_GRACE_S) >= OUTPUT_GRACE_S) {
-        say("replisim: the run exceeded --timeout and did not react; the program ends\n");
+        say("replisim: the run exceeded --timeout and did not respond; exiting\n");
         end_process(CLI_EXIT_BROKEN);
     }
 }
@@ -83,8 +83,8 @@ static void on_look(int signal_number)
         }
         say("replisim: ");
         say(watch.script);
-        say(": the script did not return control for a minute; "
-            "can one of its text patterns match in too many ways?\n");
+        say(": the script did not yield for a minute; check it for a string pattern that "
+            "backtracks excessively\n");
         end_process(CLI_EXIT_WRONG);
     }
     watch.progress = progress;

@@ -60,7 +60,7 @@ bool cli_take_seconds(const char *name, const char *value, double *seconds_out)
 {
     return cli_parse_seconds(value, seconds_out) ||
            cli_refuse("%s %s: not " RP_QUANTITY_DURATION_FORMS
-                      ", above 0; a plain number counts seconds",
+                      ", above 0; a plain number means seconds",
                       name, value);
 }
 
@@ -79,7 +79,7 @@ bool cli_take_release(const char *value, enum rp_release *release_out)
     for (int i = 0; i < RP_RELEASE_COUNT; i++) {
         rp_nearest_try(&nearest, rp_release_name((enum rp_release)i));
     }
-    return cli_refuse("--release %s: no release of that name; %s%s", value,
+    return cli_refuse("--release %s: unknown release; %s%s", value,
                       nearest.best == NULL ? "see replisim list releases" : "did you mean ",
                       nearest.best == NULL ? "" : nearest.best);
 }
@@ -93,8 +93,8 @@ static bool take_property(const char *name, const char *value, struct cli_proper
         for (int row = 0; row < SIM_PROPERTY_COUNT; row += 1) {
             rp_nearest_try(&nearest, sim_property_name((enum sim_property)row));
         }
-        return cli_refuse("%s %s: no property of that name%s%s; see replisim list properties", name,
-                          value, nearest.best == NULL ? "" : "; did you mean ",
+        return cli_refuse("%s %s: unknown property%s%s; see replisim list properties", name, value,
+                          nearest.best == NULL ? "" : "; did you mean ",
                           nearest.best == NULL ? "" : nearest.best);
     }
     for (size_t i = 0; i < properties->count; i++) {

@@ -6,7 +6,7 @@
 #include "sim/base/memory.h"
 #include "sim/cli/common/cli.h"
 
-#define RESULT_USE "; replisim report reads the result of a run that is in it"
+#define RESULT_USE "; to read the result of the run in it, use replisim report"
 
 /* Returns the scenarios whose names match `word`. The caller clears the result. */
 static struct search_scenarios find_matching_scenarios(const char *word)
@@ -126,7 +126,7 @@ bool cli_scenarios_find(struct search_scenarios *scenarios, const char *word)
             search_scenarios_add(scenarios, path);
             return true;
         }
-        cli_error("%s: no scenario (*.lua) in it%s", path,
+        cli_error("%s: contains no scenario (*.lua)%s", path,
                   is_run_output_folder(path) ? RESULT_USE : "");
         return false;
     }

@@ -70,8 +70,9 @@ static bool read_file(const char *option, const char *path, const char *example,
     errno = 0;
     int error = sim_text_read_any(path, FILE_BYTES_MAX, text_out);
     return error == 0 ||
-           cli_refuse("%s %s: is no KEY=VALUE, as in %s %s, and no file: %s", option, path, option,
-                      example, error == RP_ERR_IO ? strerror(errno) : rp_strerror(error));
+           cli_refuse("%s %s: neither KEY=VALUE, as in %s %s, nor a readable file: %s", option,
+                      path, option, example,
+                      error == RP_ERR_IO ? strerror(errno) : rp_strerror(error));
 }
 
 /* ---- --set --------------------------------------------------------------------------------------- */
@@ -180,10 +181,10 @@ static void flag_shared_storage_setting(void *context, const struct rp_arc_setti
                     strncasecmp((const char *)arc->value.bytes, "local", 5) == 0;
     if ((strcmp(key, "storage.backend") == 0 && !is_local) ||
         (strcmp(key, "shared_storage_mode") == 0 && arc->value.bytes[0] == 't')) {
-        format_config_file_message(
-            reading, arc->line,
-            "with shared storage Arc's peers copy no files, so there is no replication to simulate",
-            warning);
+        format_config_file_message(reading, arc->line,
+                                   "with shared storage, Arc's nodes do not copy files, so there "
+                                   "is no replication to simulate",
+                                   warning);
         append_setting(
             reading->sets,
             (struct cli_set){.warning = warning, .is_from_file = true, .is_fatal_for_arc = true});
@@ -317,9 +318,8 @@ static void print_warning(const struct cli_set *set, struct scenario_summary sur
     if (set->warning != NULL && (survey.has_arc || set->is_warning_for_all)) {
         cli_refuse("warning: %s%s", set->warning,
                    !is_replaced || !survey.has_arc ? ""
-                   : survey.has_current
-                       ? "; Arc's reading is simulated, also where the release is current"
-                       : "; Arc's reading is simulated");
+                   : survey.has_current ? "; Arc's value is simulated, even for release current"
+                                        : "; Arc's value is simulated");
     }
 }
 
