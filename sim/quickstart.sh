@@ -19,7 +19,7 @@ mkdir -p build
 if ! { cmake --preset release -DREPLISIM_TESTS=OFF &&
     cmake --build --preset release -j "$(setup_jobs)"; } >build/quickstart.log 2>&1; then
     tail -n 40 build/quickstart.log >&2
-    setup_fail "the build failed; all of its output is in build/quickstart.log"
+    setup_fail "the build failed; its output is in build/quickstart.log"
 fi
 status=0
 build/release/sim/cli/replisim run "$scenario" --out "$out" "$@" || status=$?
@@ -28,7 +28,7 @@ if [ -f "$out/index.html" ]; then
 fi
 cat <<END
 
-So that this shell finds the program as replisim:
+To add replisim to the PATH of this shell:
   export PATH="$root/build/release/sim/cli:\$PATH"
 END
 exit "$status"

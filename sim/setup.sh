@@ -34,7 +34,7 @@ setup_backports()
     suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-}")
     mirror=$(apt-get indextargets --format '$(SITE) $(CODENAME) $(COMPONENT)' |
         awk -v suite="$suite" '$2 == suite && $3 == "main" { print $1; exit }')
-    setup_say "taking $* from $suite-backports; this machine's package sources stay as they are"
+    setup_say "downloading $* from $suite-backports; your APT sources are not changed"
     mkdir -p "$folder/parts" "$folder/lists/partial"
     printf 'Types: deb\nURIs: %s\nSuites: %s-backports\nComponents: main\nSigned-By: %s\n' \
         "$mirror" "$suite" /usr/share/keyrings/debian-archive-keyring.gpg >"$folder/parts/backports.sources"
@@ -49,7 +49,7 @@ setup_backports()
 setup_packages()
 {
     command -v dpkg-query >/dev/null 2>&1 && command -v apt-get >/dev/null 2>&1 ||
-        setup_fail "this is no Debian: install the counterparts of these yourself: $*"
+        setup_fail "this system is not Debian; install the equivalents of these packages yourself: $*"
     missing=
     for package in "$@"; do
         setup_is_installed "$package" || missing="$missing $package"
@@ -60,11 +60,11 @@ setup_packages()
     elif command -v sudo >/dev/null 2>&1; then
         as_root=sudo
     else
-        setup_fail "neither root nor sudo: ask an administrator to install$missing"
+        setup_fail "you are not root and have no sudo; ask an administrator to install$missing"
     fi
     setup_say "installing:$missing"
     $as_root env DEBIAN_FRONTEND=noninteractive apt-get update -q >&2 ||
-        setup_say "warning: apt-get update failed; trying with the lists that are here"
+        setup_say "warning: apt-get update failed; using the existing package lists"
 
     wanted=
     newer=
@@ -82,8 +82,8 @@ setup_packages()
         # shellcheck disable=SC2086 # a list of words
         setup_backports "$folder" $newer || {
             rm -rf "$folder"
-            setup_fail "this system offers no new$newer, and its backports could not be reached. Switch them on" \
-                "(https://backports.debian.org/Instructions), install$newer from there, and start this again"
+            setup_fail "this system has no recent version of$newer, and backports are unreachable. Enable them" \
+                "(https://backports.debian.org/Instructions), install$newer from there, and retry"
         }
         chmod 755 "$folder"
         wanted="$wanted $(echo "$folder"/*.deb)"

@@ -8,7 +8,7 @@
 #   --lint      instead, the linters and type checkers
 #   --sanitize  the quick and heavy tests, under AddressSanitizer and UndefinedBehaviorSanitizer
 #   --clang     the same tests, built by clang without sanitizers
-#   --bench     instead, the benches, which need a quiet machine
+#   --bench     instead, the benchmarks, which need an idle host
 #   --long      instead, every scenario with twenty seeds, and crashes at more events
 #   --nemesis   instead, random faults over many seeds: tests/scenarios/soak.sh
 # "-R PATTERN" also selects slow tests and linters. The last line says "N passed, N failed"; the exit code is 0

@@ -19,9 +19,9 @@
       "How far the stalest node was behind: the age of the oldest committed file that it was "     \
       "missing, whether it was ready, starting or down.")                                          \
     X(SIM_MEASURE_BEHIND, "behind", SIM_UNIT_SECONDS,                                              \
-      "How long nodes said that they were ready while they lacked a committed file, after the "    \
-      "first second of each such time. The times of all nodes are added up.")                      \
-    X(SIM_MEASURE_BYTES, "bytes", SIM_UNIT_BYTES, "What nodes downloaded from one another.")       \
+      "How long nodes reported ready while they were missing a committed file, not counting the "  \
+      "first second of each such period. The times of all nodes are added up.")                    \
+    X(SIM_MEASURE_BYTES, "bytes", SIM_UNIT_BYTES, "Bytes that nodes downloaded from each other.")  \
     X(SIM_MEASURE_MISSING, "missing", SIM_UNIT_COUNT,                                              \
       "How many copies of files never arrived, although nodes should have had them.")              \
     X(SIM_MEASURE_LOST, "lost", SIM_UNIT_COUNT, "How many accepted files no disk has any more.")   \

@@ -325,8 +325,8 @@ bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_o
     enum sign sign = SIGN_PLAIN;
     if (strstr(lua_message, "unexpected symbol near '{'") != NULL) {
         (void)snprintf(note_out, note_bytes,
-                       "%.*s: a table stands here by itself; a scenario returns it: return { ... }",
-                       place, lua_message);
+                       "%.*s: a scenario must return its table: return { ... }", place,
+                       lua_message);
         return true;
     }
     /* Lua's message quotes the offending character after "near", unless that character is a zero byte. */
@@ -337,6 +337,6 @@ bool sim_text_explain(struct rp_view text, const char *lua_message, char *note_o
     (void)snprintf(note_out, note_bytes, "%.*s: '%.*s' (U+%04X) outside a string%s", place,
                    lua_message, (int)length, at, (unsigned)code,
                    sign == SIGN_QUOTE ? ": Lua's quotation marks are \" and '"
-                                      : " or comment: Lua takes only ASCII there");
+                                      : " or comment: Lua accepts only ASCII there");
     return true;
 }

@@ -68,8 +68,8 @@ bool import_check_memory(struct import_job *job, struct import_file_location pla
 {
     if (job->kept_bytes + job->arrays.asked_bytes > (size_t)IMPORT_KEPT_MIB_MAX << 20) {
         return import_fail(job, place,
-                           "too many objects: what is needed of them takes more than %d MiB; ask "
-                           "kubectl for one namespace",
+                           "too many objects: their relevant fields take more than %d MiB; export "
+                           "only one namespace",
                            IMPORT_KEPT_MIB_MAX);
     }
     return !import_has_failed(job);
@@ -266,7 +266,7 @@ void import_write_notes(struct import_job *job, struct sim_builder *output)
         [IMPORT_SIMULATED] = "Simulated",
         [IMPORT_ASSUMED] = "Assumed",
         [IMPORT_IGNORED] = "Ignored",
-        [IMPORT_UNKNOWN] = "Events that replisim does not know, and does not replay",
+        [IMPORT_UNKNOWN] = "Unknown events, which are not replayed",
         [IMPORT_DETAIL] = "Ignored, without effect on the verdict",
     };
     const bool is_comment = output == &job->scenario;

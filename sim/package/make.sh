@@ -14,6 +14,6 @@ setup_say "building and training, which takes several minutes (build/package)"
 mkdir -p build
 if ! cmake --workflow --preset package >build/package.log 2>&1; then
     tail -n 40 build/package.log >&2
-    setup_fail "no packages; all of the output is in build/package.log"
+    setup_fail "the packages could not be built; the output is in build/package.log"
 fi
 ls build/package/*.deb build/package/*.tar.gz

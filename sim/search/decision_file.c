@@ -53,7 +53,8 @@ static bool take_number(const struct reading *reading, const json_t *object, con
     double number = json_number_value(value);
     if (!json_is_number(value) || number < (double)low || number > (double)high ||
         number != (double)(int64_t)number) {
-        return refuse(reading, key, "is no whole number from %" PRId64 " to %" PRId64, low, high);
+        return refuse(reading, key, "is not a whole number from %" PRId64 " to %" PRId64, low,
+                      high);
     }
     *value_out = (int64_t)number;
     return true;
@@ -63,7 +64,7 @@ static bool take_kind(struct reading *reading, const json_t *object)
 {
     const char *name = json_string_value(json_object_get(object, "kind"));
     if (name == NULL || !sim_trouble_parse(rp_view_text(name), &reading->decision->kind)) {
-        return refuse(reading, "kind", "no such kind; see replisim describe nemesis");
+        return refuse(reading, "kind", "unknown kind; see replisim describe nemesis");
     }
     const char *variant = json_string_value(json_object_get(object, "variant"));
     size_t count = sim_variant_count(reading->decision->kind);
@@ -105,7 +106,7 @@ static bool take_values(struct reading *reading, const json_t *object)
     const struct sim_variant *variant = sim_variant_at(decision->kind, decision->variant);
     const json_t *values = json_object_get(object, "values");
     if (values != NULL && !json_is_object(values)) {
-        return refuse(reading, "values", "is no object");
+        return refuse(reading, "values", "is not an object");
     }
     for (size_t i = 0; i < SIM_DECISION_VALUE_MAX && variant->values[i] != NULL; i += 1) {
         int64_t low = 0, high = 0;
@@ -140,7 +141,7 @@ static bool take_left(struct reading *reading, const json_t *object)
     }
     decision->left_count = (uint32_t)left;
     if (is_cut && (left == 0 || left == decision->node_count)) {
-        return refuse(reading, "left", "one side of the cut is empty");
+        return refuse(reading, "left", "one side of the partition is empty");
     }
     return true;
 }
@@ -154,13 +155,13 @@ static bool take_nodes(struct reading *reading, const json_t *object)
     const uint32_t low = bounds[0], high = bounds[1];
     size_t count = json_array_size(nodes);
     if ((nodes != NULL && !json_is_array(nodes)) || count < low || count > high) {
-        return refuse(reading, "nodes", "is no list of %" PRIu32 " to %" PRIu32 " names", low,
+        return refuse(reading, "nodes", "is not a list of %" PRIu32 " to %" PRIu32 " names", low,
                       high);
     }
     for (size_t row = 0; row < count; row += 1) {
         const char *name = json_string_value(json_array_get(nodes, row));
         if (name == NULL || name[0] == '\0' || strlen(name) > NODE_TEXT_MAX) {
-            return refuse(reading, "nodes", "number %zu is no name of a node", row);
+            return refuse(reading, "nodes", "item %zu is not a node name", row);
         }
         sim_decision_add_node(decision, rp_view_text(name));
     }
@@ -190,7 +191,7 @@ static bool take_decision(struct reading *reading, const json_t *object)
     int64_t source = 0, at_ns = 0, duration_ns = 0;
     const json_t *applied = json_object_get(object, "applied");
     if (!json_is_object(object)) {
-        return refuse(reading, "", "is no object");
+        return refuse(reading, "", "is not an object");
     }
     if (json_object_get(object, "at_ns") == NULL) {
         return refuse(reading, "at_ns", "is missing");
@@ -228,7 +229,7 @@ static bool take_all(struct search_decisions *decisions, const char *path, const
 {
     size_t count = json_array_size(list);
     if (!json_is_array(list) || count > SEARCH_DECISIONS_MAX) {
-        return sim_fail(error_out, "%s: holds no list of decisions (at most %d)", path,
+        return sim_fail(error_out, "%s: contains no list of decisions (at most %d)", path,
                         SEARCH_DECISIONS_MAX);
     }
     decisions->rows = sim_calloc(count + 1, sizeof *decisions->rows);

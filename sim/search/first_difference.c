@@ -46,10 +46,8 @@ struct search_parting *search_parting_new(struct sim_builder *error_out)
 {
     FILE *file = tmpfile();
     if (file == NULL) {
-        sim_fail(
-            error_out,
-            "replisim: the temporary file that records the run cannot be made; is the folder for "
-            "temporary files full?");
+        sim_fail(error_out, "replisim: cannot create a temporary file to record the run; is the "
+                            "temporary folder full?");
         return NULL;
     }
     struct search_parting *parting = search_parting_of(file, false);
@@ -82,7 +80,7 @@ FILE *search_trace_open(const char *path, struct sim_builder *error_out)
     if (file == NULL || ferror(file)) {
         sim_fail(error_out, "%s: cannot be read: %s", path, strerror(errno));
     } else if (first != '{') {
-        sim_fail(error_out, "%s: is no trace; replisim run FILE.lua --trace %s writes one", path,
+        sim_fail(error_out, "%s: not a trace; replisim run FILE.lua --trace %s writes one", path,
                  path);
     } else {
         rewind(file);
@@ -123,12 +121,12 @@ static void explain_no_trace(const char *program, const char *scenario, int stat
     char line[512] = "";
     const int length = pread(errors, line, sizeof line - 1, 0) > 0 ? (int)strcspn(line, "\n") : 0;
     if (WIFSIGNALED(status)) {
-        sim_fail(error_out, "%s: was ended by signal %d before it wrote a trace", program,
+        sim_fail(error_out, "%s: killed by signal %d before it wrote a trace", program,
                  WTERMSIG(status));
     } else if (WEXITSTATUS(status) == PROCESS_EXIT_EXEC_FAILED) {
         sim_fail(error_out, "%s: cannot be run: %.*s", program, length, line);
     } else {
-        sim_fail(error_out, "%s run %s: ended with exit code %d and wrote no trace: %.*s", program,
+        sim_fail(error_out, "%s run %s: exited with code %d and wrote no trace: %.*s", program,
                  scenario, WEXITSTATUS(status), length, line);
     }
 }
@@ -141,7 +139,7 @@ FILE *search_trace_of_program(const char *program, const struct script_options *
     (void)snprintf(folder, sizeof folder, "%s/replisim-diff.XXXXXX", process_temporary_root());
     *is_broken_out = !process_temporary_folder(folder);
     if (*is_broken_out) {
-        sim_fail(error_out, "%s: the folder for the trace of the other program cannot be made: %s",
+        sim_fail(error_out, "%s: cannot create a folder for the other program's trace: %s",
                  process_temporary_root(), strerror(errno));
         return NULL;
     }
@@ -285,8 +283,7 @@ bool search_parting_detach(struct search_parting *parting, bool is_complete,
     if (parting->is_recording) {
         if (fflush(parting->file) != 0 || ferror(parting->file)) {
             return sim_fail(
-                error_out,
-                "replisim: the run could not be recorded: the folder for temporary files is full");
+                error_out, "replisim: the run could not be recorded: the temporary folder is full");
         }
         rewind(parting->file);
         parting->is_recording = false;
@@ -344,11 +341,11 @@ static void print_time(const struct search_parting *parting, const char *line, F
             double time_s = strtod(key + strlen(STORY_TIME_KEY), NULL) +
                             ((double)time_ns - (double)number_of(other, "\"time_ns\":")) / 1e9;
             fprintf(file, ", at %.9f s of virtual time%s\n", time_s,
-                    time_s < 0 ? ", in the set-up" : "");
+                    time_s < 0 ? ", during setup" : "");
             return;
         }
     }
-    fprintf(file, ", at %" PRIu64 ".%09" PRIu64 " s of virtual time, set-up included\n",
+    fprintf(file, ", at %" PRIu64 ".%09" PRIu64 " s of virtual time, including setup\n",
             time_ns / RP_NS_PER_S, time_ns % RP_NS_PER_S);
 }
 

@@ -18,21 +18,21 @@
 #define POLL_MS        200
 
 const struct fuzz_target fuzz_targets[] = {
-    {"api", "random calls of the scenario API, right and wrong, on small clusters"},
-    {"auth", "authentication of requests: MACs, time stamps, repeated requests"},
+    {"api", "random valid and invalid calls of the scenario API, on small clusters"},
+    {"auth", "authentication of requests: MACs, timestamps, replays"},
     {"cluster", "a whole small cluster, with random events"},
     {"command", "log entries applied to a manifest, in every release"},
     {"config", "configuration files: read, written, and read again"},
-    {"fetch_client", "a node that fetches a file from a server that answers anything"},
-    {"fetch_server", "a node that serves files to clients that ask anything"},
-    {"forward", "commands forwarded to the leader, with a stranger on the connection"},
+    {"fetch_client", "a node that fetches a file from a server with arbitrary responses"},
+    {"fetch_server", "a node that serves files to clients with arbitrary requests"},
+    {"forward", "commands forwarded to the leader, with an unauthenticated peer on the connection"},
     {"frame", "frames, received in pieces of any size"},
-    {"http", "requests to the control address of a real node, from strangers"},
-    {"json", "JSON in messages: read, written, and compared with the library Jansson"},
+    {"http", "unauthenticated requests to the control endpoint of a real node"},
+    {"json", "JSON in messages: read, written, and compared with Jansson"},
     {"message", "every type of message in every release, read and written"},
-    {"path", "paths of files: accepted ones must be safe to use"},
+    {"path", "file paths: accepted ones must be safe to use"},
     {"raft_message", "messages between the members of the consensus group"},
-    {"snapshot", "snapshots of the manifest, read from any bytes"},
+    {"snapshot", "snapshots of the file manifest, read from arbitrary bytes"},
     {NULL, NULL},
 };
 
@@ -195,7 +195,7 @@ static bool has_sources_and_build_tools(struct fuzz_run *run, const char *source
     if (!has_file(source, "CMakePresets.json") || !has_file(source, file)) {
         return sim_fail(
             &run->error,
-            "%s does not hold the sources (%s is missing); name their folder with --source DIR",
+            "%s does not contain the sources (%s is missing); name their folder with --source DIR",
             source, file);
     }
     return (is_program_in_path_env("clang") && is_program_in_path_env("cmake")) ||
@@ -240,7 +240,7 @@ static bool create_corpus_folder(struct fuzz_run *run)
         bool is_folder = run->corpus[length] == '/' || run->corpus[length] == '\0';
         if (is_folder && mkdir(part, 0777) != 0 && errno != EEXIST) {
             run->line_count = 0;
-            return sim_fail(&run->error, "cannot make %s: %s", part, strerror(errno));
+            return sim_fail(&run->error, "cannot create %s: %s", part, strerror(errno));
         }
     }
     return true;
@@ -355,7 +355,7 @@ enum fuzz_result fuzz_run(struct fuzz_run *run)
         return FUZZ_NOT_RUN;
     }
     if (run->cause[0] == '\0' && child.code != 0 && !child.is_interrupted) {
-        sim_builder_format(&run->error, "%s ended with code %d:", run->binary, child.code);
+        sim_builder_format(&run->error, "%s exited with code %d:", run->binary, child.code);
         return FUZZ_NOT_RUN;
     }
     return child.is_interrupted ? FUZZ_INTERRUPTED : FUZZ_DONE;

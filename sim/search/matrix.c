@@ -112,7 +112,7 @@ static bool collect_worker_result(void *context, const struct process_ended *end
         return true;
     }
     if (ended->is_killed) {
-        (void)snprintf(error, SCRIPT_TEXT_MAX, "stopped after %g s of real time",
+        (void)snprintf(error, SCRIPT_TEXT_MAX, "timed out after %g s of real time",
                        matrix->timeout_s);
     } else if (ended->is_signalled) {
         (void)snprintf(error, SCRIPT_TEXT_MAX, "crashed: %s", strsignal(ended->signal));

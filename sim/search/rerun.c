@@ -61,13 +61,15 @@ static bool can_rerun_job(struct rerun_job *job)
 {
     if (!is_safe_run_command(job->arguments) && !is_report_command(job->arguments)) {
         snprintf(job->again->note, sizeof job->again->note,
-                 "No curves: the results do not say how to repeat the run.");
+                 "No plots: the results do not say how to reproduce the run.");
         return false;
     }
     const char *path = report_text(job->arguments, "path", "");
     if (access(path, R_OK) != 0) {
         snprintf(job->again->note, sizeof job->again->note,
-                 "No curves: %.150s is not here. Make the report where its runs were made.", path);
+                 "No plots: %.150s was not found. Create the report in the folder where the runs "
+                 "were made.",
+                 path);
         return false;
     }
     return true;
@@ -119,12 +121,12 @@ static bool check_rerun_fingerprint(void *context, const struct process_ended *e
     (void)context;
     if (ended->is_signalled || ended->code > SCRIPT_END_FAIL ||
         report_read(again->folder, &run, note) != REPORT_OK) {
-        snprintf(again->note, sizeof again->note, "No curves: the run could not be repeated.");
+        snprintf(again->note, sizeof again->note, "No plots: the run could not be reproduced.");
         again->folder[0] = '\0';
     } else if (strcmp(report_text(run.root, "fingerprint", ""), job->run->fingerprint) != 0) {
         snprintf(again->note, sizeof again->note,
-                 "The curves are of another run than the figures: this replisim, or the scenario, "
-                 "is not the one that made the results.");
+                 "The plots show a different run than the tables: replisim or the scenario has "
+                 "changed since the results were written.");
     }
     report_read_clear(&run);
     return true;
@@ -144,7 +146,7 @@ static void run_jobs(struct search_reruns *reruns, struct rerun_job *jobs, size_
             (void)process_pool_wait(pool, 1);
         }
         if (process_pool_start(pool, &jobs[i], note) != 0) {
-            snprintf(jobs[i].again->note, sizeof jobs[i].again->note, "No curves: %.200s", note);
+            snprintf(jobs[i].again->note, sizeof jobs[i].again->note, "No plots: %.200s", note);
             jobs[i].again->folder[0] = '\0';
         }
     }

@@ -207,7 +207,7 @@ expect 2 "no parameter 'fles' \(did you mean 'files'\?\)" "misspelt parameter"
 run run good.lua --set files=many
 expect 2 'files' "parameter of another type"
 run run good.lua --trace trace.txt
-expect 2 'neither in \.json nor in \.jsonl' "trace of unknown kind"
+expect 2 'must end in \.json .* or \.jsonl' "trace of unknown kind"
 run run good.lua --timeout 0
 expect 2 '--timeout 0' "no time at all"
 # Results named for a scenario, and a scenario for results.
@@ -218,21 +218,21 @@ for command in run sweep explain shrink matrix; do
     expect 2 '^good\.db: is a database, not a scenario; replisim report good\.db' "$command of a database"
 done
 run run good
-expect 2 '; replisim report reads the result' "a run of a result"
+expect 2 '; to read the result of the run in it, use replisim report' "a run of a result"
 run sweep good
-expect 2 '; replisim report reads the result' "a sweep of a result"
+expect 2 '; to read the result of the run in it, use replisim report' "a sweep of a result"
 run report good.lua
-expect 2 'good\.lua: is no database but a scenario; replisim sweep good\.lua --db' "a report of a scenario"
+expect 2 'good\.lua: is a scenario, not a database; replisim sweep good\.lua --db' "a report of a scenario"
 run run good.lua good.lua
 expect 2 'one scenario at a time' "two scenarios"
 run run
-expect 2 'no scenario named' "no scenario"
+expect 2 'no scenario given' "no scenario"
 run run nosuch.lua --out out-nosuch
 expect 2 '^nosuch\.lua: .*No such file' "no such file"
 [ ! -e out-nosuch ] || fail "no such file: left a folder behind"
 echo kept >occupied
 run run good.lua --out occupied
-expect 2 'occupied: exists and is no folder' "output is a file"
+expect 2 'occupied: exists and is not a folder' "output is a file"
 [ "$(cat occupied)" = kept ] || fail "output is a file: it was changed"
 run run good.lua --trace nosuch/trace.json
 expect 2 'nosuch/trace\.json' "trace in no folder"

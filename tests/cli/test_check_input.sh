@@ -110,14 +110,14 @@ refused '--seeds 0: expected' arc.yaml --seeds 0
 refused '--seeds 1..5000: expected' arc.yaml --seeds 1..5000
 refused '--data is given twice' arc.yaml --data 1GiB --data 2GiB
 refused '--example only prints' arc.yaml --example
-refused 'either --json or --markdown' arc.yaml --json --markdown
+refused 'json and --markdown cannot be combined' arc.yaml --json --markdown
 refused '--at-most nothing=1s' arc.yaml --at-most nothing=1s
 refused 'lag.p99' arc.yaml --at-most lag.p99=1s
 refused 'replication_pull_worker' arc.yaml --config replication_pull_worker=2
 refused '--baseline arc.yaml:1: ' arc.yaml --baseline arc.yaml
 refused '--baseline absent.json: No such file' arc.yaml --baseline absent.json
 refused '--junit would overwrite it' arc.yaml --junit arc.yaml
-refused 'exists and is no folder' edited.yaml --out "$sources/README.md"
+refused 'exists and is not a folder' edited.yaml --out "$sources/README.md"
 refused 'standard input can be only one' - --to - <arc.yaml
 
 # ---- What cannot be simulated ----

@@ -131,8 +131,8 @@ shared_secret=hidden shared_secret: a secret can be set only in the scenario
 second_shared_secret=hidden second_shared_secret: a secret can be set only in the scenario
 cluster.shared_secret=hidden shared_secret: a secret can be set only in the scenario
 node_id=x node_id: cannot be set
-replication_pull_workers replication_pull_workers: is no KEY=VALUE
-=1 =1: is no KEY=VALUE
+replication_pull_workers replication_pull_workers: neither KEY=VALUE
+=1 =1: neither KEY=VALUE
 WORDS
 
 # ---- --set: keys of `storage` and `network`, and files; the last one wins ----
@@ -175,8 +175,8 @@ done <<'WORDS'
 storage.writ=1GB/s one.lua: storage.writ: unknown key .did you mean 'write'.* .of --set.$
 network.latency=soon one.lua: network.latency: .*soon.* .of --set.$
 network.=1 the scenario has no parameter 'network.'
-nosuch.toml is no KEY=VALUE, as in --set release=arc, and no file: No such file
-=1 is no KEY=VALUE
+nosuch.toml neither KEY=VALUE, as in --set release=arc, nor a readable file: No such file
+=1 neither KEY=VALUE
 WORDS
 printf '[network]\nlatency = 1 ms\n' >slip.toml
 run run one.lua --set slip.toml

@@ -39,8 +39,8 @@ refuse()
     [ ! -s out.txt ] || fail "$3: something ran"
 }
 refuse '[' 'bad.json:1:1: ' "half a file"
-refuse '{"violations":[]}' 'bad.json: holds no list of decisions' "no decisions"
-refuse '[7]' 'decisions\[0\]: is no object' "a number"
+refuse '{"violations":[]}' 'bad.json: contains no list of decisions' "no decisions"
+refuse '[7]' 'decisions\[0\]: is not an object' "a number"
 refuse '[{"kind":"kill","variant":"pod"}]' 'decisions\[0\].at_ns: is missing' "no time"
 refuse '[{"at_ns":1.5,"kind":"kill","variant":"pod"}]' 'decisions\[0\].at_ns' "half a nanosecond"
 refuse '[{"at_ns":1e300,"kind":"kill","variant":"pod"}]' 'decisions\[0\].at_ns' "the end of time"

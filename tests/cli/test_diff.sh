@@ -34,7 +34,7 @@ expect 0 '' "nothing planted"
 # An event comes late by the clock, in the first of the two runs only: the second run's side is that event,
 # at the time that it should have had.
 run_planted event run small.lua --check-determinism
-expect 3 'not deterministic: two equal runs differ at event [0-9]+, at [0-9.]+ s' "a planted event"
+expect 3 'not deterministic: two runs with the same inputs differ at event [0-9]+, at [0-9.]+ s' "a planted event"
 was=$(sed -n 's/^planted: net event of \([0-9]*\) ns at .*/\1/p' err.txt)
 is=$(sed -n 's/^planted: net event of [0-9]* ns at \([0-9]*\) ns/\1/p' err.txt)
 [ -n "$was" ] || fail "no event was planted: $(cat err.txt)"
@@ -47,7 +47,7 @@ first=$(sed -n 's/^  first run: {"time_ns":\([0-9]*\),.*/\1/p' err.txt)
 # In a note, which has no number of its own: told by its name and place.
 run_planted note run small.lua --check-determinism
 number=$(sed -n 's/^planted: note before event //p' err.txt)
-expect 3 "two equal runs differ at the note \"net\" between events $((number - 1)) and $number, at" "a planted note"
+expect 3 "two runs with the same inputs differ at the note \"net\" between events $((number - 1)) and $number, at" "a planted note"
 
 # diff runs twice too.
 run_planted event diff small.lua
@@ -94,7 +94,7 @@ expect 0 '' "--events-only"
 run diff small.lua --against ./nosuch
 expect 2 'nosuch: cannot be run: No such file' "no such program"
 run diff small.lua --against false
-expect 2 'false run small.lua: ended with exit code 1 and wrote no trace' "a program that is none of ours"
+expect 2 'false run small.lua: exited with code 1 and wrote no trace' "a program that is none of ours"
 run diff small.lua --set files=x --against "$planted"
 expect 2 'exit code 2 and wrote no trace: .*files' "wrong for both"
 run diff nosuch.lua
@@ -103,17 +103,17 @@ run diff a.jsonl nosuch.jsonl
 expect 2 'nosuch.jsonl: cannot be read' "no such trace"
 echo nonsense >nonsense.jsonl
 run diff a.jsonl nonsense.jsonl
-expect 2 'is no trace' "no trace"
+expect 2 'not a trace' "no trace"
 run diff a.jsonl
-expect 2 'name what to compare it with' "one trace"
+expect 2 'give a second trace' "one trace"
 run diff a.jsonl b.jsonl --seed 3
-expect 2 'compared without a run' "a seed for traces"
+expect 2 'do not apply when comparing two traces' "a seed for traces"
 run diff small.lua other.lua
 expect 2 'one scenario or two .jsonl traces' "two scenarios"
 run diff
-expect 2 'name a scenario file' "nothing named"
+expect 2 'give a scenario file' "nothing named"
 TMPDIR=$scratch/nosuch
 export TMPDIR
 run diff small.lua --against "$planted"
-expect 3 'cannot be made' "no temporary folder"
+expect 3 'cannot create a' "no temporary folder"
 finish

@@ -23,8 +23,8 @@ return { name = "deleted", about = "A file is deleted while a reader that fetche
 LUA
 
 run_on_terminal explain deleted.lua --out cause
-expect 0 'Looks for the faults that the failure needs' "an explanation with a page"
-grep -Eq 'One run takes [0-9.]+ m?s\. Some 20 runs are usual' err.txt || fail "no word of how long it takes: $(cat err.txt)"
+expect 0 'Searching for the faults that cause the failure' "an explanation with a page"
+grep -Eq 'One run takes [0-9.]+ m?s\. A search typically needs 20 runs' err.txt || fail "no word of how long it takes: $(cat err.txt)"
 grep -q 'faults left: ' err.txt || fail "no progress: $(cat err.txt)"
 run explain deleted.lua --out cause
 [ ! -s err.txt ] || fail "progress without a terminal: $(cat err.txt)"
@@ -64,7 +64,7 @@ grep -q '>reader-2</text>' many/index.html || fail "the reader that is cut off i
 if grep -q '>reader-9</text>' many/index.html; then
     fail "nodes without a part in it are drawn"
 fi
-grep -Eq 'and 1[0-9] nodes that have no part in it' many/index.html || fail "no word of the nodes left out"
+grep -Eq 'and 1[0-9] nodes that are not involved' many/index.html || fail "no word of the nodes left out"
 
 # The initial start of the nodes, before the scenario began, must not appear as a restart.
 cat >restart.lua <<'LUA'
@@ -84,7 +84,7 @@ grep -Eq '^  0\.[0-9]+ s reader-1 reports ready$' out.txt || fail "the early rea
 if grep -Eq '^  -[0-9.]+ s ' out.txt; then
     fail "events of the set-up: $(cat out.txt)"
 fi
-grep -q 'and 2 nodes that have no part in it' restart/index.html || fail "no word of the node left out"
+grep -q 'and 2 nodes that are not involved' restart/index.html || fail "no word of the node left out"
 
 # A file is lost while the leader restarts. Its own events come first, whether the scenario's check names it or not,
 # and the diagram is about it.
@@ -135,7 +135,7 @@ end }
 LUA
 run explain several.lua -q
 expect 0 '' "three files on a disk that is down"
-grep -q 'gives up getting writer-1-000002.parquet' out.txt || fail "files without their names: $(cat out.txt)"
+grep -q 'gives up pulling writer-1-000002.parquet' out.txt || fail "files without their names: $(cat out.txt)"
 ! grep -q 'version [0-9]' out.txt || fail "files are taken for versions: $(cat out.txt)"
 
 # A path with line breaks stays on the line of its event, and cannot pose as a heading.

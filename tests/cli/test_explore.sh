@@ -67,7 +67,7 @@ expect 0 '' "a second one"
 [ "$(wc -l <out.txt)" -eq 1 ] || fail "run again: $(wc -l <out.txt)"
 
 run sweep library --explore
-expect 2 'goes on until --budget' "--explore without an end"
+expect 2 'needs --budget' "--explore without an end"
 run sweep library --explore --seeds 1..2 --db nosuch/x.db
 expect 2 '' "no folder"
 finish

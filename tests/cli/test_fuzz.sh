@@ -18,7 +18,7 @@ expect 2 'did you mean frame' 'a slip'
 run fuzz frame --time 0
 expect 2 'seconds above 0' 'no time'
 run fuzz frame --source "$scratch"
-expect 2 'does not hold the sources' 'no sources'
+expect 2 'does not contain the sources' 'no sources'
 
 # Without clang: a path that has everything but.
 mkdir bin

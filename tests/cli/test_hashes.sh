@@ -36,10 +36,10 @@ grep -q '^  hashes  *2 compared with their bytes, 0 wrong$' out.txt || fail "no 
 run_planted digest run one.lua
 expect 0 'mismatches: 0' "wrong hashes, not checked"
 run_planted digest run one.lua --check-hashes
-expect 3 '2 of 2 remembered hashes are wrong.* of 20480 bytes, is [0-9a-f]{64}, but the bytes give [0-9a-f]{64}' \
+expect 3 '2 of 2 cached hashes are wrong.* of 20480 bytes, is [0-9a-f]{64}, but the bytes give [0-9a-f]{64}' \
     "wrong hashes"
 run_planted digest run one.lua --check-hashes --json
-expect 3 'remembered hashes are wrong' "wrong hashes, as JSON"
+expect 3 'cached hashes are wrong' "wrong hashes, as JSON"
 grep -q '"verdict":"error"' out.txt || fail "verdict: $(cat out.txt)"
 
 # A reader that feeds wrong bytes gets a wrong hash, though each of its chunks comes from the right file.

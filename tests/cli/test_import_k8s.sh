@@ -99,7 +99,7 @@ done >all.json
 run import-k8s --events all.json --volume lost --out all.lua
 run run all.lua --set after=5s
 expect 1 '' "an incident that loses all disks"
-has out.txt 'a node leads'
+has out.txt 'a leader is elected'
 sed -i '/c:wait(/d;/c:settle(/d' all.lua
 run run all.lua --set after=5s
 expect 1 '' "an incident that loses all files"
@@ -127,7 +127,7 @@ expect 2 '^all.json: --select app=db: .* needs --pods' "a label without pods"
 run import-k8s --events "$data/rolling_update.events.json" --container none
 expect 2 'no such container.*: log-shipper, arc$' "a wrong container"
 run import-k8s "$data/qdrant.yaml" --container none
-expect 2 'container of --container.*qdrant' "a wrong container of a manifest"
+expect 2 'the name of --container.*qdrant' "a wrong container of a manifest"
 
 events=$data/rolling_update.events.json
 run import-k8s --events "$events" --role 'arc-[01]=writer' --volume lost --since 2026-03-14T10:30:34+01:00 \

@@ -122,7 +122,7 @@ imports --release 26.06.3
 has s.lua 'release = "arc"' 'c:warn("Arc 26.06.3' 'replication_enabled = false'
 begin "a wrong --release"
 refused 'no peer replication' --release 26.03.2
-refused 'no release of that name' --release newest
+refused 'unknown release' --release newest
 
 # ---- Defaults and files ----
 
@@ -287,7 +287,7 @@ begin "seeds are unset, and a shell command sets raft_bootstrap"
 container='args: ["[ $HOSTNAME != metrics-0 ] || export ARC_CLUSTER_RAFT_BOOTSTRAP=true; exec ./arc"]'
 imports
 has s.lua 'seeds = { "writer-1", "writer-2", "writer-3" }' 'bootstrap = { "writer-1" }'
-has err.txt 'all writers are the seeds' 'metrics-0 (ordinal 0) is the founder'
+has err.txt 'all writers are the seeds' 'metrics-0 (ordinal 0) bootstraps the cluster'
 
 begin "seeds and raft_bootstrap are set"
 # shellcheck disable=SC2016
@@ -455,7 +455,7 @@ run run empty.lua --config replication_enabled=false
 has out.txt 'Replication is off'
 printf '[storage]\nbackend = "s3"\n' >s3.toml
 run run empty.lua --config s3.toml --set release=arc
-expect 2 's3.toml:2: .*peers copy no files' "$title"
+expect 2 's3.toml:2: .*nodes do not copy files' "$title"
 run run empty.lua --config s3.toml
 expect 0 '' "$title: current has no such key"
 

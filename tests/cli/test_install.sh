@@ -128,7 +128,7 @@ for file in result.json lag.csv; do [ -s "without/$file" ] || fail "the program 
 ! grep -q '^  report:' out.txt || fail "a report is named that is not there"
 "$program" sweep "$scratch/tarball/share/replisim/scenarios/rotation/pod_rotation.lua" --seeds 1..1 --db one.db -q >sweep.txt
 run report one.db --out pages
-expect 3 'needs the share folder' "a report of the program alone"
+expect 3 'share folder of the installation is needed' "a report of the program alone"
 run calibrate --out machine.toml
 grep -q '^next: replisim run FILE.lua --set machine.toml$' out.txt || fail "calibrate names a scenario that is not there: $(cat out.txt)"
 # All users can read all of it.

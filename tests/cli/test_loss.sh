@@ -120,7 +120,7 @@ done
 
 # ---- The cause of a loss ----
 run explain lost.lua -q
-expect 2 '--no-loss makes that one' "explain of a run that passes"
+expect 2 '--no-loss makes that a failure' "explain of a run that passes"
 run explain lost.lua --no-loss -q --out cause
 expect 0 '' explain
 has out.txt 'necessary faults \(1 of 3\)' explain
@@ -162,7 +162,7 @@ LUA
 run explain copies.lua --no-loss -q --out copies
 expect 0 '' "explain of a file with three copies"
 for words in 'writer-1 wrote the file' 'reader-1 has the file$' 'reader-2 has the file$' \
-    'reader-1 has the file removed behind its back' 'reader-2 has the file damaged' \
+    'reader-1 has the file deleted externally' 'reader-2 has the file corrupted' \
     'writer-1 loses the file with its volume'; do
     has out.txt "^  [0-9.]+ s $words" "how each copy went"
 done

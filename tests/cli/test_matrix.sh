@@ -33,7 +33,7 @@ cat >plain.lua <<'LUA'
 return { name = "plain", about = "x", cluster = { writers = 1, readers = 1 }, run = function(c) end }
 LUA
 run matrix plain.lua
-expect 2 'none of these scenarios declares what an older release violates' "nothing to do"
+expect 2 'none of these scenarios declares a property that an Arc release violates' "nothing to do"
 run matrix gone.lua
 expect 2 '^gone\.lua' "an absent scenario"
 run matrix plain.lua --jobs 0
@@ -108,10 +108,10 @@ export REPLISIM_PLANT=crash
 run matrix crash.lua stuck.lua --release arc-26.09 --timeout 5
 expect 3 '' "a crash and a time-out"
 row crash 'crash +crashed: Aborted'
-row stuck 'timeout +stopped after 5 s of real time'
+row stuck 'timeout +timed out after 5 s of real time'
 grep -q '^repeat: replisim run stuck.lua --seed 1 --set release=arc-26.09$' out.txt || fail "no repeat line: $(cat out.txt)"
 
 run matrix all --release arc-26.9
-expect 2 '--release arc-26\.9: no release of that name; did you mean arc-26\.09' "a misspelt release"
+expect 2 '--release arc-26\.9: unknown release; did you mean arc-26\.09' "a misspelt release"
 
 finish

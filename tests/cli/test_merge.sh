@@ -69,7 +69,7 @@ expect 0 '' 'the third shard joined later'
 
 run merge twice.db shard-0.db shard-0.db
 expect 0 '' 'one shard twice'
-grep -q 'were in more than one' out.txt || fail "one shard twice: $(cat out.txt)"
+grep -q 'were duplicates' out.txt || fail "one shard twice: $(cat out.txt)"
 
 run merge all.db shard-0.db
 expect 2 '^replisim merge: all.db: exists already' 'the target exists'
@@ -80,7 +80,7 @@ expect 2 '^replisim merge: missing.db: no such file' 'a source is missing'
 run merge new.db scenarios
 expect 2 '^replisim merge: scenarios: is a folder' 'a folder'
 run merge new.db scenarios/one.lua
-expect 2 '^replisim merge: scenarios/one.lua: is no database but a scenario' 'no database'
+expect 2 '^replisim merge: scenarios/one.lua: is a scenario, not a database' 'no database'
 run merge none/new.db shard-0.db
 expect 2 '^replisim merge: none/new.db: No such file' 'no folder'
 run merge new.db shard-0.db --froce
@@ -88,7 +88,7 @@ expect 2 'did you mean --force' 'a slip'
 
 sqlite3 shard-1.db "UPDATE sweep SET params = '[\"x=1\"]'"
 run merge new.db shard-0.db shard-1.db
-expect 2 'shard-1.db: has other parameters: \["x=1"\]; --force' 'other parameters'
+expect 2 'shard-1.db: has different parameters: \["x=1"\]; --force' 'other parameters'
 run merge forced.db shard-0.db shard-1.db --force
 expect 0 '' 'forced'
 cp shard-0.db changed.db

@@ -112,7 +112,7 @@ run flush --node "$writer" "$1"
 expect 3 'not signed with the secret of this cluster' "another secret"
 unset ARC_CLUSTER_SHARED_SECRET
 run flush --node "$writer" "$1"
-expect 2 'the secret of the cluster is needed' "no secret"
+expect 2 'secret is missing' "no secret"
 run node --data without --listen 127.0.0.1:0
 expect 2 'shared_secret is empty' "a node without a secret"
 export ARC_CLUSTER_SHARED_SECRET=hidden-secret
@@ -128,9 +128,9 @@ run node --data writer --listen 127.0.0.1:0
 expect 3 'another process uses this folder' "a folder that is taken"
 unset ARC_CLUSTER_SHARED_SECRET
 run node --config shared_secret=hidden-secret
-expect 2 'a secret comes from a file' "a secret among the arguments"
+expect 2 'give a secret in a file' "a secret among the arguments"
 run node --config second_shared_secret=hidden-secret
-expect 2 'a secret comes from a file or from ARC_CLUSTER_SECOND_SHARED_SECRET' "a second secret among the arguments"
+expect 2 'give a secret in a file or in ARC_CLUSTER_SECOND_SHARED_SECRET' "a second secret among the arguments"
 printf 'hidden-secret\n' >secret.txt
 printf '[cluster]\nshared_secret_file = "secret.txt"\n' >arc.toml
 run flush --node "$writer" --config arc.toml --measurement more "$1" "$1"

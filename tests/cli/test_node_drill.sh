@@ -42,10 +42,10 @@ until_true 20 "$program" status --node "$reader" || fail "not ready after the dr
 ! grep -q 'disk full' reader.log || fail "the fault of another node was done to this one"
 
 # A drill with a misspelt node name applies to no node, and logs a warning.
-! grep -q 'the drill does nothing here' reader.log || fail "the drill is for this node: $(cat reader.log)"
+! grep -q 'the drill does not apply to this node' reader.log || fail "the drill is for this node: $(cat reader.log)"
 sed '/another/d; s/"reader"/"raeder"/' drill.lua >misspelt.lua
 start lonely --role writer --faults misspelt.lua
-grep -q 'the drill does nothing here: it is for raeder, and this node is lonely' lonely.log ||
+grep -q 'the drill does not apply to this node: it is for raeder, and this node is lonely' lonely.log ||
     fail "no word of the misspelt name: $(cat lonely.log)"
 
 # ---- An invalid drill is reported before the node starts ----

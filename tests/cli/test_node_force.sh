@@ -53,7 +53,7 @@ expect 2 'nothing/raft: this node has no log' "an empty folder"
 run node --data nothing --force-new-cluster --release arc
 expect 2 'this release cannot force' "an older release"
 run node --data nothing --generation 3
-expect 2 'goes with --force-new-cluster' "a generation alone"
+expect 2 'needs --force-new-cluster' "a generation alone"
 run node --data nothing --force-new-cluster --generation 11
 expect 2 'generation' "a generation beyond the last"
 

@@ -50,7 +50,7 @@ done
 
 # ---- A trace file has one writer, and an unwritable one does not stop a running node ----
 run node --data other --bootstrap --listen 127.0.0.1:0 --trace reader.jsonl
-expect 2 '--trace reader.jsonl: another process writes it' "a trace of two nodes"
+expect 2 '--trace reader.jsonl: another process is writing to it' "a trace of two nodes"
 run node --data other --bootstrap --listen 127.0.0.1:0 --trace missing/other.jsonl
 expect 2 '--trace missing/other.jsonl: No such file' "a trace without a folder"
 

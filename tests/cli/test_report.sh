@@ -86,7 +86,7 @@ expect 0 '' "against itself"
 says '^Replication lag: 2 same$' "against itself"
 run sweep one.lua --seeds 1..2 --db few.db
 run report few.db --against few.db --gate lag.p99=5%
-expect 0 'only missing copies can close a gate; run at least 7' "too few seeds for a gate"
+expect 0 'only missing copies can fail a gate; run at least 7' "too few seeds for a gate"
 run report b.db --against a.db --gate lag.p99=5%
 expect 2 'no seed in common.*--unpaired' "other seeds"
 run report b.db --against a.db --unpaired --gate lag.p99=5%
@@ -98,7 +98,7 @@ run report slow.db --against a.db --gate lag.p99=5%
 expect 1 '' "20 % slower"
 says '^one +lag.p99 +slower: gate closed .* \+20 % ' "20 % slower; the verdict is also seen on a narrow screen"
 run report slow.db --against a.db --gate lag.p99=30
-expect 0 'warning: --gate lag.p99=30 lets it get worse by 30 s; for 30 % write lag.p99=30%' "a limit without a unit"
+expect 0 'warning: --gate lag.p99=30 allows a regression of 30 s; for 30 % write lag.p99=30%' "a limit without a unit"
 run report slow.db --against a.db --gate lag.p99=30s --gate missing=3
 ! grep -q warning err.txt || fail "a limit with its unit: $(cat err.txt)"
 run report slow.db --against a.db --gate lag.p99=30%
@@ -361,14 +361,14 @@ expect 0 '' "a folder of the first release"
 
 # ---- Errors ----
 run report
-expect 2 'no results named' "nothing"
+expect 2 'no results given' "nothing"
 run report a.db nothing.db
 expect 2 'nothing.db: no such file' "a missing file"
 run report one.lua
-expect 2 'one.lua: is no database but a scenario; replisim sweep one.lua --db' "a scenario"
+expect 2 'one.lua: is a scenario, not a database; replisim sweep one.lua --db' "a scenario"
 mkdir empty
 run report empty
-expect 2 'empty: a folder without result.json' "an empty folder"
+expect 2 'empty: the folder has n.* result.json' "an empty folder"
 cp a.db none.db
 sqlite3 none.db 'DELETE FROM run'
 run report a.db --against none.db
@@ -376,11 +376,11 @@ expect 2 'none.db: no run has ended with a result yet' "a sweep without results"
 run report a.db --fresh 0
 expect 2 '--fresh 0: .*above 0' "no time at all"
 run report a.db --gate lag.p99=5%
-expect 2 '--against FILE; a limit by itself is --at-most' "a gate without results to compare with"
+expect 2 '--against FILE; for an absolute limit, use --at-most' "a gate without results to compare with"
 run report a.db --against b.db --gate lag.p98=5%
 expect 2 'lag.p98=5%: .*lag.p99' "no such gate"
 run report a.db --csv --json
 expect 2 'one of' "two forms"
 run report a.db --out one.lua
-expect 2 'one.lua: exists and is no folder' "no folder"
+expect 2 'one.lua: exists and is not a folder' "no folder"
 finish

@@ -63,7 +63,7 @@ grep -q '"without":\["converges","no-leaks"\]' out.txt || fail "without: $(cat o
 grep -q -- '--without converges --without no-leaks"' out.txt || fail "repeat line without --without"
 grep -q '"reach":{"checked":{' out.txt || fail "no reach counts"
 run run small.lua --without converge
-expect 2 'no property of that name' "--without of nothing"
+expect 2 'unknown property' "--without of nothing"
 
 run run small.lua --check-determinism
 expect 0 '' "--check-determinism"
@@ -205,7 +205,7 @@ return { name = "large", cluster = { writers = 1, readers = 150 }, network = { l
   run = function(c) c:sleep("1s") end }
 LUA
 run run large.lua --timeout 0.2
-expect 3 'stopped after 0.2 s of real time' "a time-out in set-up"
+expect 3 'stopped by --timeout after 0.2 s of real time' "a time-out in set-up"
 
 # Files as editors and shells leave them, which `lua` takes too: lines keep their numbers.
 printf '\357\273\277#!/usr/bin/env lua\nreturn { name = "marked", closing = "short",\nrun = function(c) error("here") end }\n' >marked.lua

@@ -71,8 +71,8 @@ return { name = "load", about = "A refused origin behind much load.", closing = 
   end }
 LUA
 run_on_terminal shrink load.lua --out load-small.lua --tries 1
-expect 0 'Makes the failing run smaller' "load that stays"
-grep -Eq 'One run takes [0-9.]+ m?s\. Some 150 runs are usual' err.txt || fail "no word of how long it takes: $(cat err.txt)"
+expect 0 'Shrinking the failing run' "load that stays"
+grep -Eq 'One run takes [0-9.]+ m?s\. A search typically needs 150 runs' err.txt || fail "no word of how long it takes: $(cat err.txt)"
 grep -q '^next: replisim explain load-small.lua --seed 1 --out cause$' out.txt || fail "no next command: $(cat out.txt)"
 grep -q 'for i = 1, 30 do' load-small.lua || fail "sixty lines are no loop: $(cat load-small.lua)"
 grep -q 'c:delete(f\[11\]\[2\])' load-small.lua || fail "the file of a flush in a loop: $(cat load-small.lua)"
@@ -199,7 +199,7 @@ return { name = "dropped", about = "An attacker drops what a reader asks for.", 
   end }
 LUA
 run explain dropped.lua -q
-grep -A1 'local a = c:attacker' out.txt | grep -q 'without it: the run proves nothing, since the script stops: ' ||
+grep -A1 'local a = c:attacker' out.txt | grep -q 'without it: the run is inconclusive, because the scenario stops: ' ||
     fail "an error of the script as a proof: $(cat out.txt)"
 grep -A1 '^  a:drop' out.txt | grep -q 'without it: the run passes' || fail "the dropped messages: $(cat out.txt)"
 
@@ -233,7 +233,7 @@ done
 run explain both.lua --property no-replay -q
 expect 2 '^both.lua: fails with seed 1, but not by a violation of no-replay$' "a property that held"
 run shrink both.lua --property no-reply
-expect 2 'no property of that name' "a property that is none"
+expect 2 'unknown property' "a property that is none"
 
 # Lines that repeat a run are words for a shell, whatever the files' names.
 mkdir "a b"
@@ -241,7 +241,7 @@ cp two.lua "a b/it's.lua"
 # repeats FILE: runs the last such line in it.
 repeats()
 {
-    line=$(sed -n 's/^\(-- \)\{0,1\}\(made small from\|repeat\): replisim //p' "$1" | tail -n 1)
+    line=$(sed -n 's/^\(-- \)\{0,1\}\(shrunk from\|repeat\): replisim //p' "$1" | tail -n 1)
     code=0
     (eval "\"$program\" $line -q") >repeated.txt 2>&1 || code=$?
     [ $code -eq 1 ] && grep -q 'reader-2 came too late' repeated.txt || fail "\"$line\" repeats nothing: $(cat repeated.txt)"
@@ -311,7 +311,7 @@ for seconds in 1 2 4 8; do
     [ ! -s out.txt ] || break # else it had nothing to say yet
 done
 grep -q '"cut_short":true' out.txt || fail "no word of the interrupt: $(cat out.txt err.txt)"
-if grep -q 'has no known end' out.txt; then
+if grep -q 'did not finish' out.txt; then
     fail "what was not tried is told: $(cat out.txt)"
 fi
 

@@ -34,7 +34,7 @@ look()
 
 story ';(("a"):rep(5000)):find((".-"):rep(20) .. "b")'
 look 0.2
-expect 2 'replisim: story.lua: the script did not return control for a minute; .*text patterns' 'a pattern that runs away'
+expect 2 'replisim: story.lua: the script did not yield for a minute; .*string pattern' 'a pattern that runs away'
 look 0.2 TERM
 expect 130 '' 'a pattern that runs away, interrupted'
 
@@ -60,7 +60,7 @@ ends_soon 3 'a pattern while loading' - matrix loading.lua --timeout 0.2s
 # Hashing this file takes minutes, in one event.
 story 'c:flush{ bytes = "512GiB", sparse = true }'
 ends_soon 3 'a huge file' - run story.lua --timeout 0.2s --json --check-hashes
-expect 3 'stopped after 0.2 s' 'a huge file ends in the ordinary way'
+expect 3 'stopped by --timeout after 0.2 s' 'a huge file ends in the ordinary way'
 grep -q '"violations":\[\]' out.txt || fail "a hash that was cut short gives violations: $(cat out.txt)"
 ends_soon 3 'a huge file' - diff story.lua --timeout 0.2s
 ends_soon 3 'a huge file' - sweep story.lua --seeds 1..2 --timeout 0.2s

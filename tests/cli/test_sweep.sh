@@ -34,14 +34,14 @@ refused()
     ls none.* >/dev/null 2>&1 && fail "$name: left $(ls none.*)"
     return 0
 }
-refused "no path" 'no scenario named'
+refused "no path" 'no scenario given'
 refused "an unknown option" 'unknown option --seed; did you mean --seeds' good --seed 1
 refused "an absent path" '^gone: ' gone
 refused "an empty folder" '^empty: no scenario' empty
 refused "no seeds" '--seeds x: not A\.\.B' good --seeds x
-refused "seeds that go down" '--seeds 5\.\.1: the first is above the last; 1\.\.5' good --seeds 5..1
+refused "seeds that go down" '--seeds 5\.\.1: the first seed is greater than the last; did you mean 1\.\.5' good --seeds 5..1
 refused "a negative budget" '--budget -5: not a duration' good --budget -5
-refused "the shard behind the last" '--shard 2/2: parts are counted from 0' good --shard 2/2
+refused "the shard behind the last" '--shard 2/2: shards are counted from 0' good --shard 2/2
 refused "no jobs" '--jobs 0: not a whole number' good --jobs 0
 refused "no jobs, attached" '--jobs x: not a whole number' good -jx
 refused "a value for a switch" '--quiet takes no value' good -q2
@@ -194,7 +194,7 @@ story long.lua long 'for i = 1, 90000 do
 end'
 run sweep long.lua good/a.lua --seeds 1..1 --timeout 1 --json
 expect 3 '' "a run that does not end"
-grep -q '^{"scenario":"long","seed":1,"verdict":"error","error":"not finished after 1 s of real time"' out.txt ||
+grep -q '^{"scenario":"long","seed":1,"verdict":"error","error":"timed out after 1 s of real time"' out.txt ||
     fail "the time-out: $(cut -c 1-200 out.txt)"
 tail -n 1 out.txt | grep -q '"ends":{"pass":1,"fail":0,"error":0,"broken":0,"crash":0,"timeout":1,' ||
     fail "ends: $(tail -n 1 out.txt)"
@@ -206,7 +206,7 @@ if [ -r "/proc/$$/task/$$/children" ]; then
     code=0
     wait $parent || code=$?
     expect 3 '' "a worker that stands still"
-    grep -q '"error":"not finished after 1 s of real time, and not to be stopped' out.txt ||
+    grep -q '"error":"timed out after 1 s of real time, and had to be killed' out.txt ||
         fail "who stands still: $(cut -c 1-200 out.txt)"
     tail -n 1 out.txt | grep -q '"pass":1,.*"timeout":1' || fail "ends: $(tail -n 1 out.txt)"
 
@@ -328,7 +328,7 @@ run sweep bad --seeds 1..2 --db judged.db --resume --budget 0 -q
 expect 1 '' "failures that are judged now"
 code=0
 (ulimit -f 400 && exec "$program" sweep good --seeds 1..200 --db full.db --no-verdict -q) >out.txt 2>err.txt || code=$?
-expect 3 'full.db: the limit on the size of a file' "a shard whose results cannot be kept"
+expect 3 'full.db: the file size limit' "a shard whose results cannot be kept"
 run sweep broken.lua --seeds 1..2 --db wrong.db --no-verdict
 expect 2 '^broken\.lua:3: ' "only wrong files, judged later"
 

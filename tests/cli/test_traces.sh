@@ -137,7 +137,7 @@ cp -r real/night-1 gone
 sed "$((line - 1))q" real/night-1/reader-1.jsonl >gone/reader-1.jsonl
 sed -n '$s/"time_ns":1775923/"time_ns":1775924/p' real/night-1/writer-1.jsonl >>gone/writer-1.jsonl
 run report gone
-says 'reader-1 ended .* before the others without being stopped' "a node that is gone"
+says 'reader-1 ended .* before the others without a graceful stop' "a node that is gone"
 : >cut/reader-3.jsonl
 run report cut
 expect 0 '' "an empty file"
@@ -155,7 +155,7 @@ mkdir without
 cp real/night-1/reader-*.jsonl without
 run report without
 expect 0 '' "a node without a trace"
-says 'writer-1 ran too, and has no trace here' "a node without a trace"
+says 'writer-1 ran too, but has no trace here' "a node without a trace"
 says 'Nobody knows how far these clocks are off.*: reader-1, reader-2\.$' "clocks that no fetch compares"
 
 # ---- An invalid trace gives one error with file and line ----
@@ -169,27 +169,27 @@ refuses()
 }
 mkdir bad
 { head -n 2 real/night-1/reader-1.jsonl; echo 'level=info msg=hello'; } >bad/a.jsonl
-refuses 'bad/a.jsonl:3: is no line of a trace' "a log"
+refuses 'bad/a.jsonl:3: not a line of a .replisim node --trace. file' "a log"
 mkdir bad
 cp real/night-1/reader-1.jsonl bad
 gzip -c real/night-1/reader-2.jsonl >bad/reader-2.jsonl.gz
-refuses 'bad/reader-2.jsonl.gz:1: is no line of a trace' "a packed file"
+refuses 'bad/reader-2.jsonl.gz:1: not a line of a .replisim node --trace. file' "a packed file"
 mkdir bad
 cat real/night-1/reader-1.jsonl real/night-1/reader-2.jsonl >bad/all.jsonl
-refuses 'bad/all.jsonl:[0-9]*: is of another node' "two nodes in one file"
+refuses 'bad/all.jsonl:[0-9]*: belongs to a different node' "two nodes in one file"
 mkdir bad
 cp real/night-1/reader-1.jsonl bad/a
 cp real/night-1/reader-1.jsonl bad/b
-refuses 'both of node reader-1 at the same time' "a node twice"
+refuses 'both traces of node reader-1 at the same time' "a node twice"
 mkdir -p bad/more
 cp real/night-1/reader-1.jsonl bad
-refuses 'bad/more: a folder beside files' "a folder beside files"
+refuses 'bad/more: the folder mixes files and folders' "a folder beside files"
 mkdir bad
 : >bad/a.jsonl
-refuses 'bad/a.jsonl: has no line of a trace yet' "nothing but empty files"
+refuses 'bad/a.jsonl: has no trace lines yet' "nothing but empty files"
 mkdir bad
 cp 1.jsonl 2.jsonl bad
-refuses 'bad/[12].jsonl:1: is of a simulated run' "simulated runs in a folder"
+refuses 'bad/[12].jsonl:1: is the trace of a simulated run' "simulated runs in a folder"
 
 # ---- Memory does not grow with the traces: reading 120 MB takes less than 120 MB ----
 if ! is_sanitized; then

@@ -71,7 +71,7 @@ expect 2 'did you mean converges' "a property misspelt"
 run sweep values.lua --seeds 1..2 --budget 5m --timeout 1m
 expect 0 '' "a sweep with durations"
 run sweep values.lua --seeds 1 --memory 512m
-expect 2 '--memory 512m: not a size such as .*a plain number counts MiB' "a size that may be two"
+expect 2 '--memory 512m: not a size such as .*a plain number means MiB' "a size that may be two"
 if ! is_sanitized; then
     run sweep values.lua --seeds 1 --memory 2Gi
     expect 0 '' "a sweep with a size"

@@ -108,7 +108,7 @@ fi
 run delete --node "$(control_of reader)" "$path"
 expect 3 'this node is a reader' "a deletion at a reader"
 run delete --node "$(control_of writer-2)" "$path" /etc/passwd.parquet
-expect 2 'cannot be in the manifest' "an absolute path"
+expect 2 'is not a valid path' "an absolute path"
 run delete --node "$(control_of writer-2)" "$folder/none.parquet" "$path"
 expect 1 'none.parquet: the path is not in the manifest' "an unknown path"
 [ "$(cat out.txt)" = "$path" ] || fail "delete prints: $(cat out.txt)"

@@ -28,7 +28,7 @@ static bool copy_path(char target[ATOMIC_PATH_MAX], const char *path, struct sim
 {
     size_t length = trimmed_length(path);
     if (length == 0 || length >= ATOMIC_PATH_MAX) {
-        return sim_fail(error_out, "\"%.60s\": no usable path", path);
+        return sim_fail(error_out, "\"%.60s\": the path is empty or too long", path);
     }
     memcpy(target, path, length);
     target[length] = '\0';
@@ -52,7 +52,7 @@ bool atomic_file_open(struct atomic_file *output, const char *path, struct sim_b
         return false;
     }
     if (stat(path, &about) == 0 && !S_ISREG(about.st_mode)) {
-        return sim_fail(error_out, "%s: is no regular file", path);
+        return sim_fail(error_out, "%s: is not a regular file", path);
     }
     snprintf(output->temporary, sizeof output->temporary, "%s.XXXXXX", output->path);
     int handle = process_temporary_file(output->temporary);
@@ -130,7 +130,7 @@ bool atomic_folder_check(const char *path, struct sim_builder *error_out)
         return false;
     }
     if (find_existing(copy, existing) == strlen(copy) && !is_folder(copy)) {
-        return sim_fail(error_out, "%s: exists and is no folder", path);
+        return sim_fail(error_out, "%s: exists and is not a folder", path);
     }
     if (!make_within(existing, attempt)) {
         return fail(path, "cannot be written", error_out);
@@ -161,7 +161,7 @@ bool atomic_folder_make(const char *path, size_t *there_out, struct sim_builder 
     }
     *there_out = find_existing(copy, existing);
     if (!make_parents(copy) || (mkdir(copy, 0777) != 0 && errno != EEXIST)) {
-        return fail(path, "cannot be made", error_out);
+        return fail(path, "cannot be created", error_out);
     }
     return true;
 }
@@ -187,7 +187,7 @@ bool atomic_folder_open(struct atomic_folder *folder, const char *path,
         return false;
     }
     if (!make_parents(folder->path)) {
-        return fail(path, "cannot be made", error_out);
+        return fail(path, "cannot be created", error_out);
     }
     folder->is_new = !is_folder(folder->path);
     (void)snprintf(temporary, sizeof temporary, "%s.XXXXXX", folder->path);

@@ -210,7 +210,7 @@ int process_pool_start(struct process_pool *pool, void *job, char note_out[PROCE
     int files[4] = {-1, -1, -1, -1};
     struct worker *worker = free_worker(pool);
     if (!make_pipe(files) || !make_pipe(files + 2)) {
-        return refuse(files, note_out, "cannot make a pipe for a run");
+        return refuse(files, note_out, "cannot create a pipe for a run");
     }
     (void)fflush(NULL); /* or the child would print it once more */
     pid_t parent = getpid();

@@ -97,15 +97,15 @@ static struct incident_step *stop_node_gracefully(struct node_state_tracker *tra
     tracker->is_running = false;
     tracker->is_stopping = true;
     if (has_hook && facts->pre_stop_s < 0) {
-        import_note_with_subject(
-            job, IMPORT_ASSUMED, workload->base.name,
-            "the preStop hook takes no time; it does something other than sleep");
+        import_note_with_subject(job, IMPORT_ASSUMED, workload->base.name,
+                                 "the preStop hook is not a sleep, and is assumed to take no time");
     }
     const int64_t signal_s = hook_s > 0 ? pre_stop_hook_end_s(tracker, step, hook_s) : step->time_s;
     if (signal_s < 0) {
         step->remark = import_format(
             job,
-            ", no SIGTERM: it would follow preStop at %.8s with %s of grace, after the next start",
+            ", no SIGTERM: it would come after preStop at %.8s with %s of grace, which is after "
+            "the next start",
             strchr(import_format_timestamp(job, step->time_s + hook_s), 'T') + 1,
             import_lua_duration(job, import_max(GRACE_MIN_S, grace_s - hook_s) * 1000));
         import_note_with_subject(
@@ -324,7 +324,7 @@ static bool decide_final_node_state(struct node_state_tracker *tracker, bool has
         int64_t back_s = tracker->incident->end_s + INCIDENT_BACK_OFF_S;
         back_s = tracker->is_stopping ? import_max(back_s, tracker->stopped_s) : back_s;
         start_or_replace_node(tracker,
-                              add_inferred_step(tracker, INCIDENT_RECOVERED, "comes back", back_s));
+                              add_inferred_step(tracker, INCIDENT_RECOVERED, "returns", back_s));
     }
     return tracker->is_node && is_wanted;
 }

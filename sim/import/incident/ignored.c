@@ -58,7 +58,7 @@ static void report_unknown_reasons(struct import_job *job, const struct rp_table
     for (size_t index = 0, cursor = 0; index < count && index < REASONS_SHOWN_MAX; index += 1) {
         const struct unknown_reason_events *unknown = rp_table_next(unknowns, &cursor);
         const char *reason = unknown->record->reason;
-        import_note(job, IMPORT_UNKNOWN, "%s (%zu), such as of %s %s at %s, line %zu",
+        import_note(job, IMPORT_UNKNOWN, "%s (%zu), for example on %s %s at %s, line %zu",
                     *reason == '\0' ? "without a reason" : reason, unknown->count,
                     unknown->object->kind, unknown->object->name,
                     import_format_timestamp(job, unknown->record->first_s), unknown->record->line);
@@ -76,7 +76,7 @@ void incident_report_ignored_events(struct incident *incident)
     for (size_t cursor = 0; (object = rp_table_next(&incident->objects, &cursor)) != NULL;) {
         count_ignored_events(incident, &tally, object);
     }
-    report_ignored_count(job, tally.foreign_count, "of other applications and machines");
+    report_ignored_count(job, tally.foreign_count, "of other applications and Nodes");
     report_ignored_count(job, tally.sidecar_count, "of sidecars and init containers");
     report_ignored_count(job, tally.outside_count, "outside --since and --until");
     report_ignored_count(job, tally.routine_count,

@@ -325,7 +325,8 @@ static void add_members_without_events(struct import_job *job, struct incident_w
         ordinal = end + 1;
     }
     if (names.count > 0) {
-        import_note(job, IMPORT_ASSUMED, "these have no events, and run all the time (--pods): %s",
+        import_note(job, IMPORT_ASSUMED,
+                    "these pods have no events, and run throughout (--pods): %s",
                     import_join(job, &names, IMPORT_NAMES_SHOWN_MAX));
         import_sort(workload->members.items, workload->members.count, compare_members);
     }
@@ -349,8 +350,9 @@ static void add_missing_members(struct import_job *job, struct incident_workload
         replicas = replicas_from_rule(job->options->replicas[index - 1], &workload->base);
     }
     if (replicas > 0 && highest->ordinal >= replicas) {
-        (void)IMPORT_REFUSE(job, "--replicas %d: there is a pod %s; give the most pods that %s had",
-                            (int)replicas, highest->node.name, name);
+        (void)IMPORT_REFUSE(
+            job, "--replicas %d: there is a pod %s; give the largest number of pods that %s had",
+            (int)replicas, highest->node.name, name);
     } else if (replicas > 0) {
         add_members_without_events(job, workload, replicas);
     } else if (workload->facts == NULL && workload->base.kind == IMPORT_STATEFULSET) {
@@ -377,7 +379,7 @@ static void add_workload(struct incident *incident, struct incident_workload *wo
         }
     }
     if (incident->members.count > IMPORT_NODES_MAX) {
-        (void)IMPORT_REFUSE(job, "more than %d pods; --select takes fewer", IMPORT_NODES_MAX);
+        (void)IMPORT_REFUSE(job, "more than %d pods; choose fewer with --select", IMPORT_NODES_MAX);
     }
     choose_container(job, workload);
 }
@@ -421,8 +423,8 @@ bool incident_find_members(struct incident *incident)
     struct import_job *job = incident->job;
     const import_workloads workloads = find_workloads(incident);
     if (workloads.count == 0 || incident->event_count == 0) {
-        return IMPORT_REFUSE(job, "has no events of pods; Kubernetes keeps them for an hour, and "
-                                  "kubectl shows those of one namespace");
+        return IMPORT_REFUSE(job, "has no pod events; Kubernetes keeps them for an hour, and "
+                                  "kubectl shows only those of one namespace");
     }
     for (size_t index = 0; index < job->options->selection_count; index += 1) {
         const char *selection = job->options->selections[index];

@@ -96,8 +96,8 @@ static int64_t read_time(const struct event_file_reader *reader, const json_t *o
     int64_t unix_s = 0;
     if (import_json_has_path(object, path) &&
         !import_parse_time(import_json_string(object, path), &unix_s)) {
-        (void)import_fail(reader->job, reader->place, "%s is no time such as 2026-03-14T09:30:00Z",
-                          path);
+        (void)import_fail(reader->job, reader->place,
+                          "%s is not a time such as 2026-03-14T09:30:00Z", path);
     }
     return import_max(unix_s, 0);
 }
@@ -108,7 +108,7 @@ static int64_t read_number(const struct event_file_reader *reader, const json_t 
     const json_t *value = import_json_at_path(object, path);
     json_int_t number = json_integer_value(value);
     if (value != NULL && (!json_is_integer(value) || number < 0 || number > INT32_MAX)) {
-        (void)import_fail(reader->job, reader->place, "%s is no whole number from 0 to %d", path,
+        (void)import_fail(reader->job, reader->place, "%s is not a whole number from 0 to %d", path,
                           INT32_MAX);
         return absent;
     }
@@ -247,7 +247,7 @@ static void read_event(const struct event_file_reader *reader)
         event, import_json_has_path(event, "involvedObject") ? "involvedObject" : "regarding");
     if (!json_is_object(reference)) {
         (void)import_fail(job, reader->place,
-                          "this is no event: it has neither involvedObject nor regarding");
+                          "not an event: it has neither involvedObject nor regarding");
         return;
     }
     const char *kind = import_json_string(reference, "kind");
@@ -304,8 +304,9 @@ static void add_status_record(const struct event_file_reader *reader, struct inc
                                                  .last_s = time_s,
                                                  .count = 1};
     if (pod->status_record_count == STATUS_RECORDS_MAX) {
-        (void)import_fail(reader->job, reader->place, "the status of %s tells more than %d times",
-                          pod->name, STATUS_RECORDS_MAX);
+        (void)import_fail(reader->job, reader->place,
+                          "the status of %s has more than %d timestamps", pod->name,
+                          STATUS_RECORDS_MAX);
     } else if (time_s > 0 && reader->incident->source.printed_s == 0 &&
                !has_status_record(pod, type, time_s)) {
         pod->status_record_count += 1;
@@ -459,21 +460,21 @@ static void read_item(void *context, const struct import_parsed_object *item)
 static bool read_file(struct incident *incident, const struct import_file *file, const char *kind,
                       struct import_event_file_info *source)
 {
-    static const char advice[] = "--events takes what `kubectl get events -o json` prints, and "
-                                 "--pods what `kubectl get pods -o json` prints";
+    static const char advice[] = "--events takes the output of `kubectl get events -o json`, and "
+                                 "--pods that of `kubectl get pods -o json`";
     struct import_job *job = incident->job;
     struct event_file_reader reader = {incident, job, source, .wanted_kind = kind};
     if (!import_read_items(job, file, (struct import_item_consumer){&reader, read_item, source})) {
         return false;
     }
     if (reader.wanted_count == 0 && reader.other_kind != NULL) {
-        return import_fail(job, reader.other_place, "this object is of the kind %s; %s",
+        return import_fail(job, reader.other_place, "this object has the kind %s; %s",
                            reader.other_kind, advice);
     }
     const struct import_file_location skipped = {import_intern_printable(job, file->name),
                                                  source->first_skipped_line};
     return reader.wanted_count > 0 || source->skipped_count == 0 ||
-           import_fail(job, skipped, "neither this nor a later line is of the kind %s; %s", kind,
+           import_fail(job, skipped, "neither this nor a later line has the kind %s; %s", kind,
                        advice);
 }
 
@@ -492,7 +493,7 @@ static bool warn_if_times_from_table(const struct incident *incident)
                 table->has_coarse_times ? ", some only to the minute or the hour" : "");
     import_note(job, IMPORT_ASSUMED, "the table was printed at %s%s",
                 import_format_timestamp(job, table->printed_s),
-                table->is_dated ? "" : ", a made-up time (--now)");
+                table->is_dated ? "" : ", an arbitrary time (--now)");
     if (incident->pods_file != NULL) {
         import_note(job, IMPORT_IGNORED,
                     "the times in the status of pods, since the events have no exact ones to "

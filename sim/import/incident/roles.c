@@ -66,9 +66,8 @@ static void choose_storage(struct import_job *job, struct incident_workload *wor
 {
     static const char *const effects[] = {
         [INCIDENT_CLAIM] = "keep their volume: it is a claim",
-        [INCIDENT_HOST_PATH] =
-            "keep their volume while they stay on their machine: it is a hostPath",
-        [INCIDENT_EPHEMERAL] = "lose their volume: it is no claim",
+        [INCIDENT_HOST_PATH] = "keep their volume while they stay on their Node: it is a hostPath",
+        [INCIDENT_EPHEMERAL] = "lose their volume: it is not a claim",
     };
     if (job->options->volume != IMPORT_VOLUME_UNKNOWN) {
         workload->storage =
@@ -121,8 +120,8 @@ bool incident_assign_roles(struct incident *incident)
     if (!import_assign_default_roles(job, &nodes)) {
         incident->cluster.node_counts[IMPORT_WRITER] = 1;
         import_note(job, IMPORT_ASSUMED,
-                    "no pod is a writer when the events begin, so writer-1 is added, and nothing "
-                    "happens to it (--role)");
+                    "no pod is a writer when the events begin, so a writer-1 is added that keeps "
+                    "running (--role)");
     }
     return import_check_role_options(job, &names);
 }

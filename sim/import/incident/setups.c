@@ -86,7 +86,7 @@ static void use_image_of_other_workload(const struct incident *incident,
             shared->container = workload->container;
             *IMPORT_APPEND(job, workload->pods.items[0]->images) = shared;
             import_note_with_subject(job, IMPORT_ASSUMED, workload->base.name,
-                                     "the image is that of the other workloads (--pods)");
+                                     "the image is the same as in the other workloads (--pods)");
             return;
         }
     }

@@ -19,10 +19,10 @@ static struct import_file_location record_input_location(const struct incident *
 
 static bool fail_too_many_steps(struct incident *incident)
 {
-    return IMPORT_REFUSE(incident->job,
-                         "the scenario would have more than %d events; take a part with --since, "
-                         "--until or --select",
-                         STEPS_MAX);
+    return IMPORT_REFUSE(
+        incident->job,
+        "the scenario would have more than %d events; narrow it with --since, --until or --select",
+        STEPS_MAX);
 }
 
 void incident_add_step_in_window(struct incident *incident, struct incident_step step)
@@ -39,7 +39,7 @@ bool incident_check_repeat_limit(struct incident *incident,
     incident->unfolded_count += count;
     return incident->unfolded_count <= UNFOLDED_MAX ||
            import_fail(incident->job, record_input_location(incident, record),
-                       "%s has the count %" PRId64 "; all events together may have %d",
+                       "%s has the count %" PRId64 "; the limit for all events together is %d",
                        record->reason, record->count, UNFOLDED_MAX);
 }
 
@@ -99,7 +99,7 @@ static bool set_incident_time_window(struct incident *incident)
         return IMPORT_REFUSE(job, "nothing happens to the nodes of %s%s",
                              incident->workloads.items[0]->base.name,
                              is_narrowed ? " between --since and --until"
-                                         : "; --select and --container choose others");
+                                         : "; choose other pods with --select or --container");
     }
     /* A pod's status may hold very old times. Begin the window one maximum back-off before the first event, so that it
      * includes only the crash that led to that event. */

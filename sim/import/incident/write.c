@@ -4,8 +4,7 @@
 #define CALL_COLUMNS 76 /* Lua calls are padded to this width, so that their comments line up */
 
 static const char COMPARE_FUNCTION[] =
-    "    -- Readiness and health are outcomes: they are compared with what Kubernetes saw, and "
-    "not forced.\n"
+    "    -- Readiness and health are not forced. They are compared with what Kubernetes saw.\n"
     "    local compared, differing, shown = 0, 0, {}\n"
     "    local function compare(name, seen)\n"
     "      if seen == \"ready\" then c:sleep(\"0.9s\") end -- times are rounded down to seconds\n"
@@ -29,7 +28,7 @@ static const char COMPARE_RESULT[] =
     "    end\n";
 
 static const char VERDICT[] =
-    "    c:wait(function() return c:leader() ~= nil end, \"5m\", \"a node leads\")\n"
+    "    c:wait(function() return c:leader() ~= nil end, \"5m\", \"a leader is elected\")\n"
     "    c:settle(\"5m\")\n";
 
 /* The Lua option table that each action passes to n:replace. The scenario declares these tables at its top. */
@@ -76,17 +75,17 @@ static void report_assumptions(struct import_job *job, const struct step_counts 
 {
     if (tally->actions[INCIDENT_DO_ISOLATE] > 0) {
         import_note(job, IMPORT_ASSUMED,
-                    "pods on a machine that is not ready run on, cut off from all others from the "
-                    "time of the event; Kubernetes notices it some 40 to 50 s late");
+                    "pods on a Node that is not ready keep running, isolated from the time of the "
+                    "event; Kubernetes notices this about 40 to 50 s late");
     }
     if (tally->has_open_isolation) {
         import_note(job, IMPORT_ASSUMED,
-                    "machines that are not ready when the events end come back before the verdict");
+                    "Nodes that are not ready when the events end return before the verdict");
     }
     if (tally->has_recovery) {
         import_note(
             job, IMPORT_ASSUMED,
-            "pods that are down when the events end come back, unless they were deleted for good");
+            "pods that are down when the events end return, unless they were deleted permanently");
     }
     if (tally->has_eviction) {
         import_note(job, IMPORT_ASSUMED, "an evicted pod gets no time to stop");
@@ -157,7 +156,7 @@ static void write_step(const struct incident *incident, const struct incident_st
         import_lua_duration(job, incident_step_time_ms(step) - incident->begin_s * 1000);
     const char *call = step->action == INCIDENT_DO_COMMENT
                            ? import_format(job, "--    %s: %s%s", at,
-                                           object->member == NULL ? "machine " : "", object->name)
+                                           object->member == NULL ? "Node " : "", object->name)
                            : import_format(job, "c:at(\"%s\", function() %s end)", at,
                                            lua_call_for_step(incident, step));
     const bool shows_host = step->type == INCIDENT_SCHEDULED && object->host != NULL;
@@ -166,7 +165,7 @@ static void write_step(const struct incident *incident, const struct incident_st
                        shows_host ? " to " : "", shows_host ? object->host : "",
                        step->remark == NULL ? "" : step->remark,
                        is_estimated(incident, step) ? ", estimated"
-                       : step->is_from_status       ? ", by the status of the pod"
+                       : step->is_from_status       ? ", from the pod's status"
                                                     : "");
 }
 
@@ -187,7 +186,7 @@ static void write_summary(const struct incident *incident, const struct step_cou
     for (size_t index = 0; index < incident->nodes.count; index += 1) {
         const struct import_node *node = &incident->nodes.items[index]->node;
         sim_builder_format(&job->summary, "  %-12s %s%s\n", node->id, node->name,
-                           node->is_initial ? "" : ", comes later");
+                           node->is_initial ? "" : ", joins later");
     }
     import_write_notes(job, &job->summary);
 }
@@ -201,16 +200,18 @@ static void write_preamble(const struct incident *incident, const struct step_co
         incident->pods_file != NULL && incident->pods_file != job->input_name;
     sim_builder_format(lua,
                        "-- An incident, written by `replisim import-k8s` from %s%s%s.\n"
-                       "-- Time 0 is %s. The times beside the events are UTC.\n",
+                       "-- Time 0 is %s. The times in the comments are UTC.\n",
                        job->input_name, has_two_files ? " and " : "",
                        has_two_files ? incident->pods_file : "",
                        import_format_timestamp(job, incident->begin_s));
     import_write_notes(job, lua);
-    sim_builder_text(lua, "\n-- Which pod is which node.\nlocal nodes = {\n");
+    sim_builder_text(lua, "\n"
+                          "-- The node that simulates each pod.\n"
+                          "local nodes = {\n");
     for (size_t index = 0; index < incident->nodes.count; index += 1) {
         const struct import_node *node = &incident->nodes.items[index]->node;
         sim_builder_format(lua, "  [%s] = \"%s\",%s\n", import_lua_string(job, node->name),
-                           node->id, node->is_initial ? "" : " -- comes later");
+                           node->id, node->is_initial ? "" : " -- joins later");
     }
     if (tally->actions[INCIDENT_DO_COMPARE] > 0) {
         sim_builder_text(lua, "}\n\n-- The readiness probe of each pod.\nlocal probes = {\n");
@@ -221,8 +222,9 @@ static void write_preamble(const struct incident *incident, const struct step_co
         }
     }
     sim_builder_text(lua, "}\n");
-    const char *title = "\n-- How pods are replaced. With `grace = 0` an old process that is still "
-                        "stopping is killed then.\n";
+    const char *title = "\n"
+                        "-- How pods are replaced. With `grace = 0` an old process that is still "
+                        "stopping is killed immediately.\n";
     for (size_t row = 0; row < IMPORT_ROWS(REPLACEMENTS); row += 1) {
         if (tally->actions[REPLACEMENTS[row].action] > 0) {
             sim_builder_format(lua, "%slocal %s\n", title, REPLACEMENTS[row].lua);
@@ -274,7 +276,7 @@ void incident_write_scenario(struct incident *incident)
     const struct import_scenario_header heading = {
         .application = application,
         .purpose = "incident",
-        .about = import_format(job, "What happened to %s from %s on.", application,
+        .about = import_format(job, "The incident of %s that began at %s.", application,
                                import_format_timestamp(job, incident->begin_s + INCIDENT_LEAD_S)),
         .more_params = ", after = \"1m\"",
         .span_s = incident->end_s - incident->begin_s,

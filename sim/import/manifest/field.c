@@ -48,7 +48,7 @@ const struct manifest_field *manifest_child_field(const struct manifest_field *o
 {
     struct import_job *job = object->document->job;
     if (object->value != NULL && !json_is_object(object->value)) {
-        manifest_reject_field(object, "is no mapping");
+        manifest_reject_field(object, "is not a mapping");
     }
     const char *name = import_intern_printable(job, key);
     const char *path =
@@ -70,7 +70,7 @@ const struct manifest_field *manifest_field_at_path(const struct manifest_field 
 size_t manifest_list_length(const struct manifest_field *list)
 {
     if (list->value != NULL && !json_is_array(list->value)) {
-        manifest_reject_field(list, "is no list");
+        manifest_reject_field(list, "is not a list");
     }
     return json_array_size(list->value);
 }
@@ -135,7 +135,7 @@ int64_t manifest_number(const struct manifest_field *field, int64_t missing, imp
         return number;
     }
     if (field->value != NULL) {
-        manifest_reject_field(field, "is no whole number from 0 to 2147483647");
+        manifest_reject_field(field, "is not a whole number from 0 to 2147483647");
     }
     return missing;
 }
@@ -201,9 +201,9 @@ const char *manifest_read_size(const struct manifest_field *field, uint64_t *siz
     uint64_t size_bytes = 0;
     if (field->value != NULL && (text == NULL || !import_parse_quantity(text, &size_bytes))) {
         manifest_reject_field(field,
-                              "is no quantity of Kubernetes below 8Ei, such as 10Gi or 500M");
+                              "is not a Kubernetes quantity below 8Ei, such as 10Gi or 500M");
     } else if (size_bytes == 1 && strchr(text, 'm') != NULL) {
-        manifest_reject_field(field, "is no more than a byte: m means thousandths, M millions");
+        manifest_reject_field(field, "is at most one byte: m means thousandths, M millions");
     }
     manifest_mark_used(field);
     *size_bytes_out = size_bytes;

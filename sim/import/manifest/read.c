@@ -39,8 +39,8 @@ static void add_document(void *context, const struct import_parsed_object *item)
     *IMPORT_APPEND(job, manifests->documents) = document;
     if (*read.kind == '\0') {
         (void)import_fail(job, item->place,
-                          "this is no manifest: it has no `kind`. Of a chart and its values, "
-                          "`helm template` prints the manifests");
+                          "not a manifest: it has no `kind`. If this is a chart or its values, "
+                          "render it with `helm template`");
     } else if (import_is_in_word_list(
                    read.kind,
                    "StatefulSet Deployment Service PodDisruptionBudget PersistentVolumeClaim")) {
@@ -96,8 +96,8 @@ static import_workloads find_controllers(const struct manifests *manifests)
     if (workloads.count == 0) {
         (void)IMPORT_REFUSE(
             manifests->job, "has no StatefulSet and no Deployment%s",
-            has_events ? "; its events are read with --events"
-            : has_pods ? "; its pods are read with --pods, beside the --events of an incident"
+            has_events ? "; read its events with --events"
+            : has_pods ? "; read its pods with --pods, together with the --events of an incident"
                        : "");
     }
     return workloads;
@@ -111,11 +111,11 @@ static void check_controller_name(const struct manifests *manifests,
         manifest_field_at_path(controller->spec->parent, "metadata.name");
     size_t length = strspn(controller->base.name, valid);
     if (length == 0 || length > NAME_BYTES_MAX || controller->base.name[length] != '\0') {
-        manifest_reject_field(field, "is no name of 1 to 63 letters, digits, - and .");
+        manifest_reject_field(field, "is not a name of 1 to 63 letters, digits, - and .");
     }
     for (size_t index = 0; index < manifests->controllers.count; index += 1) {
         if (manifests->controllers.items[index]->base.name == controller->base.name) {
-            manifest_reject_field(field, "is that of another controller, too");
+            manifest_reject_field(field, "is also the name of another controller");
         }
     }
 }
@@ -128,11 +128,12 @@ static void fail_container_not_found(struct import_job *job,
         const json_t *container = json_array_get(containers->value, index);
         *IMPORT_APPEND(job, names) = import_json_printable(job, container, "name");
     }
-    manifest_reject_field(containers,
-                          job->options->container == NULL || names.count == 0
-                              ? "has no container"
-                              : import_format(job, "has not the container of --container, but: %s",
-                                              import_join(job, &names, IMPORT_NAMES_SHOWN_MAX)));
+    manifest_reject_field(
+        containers,
+        job->options->container == NULL || names.count == 0
+            ? "has no container"
+            : import_format(job, "has no container with the name of --container, only: %s",
+                            import_join(job, &names, IMPORT_NAMES_SHOWN_MAX)));
 }
 
 static void add_controller(struct manifests *manifests, struct manifest_controller *controller,
@@ -151,8 +152,8 @@ static void add_controller(struct manifests *manifests, struct manifest_controll
     controller->replicas = manifest_number(replicas, 1, NULL);
     *pod_count += controller->replicas;
     if (*pod_count > IMPORT_NODES_MAX || manifests->controllers.count >= IMPORT_NODES_MAX) {
-        manifest_reject_field(replicas,
-                              import_format(job, "makes more than %d pods", IMPORT_NODES_MAX));
+        manifest_reject_field(
+            replicas, import_format(job, "gives more than %d pods in total", IMPORT_NODES_MAX));
     }
     if (container == NULL) {
         fail_container_not_found(job, containers);
@@ -269,8 +270,8 @@ static void assign_node_ids(struct manifest_controller *controller, size_t *coun
             setup,
             IMPORT_REMEDY(
                 "Set ARC_CLUSTER_NODE_ID from the pod's metadata.name, with valueFrom.fieldRef."),
-            "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would take "
-            "them for one node. The simulation gives each its own id.");
+            "all pods have the same ARC_CLUSTER_NODE_ID, so the cluster would treat them as one "
+            "node. The simulation gives each its own id.");
     }
 }
 

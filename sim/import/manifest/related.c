@@ -63,10 +63,10 @@ static void read_disruption_budget(struct manifest_controller *controller,
         return;
     }
     if (manifest_field_usage(selector) == MANIFEST_USED) {
-        import_note(
-            job, IMPORT_ASSUMED,
-            "%s: it shares the budget %s with another controller; here each has one of its own",
-            controller->base.name, document->name);
+        import_note(job, IMPORT_ASSUMED,
+                    "%s: it shares the budget %s with another controller; the simulation gives "
+                    "each its own",
+                    controller->base.name, document->name);
     }
     manifest_mark_used(selector);
     (void)manifest_read_choice(manifest_field_at_path(spec, "unhealthyPodEvictionPolicy"),

@@ -26,7 +26,7 @@ static void read_claim(struct manifest_controller *controller, const struct mani
         manifest_mark_used(manifest_field_at_path(claim, "spec.storageClassName"));
         import_note(
             controller->job, IMPORT_ASSUMED,
-            "%s: by its name the storage class has local volumes, which tie pods to machines",
+            "%s: the name of the storage class suggests local volumes, which tie pods to Nodes",
             controller->base.name);
     }
     if (manifest_list_length(modes) == 1 && mode != NULL &&
@@ -141,7 +141,7 @@ void manifest_read_volume(const struct manifests *manifests, struct manifest_con
         read_claim(controller, claim);
     } else if (volume == NULL) {
         import_note(controller->job, IMPORT_ASSUMED,
-                    "%s: it mounts no volume for files, so they go with the pod",
+                    "%s: it mounts no volume for files, so they are deleted with the pod",
                     controller->base.name);
         warn_of_ephemeral_volume(controller);
     } else if (!read_volume_entry(manifests, controller, manifest_find_element(volumes, volume))) {

@@ -32,13 +32,13 @@ static const char *diagnose_stray_output(const char *text, size_t *line_out)
         *line_out += *text == '\n';
     }
     if (is_kubectl_diagnostic(text)) {
-        return "this is a message of kubectl or Helm, and no object; remove it, or save the output "
-               "without 2>&1";
+        return "this is a message from kubectl or Helm, not an object; remove it, or save the "
+               "output without 2>&1";
     }
     const char *json = strstr(text, "\n{"), *marker = strstr(text, "---");
     bool is_stray = strspn(text, "{[#") == 0 && json != NULL && strspn(json + 2, "\"\r\n") > 0 &&
                     (marker == NULL || marker > json);
-    return is_stray ? "this text stands before the JSON; remove it" : NULL;
+    return is_stray ? "this text precedes the JSON; remove it" : NULL;
 }
 
 static bool has_line_starting_with(const char *text, const char *beginning)

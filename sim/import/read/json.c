@@ -43,7 +43,7 @@ static bool fail_syntax(struct json_reader *reader, const char *cause)
     }
     if (reader->is_truncated) {
         return import_fail(job, reader->input->place,
-                           "the file ends in the middle of its JSON: it was cut off");
+                           "the JSON is incomplete: the file is truncated");
     }
     return import_fail(job, reader->input->place, "not valid JSON: %s", cause);
 }

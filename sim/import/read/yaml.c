@@ -84,7 +84,7 @@ static bool parse_next_event(struct yaml_reader *reader)
     struct import_file_location place = reader->input->place;
     if (reader->parser.error == YAML_READER_ERROR) {
         place.line -= reader->last_byte == '\n';
-        return import_fail(reader->items->job, place, "no text of JSON or YAML: %s",
+        return import_fail(reader->items->job, place, "not JSON or YAML text: %s",
                            reader->parser.problem);
     }
     place.line = reader->parser.problem_mark.line + 1;
@@ -108,7 +108,7 @@ static bool add_size_within_limit(struct yaml_reader *reader, struct import_item
     size->value_count += values;
     return !import_is_item_too_large(*size) ||
            import_fail(reader->items->job, reader->items->place,
-                       IMPORT_ITEM_TOO_LARGE ", with its aliases written out");
+                       IMPORT_ITEM_TOO_LARGE ", with its aliases expanded");
 }
 
 /* Records the depth of nesting, and fails the job if it exceeds the limit. */
@@ -183,7 +183,7 @@ static json_t *read_alias(struct yaml_reader *reader, size_t depth)
     const json_t *anchor = json_object_get(reader->anchors, name);
     if (anchor == NULL) {
         (void)fail_syntax(reader, current_event_location(reader),
-                          "an alias without a finished anchor before it");
+                          "an alias refers to an anchor that is undefined or incomplete");
         return NULL;
     }
     bool fits = add_size_within_limit(reader, &reader->items->size, anchor_size_field(anchor, 1),
@@ -270,7 +270,7 @@ static bool read_members(struct yaml_reader *reader, json_t *object, size_t dept
     while (parse_next_event(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
         const char *text = mapping_key_text(reader);
         if (text == NULL) {
-            return fail_syntax(reader, current_event_location(reader), "a key that is no text");
+            return fail_syntax(reader, current_event_location(reader), "a key is not a string");
         }
         char *key = sim_copy_text(text);
         bool is_read = read_member(reader, object, key, depth);

@@ -283,8 +283,8 @@ static void add_cluster_bootstrap_key(struct import_job *job, struct import_clus
     } else if (founder != NULL) {
         add_to_node_id_list(job, &choice, founder);
         import_note(job, IMPORT_ASSUMED,
-                    "%s (ordinal 0) is the founder and has raft_bootstrap at every start, since %s "
-                    "is unset, or set where it cannot be read, such as in a shell command",
+                    "%s (ordinal 0) bootstraps the cluster and has raft_bootstrap at every start, "
+                    "since %s is unset, or set where it cannot be read, such as in a shell command",
                     founder->name, variable);
     }
     if (choice.has_replaceable) {

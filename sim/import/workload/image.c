@@ -78,7 +78,7 @@ static void apply_release_option(struct import_workload_setup *setup, bool has_a
     setup_add_summary_note(setup, IMPORT_ASSUMED, "%s",
                            setup->program == IMPORT_ARC
                                ? "the image is a build of Arc"
-                               : "the image is not Arc, so the workload lends only its shape");
+                               : "the image is not Arc, so only its Kubernetes settings are used");
 }
 
 /* Returns the option that sets the release of the setup's image, and its value, which may be NULL. */
@@ -139,7 +139,7 @@ void setup_read_image(struct import_workload_setup *setup, bool has_arc_settings
         read_arc_tag(setup, image, option);
     } else if (setup->program == IMPORT_OTHER_PROGRAM) {
         import_note(setup->job, has_arc_settings ? IMPORT_SEVERE : IMPORT_WARNING,
-                    "%s, so the workload lends only its shape. It was imported as the release "
+                    "%s, so only its Kubernetes settings are used. It was imported as the release "
                     "current, replisim's own implementation%s.",
                     *image == '\0' ? "The input names no image"
                                    : import_format(setup->job, "The image %s is not Arc", image),

@@ -83,16 +83,18 @@ void import_begin_scenario(struct import_job *job, const struct import_cluster *
                            cluster->configs.items[index],
                            index + 1 == cluster->configs.count ? "\n" : "");
     }
-    sim_builder_format(
-        lua,
-        "return {\n  name = \"%s\",\n  about = %s,\n"
-        "  -- The load is made up: this many files at first, then one more at this interval. "
-        "--set changes it.\n"
-        "  params = { files = 20, every = \"%" PRId64 "s\", bytes = \"64KiB\"%s },\n"
-        "  cluster = {\n    writers = %zu, readers = %zu",
-        scenario_name(job, heading), import_lua_string(job, heading->about),
-        import_max(FLUSH_EVERY_S, heading->span_s / FLUSHES_MAX), heading->more_params,
-        counts[IMPORT_WRITER], counts[IMPORT_READER]);
+    sim_builder_format(lua,
+                       "return {\n"
+                       "  name = \"%s\",\n"
+                       "  about = %s,\n"
+                       "  -- The load is synthetic: `files` at first, then one more at the "
+                       "interval `every`. Change it with --set.\n"
+                       "  params = { files = 20, every = \"%" PRId64 "s\", bytes = \"64KiB\"%s },\n"
+                       "  cluster = {\n"
+                       "    writers = %zu, readers = %zu",
+                       scenario_name(job, heading), import_lua_string(job, heading->about),
+                       import_max(FLUSH_EVERY_S, heading->span_s / FLUSHES_MAX),
+                       heading->more_params, counts[IMPORT_WRITER], counts[IMPORT_READER]);
     if (counts[IMPORT_COMPACTOR] > 0) {
         sim_builder_format(lua, ", compactors = %zu", counts[IMPORT_COMPACTOR]);
     }
@@ -100,8 +102,10 @@ void import_begin_scenario(struct import_job *job, const struct import_cluster *
         sim_builder_format(lua, ",\n    %s", cluster->keys.items[index]);
     }
     sim_builder_format(lua,
-                       ",\n  },\n  limit = \"%" PRId64 "h\",\n"
-                       "  expect = { lost = 0 }, -- the run fails when more files are lost\n"
+                       ",\n"
+                       "  },\n"
+                       "  limit = \"%" PRId64 "h\",\n"
+                       "  expect = { lost = 0 }, -- the run fails if a file is lost\n"
                        "  run = function(c)\n",
                        1 + (heading->span_s + LIMIT_SPARE_S) / 3600);
     for (enum import_section section = IMPORT_SEVERE; section <= IMPORT_WARNING; section += 1) {

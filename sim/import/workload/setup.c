@@ -26,7 +26,7 @@ static const struct {
     {"ARC_CLUSTER_SHARED_STORAGE_MODE", "local storage"},
     {"ARC_STORAGE_LOCAL_PATH", "a directory on the data volume"},
     {"ARC_CLUSTER_RAFT_DATA_DIR", "the default"},
-    {"ARC_CLUSTER_ROLE", "the role that --role, a label or the name gives"},
+    {"ARC_CLUSTER_ROLE", "the role from --role, a label or the name"},
 };
 
 void setup_add_summary_note(const struct import_workload_setup *setup, enum import_section section,

@@ -131,14 +131,15 @@ bool import_assign_default_roles(struct import_job *job, const import_nodes *nod
                                      : NULL;
     if (writer != NULL && writer->workload->kind == IMPORT_STATEFULSET) {
         writer->role = IMPORT_WRITER;
-        import_note(job, IMPORT_ASSUMED, "%s writes (--role)", writer->name);
+        import_note(job, IMPORT_ASSUMED, "%s is a writer (--role)", writer->name);
     } else if (writer != NULL) {
         /* A Deployment's replacement pod cannot inherit a role by name, so make all its pods writers. */
         assign_role_where_unset(nodes, writer->workload, IMPORT_WRITER);
-        import_note(job, IMPORT_ASSUMED, "each pod of %s writes (--role)", writer->workload->name);
+        import_note(job, IMPORT_ASSUMED, "each pod of %s is a writer (--role)",
+                    writer->workload->name);
     }
     if (find_node_with_role(nodes, IMPORT_NO_ROLE) != NULL) {
-        import_note(job, IMPORT_ASSUMED, "pods that name no role are readers (--role)");
+        import_note(job, IMPORT_ASSUMED, "pods without a role are readers (--role)");
     }
     assign_role_where_unset(nodes, NULL, IMPORT_READER);
     writer = find_node_with_role(nodes, IMPORT_WRITER);
@@ -288,8 +289,8 @@ bool import_select_workloads(struct import_job *job, const import_workloads *wor
         if (workload->is_selected && !is_same_cluster(job, workload, leading)) {
             if (workload->kind == leading->kind) {
                 return IMPORT_REFUSE(job,
-                                     "say which of these are the cluster, with --select NAME and "
-                                     "--namespace NAME: %s",
+                                     "choose which of these form the cluster, with --select NAME "
+                                     "and --namespace NAME: %s",
                                      candidates);
             }
             workload->is_selected = false;

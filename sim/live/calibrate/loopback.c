@@ -296,7 +296,7 @@ bool calibrate_loopback_open(struct calibrate_loopback **loopback_out,
             return true;
         }
     }
-    return sim_fail(error_out, "loopback: no process listens at 127.0.0.1: %s", strerror(errno));
+    return sim_fail(error_out, "loopback: cannot listen on 127.0.0.1: %s", strerror(errno));
 }
 
 void calibrate_loopback_close(struct calibrate_loopback *loopback)

@@ -203,7 +203,7 @@ enum calibrate_result calibrate_measure_host(const char *data,
     char folder[4096];
     (void)snprintf(folder, sizeof folder, "%.4000s/.replisim-XXXXXX", data);
     if (!process_temporary_folder(folder)) {
-        sim_fail(error_out, "--data %s: nothing can be written there: %s", data, strerror(errno));
+        sim_fail(error_out, "--data %s: cannot be written: %s", data, strerror(errno));
         return CALIBRATE_UNUSABLE;
     }
     struct calibrate_samples *all = sim_calloc(CALIBRATE_QUANTITY_COUNT, sizeof *all);

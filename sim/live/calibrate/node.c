@@ -87,7 +87,7 @@ bool calibrate_measure_node_restart(const char *folder, struct calibrate_samples
     struct node_process process;
     uint64_t began_ns = uv_hrtime();
     if (!start_node_process(&process, folder)) {
-        return sim_fail(error_out, "no process can be started: %s", strerror(errno));
+        return sim_fail(error_out, "cannot start a process: %s", strerror(errno));
     }
     bool is_started = false;
     while (!is_started && read_log(&process)) {
@@ -97,8 +97,8 @@ bool calibrate_measure_node_restart(const char *folder, struct calibrate_samples
     double taken_s = (double)(uv_hrtime() - began_ns) / 1e9;
     (void)close(process.log_fd);
     if (!is_started || !is_stopped) {
-        return sim_fail(error_out, "a node does not start and stop: %.200s",
-                        process.log_bytes > 0 ? process.log : "it says nothing");
+        return sim_fail(error_out, "a test node failed to start and stop: %.200s",
+                        process.log_bytes > 0 ? process.log : "it printed nothing");
     }
     calibrate_add_sample(&all[CALIBRATE_NODE_RESTART], taken_s);
     return true;

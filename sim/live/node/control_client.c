@@ -54,7 +54,7 @@ static int connect_to_node(const struct live_request *request, char reason_out[L
     int fd = -1;
     if (!split_host_port(request->node, host, port)) {
         (void)set_failure_reason(reason_out, request->node,
-                                 "is no address as in " LIVE_CONTROL_ADDRESS);
+                                 "is not an address such as " LIVE_CONTROL_ADDRESS);
         return -1;
     }
     int status = getaddrinfo(host[0] == '\0' ? NULL : host, port, &hints, &list);
@@ -90,7 +90,8 @@ static bool send_body(int fd, const struct live_request *request,
                                left < sizeof piece ? (size_t)left : sizeof piece, (off_t)at);
         if (length <= 0) {
             return set_failure_reason(reason_out, "the file",
-                                      length == 0 ? "became shorter" : strerror(errno));
+                                      length == 0 ? "was truncated while it was read"
+                                                  : strerror(errno));
         }
         if (!live_tcp_send(fd, rp_view_make(piece, (size_t)length))) {
             return true;
@@ -169,10 +170,11 @@ static bool read_response(int fd, const struct live_request *request,
     char *body = strstr(response->text, "\r\n\r\n");
     if (body == NULL || strncmp(response->text, "HTTP/1.1 ", 9) != 0) {
         return set_failure_reason(reason_out, request->node,
-                                  reason == EAGAIN || reason == EWOULDBLOCK ? "no answer in time"
-                                  : reason != 0                             ? strerror(reason)
-                                  : is_empty ? "the connection was closed without a response"
-                                             : "the response is not that of a replisim node");
+                                  reason == EAGAIN || reason == EWOULDBLOCK
+                                      ? "the request timed out"
+                                  : reason != 0 ? strerror(reason)
+                                  : is_empty    ? "the connection was closed without a response"
+                                                : "the response is not from a replisim node");
     }
     response->status = (unsigned)strtoul(response->text + 9, NULL, 10);
     response->body = body + 4;

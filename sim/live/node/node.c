@@ -62,7 +62,7 @@ int live_node_run(const struct live_node_spec *spec, struct sim_builder *error_o
     int error = real_host_run(&host, note);
     if (error != 0 && error_out->length_bytes == 0) {
         sim_builder_format(error_out, "%s%s", note[0] == '\0' ? rp_strerror(error) : note,
-                           note[0] == '\0' ? "; the log says more" : "");
+                           note[0] == '\0' ? "; see the log for details" : "");
     }
     return error;
 }

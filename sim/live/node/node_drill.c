@@ -246,7 +246,7 @@ static void run_next_due_action(struct node_drill *drill)
         repair_disk(drill);
         repair_clock(drill);
         end_hostile_peer_fault(drill);
-        write_log(drill, RP_LOG_INFO, "the drill is over");
+        write_log(drill, RP_LOG_INFO, "the drill has finished");
     }
 }
 
@@ -304,7 +304,7 @@ static void log_drill_target_nodes(const struct node_drill *drill)
     const char *names[NAMES_MAX];
     struct sim_builder text = {0};
     size_t count = 0;
-    sim_builder_text(&text, "the drill does nothing here: it is for ");
+    sim_builder_text(&text, "the drill does not apply to this node: it is for ");
     for (size_t index = 0; index < script->step_count && count < NAMES_MAX; index += 1) {
         const char *node = script->steps[index].node;
         size_t at = 0;

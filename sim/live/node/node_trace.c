@@ -83,7 +83,7 @@ static void flush_pending_lines(struct node_trace *trace)
         (void)snprintf(text, sizeof text, "%s; lines will be missing", strerror(error));
         write_log(trace, RP_LOG_WARN, text);
     } else if (error == 0 && trace->is_failing) {
-        write_log(trace, RP_LOG_INFO, "written again");
+        write_log(trace, RP_LOG_INFO, "writable again");
     }
     trace->is_failing = error != 0;
 }
@@ -194,7 +194,8 @@ static int open_file(const char *path, struct sim_builder *error_out)
     }
     if (flock(file, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         sim_fail(error_out,
-                 "--trace %s: another process writes it; each node needs a file of its own", path);
+                 "--trace %s: another process is writing to it; each node needs its own file",
+                 path);
         (void)close(file);
         return -1;
     }

@@ -53,7 +53,7 @@ static bool apply_config_key(const char *text, const char *value, struct rp_conf
         const char *name = rp_config_key_find(key)->name;
         rp_config_variable(name, variable);
         return sim_fail(error_out,
-                        "%s: a secret comes from a file or from %s: everybody on this machine can "
+                        "%s: give a secret in a file or in %s, because every user of this host can "
                         "read arguments",
                         name, variable);
     }

@@ -67,7 +67,7 @@ static void send_once(const struct live_signed_request *request, const char *tar
         attempt->has_replaced = json_is_true(json_object_get(body, "replaced"));
         (void)snprintf(attempt->reason, sizeof attempt->reason, "%s",
                        response.status == 405 ? "the node does not know this command: upgrade it"
-                       : reason == NULL       ? "the node refused it without a reason"
+                       : reason == NULL       ? "the node refused the request without a reason"
                                               : reason);
         json_decref(body);
         live_response_clear(&response);

@@ -122,8 +122,8 @@ int trace_file_next(struct trace_file *trace, struct sim_trace_entry *entry_out,
         }
         if (error != RP_ERR_SYNTAX || !starts_like_trace_line(line)) {
             snprintf(note_out, SIM_TRACE_NOTE_BYTES,
-                     "%.300s:%llu: is no line of a trace, as `replisim node --trace` writes them",
-                     trace->path, (unsigned long long)trace->line_number);
+                     "%.300s:%llu: not a line of a `replisim node --trace` file", trace->path,
+                     (unsigned long long)trace->line_number);
             return RP_ERR_TYPE;
         }
         trace->truncated_count += 1;

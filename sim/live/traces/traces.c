@@ -91,12 +91,12 @@ static int identify_trace_by_first_line(struct trace_set_reader *reader,
     source->first_ns = source->last_ns = entry->time_ns;
     source->is_simulated = entry->time_ns < WALL_NS_MIN && !is_process_start(entry);
     if (source->is_simulated && reader->source_count > 1) {
-        return report_invalid_trace_line(
-            reader, source,
-            "is of a simulated run, which has all nodes in one file; name it alone");
+        return report_invalid_trace_line(reader, source,
+                                         "is the trace of a simulated run, which has all nodes in "
+                                         "one file; give it as a separate argument");
     }
     if (!source->is_simulated && entry->node.length_bytes == 0) {
-        return report_invalid_trace_line(reader, source, "does not say which node it is of");
+        return report_invalid_trace_line(reader, source, "does not name its node");
     }
     source->node = source->is_simulated ? NULL : sim_copy_view(entry->node);
     return 0;
@@ -107,7 +107,8 @@ static int scan_line_first_pass(struct trace_set_reader *reader, struct trace_so
 {
     if (!rp_view_is(entry->node, source->node)) {
         return report_invalid_trace_line(
-            reader, source, "is of another node than the lines above; one file a node");
+            reader, source,
+            "belongs to a different node than the lines above; each node needs its own file");
     }
     *incarnation += is_process_start(entry) || *incarnation == 0;
     if (entry->time_ns < source->last_ns) {
@@ -184,8 +185,8 @@ static int scan_all_files_first_pass(struct trace_set_reader *reader)
         incarnation = is_next ? incarnation : 0;
         if (is_next && source->first_ns < last->last_ns) {
             snprintf(reader->note, SIM_TRACE_NOTE_BYTES,
-                     "%.180s and %.180s are both of node %.40s at the same time; a folder has the "
-                     "traces of one cluster",
+                     "%.180s and %.180s are both traces of node %.40s at the same time; a folder "
+                     "must hold the traces of one cluster",
                      last->file.path, source->file.path, source->node);
             return RP_ERR_TYPE;
         }
@@ -443,7 +444,7 @@ static int replay_simulated_run(struct trace_set_reader *reader, struct trace_so
     reader->about->cut_lines = source->file.truncated_count;
     if (status == 0 && !sim_replay_finish(reader->replay, now_ns)) {
         return report_invalid_trace_line(reader, source,
-                                         "the trace ends before the story of its run begins");
+                                         "the trace ends before the scenario begins");
     }
     return status;
 }
@@ -454,7 +455,7 @@ static int read_real_node_traces(struct trace_set_reader *reader)
 {
     int error = scan_all_files_first_pass(reader);
     if (error == 0 && reader->head_count == 0) {
-        snprintf(reader->note, SIM_TRACE_NOTE_BYTES, "%.300s: has no line of a trace yet",
+        snprintf(reader->note, SIM_TRACE_NOTE_BYTES, "%.300s: has no trace lines yet",
                  reader->sources[0].file.path);
         return RP_ERR_TYPE;
     }

@@ -215,9 +215,9 @@ function evidence.sections(seen)
   -- The first two sections reserve some of LINES_MAX for later ones. For a lost file, only the first has events.
   add("file", "about the file", seen.failure.is_loss and LINES_MAX or LINES_MAX - 8)
   add("property", "about the property, on the nodes involved", LINES_MAX - 4 - shown_count)
-  add("other", "what else these nodes did",
+  add("other", "other events on these nodes",
     shown_count > 0 and math.min(LINES_MAX - shown_count, OTHER_LINES_MAX) or LINES_MAX)
-  if shown_count == 0 then add("routine", "what these nodes did", LINES_MAX) end
+  if shown_count == 0 then add("routine", "events on these nodes", LINES_MAX) end
   return sections, seen.event_count - shown_count
 end
 

@@ -33,13 +33,14 @@ local explain = {}
 --- Describes how a rerun with one fault removed ended. The text completes the sentence "the run ...".
 local function describe_trial_outcome(target, run)
   local failure = run.failure
-  if not run.is_complete and not failure then return "has no known end: " .. run.error end
+  if not run.is_complete and not failure then return "did not finish: " .. run.error end
   local is_crash = failure and failure.is_crash
   if run.has_target or is_crash and target.is_crash and failure.signal == target.signal then
     return "fails in the same way"
   end
   if is_crash then return "crashes: " .. run.error end
-  if run.is_script_error then return "proves nothing, since the script stops: " .. run.error end
+  if run.is_script_error then return "is inconclusive, because the scenario "
+    .. "stops: " .. run.error end
   if not failure then return "passes" end
   if failure.place == target.place and target.file ~= "" then
     return ("fails in another way: it loses %d file%s, but not this file in this way")

@@ -74,7 +74,7 @@ local function add_faults(diagram, column, faults)
     local fault = faults[index]
     local time_s, label = fault.begin_s, fault.description
     if fault.node ~= "" and fault.is_widespread then
-      label = "slow or bad links between the nodes from here on"
+      label = "slow or lossy links between the nodes from here on"
       if time_s ~= widespread_s then
         table.insert(diagram.points, { time_s = time_s, label = label, is_fault = true })
       end
@@ -109,10 +109,10 @@ local function caption(seen, names, drawn_count)
   end
   local file = seen.subject == "" and ""
     or markup.format("The file is <code>%s</code>. ", seen.subject)
-  local nodes = hidden_count == 1 and ", and 1 node that has no part in it"
-    or hidden_count > 1 and (", and %d nodes that have no part in it"):format(hidden_count) or ""
+  local nodes = hidden_count == 1 and ", and 1 node that is not involved"
+    or hidden_count > 1 and (", and %d nodes that are not involved"):format(hidden_count) or ""
   return ('<p class="soft">%sTimes are virtual seconds; the distance between two rows is not to \z
-    scale. Left out: %d events that say less about this failure, most of them routine such as \z
+    scale. Omitted: %d less relevant events, most of them routine such as \z
     heartbeats%s.</p>\n'):format(file, seen.event_count - drawn_count, nodes)
 end
 

@@ -51,15 +51,15 @@ static const struct {
     [RP_SEE_FILE_REGISTERED] = {"learns of the file", TOPIC_FILES},
     [RP_SEE_FILE_DELETED] = {"learns that the file is deleted", TOPIC_FILES},
     [RP_SEE_ANNOUNCED] = {"may need the file", TOPIC_ROUTINE},
-    [RP_SEE_PULL_BEGIN] = {"begins to get the file", TOPIC_ROUTINE},
+    [RP_SEE_PULL_BEGIN] = {"starts pulling the file", TOPIC_ROUTINE},
     [RP_SEE_ATTEMPT_BEGIN] = {"looks for a source", TOPIC_ROUTINE},
-    [RP_SEE_DIAL] = {"dials a source", TOPIC_ROUTINE},
-    [RP_SEE_ACK] = {"gets an answer", TOPIC_ROUTINE},
+    [RP_SEE_DIAL] = {"connects to a source", TOPIC_ROUTINE},
+    [RP_SEE_ACK] = {"receives a response", TOPIC_ROUTINE},
     [RP_SEE_FETCH_END] = {"ends the download", TOPIC_FILES},
-    [RP_SEE_PUBLISH_BEGIN] = {"has all bytes, and checked them", TOPIC_ROUTINE},
+    [RP_SEE_PUBLISH_BEGIN] = {"has received and verified all bytes", TOPIC_ROUTINE},
     [RP_SEE_PUBLISHED] = {"has the file", TOPIC_FILES},
-    [RP_SEE_PULL_END] = {"has done with the file", TOPIC_FILES},
-    [RP_SEE_PRESENT] = {"takes what its disk has for the file", TOPIC_FILES},
+    [RP_SEE_PULL_END] = {"finishes pulling the file", TOPIC_FILES},
+    [RP_SEE_PRESENT] = {"accepts its local copy of the file", TOPIC_FILES},
     [RP_SEE_ABSENT] = {"finds the file missing", TOPIC_FILES},
     [RP_SEE_REMOVED] = {"removes the file", TOPIC_FILES},
     [RP_SEE_REQUEST_ACCEPTED] = {"accepts a request", TOPIC_REQUESTS},
@@ -68,41 +68,41 @@ static const struct {
     [RP_SEE_SERVE_BYTES] = {"sends bytes of the file", TOPIC_ROUTINE},
     [RP_SEE_SERVE_END] = {"has sent the file", TOPIC_ROUTINE},
     [RP_SEE_FLUSH_QUEUED] = {"wrote the file", TOPIC_FILES},
-    [RP_SEE_PROPOSED] = {"asks for a registration", TOPIC_ROUTINE},
-    [RP_SEE_PROPOSE_END] = {"hears of a registration", TOPIC_ROUTINE},
+    [RP_SEE_PROPOSED] = {"proposes a registration", TOPIC_ROUTINE},
+    [RP_SEE_PROPOSE_END] = {"receives the result of a registration", TOPIC_ROUTINE},
     [RP_SEE_REGISTER_DONE] = {"sees the file registered", TOPIC_ROUTINE},
-    [RP_SEE_BARRIER_BEGIN] = {"waits for a current manifest", TOPIC_CATCH_UP | TOPIC_CONSENSUS},
-    [RP_SEE_BARRIER_END] = {"takes its manifest for current", TOPIC_CATCH_UP | TOPIC_CONSENSUS},
-    [RP_SEE_WALK_BEGIN] = {"begins to compare its disk with the manifest", TOPIC_CATCH_UP},
+    [RP_SEE_BARRIER_BEGIN] = {"waits for an up-to-date manifest", TOPIC_CATCH_UP | TOPIC_CONSENSUS},
+    [RP_SEE_BARRIER_END] = {"considers its manifest up to date", TOPIC_CATCH_UP | TOPIC_CONSENSUS},
+    [RP_SEE_WALK_BEGIN] = {"starts comparing its disk with the manifest", TOPIC_CATCH_UP},
     [RP_SEE_WALK_END] = {"has compared its disk with the manifest", TOPIC_CATCH_UP},
     [RP_SEE_READY] = {"reports ready", TOPIC_CATCH_UP},
     [RP_SEE_RESCAN] = {"looks for missing files again", TOPIC_ROUTINE},
     [RP_SEE_PEER] = {"changes its view of a peer", TOPIC_ROUTINE},
     [RP_SEE_JOIN_BEGIN] = {"asks to join", TOPIC_CATCH_UP},
     [RP_SEE_JOIN_END] = {"has joined", TOPIC_CATCH_UP},
-    [RP_SEE_HEARTBEAT] = {"ends a heartbeat", TOPIC_ROUTINE},
-    [RP_SEE_LEADER] = {"has another leader", TOPIC_CONSENSUS | TOPIC_CATCH_UP},
+    [RP_SEE_HEARTBEAT] = {"completes a heartbeat", TOPIC_ROUTINE},
+    [RP_SEE_LEADER] = {"sees a new leader", TOPIC_CONSENSUS | TOPIC_CATCH_UP},
     [RP_SEE_STARTED] = {"starts", TOPIC_CATCH_UP | TOPIC_STOPS | TOPIC_CONSENSUS},
-    [RP_SEE_STOP_BEGIN] = {"begins to stop", TOPIC_STOPS | TOPIC_CATCH_UP},
+    [RP_SEE_STOP_BEGIN] = {"starts shutting down", TOPIC_STOPS | TOPIC_CATCH_UP},
     [RP_SEE_STOPPED] = {"has stopped", TOPIC_STOPS | TOPIC_CATCH_UP},
-    [RP_SEE_RECONCILE_BEGIN] = {"begins to look for orphans", TOPIC_FILES},
+    [RP_SEE_RECONCILE_BEGIN] = {"starts scanning for orphans", TOPIC_FILES},
     [RP_SEE_RECONCILE_LISTED] = {"has listed its files", TOPIC_FILES},
-    [RP_SEE_RECONCILE_DELETE] = {"takes the file for an orphan", TOPIC_FILES},
-    [RP_SEE_RECONCILE_SWEPT] = {"has looked for one kind of orphans", TOPIC_ROUTINE},
-    [RP_SEE_RECONCILE_END] = {"has looked for orphans", TOPIC_FILES},
+    [RP_SEE_RECONCILE_DELETE] = {"treats the file as an orphan", TOPIC_FILES},
+    [RP_SEE_RECONCILE_SWEPT] = {"has scanned for one kind of orphan", TOPIC_ROUTINE},
+    [RP_SEE_RECONCILE_END] = {"has scanned for orphans", TOPIC_FILES},
     [RP_SEE_CRASHED] = {"crashes", TOPIC_STOPS | TOPIC_CATCH_UP | TOPIC_FILES},
     [RP_SEE_COMPACTION] = {"compacts files", TOPIC_FILES},
     [RP_SEE_SIGNED] = {"signs a request", TOPIC_REQUESTS},
-    [RP_SEE_JOIN_SAID] = {"sends its request to join", TOPIC_ROUTINE},
-    [RP_SEE_JOIN_BELIEVED] = {"lets a node join", TOPIC_CATCH_UP},
-    [RP_SEE_GIVEN_UP] = {"is ready without a file that nobody has", TOPIC_FILES},
-    [RP_SEE_OWED_FOUND] = {"finds a missing file here", TOPIC_FILES},
-    [RP_SEE_PULL_PAUSED] = {"will try again later", TOPIC_FILES},
-    [RP_SEE_HANDOVER_BEGIN] = {"begins to hand over what only it has", TOPIC_ROUTINE},
+    [RP_SEE_JOIN_SAID] = {"sends its join request", TOPIC_ROUTINE},
+    [RP_SEE_JOIN_BELIEVED] = {"accepts a join request", TOPIC_CATCH_UP},
+    [RP_SEE_GIVEN_UP] = {"is ready without a file that no node has", TOPIC_FILES},
+    [RP_SEE_OWED_FOUND] = {"finds that it is missing a file", TOPIC_FILES},
+    [RP_SEE_PULL_PAUSED] = {"will retry later", TOPIC_FILES},
+    [RP_SEE_HANDOVER_BEGIN] = {"starts handing over the files that only it has", TOPIC_ROUTINE},
     [RP_SEE_LEFT_ALONE] = {"leaves with the only copy", TOPIC_FILES | TOPIC_STOPS},
-    [RP_SEE_HANDOVER_END] = {"hands nothing over any more", TOPIC_STOPS},
-    [RP_SEE_ALIAS] = {"goes on under an alias", TOPIC_CATCH_UP | TOPIC_CONSENSUS},
-    [RP_SEE_FOLDER_REFUSED] = {"ends because its data folder is refused",
+    [RP_SEE_HANDOVER_END] = {"finishes its handover", TOPIC_STOPS},
+    [RP_SEE_ALIAS] = {"continues under an alias", TOPIC_CATCH_UP | TOPIC_CONSENSUS},
+    [RP_SEE_FOLDER_REFUSED] = {"exits because its data folder is refused",
                                TOPIC_STOPS | TOPIC_CONSENSUS},
     [RP_SEE_FILE_WAITS] = {"learns of a merge", TOPIC_FILES},
 };
@@ -133,11 +133,11 @@ static const char *describe_fetch_end(uint64_t outcome)
 {
     static const char *const ends[] = {
         [RP_FETCH_OK] = "has all bytes",
-        [RP_FETCH_NOT_ON_PEER] = "hears that the file is not there",
-        [RP_FETCH_BAD_OFFSET] = "hears that its part does not fit",
-        [RP_FETCH_CHECKSUM_MISMATCH] = "got other bytes than the manifest says",
-        [RP_FETCH_FAILED] = "gives up this source",
-        [RP_FETCH_CANCELLED] = "does not want the file any more",
+        [RP_FETCH_NOT_ON_PEER] = "learns that the peer does not have the file",
+        [RP_FETCH_BAD_OFFSET] = "learns that its resume offset is invalid",
+        [RP_FETCH_CHECKSUM_MISMATCH] = "receives bytes with the wrong checksum",
+        [RP_FETCH_FAILED] = "gives up on this source",
+        [RP_FETCH_CANCELLED] = "cancels the download",
     };
     return outcome < sizeof ends / sizeof ends[0] ? ends[outcome] : "ends the download";
 }
@@ -147,12 +147,12 @@ const char *observation_describe(const struct rp_observation *seen)
     switch (seen->kind) {
     case RP_SEE_FETCH_END: return describe_fetch_end(seen->value);
     case RP_SEE_PULL_END:
-        return seen->value == RP_PULL_FAILED ? "gives up getting the file"
+        return seen->value == RP_PULL_FAILED ? "gives up pulling the file"
                                              : observations[seen->kind].description;
     case RP_SEE_REGISTER_DONE:
         return seen->error != 0 ? "gives up registering the file"
                                 : observations[seen->kind].description;
-    case RP_SEE_READY: return seen->value == 0 ? "is not ready any more" : "reports ready";
+    case RP_SEE_READY: return seen->value == 0 ? "is no longer ready" : "reports ready";
     case RP_SEE_ABSENT:
         return seen->value != 0 ? "finds the file damaged" : "finds the file missing";
     case RP_SEE_LEADER:

@@ -57,7 +57,7 @@ static void record_partition_start(struct witness *witness, double now_s,
             (void)snprintf(interval->description, sizeof interval->description, "%s %.90s%s",
                            !fault->is_oneway  ? "cut off from"
                            : is_first_smaller ? "cannot reach"
-                                              : "hears nothing of",
+                                              : "receives nothing from",
                            others.bytes, others.length_bytes > 90 ? "..." : "");
         }
     }
@@ -93,16 +93,16 @@ static const struct {
     const char *description, *band;
 } kinds[SIM_FAULT_KIND_COUNT] = {
     [SIM_FAULT_ISOLATE] = {"cut off from all others", "cut"},
-    [SIM_FAULT_INBOUND] = {"nobody can connect to it", "cut"},
-    [SIM_FAULT_LINK] = {"a slow or bad link to", "cut"},
-    [SIM_FAULT_FIREWALL] = {"a firewall forgets its idle connections:", "cut"},
-    [SIM_FAULT_DISK] = {"its disk is bad", "disk"},
+    [SIM_FAULT_INBOUND] = {"accepts no incoming connections", "cut"},
+    [SIM_FAULT_LINK] = {"a slow or lossy link to", "cut"},
+    [SIM_FAULT_FIREWALL] = {"a firewall drops its idle connections:", "cut"},
+    [SIM_FAULT_DISK] = {"its disk is faulty", "disk"},
     [SIM_FAULT_CLOCK] = {"its clock is wrong", "clock"},
     [SIM_FAULT_PAUSE] = {"is paused", "paused"},
     [SIM_FAULT_HOSTILE] = {"sends forged data", "hostile"},
-    [SIM_FAULT_MEMORY] = {"is short of memory", "disk"},
-    [SIM_FAULT_REMOVE] = {"somebody removes", "instant"},
-    [SIM_FAULT_CORRUPT] = {"somebody damages", "instant"},
+    [SIM_FAULT_MEMORY] = {"is low on memory", "disk"},
+    [SIM_FAULT_REMOVE] = {"external deletion of", "instant"},
+    [SIM_FAULT_CORRUPT] = {"external corruption of", "instant"},
 };
 
 /* Adds a degraded link to the fault interval of the node's other links, if they all degraded at the same time. */
@@ -116,7 +116,7 @@ static bool merge_into_link_interval(struct witness *witness, double now_s, stru
         if (interval->link_count > 0 && rp_view_is(node, interval->node)) {
             interval->link_count += 1;
             (void)snprintf(interval->description, sizeof interval->description,
-                           "slow or bad links to %u nodes", interval->link_count);
+                           "slow or lossy links to %u nodes", interval->link_count);
             return true;
         }
     }
@@ -180,8 +180,8 @@ static void on_lost_copy(struct witness *witness, const struct sim_trace_record 
     } causes[] = {
         {SIM_LOSS_MARK "volume", "loses the file with its volume"},
         {SIM_LOSS_MARK "power", "loses the file, which was not synced"},
-        {SIM_LOSS_MARK "damaged", "has the file damaged"},
-        {SIM_LOSS_MARK "removed", "has the file removed behind its back"},
+        {SIM_LOSS_MARK "damaged", "has the file corrupted"},
+        {SIM_LOSS_MARK "removed", "has the file deleted externally"},
         {SIM_LOSS_MARK "deleted", "deletes the file"},
     };
     for (size_t row = 0; row < sizeof causes / sizeof causes[0]; row += 1) {

@@ -48,9 +48,9 @@ static void record_message_event(struct witness *witness, const struct pending *
 static const char *describe_request(struct rp_view code)
 {
     static const char *const description[][2] = {
-        {"fetch", "asks for the file"},   {"forward", "asks the leader to register"},
-        {"heartbeat", "heartbeat"},       {"join", "asks to join"},
-        {"leave", "says that it leaves"}, {"reconcile", "asks what it holds"}};
+        {"fetch", "asks for the file"},    {"forward", "asks the leader to register"},
+        {"heartbeat", "heartbeat"},        {"join", "asks to join"},
+        {"leave", "sends a leave notice"}, {"reconcile", "asks which files it has"}};
     for (size_t row = 0; row < sizeof description / sizeof description[0]; row += 1) {
         if (rp_view_is(code, description[row][0])) {
             return description[row][1];
@@ -147,7 +147,7 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
         received.event.is_failure = true;
         (void)snprintf(received.event.description, sizeof received.event.description,
                        "%.40s: refused%s", pending->event.description,
-                       seen->error == RP_ERR_TIME ? ", its time is off" : "");
+                       seen->error == RP_ERR_TIME ? ", timestamp out of range" : "");
     }
     if (pending->has_arrived) {
         const struct sent_request_frame *sent =
@@ -161,8 +161,9 @@ void witness_request_received(struct witness *witness, const struct sim_trace_re
             memcpy(received.event.node, received.event.peer, sizeof received.event.node);
         }
         (void)snprintf(received.event.description, sizeof received.event.description,
-                       "%s %.30s's request of %.3f s%s", sent != NULL ? "repeats" : "gets again",
-                       pending->event.node, pending->event.time_s,
+                       "%s %.30s's request of %.3f s%s",
+                       sent != NULL ? "repeats" : "receives a replay of", pending->event.node,
+                       pending->event.time_s,
                        seen->kind == RP_SEE_REQUEST_REFUSED ? ": refused" : "");
     }
     record_message_event(witness, &received, now_s, false);
@@ -256,13 +257,13 @@ static unsigned describe_raft_message(const struct sim_raft_message *message, ch
         return count == 0 ? TOPIC_ROUTINE : TOPIC_CONSENSUS | TOPIC_CATCH_UP;
     case RP_RAFT_VOTE: (void)snprintf(description, description_bytes, "asks for a vote"); break;
     case RP_RAFT_VOTE_RESULT:
-        (void)snprintf(description, description_bytes, "answers with a vote");
+        (void)snprintf(description, description_bytes, "sends its vote");
         break;
     case RP_RAFT_SNAPSHOT:
         (void)snprintf(description, description_bytes, "sends a snapshot");
         return TOPIC_CONSENSUS | TOPIC_CATCH_UP;
     case RP_RAFT_TIMEOUT_NOW:
-        (void)snprintf(description, description_bytes, "hands over the lead");
+        (void)snprintf(description, description_bytes, "transfers leadership");
         break;
     case RP_RAFT_APPEND_RESULT:
     case RP_RAFT_AUX:

@@ -197,7 +197,7 @@ local function probe(site, name, path, cause)
     fields.env = { { name = "ARC_CLUSTER_CONTROL_ADDR", value = ":9300" } }
   end
   return { cause = cause, at = site.at .. "." .. name, spec = container_patch(site, fields),
-    text = ("Let the %s of @ request %s."):format(name, path) }
+    text = ("Point the %s of @ at %s."):format(name, path) }
 end
 
 local function probe_address(site)
@@ -249,7 +249,7 @@ end
 local function pre_stop(site)
   if (site.container.lifecycle or {}).preStop then return end
   local hook = { lifecycle = { preStop = { exec = { command = { "sleep", "15" } } } } }
-  return { cause = "A pod of @ gets SIGTERM at the moment when it leaves the Service.",
+  return { cause = "A pod of @ receives SIGTERM as soon as it is removed from the Service.",
     at = site.at .. ".lifecycle",
     text = "Give @ a preStop hook that sleeps for 15 s, and a grace period that is 15 s longer.",
     spec = container_patch(site, hook, { terminationGracePeriodSeconds = grace_s(site) + 15 }) }
@@ -395,7 +395,7 @@ local function update_strategy(site)
   local old = site.spec[key] or {}
   if old.type ~= "Recreate" and ((old.rollingUpdate or {}).maxUnavailable or 1) == 1 then return end
   return { cause = "A rollout of @ stops several pods at once.", at = "spec." .. key,
-    text = "Let @ roll out with maxUnavailable: 1.",
+    text = "Set maxUnavailable: 1 in the update strategy of @.",
     spec = { [key] = { type = "RollingUpdate", rollingUpdate = { maxUnavailable = 1 } } } }
 end
 
@@ -443,7 +443,7 @@ local function newer_release(site)
   local directory, name, tag = site.workload.image:match("^(.-)([^/:@]+):([^/@]*)[^/]*$")
   if not tag then return end
   local image = directory .. name .. ":" .. tag:gsub("%d+%.%d+%.%d+", NEWEST_ARC)
-  return { cause = "This release of Arc has a defect that a later one does not have.",
+  return { cause = "This Arc release has a defect that is fixed in a later one.",
     at = site.at .. ".image", text = ("Upgrade @ to Arc %s."):format(NEWEST_ARC),
     spec = container_patch(site, { image = image }) }
 end
@@ -507,7 +507,7 @@ row(3, "pull-queue", "stuck incomplete", tune("REPLICATION_QUEUE_SIZE", 1024,
   function(site) return site.model.is_arc and math.max(1024, 2 * site.load.file_count) or 1024 end,
   "A pod of @ drops downloads when more than %d are waiting."))
 row(3, "pull-workers", "incomplete", tune("REPLICATION_PULL_WORKERS", 4, 16,
-  "The number of files that a pod of @ downloads at a time is only %d."))
+  "A pod of @ downloads too few files in parallel (%d)."))
 row(3, "pre-stop", "lost unregistered", pre_stop)
 row(3, "min-ready", "lost unregistered no_reader no_leader", min_ready(30))
 row(4, "pod-management", "unregistered stuck no_reader no_leader", parallel)
@@ -519,9 +519,11 @@ row(6, "long-min-ready", "lost no_reader", min_ready())
 row(7, "readers", "lost no_reader", replicas("reader", 2, "@ has a single pod."))
 row(7, "voters", "lost stuck no_leader", function(site)
   if site.model.release == "arc-26.09" then return end -- That release's readers do not vote.
-  return replicas("reader", 3, "@ has fewer than three pods, so a majority needs each.")(site)
+  return replicas("reader", 3, "@ has fewer than three pods, so the majority needs all of "
+    .. "them.")(site)
 end)
-row(7, "writers", ANY, replicas("writer", 3, "@ has fewer than three pods, and can spare none."))
+row(7, "writers", ANY, replicas("writer", 3, "@ has fewer than three pods, so it cannot tolerate "
+  .. "the loss of one."))
 row(9, "newer-release", ANY, newer_release, FOR_ALL)
 
 return changes

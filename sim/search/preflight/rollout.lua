@@ -78,7 +78,8 @@ local function upgrade_cluster_keys(model, target)
     local kept = {}
     for id in (new[key] or ""):gmatch('"(.-)"') do kept[#kept + 1] = ids[id] end
     if #kept == 0 and (new[key] or ""):find('"') then
-      return nil, "new pods would found a cluster or be its only seeds, which cannot be simulated"
+      return nil, "new pods would bootstrap a cluster or be its only seeds, which cannot be "
+        .. "simulated"
     end
     old[key] = new[key] and scenario.list(kept)
   end

@@ -263,7 +263,7 @@ local function describe_failure(state, symptom, candidates, has_fixes)
   local control = symptom.control
   if control and not control.is_enough then
     return { is_cut_short = true, is_rare = true, text = ("%s%d of %d fresh seeds show this, \z
-      which is too few to tell a fix from luck. Check again with --only %s --seeds %d."):format(
+      which is too few to verify a fix. Check again with --only %s --seeds %d."):format(
       has_fixes and "With the fixes above, " or "", control.failures, control.seeds,
       symptom.operation, 4 * control.seeds) }
   end
@@ -274,19 +274,19 @@ local function describe_failure(state, symptom, candidates, has_fixes)
     names[#names + 1] = single.is_tried and single.steps[1].change.name or nil
   end
   local is_cut_short = #names < #singles or pair_count < #both
-  local texts = { #singles == 0 and "None of the changes that replisim knows applies here."
+  local texts = { #singles == 0 and "No fix that replisim knows applies here."
     or #names > 0 and ("These changes were tried, and none fixes it: %s.%s"):format(
       table.concat(names, ", "), pair_count == 0 and "" or (" Combining two changes does not help \z
       either (%s tried)."):format(words.counted(pair_count, "pair"))) or nil }
-  texts[#texts + 1] = is_cut_short and ("The search reached its limit on work; --only %s \z
-    gives it more."):format(symptom.operation) or nil
+  texts[#texts + 1] = is_cut_short and ("The search used up its budget; --only %s \z
+    gives this operation all of it."):format(symptom.operation) or nil
   local near = filter(singles, function(single) return single.side_effect end)[1]
   texts[#texts + 1] = near and ("The change %s removes it, but was rejected because it causes \z
     another finding: %s"):format(near.steps[1].change.name, near.side_effect.sentence)
   local _, workload = patch.find(state.base.context.model.workloads, "name", symptom.workload)
   if symptom.seed and workload and workload.kind == "Deployment" then
-    texts[#texts + 1] = ("Try %s as a StatefulSet with a volume claim, which no patch can make \z
-      of a Deployment."):format(workload.name)
+    texts[#texts + 1] = ("Try %s as a StatefulSet with a volume claim, since no patch can \z
+      convert a Deployment."):format(workload.name)
   end
   return { text = table.concat(texts, " "), is_cut_short = is_cut_short }
 end

@@ -49,12 +49,12 @@ end
 function file.text(small)
   local failure, last = small.failure, small.last
   local node = last.node ~= "" and last.node .. ": " or ""
-  local caveat = "; the search was cut short, perhaps fewer are enough"
+  local caveat = "; the search was stopped early, so fewer may be enough"
   return table.concat {
     failure.is_crash and format_comment_line("The program crashes: %s", last.error)
       or format_comment_line("%s is violated at %s", failure.property, failure.place),
     last.detail ~= "" and format_comment_line("%s%s", node, small.message) or "",
-    format_comment_line("made small from: replisim run %s", small.arguments.text),
+    format_comment_line("shrunk from: replisim run %s", small.arguments.text),
     format_comment_line("faults left: %d of %d%s", small.kept_count, small.fault_count,
       small.is_cut_short and caveat or ""),
     format_comment_line("repeat: replisim run %s", small.own_arguments.text),

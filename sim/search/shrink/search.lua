@@ -236,13 +236,13 @@ function search.run(request, trials)
   set_name_about_and_expect(record.sections, request.failure, request.first)
   record.sections.cluster = nodes.with_reader_count(record.sections.cluster)
   trials.set_fault_count(record.fault_count)
-  trials.begin_phase("telling the run call by call")
+  trials.begin_phase("rewriting the run as a list of calls")
   local starts = initial_candidates(request, record)
   if not (state:try(starts) or trials.accept_any_file() and state:try(starts)) then
-    return { error = "no scenario that stands alone was found to fail in the same way" }
+    return { error = "found no self-contained scenario that fails in the same way" }
   end
   if request.failure.check ~= "" then -- The scenario's own check can fail for unrelated reasons too.
-    trials.begin_phase("looking for what the failure needs")
+    trials.begin_phase("searching for the cause of the failure")
     trials.add_controls(state.tree.text)
   end
   local violation, replay = recording.find_violation(record, request.failure), nil
@@ -262,7 +262,7 @@ function search.run(request, trials)
       return result
     end
   end
-  return { error = "the small scenario does not fail again" }
+  return { error = "the minimal scenario does not fail when it is rerun" }
 end
 
 return search

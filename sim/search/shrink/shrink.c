@@ -51,8 +51,8 @@ static bool judge_first(const struct shrink_request *request, struct shrink_smal
                        (unsigned long long)request->seed, request->property);
     } else if (strcmp(first->failure.place, "expect/not-seen") == 0) {
         fail(small, SHRINK_ERROR,
-             "the run fails since what it expects to be violated was not: "
-             "nothing that could be left out makes it so");
+             "the run fails because an expected violation did not occur, so there is nothing to "
+             "remove");
     } else {
         small->failure = first->failure;
         if (!request->is_faults_only) {

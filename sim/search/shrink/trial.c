@@ -349,10 +349,10 @@ static void take_end(const struct process_ended *ended, struct shrink_report *re
     report->failure.is_crash = true;
     report->failure.signal = ended->signal;
     (void)snprintf(report->error, sizeof report->error, "%s",
-                   ended->is_killed      ? "not finished in time"
-                   : is_ended            ? "ended from outside"
+                   ended->is_killed      ? "timed out"
+                   : is_ended            ? "killed by another process"
                    : ended->is_signalled ? strsignal(ended->signal)
-                                         : "the program ended itself");
+                                         : "the program exited");
 }
 
 static struct process_pool *new_pool(struct runs *runs, unsigned jobs,
@@ -391,7 +391,7 @@ bool shrink_trial_run(const struct shrink_trials *trials, struct shrink_job job,
     memset(report_out, 0, sizeof *report_out);
     bool is_started = process_pool_start(pool, &job, note) == 0;
     (void)snprintf(report_out->error, sizeof report_out->error, "%s",
-                   is_started ? "ended from outside" : note);
+                   is_started ? "killed by another process" : note);
     while (is_started && process_pool_running(pool) > 0 && !is_interrupted(trials)) {
         (void)process_pool_wait(pool, 0.2);
     }

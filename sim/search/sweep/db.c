@@ -80,7 +80,7 @@ static bool check_kind(struct sweep_db *db, bool *is_there_out)
     if (S_ISDIR(about.st_mode)) {
         return sweep_db_fail(db, SWEEP_ERR_READ, "is a folder; name a file");
     }
-    return S_ISREG(about.st_mode) || sweep_db_fail(db, SWEEP_ERR_READ, "is no regular file");
+    return S_ISREG(about.st_mode) || sweep_db_fail(db, SWEEP_ERR_READ, "is not a regular file");
 }
 
 /* May a write-ahead log be what SQLite refused? Its index is memory that processes share, which not every file
@@ -227,7 +227,8 @@ static bool try_reading(struct sweep_db *db, const char *query, int flags)
     db->uri = make_uri(db->file, query);
     return open_handle(db, db->uri, flags | SQLITE_OPEN_URI, SWEEP_ERR_READ) &&
            sweep_db_check(db) &&
-           (!db->is_empty || sweep_db_fail(db, SWEEP_ERR_READ, "is empty: no sweep wrote to it"));
+           (!db->is_empty ||
+            sweep_db_fail(db, SWEEP_ERR_READ, "is empty: no sweep has written to it"));
 }
 
 /* A log that a killed sweep left where memory cannot be shared: folded into the file, which is then read as
@@ -239,9 +240,9 @@ static bool read_folded(struct sweep_db *db)
     }
     const int code = sqlite3_errcode(db->handle);
     if (code == SQLITE_READONLY || code == SQLITE_CANTOPEN) {
-        return sweep_db_fail(db, SWEEP_ERR_READ,
-                             "its last runs are still in its -wal file; copy both to a folder that "
-                             "can be written");
+        return sweep_db_fail(
+            db, SWEEP_ERR_READ,
+            "its last runs are still in its -wal file; copy both to a writable folder");
     }
     return false;
 }

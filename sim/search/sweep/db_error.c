@@ -50,12 +50,13 @@ static bool explain_write(struct sweep_db *db, int error)
 {
     int number = system_errno(db);
     if (sqlite3_errcode(db->handle) == SQLITE_FULL || number == ENOSPC || number == EDQUOT) {
-        return sweep_db_fail(db, error,
-                             "the disk is full; make room, then go on by --resume: no run is lost");
+        return sweep_db_fail(
+            db, error,
+            "the disk is full; free some space, then continue with --resume: no run is lost");
     }
     if (number == EFBIG) {
         return sweep_db_fail(db, error,
-                             "the limit on the size of a file is reached; raise it, then go on by "
+                             "the file size limit is reached; raise it, then continue with "
                              "--resume: no run is lost");
     }
     return sweep_db_fail(db, error, "%s", reason(db));
@@ -69,18 +70,17 @@ bool sweep_db_explain(struct sweep_db *db, int error)
     case SQLITE_LOCKED:
         return sweep_db_fail(db, SWEEP_ERR_LOCKED,
                              "another program has locked it for %d s (a sqlite3 shell in a "
-                             "transaction?); end that, then go on by --resume",
+                             "transaction?); close that program, then continue with --resume",
                              SWEEP_DB_PATIENCE_MS / 1000);
     case SQLITE_NOTADB:
         if (strlen(db->path) > 4 && strcmp(db->path + strlen(db->path) - 4, ".lua") == 0) {
-            return sweep_db_fail(
-                db, SWEEP_ERR_READ,
-                "is no database but a scenario; replisim sweep %.200s --db FILE.db "
-                "makes a database of its runs",
-                db->path);
+            return sweep_db_fail(db, SWEEP_ERR_READ,
+                                 "is a scenario, not a database; replisim sweep %.200s --db "
+                                 "FILE.db creates a database of its runs",
+                                 db->path);
         }
         return sweep_db_fail(db, SWEEP_ERR_READ,
-                             "is no database, and was left as it is; name another file");
+                             "is not a database, and was left unchanged; name another file");
     case SQLITE_CORRUPT:
         return sweep_db_fail(db, error, "is damaged; use a backup of it, or name a new file");
     case SQLITE_CANTOPEN: return sweep_db_fail(db, error, "cannot be opened: %s", reason(db));

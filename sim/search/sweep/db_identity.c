@@ -71,7 +71,8 @@ static char *describe_difference(sqlite3_stmt *row, const struct sweep_identity 
     const uint32_t shard = (uint32_t)sqlite3_column_int64(row, 5);
     const uint32_t shards = (uint32_t)sqlite3_column_int64(row, 6);
     if (strcmp(program, is->program) != 0) {
-        return sim_format("replisim %.90s made it, and this is %.90s", program, is->program);
+        return sim_format("it was written by replisim %.90s, and this is %.90s", program,
+                          is->program);
     }
     if (strcmp(scenarios, is->scenarios_json) != 0) {
         return describe_scenarios(scenarios, is->scenarios_json);
@@ -108,10 +109,9 @@ bool sweep_db_identify(struct sweep_db *db, const struct sweep_identity *identit
         return false;
     }
     if (mode == SWEEP_DB_NEW && run_count > 0) {
-        return sweep_db_fail(
-            db, SWEEP_ERR_OTHER,
-            "has %lld runs already; go on with them by --resume, or name another file",
-            (long long)run_count);
+        return sweep_db_fail(db, SWEEP_ERR_OTHER,
+                             "already has %lld runs; continue with --resume, or name another file",
+                             (long long)run_count);
     }
     sqlite3_stmt *latest = sweep_db_query(
         db, "SELECT " IDENTITY_COLUMNS ", id FROM sweep ORDER BY id DESC LIMIT 1", "");
@@ -123,8 +123,7 @@ bool sweep_db_identify(struct sweep_db *db, const struct sweep_identity *identit
         if (!is_same && mode == SWEEP_DB_RESUME && run_count > 0) {
             (void)sweep_db_fail(
                 db, SWEEP_ERR_OTHER,
-                "belongs to another sweep: %s; name another file, or go on with it all "
-                "the same by --force",
+                "belongs to another sweep: %s; name another file, or continue anyway with --force",
                 difference);
         }
         free(difference);

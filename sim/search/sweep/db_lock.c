@@ -34,12 +34,13 @@ static bool refuse(struct sweep_db *db)
 {
     struct flock lock = whole_file();
     if (fcntl(db->lock_handle, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK && lock.l_pid > 0) {
-        return sweep_db_fail(db, SWEEP_ERR_LOCKED,
-                             "another sweep writes to it (process %ld); name another file, or wait",
-                             (long)lock.l_pid);
+        return sweep_db_fail(
+            db, SWEEP_ERR_LOCKED,
+            "another sweep is writing to it (process %ld); name another file, or wait",
+            (long)lock.l_pid);
     }
     return sweep_db_fail(db, SWEEP_ERR_LOCKED,
-                         "another sweep writes to it; name another file, or wait");
+                         "another sweep is writing to it; name another file, or wait");
 }
 
 /* Is the file that we locked still the one of that name? Its former holder may have removed it. */

@@ -21,21 +21,21 @@
 static bool compare_sweeps(struct sweep_db *db, sqlite3_stmt *row)
 {
     if (strcmp(sweep_db_text(row, 0), sweep_db_text(row, 1)) != 0) {
-        return sweep_db_fail(db, SWEEP_ERR_OTHER,
-                             "was made by replisim %.90s, the others by %.90s; --force joins them "
-                             "all the same",
-                             sweep_db_text(row, 1), sweep_db_text(row, 0));
+        return sweep_db_fail(
+            db, SWEEP_ERR_OTHER,
+            "was written by replisim %.90s, the others by %.90s; --force merges them anyway",
+            sweep_db_text(row, 1), sweep_db_text(row, 0));
     }
     if (strcmp(sweep_db_text(row, 2), sweep_db_text(row, 3)) != 0) {
         return sweep_db_fail(db, SWEEP_ERR_OTHER,
-                             "has other parameters: %.150s; --force joins them all the same",
+                             "has different parameters: %.150s; --force merges them anyway",
                              sweep_db_text(row, 3));
     }
     char *changed = sweep_db_changed_scenario(sweep_db_text(row, 4), sweep_db_text(row, 5));
     const bool is_same =
         changed == NULL ||
         sweep_db_fail(db, SWEEP_ERR_OTHER,
-                      "ran another version of %.150s; --force joins them all the same", changed);
+                      "ran a different version of %.150s; --force merges them anyway", changed);
     free(changed);
     return is_same;
 }
@@ -75,7 +75,7 @@ static bool check_runs(struct sweep_db *db)
     return sweep_db_fail(db, SWEEP_ERR_OTHER,
                          "%.150s with seed %s has two results: %s before, %s here%s",
                          sweep_db_text(row, 0), sweep_db_text(row, 1), ours, theirs,
-                         strcmp(ours, theirs) == 0 ? ", with other fingerprints" : "");
+                         strcmp(ours, theirs) == 0 ? ", with different fingerprints" : "");
 }
 
 /* ---- Copying ----------------------------------------------------------------------------------- */
@@ -258,7 +258,7 @@ int sweep_db_merge(const char *target, const char *const *sources, size_t source
     *counts_out = (struct sweep_merge_counts){0};
     if (lstat(target, &about) == 0) {
         return fail(target, SWEEP_ERR_OTHER, note_out,
-                    "exists already; remove it, or name another file");
+                    "already exists; remove it, or name another file");
     }
     char *temporary = sim_format("%s.XXXXXX", target);
     struct sweep_db *db = NULL;

@@ -155,16 +155,16 @@ bool sweep_db_check(struct sweep_db *db)
                              "is another program's database; name another file");
     }
     if (version < SWEEP_DB_VERSION_MIN || version > SWEEP_DB_VERSION) {
-        return sweep_db_fail(
-            db, SWEEP_ERR_READ,
-            "has tables of version %lld, and this replisim knows versions %d to %d; use the "
-            "one that made it",
-            (long long)version, SWEEP_DB_VERSION_MIN, SWEEP_DB_VERSION);
+        return sweep_db_fail(db, SWEEP_ERR_READ,
+                             "has schema version %lld, and this replisim supports versions %d to "
+                             "%d; use the replisim that wrote it",
+                             (long long)version, SWEEP_DB_VERSION_MIN, SWEEP_DB_VERSION);
     }
     const char *count_ours =
         "SELECT count(*) FROM main.sqlite_master WHERE type = 'table' AND name IN ('sweep',"
         " 'run', 'violation', 'lag', 'counter', 'metric', 'document')";
     return (db->is_skimmed || check_pages(db)) && sweep_db_ask(db, count_ours, &ours) &&
-           (ours == 7 || sweep_db_fail(db, SWEEP_ERR_READ,
-                                       "lacks tables; use a backup of it, or name a new file"));
+           (ours == 7 ||
+            sweep_db_fail(db, SWEEP_ERR_READ,
+                          "is missing tables; use a backup of it, or name a new file"));
 }

@@ -58,7 +58,7 @@ int sweep_plan_check(const struct sweep_plan *plan, char note_out[SWEEP_NOTE_BYT
             rounds_last(plan) > (UINT64_MAX - plan->seed_first - (weight - 1)) / weight) {
             snprintf(
                 note_out, SWEEP_NOTE_BYTES,
-                "%s: with weight %llu it would need seeds beyond 2^64-1; begin with a lower one",
+                "%s: with weight %llu it would need seeds beyond 2^64-1; start with a lower seed",
                 plan->scenarios[i].name, (unsigned long long)weight);
             return SWEEP_ERR_OTHER;
         }
@@ -282,8 +282,8 @@ bool sweep_parse_seeds(const char *text, uint64_t *first_out, uint64_t *last_out
     }
     if (*first_out > *last_out) {
         snprintf(note_out, SWEEP_NOTE_BYTES,
-                 "--seeds %.80s: the first is above the last; %llu..%llu?", text,
-                 (unsigned long long)*last_out, (unsigned long long)*first_out);
+                 "--seeds %.80s: the first seed is greater than the last; did you mean %llu..%llu?",
+                 text, (unsigned long long)*last_out, (unsigned long long)*first_out);
         return false;
     }
     return true;
@@ -297,15 +297,16 @@ bool sweep_parse_shard(const char *text, uint32_t *index_out, uint32_t *count_ou
     end = end != NULL && *end == '/' ? read_number(end + 1, &count) : NULL;
     if (end == NULL || *end != '\0' || count == 0 || count > SWEEP_SHARD_MAX) {
         snprintf(note_out, SWEEP_NOTE_BYTES,
-                 "--shard %.80s: not I/N, part I of N, N from 1 to %u, as in 0/4", text,
+                 "--shard %.80s: not I/N (shard I of N, with N from 1 to %u), as in 0/4", text,
                  SWEEP_SHARD_MAX);
         return false;
     }
     if (index >= count) {
-        snprintf(note_out, SWEEP_NOTE_BYTES,
-                 "--shard %.80s: parts are counted from 0: 0/%llu is the first, %llu/%llu the last",
-                 text, (unsigned long long)count, (unsigned long long)(count - 1),
-                 (unsigned long long)count);
+        snprintf(
+            note_out, SWEEP_NOTE_BYTES,
+            "--shard %.80s: shards are counted from 0: 0/%llu is the first, %llu/%llu the last",
+            text, (unsigned long long)count, (unsigned long long)(count - 1),
+            (unsigned long long)count);
         return false;
     }
     *index_out = (uint32_t)index;

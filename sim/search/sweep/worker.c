@@ -136,8 +136,8 @@ static enum sweep_end end_of(const struct sweep_task *task, struct script_outcom
 {
     if (is_timed_out) {
         outcome->end = SCRIPT_END_BROKEN;
-        (void)snprintf(outcome->error, sizeof outcome->error,
-                       "not finished after %g s of real time", task->timeout_s);
+        (void)snprintf(outcome->error, sizeof outcome->error, "timed out after %g s of real time",
+                       task->timeout_s);
         return SWEEP_END_TIMEOUT;
     }
     /* A scenario's own bound of memory reads the same when it is the run's that was met. */

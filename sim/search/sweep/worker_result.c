@@ -37,26 +37,23 @@ static enum sweep_end explain(const struct process_ended *ended, const struct sw
                               char why_out[SWEEP_NOTE_BYTES])
 {
     if (ended->is_overflowed) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "its result is longer than a result may be");
+        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "its result exceeds the size limit");
         return SWEEP_END_LOST;
     }
     if (ended->is_killed) {
         (void)snprintf(why_out, SWEEP_NOTE_BYTES,
-                       "not finished after %g s of real time, and not to be stopped",
-                       task->timeout_s);
+                       "timed out after %g s of real time, and had to be killed", task->timeout_s);
         return SWEEP_END_TIMEOUT;
     }
     if (is_sanitizer_report(ended->noise, why_out)) {
         return SWEEP_END_SANITIZER;
     }
     if (!ended->is_signalled) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "ended without a result, with exit code %d",
-                       ended->code);
+        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "exited with code %d and no result", ended->code);
         return SWEEP_END_LOST;
     }
     if (ended->signal == SIGKILL) {
-        (void)snprintf(why_out, SWEEP_NOTE_BYTES,
-                       "killed, as the system does when memory runs out");
+        (void)snprintf(why_out, SWEEP_NOTE_BYTES, "killed, probably by the OOM killer");
         return SWEEP_END_MEMORY;
     }
     char line[SWEEP_NOTE_BYTES];

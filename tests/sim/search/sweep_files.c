@@ -216,7 +216,9 @@ void refuse_sharing(int row)
 }
 
 const struct other_sweep others[OTHERS] = {
-    {"program", {.program = "0.2.0"}, "replisim 0.1.0 (gabc1234) made it, and this is 0.2.0"},
+    {"program",
+     {.program = "0.2.0"},
+     "it was written by replisim 0.1.0 (gabc1234), and this is 0.2.0"},
     {"changed scenario",
      {.scenarios_json = "[{\"path\":\"a.lua\",\"name\":\"a\",\"digest\":\"11\"},"
                         "{\"path\":\"b.lua\",\"name\":\"b\",\"digest\":\"23\"}]"},
@@ -335,12 +337,12 @@ static void make_holes(void)
 }
 
 const struct wrong_file wrong_files[WRONG_FILES] = {
-    {"text", make_text, "x.db", "is no database", SWEEP_ERR_READ},
-    {"long text", make_long_text, "x.db", "is no database", SWEEP_ERR_READ},
+    {"text", make_text, "x.db", "is not a database", SWEEP_ERR_READ},
+    {"long text", make_long_text, "x.db", "is not a database", SWEEP_ERR_READ},
     {"folder", make_folder, "x.db", "is a folder", SWEEP_ERR_READ},
-    {"pipe", make_pipe, "x.db", "is no regular file", SWEEP_ERR_READ},
+    {"pipe", make_pipe, "x.db", "is not a regular file", SWEEP_ERR_READ},
     {"another program's", make_others, "x.db", "another program's database", SWEEP_ERR_READ},
-    {"newer", make_newer, "x.db", "tables of version 4", SWEEP_ERR_READ},
+    {"newer", make_newer, "x.db", "schema version 4", SWEEP_ERR_READ},
     {"a table short", make_poorer, "x.db", "lacks tables", SWEEP_ERR_READ},
     {"a view for a table", make_view, "x.db", "lacks tables", SWEEP_ERR_READ},
     {"cut off", make_cut, "x.db", "is damaged", SWEEP_ERR_READ},

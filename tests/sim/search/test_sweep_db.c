@@ -352,7 +352,7 @@ TEST(a_full_disk_keeps_what_was_written, .end = 6)
         run_clear(&made);
     }
     ck_assert_int_eq(status, SWEEP_ERR_WRITE);
-    ck_assert_msg(strstr(note, "x.db: the limit on the size of a file") == note, "%s", note);
+    ck_assert_msg(strstr(note, "x.db: the file size limit") == note, "%s", note);
     ck_assert_uint_eq(count_runs(db), seed - 1);
     status = sweep_db_close(db, note);
     ck_assert(status == SWEEP_OK || status == SWEEP_ERR_WRITE);

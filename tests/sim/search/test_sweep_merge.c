@@ -216,7 +216,7 @@ TEST(a_target_that_cannot_be_is_told)
     fill("two.db", 50, 99);
     spill("taken.db", "", 0);
     ck_assert_int_eq(merge("taken.db", true, "one.db", "two.db"), SWEEP_ERR_OTHER);
-    ck_assert_str_eq(note, "taken.db: exists already; remove it, or name another file");
+    ck_assert_str_eq(note, "taken.db: already exists; remove it, or name another file");
     ck_assert_int_eq(merge("none/all.db", true, "one.db", "two.db"), SWEEP_ERR_OTHER);
     ck_assert_str_eq(note, "none/all.db: No such file or directory");
     limit_file_size(100000);

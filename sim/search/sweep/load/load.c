@@ -65,8 +65,7 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
 {
     if (!folder_has_result_json(folder)) {
         snprintf(note_out, SWEEP_NOTE_BYTES,
-                 "%.300s: a folder without result.json; replisim run --out makes one with it",
-                 folder);
+                 "%.300s: the folder has no result.json; replisim run --out writes one", folder);
         return SWEEP_ERR_READ;
     }
     size_t length = 0;
@@ -88,7 +87,7 @@ static int load_folder(const char *folder, struct sweep_db **db_out,
         status = store_run_in_temporary_db(&run, json_object_get(arguments, "options"), db_out,
                                            note_out);
     } else {
-        snprintf(note_out, SWEEP_NOTE_BYTES, "%.300s/result.json: is no result of a run", folder);
+        snprintf(note_out, SWEEP_NOTE_BYTES, "%.300s/result.json: not the result of a run", folder);
     }
     json_decref(arguments);
     json_decref(result);

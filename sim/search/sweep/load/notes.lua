@@ -7,18 +7,18 @@ local notes = {}
 local function add_node_caveats(add, node)
   local name = node.name:sub(1, 100)
   if not node.has_trace then
-    add("%s ran too, and has no trace here: its copies are not counted.", name)
+    add("%s ran too, but has no trace here, so its copies are not counted.", name)
   elseif node.ahead_s ~= 0 then
     add("The clock of %s was %s %s the others. Its times are corrected, to within %s.", name,
       format.seconds(math.abs(node.ahead_s)), node.ahead_s > 0 and "ahead of" or "behind",
       words.clock_precision(node.within_s or math.huge))
   end
   if node.gone_s > 0 then
-    add("%s ended %s before the others without being stopped, and did not start again.", name,
+    add("%s ended %s before the others without a graceful stop, and did not restart.", name,
       format.seconds(node.gone_s))
   end
   if node.set_back_s > 0.1 then
-    add("The clock of %s was set back by %s meanwhile.", name, format.seconds(node.set_back_s))
+    add("The clock of %s was set back by %s during the run.", name, format.seconds(node.set_back_s))
   end
 end
 
@@ -34,16 +34,16 @@ function notes.render(about)
     if node.has_trace and not node.is_compared then uncompared[#uncompared + 1] = node.name end
   end
   if traced_count > 1 and #uncompared > 0 then
-    add("Nobody knows how far these clocks are off, since no traced node served or fetched a file \z
-      there: %s.", table.concat(uncompared, ", "):sub(1, 239))
+    add("The clock offset of these nodes is unknown, because they exchanged no file with a \z
+      traced node: %s.", table.concat(uncompared, ", "):sub(1, 239))
   end
   if about.empty then add("%s is empty.", about.empty:sub(1, 300)) end
   if about.cut_lines > 0 then
-    add("%d %s cut off and left out, as a kill leaves them.", about.cut_lines,
+    add("%d %s truncated and ignored, which happens when a node is killed.", about.cut_lines,
       about.cut_lines == 1 and "line was" or "lines were")
   end
   if about.lost_lines > 0 then
-    add("%d lines are missing: there was no room for them.", about.lost_lines)
+    add("%d lines are missing, because the trace could not be written.", about.lost_lines)
   end
   return table.concat(lines)
 end

@@ -108,17 +108,15 @@ static int read_cluster_traces(const char *path, const struct sim_traces_progres
     struct folder_listing listing = {0};
     int status = list_folder(path, &listing, note_out);
     if (status == SWEEP_OK && listing.files.count == 0) {
-        status = report_path_error(
-            path,
-            "a folder without result.json, as `replisim run --out` makes them, and "
-            "without traces of `replisim node --trace`",
-            note_out);
+        status = report_path_error(path,
+                                   "the folder has neither a result.json of `replisim run --out` "
+                                   "nor traces of `replisim node --trace`",
+                                   note_out);
     } else if (status == SWEEP_OK && listing.folders.count > 0) {
-        status = report_path_error(
-            listing.folders.items[0],
-            "a folder beside files; traces are in a folder with one file a node, or in "
-            "one with such a folder a run",
-            note_out);
+        status = report_path_error(listing.folders.items[0],
+                                   "the folder mixes files and folders; expected one trace file "
+                                   "for each node, or one such folder for each run",
+                                   note_out);
     } else if (status == SWEEP_OK &&
                sim_traces_read((const char *const *)listing.files.items, listing.files.count,
                                progress, &cluster->replay, &cluster->about, note_out) != 0) {
