@@ -10,6 +10,7 @@
 
 #include "protocol/base/error.h"
 #include "sim/base/failure.h"
+#include "sim/base/json_value.h"
 #include "sim/base/memory.h"
 #include "sim/base/text.h"
 
@@ -20,62 +21,58 @@
 #define NODES_MAX      2000
 #define NODE_TEXT_MAX  200
 
+/* Only the first error is kept, so the readers below go on after one. They return values within their bounds. */
 struct reading {
     const char *path;
     size_t row;
-    struct sim_decision *decision;
     struct sim_builder *error;
+    bool has_failed;
 };
 
-__attribute__((format(printf, 3, 4))) static bool refuse(const struct reading *reading,
-                                                         const char *key, const char *format, ...)
+/* Records an error about `key` unless `is_valid`. Returns `is_valid`. */
+__attribute__((format(printf, 4, 5))) static bool require(struct reading *reading, bool is_valid,
+                                                          const char *key, const char *format, ...)
 {
-    va_list arguments;
-    sim_builder_format(reading->error, "%s: decisions[%zu]%s%s: ", reading->path, reading->row,
-                       key[0] == '\0' ? "" : ".", key);
-    va_start(arguments, format);
-    sim_builder_vformat(reading->error, format, arguments);
-    va_end(arguments);
-    return false;
+    if (!is_valid && !reading->has_failed) {
+        va_list arguments;
+        sim_builder_format(reading->error, "%s: decisions[%zu]%s%s: ", reading->path, reading->row,
+                           key[0] == '\0' ? "" : ".", key);
+        va_start(arguments, format);
+        sim_builder_vformat(reading->error, format, arguments);
+        va_end(arguments);
+        reading->has_failed = true;
+    }
+    return is_valid;
 }
 
-/* ---- Values ----------------------------------------------------------------------------------- */
-
-/* A whole number in bounds; absent is `absent`. */
-static bool take_number(const struct reading *reading, const json_t *object, const char *key,
-                        int64_t low, int64_t high, int64_t absent, int64_t *value_out)
+/* Returns `low` for a number that is absent or invalid. */
+static int64_t take_number(struct reading *reading, const json_t *object, const char *key,
+                           int64_t low, int64_t high)
 {
     const json_t *value = json_object_get(object, key);
-    *value_out = absent;
-    if (value == NULL) {
-        return true;
-    }
-    double number = json_number_value(value);
-    if (!json_is_number(value) || number < (double)low || number > (double)high ||
-        number != (double)(int64_t)number) {
-        return refuse(reading, key, "is not a whole number from %" PRId64 " to %" PRId64, low,
-                      high);
-    }
-    *value_out = (int64_t)number;
-    return true;
+    const double number = json_number_value(value);
+    const bool is_valid = json_is_number(value) && number >= (double)low &&
+                          number <= (double)high && number == (double)(int64_t)number;
+    require(reading, is_valid || value == NULL, key,
+            "is not a whole number from %" PRId64 " to %" PRId64, low, high);
+    return is_valid ? (int64_t)number : low;
 }
 
-static bool take_kind(struct reading *reading, const json_t *object)
+static bool take_kind(struct reading *reading, const json_t *object, struct sim_decision *decision)
 {
-    const char *name = json_string_value(json_object_get(object, "kind"));
-    if (name == NULL || !sim_trouble_parse(rp_view_text(name), &reading->decision->kind)) {
-        return refuse(reading, "kind", "unknown kind; see replisim describe nemesis");
+    const char *name = sim_json_get_text(object, "kind"),
+               *variant = sim_json_get_text(object, "variant");
+    if (!sim_trouble_parse(rp_view_text(name), &decision->kind)) {
+        return require(reading, false, "kind", "unknown kind; see replisim describe nemesis");
     }
-    const char *variant = json_string_value(json_object_get(object, "variant"));
-    size_t count = sim_variant_count(reading->decision->kind);
-    for (size_t row = 0; variant != NULL && row < count; row += 1) {
-        if (strcmp(sim_variant_at(reading->decision->kind, row)->name, variant) == 0) {
-            reading->decision->variant = (uint32_t)row;
+    for (uint32_t row = 0; row < sim_variant_count(decision->kind); row += 1) {
+        if (strcmp(sim_variant_at(decision->kind, row)->name, variant) == 0) {
+            decision->variant = row;
             return true;
         }
     }
-    return refuse(reading, "variant", "%s has no such variant; see replisim describe nemesis",
-                  name);
+    return require(reading, false, "variant",
+                   "%s has no such variant; see replisim describe nemesis", name);
 }
 
 /* What a number may be, by the unit that its name ends in. */
@@ -100,30 +97,20 @@ static void bounds_of(const char *name, int64_t *low_out, int64_t *high_out)
     }
 }
 
-static bool take_values(struct reading *reading, const json_t *object)
+static void take_values(struct reading *reading, const json_t *values,
+                        struct sim_decision *decision)
 {
-    struct sim_decision *decision = reading->decision;
-    const struct sim_variant *variant = sim_variant_at(decision->kind, decision->variant);
-    const json_t *values = json_object_get(object, "values");
-    if (values != NULL && !json_is_object(values)) {
-        return refuse(reading, "values", "is not an object");
-    }
-    for (size_t i = 0; i < SIM_DECISION_VALUE_MAX && variant->values[i] != NULL; i += 1) {
+    const char *const *names = sim_variant_at(decision->kind, decision->variant)->values;
+    require(reading, values == NULL || json_is_object(values), "values", "is not an object");
+    for (size_t i = 0; i < SIM_DECISION_VALUE_MAX && names[i] != NULL; i += 1) {
         int64_t low = 0, high = 0;
-        bounds_of(variant->values[i], &low, &high);
-        bool is_needed = strcmp(variant->values[i], "after_bytes") != 0;
-        if (is_needed && json_object_get(values, variant->values[i]) == NULL) {
-            return refuse(reading, "values", "%s is missing", variant->values[i]);
-        }
-        if (!take_number(reading, values, variant->values[i], low, high, low,
-                         &decision->values[i])) {
-            return false;
-        }
+        bounds_of(names[i], &low, &high);
+        require(reading,
+                strcmp(names[i], "after_bytes") == 0 || json_object_get(values, names[i]) != NULL,
+                "values", "%s is missing", names[i]);
+        decision->values[i] = take_number(reading, values, names[i], low, high);
     }
-    return true;
 }
-
-/* ---- Nodes ------------------------------------------------------------------------------------ */
 
 /* How many nodes a decision names, at least and at most. */
 static const uint32_t node_bounds[][2] = {
@@ -131,88 +118,53 @@ static const uint32_t node_bounds[][2] = {
     [SIM_TARGET_ENDS] = {0, 2}, [SIM_TARGET_ALL] = {0, 0},
 };
 
-static bool take_left(struct reading *reading, const json_t *object)
+static void take_nodes(struct reading *reading, const json_t *object, struct sim_decision *decision)
 {
-    struct sim_decision *decision = reading->decision;
-    int64_t left = 0;
-    bool is_cut = decision->kind == SIM_TROUBLE_PARTITION && decision->variant == SIM_CUT_HALVES;
-    if (!take_number(reading, object, "left", 0, decision->node_count, 0, &left)) {
-        return false;
-    }
-    decision->left_count = (uint32_t)left;
-    if (is_cut && (left == 0 || left == decision->node_count)) {
-        return refuse(reading, "left", "one side of the partition is empty");
-    }
-    return true;
-}
-
-static bool take_nodes(struct reading *reading, const json_t *object)
-{
-    struct sim_decision *decision = reading->decision;
     const json_t *nodes = json_object_get(object, "nodes");
     const uint32_t *bounds =
         node_bounds[sim_variant_at(decision->kind, decision->variant)->targets];
-    const uint32_t low = bounds[0], high = bounds[1];
-    size_t count = json_array_size(nodes);
-    if ((nodes != NULL && !json_is_array(nodes)) || count < low || count > high) {
-        return refuse(reading, "nodes", "is not a list of %" PRIu32 " to %" PRIu32 " names", low,
-                      high);
-    }
-    for (size_t row = 0; row < count; row += 1) {
+    const size_t count = json_array_size(nodes);
+    require(reading,
+            (nodes == NULL || json_is_array(nodes)) && count >= bounds[0] && count <= bounds[1],
+            "nodes", "is not a list of %" PRIu32 " to %" PRIu32 " names", bounds[0], bounds[1]);
+    for (size_t row = 0; row < count && !reading->has_failed; row += 1) {
         const char *name = json_string_value(json_array_get(nodes, row));
-        if (name == NULL || name[0] == '\0' || strlen(name) > NODE_TEXT_MAX) {
-            return refuse(reading, "nodes", "item %zu is not a node name", row);
-        }
-        sim_decision_add_node(decision, rp_view_text(name));
+        const bool is_name = name != NULL && name[0] != '\0' && strlen(name) <= NODE_TEXT_MAX;
+        require(reading, is_name, "nodes", "item %zu is not a node name", row);
+        sim_decision_add_node(decision, rp_view_text(is_name ? name : ""));
     }
-    return take_left(reading, object);
+    const uint32_t left = (uint32_t)take_number(reading, object, "left", 0, decision->node_count);
+    const bool is_cut =
+        decision->kind == SIM_TROUBLE_PARTITION && decision->variant == SIM_CUT_HALVES;
+    require(reading, !is_cut || (left > 0 && left < decision->node_count), "left",
+            "one side of the partition is empty");
+    decision->left_count = left;
 }
 
-static bool take_path(struct reading *reading, const json_t *object)
+/* A decision that was not applied needs only its kind and its time. */
+static void take_decision(struct reading *reading, const json_t *object,
+                          struct sim_decision *decision)
 {
-    struct sim_decision *decision = reading->decision;
-    const char *path = json_string_value(json_object_get(object, "path"));
-    if (!sim_variant_at(decision->kind, decision->variant)->has_path) {
-        return true;
-    }
-    if (path == NULL && decision->is_applied) {
-        return refuse(reading, "path", "is missing");
-    }
-    decision->path = sim_copy_text(path == NULL ? "" : path);
-    return true;
-}
-
-/* ---- Decisions -------------------------------------------------------------------------------- */
-
-/* Those that were not applied say little of themselves, and nothing is done for them. */
-static bool take_decision(struct reading *reading, const json_t *object)
-{
-    struct sim_decision *decision = reading->decision;
-    int64_t source = 0, at_ns = 0, duration_ns = 0;
     const json_t *applied = json_object_get(object, "applied");
-    if (!json_is_object(object)) {
-        return refuse(reading, "", "is not an object");
-    }
-    if (json_object_get(object, "at_ns") == NULL) {
-        return refuse(reading, "at_ns", "is missing");
-    }
-    if (applied != NULL && !json_is_boolean(applied)) {
-        return refuse(reading, "applied", "is neither true nor false");
-    }
+    require(reading, json_is_object(object), "", "is not an object");
+    require(reading, json_object_get(object, "at_ns") != NULL, "at_ns", "is missing");
+    require(reading, applied == NULL || json_is_boolean(applied), "applied",
+            "is neither true nor false");
+    const bool has_kind = take_kind(reading, object, decision);
     decision->index = (uint32_t)reading->row;
-    decision->is_applied = applied == NULL || json_is_true(applied);
-    bool is_good = take_kind(reading, object) &&
-                   take_number(reading, object, "nemesis", 0, UINT32_MAX, 0, &source) &&
-                   take_number(reading, object, "at_ns", 0, TIME_MAX_NS, 0, &at_ns) &&
-                   take_number(reading, object, "for_ns", 0, TIME_MAX_NS, 0, &duration_ns);
-    decision->source = (uint32_t)source;
-    decision->at_ns = (uint64_t)at_ns;
-    decision->duration_ns = (uint64_t)duration_ns;
-    if (!is_good || !decision->is_applied) {
-        return is_good;
+    decision->is_applied = !json_is_false(applied);
+    decision->source = (uint32_t)take_number(reading, object, "nemesis", 0, UINT32_MAX);
+    decision->at_ns = (uint64_t)take_number(reading, object, "at_ns", 0, TIME_MAX_NS);
+    decision->duration_ns = (uint64_t)take_number(reading, object, "for_ns", 0, TIME_MAX_NS);
+    if (!has_kind || !decision->is_applied) {
+        return;
     }
-    return take_values(reading, object) && take_nodes(reading, object) &&
-           take_path(reading, object);
+    take_values(reading, json_object_get(object, "values"), decision);
+    take_nodes(reading, object, decision);
+    if (sim_variant_at(decision->kind, decision->variant)->has_path) {
+        require(reading, json_is_string(json_object_get(object, "path")), "path", "is missing");
+        decision->path = sim_copy_text(sim_json_get_text(object, "path"));
+    }
 }
 
 static int order_of_decisions(const void *left_pointer, const void *right_pointer)
@@ -233,15 +185,13 @@ static bool take_all(struct search_decisions *decisions, const char *path, const
                         SEARCH_DECISIONS_MAX);
     }
     decisions->rows = sim_calloc(count + 1, sizeof *decisions->rows);
-    for (size_t row = 0; row < count; row += 1) {
-        struct reading reading = {path, row, &decisions->rows[row], error_out};
-        decisions->count = row + 1;
-        if (!take_decision(&reading, json_array_get(list, row))) {
-            return false;
-        }
+    decisions->count = count;
+    struct reading reading = {.path = path, .error = error_out};
+    for (; reading.row < count && !reading.has_failed; reading.row += 1) {
+        take_decision(&reading, json_array_get(list, reading.row), &decisions->rows[reading.row]);
     }
     qsort(decisions->rows, count, sizeof *decisions->rows, order_of_decisions);
-    return true;
+    return !reading.has_failed;
 }
 
 bool search_decisions_read(struct search_decisions *decisions, const char *path,

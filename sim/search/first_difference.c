@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <inttypes.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -310,77 +309,16 @@ bool search_parting_is_found(const struct search_parting *parting)
     return parting->is_found;
 }
 
-/* ---- Telling --------------------------------------------------------------------------------- */
-
-/* The lines are of our own making, or of a trace that someone may have edited: what is absent reads 0. */
-static uint64_t number_of(const char *line, const char *key)
+json_t *search_parting_json(const struct search_parting *parting, const char *title,
+                            const char *first_name, const char *second_name)
 {
-    const char *at = strstr(line, key);
-    return at == NULL ? 0 : strtoull(at + strlen(key), NULL, 10);
-}
-
-/* ,"note":"net" gives net, without its quotes. */
-static void name_of(const char *line, char name_out[64])
-{
-    const char *at = strchr(line, ',');
-    at = at == NULL ? NULL : strchr(at, ':');
-    name_out[0] = '\0';
-    if (at != NULL && at[1] == '"') {
-        snprintf(name_out, 64, "%.*s", (int)strcspn(at + 2, "\""), at + 2);
+    const uint64_t count = parting->context_count;
+    json_t *context = json_array();
+    for (uint64_t k = count > CONTEXT_LINES ? count - CONTEXT_LINES : 0; k < count; k++) {
+        json_array_append_new(context, json_string_nocheck(parting->context[k % CONTEXT_LINES]));
     }
-}
-
-/* Prints the time as the summary counts it, unless both traces are too old to have it. */
-static void print_time(const struct search_parting *parting, const char *line, FILE *file)
-{
-    uint64_t time_ns = number_of(line, "\"time_ns\":");
-    for (size_t side = 0; side < 2; side++) {
-        const char *other = parting->sides[side];
-        const char *key = other == NULL ? NULL : strstr(other, STORY_TIME_KEY);
-        if (key != NULL) {
-            double time_s = strtod(key + strlen(STORY_TIME_KEY), NULL) +
-                            ((double)time_ns - (double)number_of(other, "\"time_ns\":")) / 1e9;
-            fprintf(file, ", at %.9f s of virtual time%s\n", time_s,
-                    time_s < 0 ? ", during setup" : "");
-            return;
-        }
-    }
-    fprintf(file, ", at %" PRIu64 ".%09" PRIu64 " s of virtual time, including setup\n",
-            time_ns / RP_NS_PER_S, time_ns % RP_NS_PER_S);
-}
-
-static void print_place(const struct search_parting *parting, FILE *file, const char *what)
-{
-    const char *line = parting->sides[0] == NULL ? parting->sides[1] : parting->sides[0];
-    uint64_t number = number_of(line, "\"number\":");
-    fprintf(file, "%s at ", what);
-    if (is_event(line)) {
-        fprintf(file, "event %" PRIu64, number);
-    } else {
-        char name[64];
-        name_of(line, name);
-        fprintf(file, "the %s \"%s\"", strstr(line, ",\"mark\":") != NULL ? "mark" : "note", name);
-        if (number == 0) {
-            fprintf(file, " before event 0");
-        } else {
-            fprintf(file, " between events %" PRIu64 " and %" PRIu64, number - 1, number);
-        }
-    }
-    print_time(parting, line, file);
-}
-
-void search_parting_print(const struct search_parting *parting, FILE *file, const char *what,
-                          const char *first_name, const char *second_name)
-{
-    print_place(parting, file, what);
-    uint64_t count = parting->context_count;
-    uint64_t from = count > CONTEXT_LINES ? count - CONTEXT_LINES : 0;
-    for (uint64_t k = from; k < count; k++) {
-        fprintf(file, "  both: %s\n", parting->context[k % CONTEXT_LINES]);
-    }
-    const char *const names[] = {first_name, second_name};
-    for (size_t side = 0; side < 2; side++) {
-        const char *line = parting->sides[side];
-        fprintf(file, "  %s: %s\n", names[side], line == NULL ? "(no more events)" : line);
-    }
+    return json_pack(
+        "{so so s[oo] s[o?o?]}", "title", json_string_nocheck(title), "context", context, "names",
+        json_string_nocheck(first_name), json_string_nocheck(second_name), "sides",
+        json_string_nocheck(parting->sides[0]), json_string_nocheck(parting->sides[1]));
 }

@@ -6,6 +6,7 @@
 #ifndef REPLISIM_SIM_SEARCH_FIRST_DIFFERENCE_H
 #define REPLISIM_SIM_SEARCH_FIRST_DIFFERENCE_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdio.h>
 
@@ -40,8 +41,8 @@ bool search_parting_detach(struct search_parting *parting, bool is_complete,
 bool search_parting_compare_file(struct search_parting *parting, FILE *trace);
 
 bool search_parting_is_found(const struct search_parting *parting);
-/* What differs, where and when, the lines before it, and both sides under their names. */
-void search_parting_print(const struct search_parting *parting, FILE *file, const char *what,
-                          const char *first_name, const char *second_name);
+/* Returns the difference and the lines before it, for the view diff.lua. */
+json_t *search_parting_json(const struct search_parting *parting, const char *title,
+                            const char *first_name, const char *second_name);
 
 #endif

@@ -237,7 +237,7 @@ expect 2 'occupied: exists and is not a folder' "output is a file"
 run run good.lua --trace nosuch/trace.json
 expect 2 'nosuch/trace\.json' "trace in no folder"
 run frobnicate
-expect 2 'no command "frobnicate"' "unknown command"
+expect 2 'unknown command "frobnicate"' "unknown command"
 run rum good.lua
 expect 2 'did you mean "run"' "misspelt command"
 run list propertys

@@ -96,7 +96,7 @@ expect 2 'nosuch: cannot be run: No such file' "no such program"
 run diff small.lua --against false
 expect 2 'false run small.lua: exited with code 1 and wrote no trace' "a program that is none of ours"
 run diff small.lua --set files=x --against "$planted"
-expect 2 'exit code 2 and wrote no trace: .*files' "wrong for both"
+expect 2 'exited with code 2 and wrote no trace: .*files' "wrong for both"
 run diff nosuch.lua
 expect 2 'nosuch.lua' "no such scenario"
 run diff a.jsonl nosuch.jsonl

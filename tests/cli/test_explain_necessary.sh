@@ -77,7 +77,7 @@ explain '' 'local a = c:attacker{ on_path = { "writer-1", "all" } }
     local path = c:flush()[1]
     c:sleep("5s")
     c:check(c:node("reader-1"):has(path), "the file is missing")'
-is_unnecessary ':attacker{' 'proves nothing'
+is_unnecessary ':attacker{' 'is inconclusive'
 
 down='c:node("reader-1"):kill() c:node("reader-2"):kill()'
 name="the majority is lost before the failure"

@@ -163,7 +163,7 @@ run import-k8s --events own.json --out own.json
 expect 2 'would overwrite' "--out names the input"
 head -c 9000 "$events" >cut.json
 run import-k8s --events cut.json --out own.json
-expect 2 '^cut.json:[0-9]+: .*cut off$' "a truncated file"
+expect 2 '^cut.json:[0-9]+: .*truncated$' "a truncated file"
 { cmp -s "$events" own.json && [ "$(echo own.json*)" = own.json ]; } || fail "--out was touched by an error"
 
 # same FORM ARGUMENT...: form.txt, from standard input, gives what plain.lua has, but for numbers of lines.
@@ -258,7 +258,7 @@ rolls_out "$data/elasticsearch.yaml" 'podAntiAffinity = true' 'storage = "30Gi"'
 rolls_out "$data/qdrant.yaml" 'preStop = "3s"' 'rollingUpdate = { partition = 0 }' 'storage = "10Gi"' \
     'startupProbe = { path = "/healthz", initialDelaySeconds = 10, periodSeconds = 5,' 'failureThreshold = 30 }' \
     'readinessProbe = { path = "/readyz", initialDelaySeconds = 5,' 'containers: [backup]' '[qdrant-snapshots]'
-rolls_out "$sources/docs/deploy/statefulset.yaml" 'replisim-0 writes' 'terminationGracePeriodSeconds = 45' \
+rolls_out "$sources/docs/deploy/statefulset.yaml" 'replisim-0 is a writer' 'terminationGracePeriodSeconds = 45' \
     'max_staleness = "5m"' \
     'livenessProbe = { path = "/healthz", periodSeconds = 10, timeoutSeconds = 5, failureThreshold = 6 }'
 rolls_out "$data/roles.yaml" 'writers = 3, readers = 2, compactors = 1' 'type = "OnDelete"' 'tolerationSeconds = 20' \

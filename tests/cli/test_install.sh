@@ -17,7 +17,8 @@ check_scenarios()
     mkdir "new of $1"
     run new "new of $1/mine"
     expect 0 '' "$1: new"
-    grep -qF "\"${3%/scenarios}/types\"" "new of $1/.luarc.json" || fail "$1: new: $(cat "new of $1/.luarc.json")"
+    grep -F "[\"${3%/scenarios}/" "new of $1/.luarc.json" | sed 's|.*\["\(.*\)"\]|\1/replisim.lua|' >types.txt
+    [ -s "$(cat types.txt)" ] || fail "$1: new: $(cat "new of $1/.luarc.json")"
     run describe grace
     expect 0 '' "$1: describe a word of the manual"
 }

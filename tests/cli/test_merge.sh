@@ -72,7 +72,7 @@ expect 0 '' 'one shard twice'
 grep -q 'were duplicates' out.txt || fail "one shard twice: $(cat out.txt)"
 
 run merge all.db shard-0.db
-expect 2 '^replisim merge: all.db: exists already' 'the target exists'
+expect 2 '^replisim merge: all.db: already exists' 'the target exists'
 run merge new.db
 expect 2 'at least one IN.db' 'no source'
 run merge new.db shard-0.db missing.db

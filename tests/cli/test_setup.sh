@@ -62,7 +62,7 @@ expect 2 'backports.debian.org/Instructions' 'backports out of reach'
 
 echo 'libraft-dev 0.22.1-1~bpo12+1' >backports.txt
 setup cmake 'libraft-dev>=0.22.1'
-expect 0 'sources stay as they are$' 'one is too old'
+expect 0 'sources are not changed$' 'one is too old'
 grep -q 'install .* cmake /.*/libraft-dev_0.22.1-1~bpo12+1.deb$' calls.txt || fail "one is too old: $(cat calls.txt)"
 
 echo 'libraft-dev 0.22.1-1' >offered.txt

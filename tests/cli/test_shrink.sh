@@ -355,7 +355,7 @@ cat >unseen.lua <<'LUA'
 return { name = "unseen", expect = { violates = "converges" }, run = function(c) end }
 LUA
 run shrink unseen.lua
-expect 2 'was not' "an expectation that was not seen"
+expect 2 'did not occur' "an expectation that was not seen"
 run shrink gone.lua
 expect 2 'gone.lua' "no file"
 run shrink planted.lua --set release=arc --json

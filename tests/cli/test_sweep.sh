@@ -37,7 +37,7 @@ refused()
 refused "no path" 'no scenario given'
 refused "an unknown option" 'unknown option --seed; did you mean --seeds' good --seed 1
 refused "an absent path" '^gone: ' gone
-refused "an empty folder" '^empty: no scenario' empty
+refused "an empty folder" '^empty: contains no scenario' empty
 refused "no seeds" '--seeds x: not A\.\.B' good --seeds x
 refused "seeds that go down" '--seeds 5\.\.1: the first seed is greater than the last; did you mean 1\.\.5' good --seeds 5..1
 refused "a negative budget" '--budget -5: not a duration' good --budget -5

@@ -127,7 +127,7 @@ printf '%s' "$half" >>cut/writer-1.jsonl
 { head -c 4096 /dev/zero; cat real/night-1/reader-2.jsonl; } >cut/reader-2.jsonl
 figures cut | diff wanted.txt - >difference.txt || fail "lines cut off: other figures: $(head difference.txt)"
 run report cut
-says '2 lines were cut off' "lines cut off"
+says '2 lines were truncated' "lines cut off"
 # A trace may be rotated, and a node may be gone.
 cp -r real/night-1 rotated
 head -n 200 real/night-1/reader-1.jsonl >rotated/reader-1.jsonl.1
@@ -156,7 +156,7 @@ cp real/night-1/reader-*.jsonl without
 run report without
 expect 0 '' "a node without a trace"
 says 'writer-1 ran too, but has no trace here' "a node without a trace"
-says 'Nobody knows how far these clocks are off.*: reader-1, reader-2\.$' "clocks that no fetch compares"
+says 'The clock offset of these nodes is unknown.*: reader-1, reader-2\.$' "clocks that no fetch compares"
 
 # ---- An invalid trace gives one error with file and line ----
 # refuses PATTERN NAME: checks that a report of the folder `bad` fails with PATTERN.

@@ -1,12 +1,10 @@
 /* replisim calibrate: measures this host and prints the results as parameters of scenarios. */
-#include <jansson.h>
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/views/view.h"
 #include "sim/live/calibrate/measure.h"
 
 /* Results are not trusted if other processes used more than this share of the CPU time, or if rounds differ by more
@@ -82,67 +80,6 @@ static bool is_measurement_reliable(void)
     return is_steady && measured.others_busy <= OTHERS_BUSY_MAX;
 }
 
-static void print_warning(FILE *file, const char *prefix)
-{
-    char reason[64] = "they varied during the measurement";
-    if (measured.others_busy > OTHERS_BUSY_MAX) {
-        (void)snprintf(reason, sizeof reason, "other processes used %.0f %% of the CPU",
-                       100 * measured.others_busy);
-    }
-    if (!is_measurement_reliable()) {
-        (void)fprintf(file,
-                      "%sThese measurements are unreliable: %s. Measure again on an idle host.\n",
-                      prefix, reason);
-    }
-}
-
-static void write_parameters(FILE *file)
-{
-    char date[32] = "", value[VALUE_BYTES];
-    time_t now = time(NULL);
-    struct tm parts;
-    if (gmtime_r(&now, &parts) != NULL) {
-        (void)strftime(date, sizeof date, "%Y-%m-%d %H:%M UTC", &parts);
-    }
-    (void)fprintf(
-        file, "# Measured by `replisim calibrate`, %s. Use this file with `replisim run --set`.\n",
-        date);
-    print_warning(file, "# ");
-    for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-        const char *name = quantities[i].name;
-        const size_t dot = strcspn(name, ".");
-        if (i == 0 || strncmp(name, quantities[i - 1].name, dot + 1) != 0) {
-            (void)fprintf(file, "\n[%.*s]\n", (int)dot, name);
-        }
-        (void)fprintf(file, "%s = \"%s\"  # %s\n", name + dot + 1, format_parameter_value(i, value),
-                      quantities[i].about);
-    }
-}
-
-static void print_summary(void)
-{
-    char value[VALUE_BYTES];
-    for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
-        printf("  %-18s %-18s %s", quantities[i].name, format_parameter_value(i, value),
-               quantities[i].about);
-        if (measured.spreads[i].round_count > 1) {
-            printf("; rounds differ by %.0f %%", 100 * measured.spreads[i].drift);
-        }
-        putchar('\n');
-    }
-    print_warning(stdout, "\n");
-    if (given.out == NULL) {
-        puts("\n"
-             "next: replisim calibrate --out machine.toml   saves them for `replisim run --set "
-             "machine.toml`");
-        return;
-    }
-    char *scenario = sim_format("%s/rotation/pod_rotation.lua", cli_find_folder("scenarios"));
-    printf("\nwritten: %s\nnext: replisim run %s --set %s\n", given.out,
-           access(scenario, R_OK) == 0 ? scenario : "FILE.lua", given.out);
-    free(scenario);
-}
-
 static json_t *result_json(void)
 {
     char value[VALUE_BYTES];
@@ -159,6 +96,23 @@ static json_t *result_json(void)
     }
     return json_pack("{sb sf so so}", "trusted", is_measurement_reliable(), "others_busy",
                      measured.others_busy, "set", sets, "figures", metrics);
+}
+
+/* Adds what the view calibrate.lua needs besides the result. */
+static json_t *view_json(void)
+{
+    char date[32] = "";
+    const time_t now = time(NULL);
+    (void)strftime(date, sizeof date, "%Y-%m-%d %H:%M UTC", gmtime(&now));
+    json_t *rows = json_array();
+    for (size_t i = 0; i < CALIBRATE_QUANTITY_COUNT; i += 1) {
+        json_array_append_new(rows, json_pack("{ss ss sb}", "name", quantities[i].name, "about",
+                                              quantities[i].about, "has_rounds",
+                                              measured.spreads[i].round_count > 1));
+    }
+    return json_pack("{so so ss sb so?}", "result", result_json(), "rows", rows, "date", date,
+                     "is_busy", measured.others_busy > OTHERS_BUSY_MAX, "out",
+                     json_string_nocheck(given.out));
 }
 
 static void show_progress(bool is_measuring)
@@ -189,7 +143,7 @@ static int calibrate_command(void)
         return result == CALIBRATE_FAILED ? CLI_EXIT_BROKEN : CLI_EXIT_WRONG;
     }
     if (given.out != NULL) {
-        write_parameters(file.file);
+        cli_view(file.file, "calibrate.toml", view_json());
         if (!cli_file_commit(&file)) {
             return CLI_EXIT_WRONG;
         }
@@ -197,7 +151,7 @@ static int calibrate_command(void)
     if (given.is_json) {
         return cli_print_json(result_json(), JSON_COMPACT | JSON_REAL_PRECISION(6));
     }
-    print_summary();
+    cli_view(stdout, "calibrate.summary", view_json());
     return CLI_EXIT_PASS;
 }
 

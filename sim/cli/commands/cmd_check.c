@@ -285,12 +285,7 @@ static json_t *run_check(struct sim_builder *error_out)
 
 static bool write_file(const struct atomic_folder *folder, const char *name, const char *text)
 {
-    struct atomic_file output;
-    if (!cli_file_open(&output, cli_keep(sim_format("%s/%s", folder->temporary, name)))) {
-        return false;
-    }
-    (void)fputs(text, output.file);
-    return cli_file_commit(&output);
+    return cli_file_write(cli_keep(sim_format("%s/%s", folder->temporary, name)), text);
 }
 
 /* Without its share folder the program only warns, and writes no page. */

@@ -1,4 +1,5 @@
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/views/view.h"
 #include "sim/script/script.h"
 #include "sim/search/first_difference.h"
 
@@ -118,7 +119,7 @@ static void print_difference(const struct search_parting *parting, const char *f
                              const char *second_name)
 {
     const char *what = cli_keep(sim_format("%s: the runs differ", given.words[0]));
-    search_parting_print(parting, stdout, what, first_name, second_name);
+    cli_view(stdout, "diff.first", search_parting_json(parting, what, first_name, second_name));
 }
 
 /* Runs the scenario against the first side. A difference between two runs of this program means that it is broken. */

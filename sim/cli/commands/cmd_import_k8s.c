@@ -99,25 +99,7 @@ static bool write_scenario(const char *scenario, const char *path)
         (void)fflush(stdout); /* flush before the summary; main reports a write error */
         return true;
     }
-    struct atomic_file output;
-    if (!cli_file_open(&output, path)) {
-        return false;
-    }
-    (void)fputs(scenario, output.file);
-    return cli_file_commit(&output);
-}
-
-/* Prints the path quoted for a shell. */
-static void print_shell_quoted_path(const char *path)
-{
-    static const char plain[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_+=:,./-";
-    const char *quote = path[strspn(path, plain)] == '\0' ? "" : "'";
-    (void)fprintf(stderr, "%s%s", quote, path[0] == '-' ? "./" : "");
-    for (; *path != '\0'; path += 1) {
-        (void)fprintf(stderr, *path == '\'' ? "%c\\''" : "%c", *path);
-    }
-    (void)fprintf(stderr, "%s\n", quote);
+    return cli_file_write(path, scenario);
 }
 
 static int import_and_write_scenario(const struct import_request *request)
@@ -136,9 +118,9 @@ static int import_and_write_scenario(const struct import_request *request)
     }
     bool is_written = write_scenario(result.scenario, out);
     if (is_written) {
-        (void)fprintf(stderr, "%s\nNext%s:\n  replisim run ", result.summary,
-                      out == NULL ? ", after saving the scenario (--out scenario.lua)" : "");
-        print_shell_quoted_path(out == NULL ? "scenario.lua" : out);
+        (void)fprintf(stderr, "%s\nNext%s:\n  %s\n", result.summary,
+                      out == NULL ? ", after saving the scenario (--out scenario.lua)" : "",
+                      cli_run_line(out == NULL ? "scenario.lua" : out));
     }
     import_result_clear(&result);
     return is_written ? CLI_EXIT_PASS : CLI_EXIT_WRONG;

@@ -1,6 +1,5 @@
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "protocol/base/nearest.h"
@@ -9,6 +8,7 @@
 #include "sim/base/builder.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/commands/describe.h"
+#include "sim/cli/commands/import_common.h"
 #include "sim/cli/views/view.h"
 #include "sim/cluster/protocol_event.h"
 #include "sim/result/property.h"
@@ -57,13 +57,6 @@ static bool read_scenarios(const char *path, json_t *rows)
     return are_read;
 }
 
-static bool is_bundled(const char *folder)
-{
-    struct stat given, bundled;
-    return stat(folder, &given) == 0 && stat(cli_data_path("scenarios"), &bundled) == 0 &&
-           given.st_dev == bundled.st_dev && given.st_ino == bundled.st_ino;
-}
-
 /* Prints the scenarios of a path, a folder name or a scenario name. Any other argument is a word to search for. */
 static bool list_scenarios_of(const char *argument, const char *view)
 {
@@ -76,14 +69,15 @@ static bool list_scenarios_of(const char *argument, const char *view)
                        : is_markdown || is_terminal ? located
                                                     : argument;
     json_t *rows = json_array();
+    const bool is_bundled = cli_is_same_file(root, cli_data_path("scenarios"));
     bool are_read = read_scenarios(root, rows);
-    if (is_word && !is_bundled(root)) {
+    if (is_word && !is_bundled) {
         are_read = read_scenarios(cli_data_path("scenarios"), rows) && are_read;
     }
     const bool has_rows = json_array_size(rows) > 0;
     json_t *listing = json_pack("{so so so? sb sb}", "root", json_string_nocheck(root), "scenarios",
                                 rows, "word", json_string_nocheck(is_word ? argument : NULL),
-                                "is_bundled", is_bundled(root), "is_terminal", is_terminal);
+                                "is_bundled", is_bundled, "is_terminal", is_terminal);
     const bool is_printed = has_rows && cli_view(stdout, view, json_incref(listing));
     json_decref(listing);
     return (is_printed || !is_word || cli_scenario_check(argument)) && are_read;

@@ -3,7 +3,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "sim/base/arguments.h"
 #include "sim/cli/commands/commands.h"
 #include "sim/cli/views/view.h"
 
@@ -51,10 +50,8 @@ static int write_files(const char *path, const char *name, const char *settings)
                  "Created %s, which enables completion in editors that use lua-language-server.",
                  settings);
     }
-    json_t *next = sim_arguments_new("run", path);
     puts("\nNext:");
-    cli_line(stdout, "  %s", cli_keep(sim_arguments_line(next)));
-    json_decref(next);
+    cli_line(stdout, "  %s", cli_run_line(path));
     return CLI_EXIT_PASS;
 }
 

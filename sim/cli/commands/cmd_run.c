@@ -6,6 +6,7 @@
 #include "protocol/base/error.h"
 #include "reports/run/report.h"
 #include "sim/cli/commands/commands.h"
+#include "sim/cli/views/view.h"
 #include "sim/cli/views/run_progress.h"
 #include "sim/cli/views/summary.h"
 #include "sim/engine/trace.h"
@@ -171,7 +172,8 @@ static bool check_determinism(const struct run *first)
         char what[SCRIPT_TEXT_MAX];
         snprintf(what, sizeof what, "%s: not deterministic: two runs with the same inputs differ",
                  given.path);
-        search_parting_print(first->parting, stderr, what, "first run", "second run");
+        cli_view(stderr, "diff.first",
+                 search_parting_json(first->parting, what, "first run", "second run"));
     } else if (!is_equal) {
         cli_error("%s: not deterministic: two runs with the same events had different results",
                   given.path);

@@ -48,8 +48,7 @@ static void print_topic_candidates(const char *prefix, enum cli_topic topic, con
 {
     for (size_t i = 0; i < cli_term_count(topic); i++) {
         const struct cli_term term = cli_term_at(topic, i);
-        printf("%s%s%s\t%.*s\n", prefix, term.name, suffix, (int)strcspn(term.about, "\n"),
-               term.about);
+        print_candidate(cli_keep(sim_format("%s%s%s", prefix, term.name, suffix)), term.about);
     }
 }
 
@@ -107,18 +106,15 @@ static void print_parameter_candidates(int word_count, char **words)
         if (!search_has_ending(path, ".lua")) {
             continue;
         }
-        if (script_read_about(path, &about) == 0 && about.params_json != NULL) {
-            for (const char *at = about.params_json; (at = strchr(at, '"')) != NULL;) {
-                int length = (int)strcspn(at + 1, "\"");
-                const char *value = at + length + 2;
-                if (*value == ':') {
-                    int value_length = (int)strcspn(value + 1, ",}");
-                    printf("%.*s=\tdefault: %.*s\n", length, at + 1, value_length, value + 1);
-                    value += value_length + 1;
-                }
-                at = value;
-            }
+        const bool is_read = script_read_about(path, &about) == 0;
+        json_t *parameters = is_read ? json_loads(about.params_json, 0, NULL) : NULL, *value;
+        const char *name;
+        json_object_foreach(parameters, name, value)
+        {
+            printf("%s=\tdefault: %s\n", name,
+                   cli_keep(json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(15))));
         }
+        json_decref(parameters);
         script_about_clear(&about);
         return;
     }

@@ -83,6 +83,7 @@ bool cli_is_pair(const char *value);
 /* These functions wrap sim/base/process/atomic_file.h, and return false after printing an error. */
 bool cli_file_open(struct atomic_file *output, const char *path);
 bool cli_file_commit(struct atomic_file *output);
+bool cli_file_write(const char *path, const char *text);
 bool cli_folder_check(const char *path);
 bool cli_folder_open(struct atomic_folder *folder, const char *path);
 bool cli_folder_commit(struct atomic_folder *folder);
@@ -111,6 +112,8 @@ void cli_line(FILE *file, const char *format, ...) __attribute__((format(printf,
 /* Prints a document and a line end, and releases the document. Returns the exit code, which reports a text that JSON
  * cannot hold. */
 int cli_print_json(json_t *document, size_t flags);
+/* Returns "replisim run PATH", quoted for a shell. */
+const char *cli_run_line(const char *path);
 /* Writes "12 ms" or "5 min 02 s". */
 void cli_format_seconds(double seconds, char text_out[32]);
 /* Returns whether standard error is a terminal that can overwrite a line. Progress is shown only there. */

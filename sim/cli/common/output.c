@@ -13,6 +13,16 @@ bool cli_file_commit(struct atomic_file *output)
     return atomic_file_commit(output, &error) || cli_fail_with(&error);
 }
 
+bool cli_file_write(const char *path, const char *text)
+{
+    struct atomic_file output;
+    if (!cli_file_open(&output, path)) {
+        return false;
+    }
+    (void)fputs(text, output.file);
+    return cli_file_commit(&output);
+}
+
 bool cli_folder_check(const char *path)
 {
     struct sim_builder error = {0};

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/base/arguments.h"
 #include "sim/base/lua/host.h"
 #include "sim/base/memory.h"
 #include "sim/base/printable.h"
@@ -95,6 +96,14 @@ void cli_format_seconds(double seconds, char text_out[32])
     (void)snprintf(text_out, 32, "%s", text.bytes);
     sim_builder_clear(&text);
     json_decref(number);
+}
+
+const char *cli_run_line(const char *path)
+{
+    json_t *arguments = sim_arguments_new("run", path);
+    const char *line = cli_keep(sim_arguments_line(arguments));
+    json_decref(arguments);
+    return line;
 }
 
 void cli_line(FILE *file, const char *format, ...)

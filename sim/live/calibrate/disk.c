@@ -9,11 +9,12 @@
 #include "sim/base/memory.h"
 #include "sim/live/calibrate/measure.h"
 
-#define SMALL_BYTES     16384u
-#define SMALL_COUNT_MAX 40u
-#define SMALL_ROUND_NS  UINT64_C(150000000)
-#define PIECE_BYTES     262144u
-#define LARGE_BYTES     (UINT64_C(16) << 20)
+#define SMALL_BYTES      16384u
+#define SMALL_COUNT_MAX  40u
+#define SMALL_CALL_COUNT 5 /* two opens, a write, a stat and a read */
+#define SMALL_ROUND_NS   UINT64_C(150000000)
+#define PIECE_BYTES      262144u
+#define LARGE_BYTES      (UINT64_C(16) << 20)
 
 struct calibrate_disk {
     const char *folder; /* borrowed */
@@ -47,146 +48,80 @@ static struct rp_store_request *begin_store_request(struct calibrate_disk *disk)
     return &disk->request;
 }
 
-/* Waits for the pending store request and returns its duration in seconds, or -1 with disk->error set. */
 static double await_request_duration_s(struct calibrate_disk *disk)
 {
     while (!disk->is_done) {
         (void)uv_run(&disk->loop, UV_RUN_ONCE);
     }
-    return disk->error != 0 ? -1 : (double)(disk->done_ns - disk->called_ns) / 1e9;
+    return (double)(disk->done_ns - disk->called_ns) / 1e9;
 }
 
-static double time_staging_file_open(struct calibrate_disk *disk, struct rp_view path)
-{
-    disk->port.stage_open(disk->port.state, begin_store_request(disk), path, rp_view_text("00"),
-                          RP_STAGE_TRUNCATE);
-    return await_request_duration_s(disk);
-}
-
-static double time_chunk_write(struct calibrate_disk *disk, rp_store_handle writer,
-                               size_t length_bytes)
-{
-    struct rp_chunk chunk = rp_chunk_slice(rp_chunk_of(disk->block), 0, length_bytes);
-    disk->port.stage_write(disk->port.state, begin_store_request(disk), writer, chunk);
-    return await_request_duration_s(disk);
-}
-
-static double time_file_publish(struct calibrate_disk *disk, rp_store_handle writer)
-{
-    disk->port.stage_publish(disk->port.state, begin_store_request(disk), writer);
-    return await_request_duration_s(disk);
-}
-
-static double time_stat(struct calibrate_disk *disk, struct rp_view path)
-{
-    disk->port.stat(disk->port.state, begin_store_request(disk), path);
-    return await_request_duration_s(disk);
-}
-
-static double time_read_open(struct calibrate_disk *disk, struct rp_view path)
-{
-    disk->port.read_open(disk->port.state, begin_store_request(disk), path);
-    return await_request_duration_s(disk);
-}
-
-static double time_chunk_read(struct calibrate_disk *disk, rp_store_handle reader,
-                              uint64_t offset_bytes, size_t length_bytes)
-{
-    disk->port.read(disk->port.state, begin_store_request(disk), reader, offset_bytes,
-                    length_bytes);
-    return await_request_duration_s(disk);
-}
+/* Calls a function of the store port, and evaluates to its duration in seconds. Does nothing once a call has failed. */
+#define TIME_CALL(disk, call, ...)                                                                 \
+    ((disk)->error != 0                                                                            \
+         ? 0                                                                                       \
+         : ((disk)->port.call((disk)->port.state, begin_store_request(disk), __VA_ARGS__),         \
+            await_request_duration_s(disk)))
 
 /* ---- Files ------------------------------------------------------------------------------------------- */
 
-/* Times the store calls that write a small file and read it for a peer. Only the publish call syncs to disk. */
-static bool measure_small_file(struct calibrate_disk *disk, struct calibrate_samples *all)
+/* Stages and publishes a file. Returns the time of the calls before the publish call, which alone syncs to disk. */
+static double write_file(struct calibrate_disk *disk, struct rp_view path, uint64_t size_bytes,
+                         double *publish_s_out)
+{
+    const size_t piece_bytes = size_bytes < PIECE_BYTES ? (size_t)size_bytes : PIECE_BYTES;
+    const struct rp_chunk piece = rp_chunk_slice(rp_chunk_of(disk->block), 0, piece_bytes);
+    double taken_s = TIME_CALL(disk, stage_open, path, rp_view_text("00"), RP_STAGE_TRUNCATE);
+    const rp_store_handle writer = disk->request.handle;
+    for (uint64_t at = 0; disk->error == 0 && at < size_bytes; at += disk->request.taken_bytes) {
+        taken_s += TIME_CALL(disk, stage_write, writer, piece);
+    }
+    *publish_s_out = TIME_CALL(disk, stage_publish, writer);
+    return taken_s;
+}
+
+static double read_file(struct calibrate_disk *disk, struct rp_view path, uint64_t size_bytes)
+{
+    const size_t piece_bytes = size_bytes < PIECE_BYTES ? (size_t)size_bytes : PIECE_BYTES;
+    double taken_s = TIME_CALL(disk, read_open, path);
+    const rp_store_handle reader = disk->request.handle;
+    if (disk->error == 0) {
+        for (uint64_t at = 0; at < size_bytes; at += piece_bytes) {
+            taken_s += TIME_CALL(disk, read, reader, at, piece_bytes);
+        }
+        disk->port.read_close(disk->port.state, reader);
+    }
+    return taken_s;
+}
+
+/* Times the store calls that write a small file and read it for a peer. */
+static void measure_small_file(struct calibrate_disk *disk, struct calibrate_samples *all)
 {
     char name[64];
     (void)snprintf(name, sizeof name, "db/cpu/small/%u.parquet", disk->file_count++);
-    struct rp_view path = rp_view_text(name);
-    double taken_s[5];
-    if ((taken_s[0] = time_staging_file_open(disk, path)) < 0) {
-        return false;
-    }
-    rp_store_handle writer = disk->request.handle;
-    if ((taken_s[1] = time_chunk_write(disk, writer, SMALL_BYTES)) < 0) {
-        return false;
-    }
-    double publish_s = time_file_publish(disk, writer);
-    if (publish_s < 0 || (taken_s[2] = time_stat(disk, path)) < 0 ||
-        (taken_s[3] = time_read_open(disk, path)) < 0) {
-        return false;
-    }
-    rp_store_handle reader = disk->request.handle;
-    taken_s[4] = time_chunk_read(disk, reader, 0, SMALL_BYTES);
-    disk->port.read_close(disk->port.state, reader);
-    if (taken_s[4] < 0) {
-        return false;
-    }
-    double latency_s = 0;
-    for (size_t i = 0; i < 5; i += 1) {
-        latency_s += taken_s[i] / 5;
-    }
+    const struct rp_view path = rp_view_text(name);
+    double publish_s = 0, taken_s = write_file(disk, path, SMALL_BYTES, &publish_s);
+    taken_s += TIME_CALL(disk, stat, path);
+    const double latency_s = (taken_s + read_file(disk, path, SMALL_BYTES)) / SMALL_CALL_COUNT;
     calibrate_add_sample(&all[CALIBRATE_DISK_LATENCY], latency_s);
     calibrate_add_sample(&all[CALIBRATE_DISK_SYNC],
                          publish_s > latency_s ? publish_s - latency_s : 0);
-    return true;
 }
 
-static bool write_large_file(struct calibrate_disk *disk, struct rp_view path)
+/* The write rate excludes the fixed cost of publishing, which the small files have shown. */
+static void measure_large_file(struct calibrate_disk *disk, struct calibrate_samples *all)
 {
-    if (time_staging_file_open(disk, path) < 0) {
-        return false;
-    }
-    rp_store_handle writer = disk->request.handle;
-    for (uint64_t written = 0; written < LARGE_BYTES; written += disk->request.taken_bytes) {
-        if (time_chunk_write(disk, writer, PIECE_BYTES) < 0) {
-            return false;
-        }
-    }
-    return time_file_publish(disk, writer) >= 0;
-}
-
-static bool read_large_file(struct calibrate_disk *disk, struct rp_view path)
-{
-    bool is_read = time_read_open(disk, path) >= 0;
-    rp_store_handle reader = disk->request.handle;
-    for (uint64_t at = 0; is_read && at < LARGE_BYTES; at += PIECE_BYTES) {
-        is_read = time_chunk_read(disk, reader, at, PIECE_BYTES) >= 0;
-    }
-    if (reader != 0) {
-        disk->port.read_close(disk->port.state, reader);
-    }
-    return is_read;
-}
-
-/* `sync_s` is the fixed cost of publishing, which the write rate excludes. */
-static bool measure_large_file(struct calibrate_disk *disk, double sync_s,
-                               struct calibrate_samples *all)
-{
-    struct rp_view path = rp_view_text("db/cpu/large.parquet");
-    uint64_t began_ns = uv_hrtime();
-    if (!write_large_file(disk, path)) {
-        return false;
-    }
-    double write_s = (double)(uv_hrtime() - began_ns) / 1e9;
-    began_ns = uv_hrtime();
-    if (!read_large_file(disk, path)) {
-        return false;
-    }
-    double read_s = (double)(uv_hrtime() - began_ns) / 1e9;
+    const struct rp_view path = rp_view_text("db/cpu/large.parquet");
+    const double sync_s = calibrate_compute_statistics(&all[CALIBRATE_DISK_SYNC]).median;
+    double publish_s = 0, write_s = write_file(disk, path, LARGE_BYTES, &publish_s);
+    write_s += publish_s;
     write_s = write_s > 2 * sync_s ? write_s - sync_s : write_s / 2;
-    calibrate_add_sample(&all[CALIBRATE_DISK_WRITE], (double)LARGE_BYTES / write_s);
-    calibrate_add_sample(&all[CALIBRATE_DISK_READ], (double)LARGE_BYTES / read_s);
-    disk->port.remove(disk->port.state, begin_store_request(disk), path);
-    return await_request_duration_s(disk) >= 0;
-}
-
-static bool report_disk_error(const struct calibrate_disk *disk, struct sim_builder *error_out)
-{
-    const char *why = disk->log[0] != '\0' ? disk->log : rp_strerror(disk->error);
-    return sim_fail(error_out, "%.100s: %.140s", disk->folder, why);
+    const double read_s = read_file(disk, path, LARGE_BYTES);
+    (void)TIME_CALL(disk, remove, path);
+    if (disk->error == 0) {
+        calibrate_add_sample(&all[CALIBRATE_DISK_WRITE], (double)LARGE_BYTES / write_s);
+        calibrate_add_sample(&all[CALIBRATE_DISK_READ], (double)LARGE_BYTES / read_s);
+    }
 }
 
 bool calibrate_measure_disk(struct calibrate_disk *disk, struct calibrate_samples *all,
@@ -197,13 +132,12 @@ bool calibrate_measure_disk(struct calibrate_disk *disk, struct calibrate_sample
         if (calibrate_is_interrupted()) {
             return false;
         }
-        if (!measure_small_file(disk, all)) {
-            return report_disk_error(disk, error_out);
-        }
+        measure_small_file(disk, all);
     }
-    return measure_large_file(disk, calibrate_compute_statistics(&all[CALIBRATE_DISK_SYNC]).median,
-                              all) ||
-           report_disk_error(disk, error_out);
+    measure_large_file(disk, all);
+    return disk->error == 0 ||
+           sim_fail(error_out, "%.100s: %.140s", disk->folder,
+                    disk->log[0] != '\0' ? disk->log : rp_strerror(disk->error));
 }
 
 /* ---- Opening and closing --------------------------------------------------------------------- */

@@ -379,8 +379,8 @@ static const struct {
     {SET(TEMPLATE
          "  volumeClaimTemplates:\n  - spec:\n      resources: {requests: {storage: 10GB}}\n"),
      NULL,
-     "in:7: StatefulSet db: spec.volumeClaimTemplates[0].spec.resources.requests.storage is no "
-     "quantity"},
+     "in:7: StatefulSet db: spec.volumeClaimTemplates[0].spec.resources.requests.storage is not "
+     "a Kubernetes quantity"},
     {"a: &a [*a]\n", NULL, "in:1: not valid YAML: an alias refers to an anchor that"},
     {"a: &a " TEN("1") "b: &b " TEN("*a") "c: &c " TEN("*b") "d: &d " TEN("*c") "e: &e " TEN(
          "*d") "f: " TEN("*e"),

@@ -190,7 +190,7 @@ TEST(a_new_sweep_wants_a_file_without_runs)
     add(db, "a", 1, SWEEP_END_PASS);
     close_db(db);
     ck_assert_int_eq(sweep_db_open("x.db", &other, SWEEP_DB_NEW, &db, note), SWEEP_ERR_OTHER);
-    ck_assert_ptr_nonnull(strstr(note, "x.db: has 1 runs already"));
+    ck_assert_ptr_nonnull(strstr(note, "x.db: already has 1 runs"));
 }
 
 /* ---- One writer -------------------------------------------------------------------------------- */
